@@ -1,4 +1,5 @@
-//! The limits of the table `[cargo]` of exercise.toml, and its form as a configuration for cargo.
+//! Validates the values in the table `[cargo]` of exercise.toml, and writes that table as a
+//! `.cargo/config.toml`.
 
 use std::path::{Component, Path};
 
@@ -9,7 +10,8 @@ use moulinette_model::cargo_config::{CargoConfig, Variable};
 /// The path of cargo's configuration in a package or a workspace.
 pub const FILE: &str = ".cargo/config.toml";
 
-/// Variables that the sandbox sets, or that cargo refuses.
+/// The environment variables that an exercise cannot set, because the sandbox sets them or cargo
+/// refuses them.
 const RESERVED_NAMES: [&str; 4] = ["PATH", "HOME", "TMPDIR", "CARGO_HOME"];
 
 /// The prefixes of variables that reconfigure the loader, the compiler or the grader.
@@ -38,8 +40,10 @@ pub(crate) fn is_in_package(path: &str) -> bool {
     components.all(|part| matches!(part, Component::Normal(_) | Component::CurDir))
 }
 
-/// Returns the text of a [`FILE`] with which cargo applies `config`. `package` is the folder of the
-/// package, relative to the one that holds `.cargo`, and may be empty.
+/// Returns the text of a `.cargo/config.toml` that makes cargo use the flags and variables of `config`.
+///
+/// `package` is the path from the folder that holds `.cargo` to the exercise's package. The path is
+/// empty if both are the same folder.
 pub fn render(config: &CargoConfig, package: &str) -> String {
     let mut file = Table::new();
 
@@ -61,7 +65,8 @@ pub fn render(config: &CargoConfig, package: &str) -> String {
     file.to_string()
 }
 
-/// Returns an entry of cargo's `[env]`. As in grading, it wins over the user's own environment.
+/// Returns the entry of cargo's `[env]` for `variable`. The entry overrides the user's own environment,
+/// so that tests see the same value as in grading.
 fn env_entry(variable: &Variable, package: &str) -> Value {
     let mut entry = toml::toml! { force = true };
     let value = match variable {

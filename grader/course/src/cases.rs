@@ -1,7 +1,7 @@
 //! The cases of an exercise: runs of a program, each with its input and its expected results.
 //!
-//! They are the files in `exercises/ID/cases`, named as for the crate trycmd. See
-//! `docs/programs.md`. The reference supplies the results that a case leaves out; see [`Answer`].
+//! A case is a group of files in `exercises/ID/cases`, which are named as for the crate trycmd. See
+//! `docs/programs.md`. If a case leaves out an expected result, the reference supplies an [`Answer`].
 
 use std::collections::BTreeMap;
 
@@ -24,23 +24,25 @@ pub use layout::{Role, classify};
 /// The name of the folder of cases, in an exercise and in a student's crate.
 pub const FOLDER: &str = "cases";
 
-/// One run of a program.
+/// One run of a program on a given input, with the expected output and exit status.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Case {
-    /// The path of its files in the folder of cases, without their extension: `secret/long`.
+    /// The path of the case's files in the folder of cases, without the extension: `secret/long`.
     name: String,
-    /// Its files, by path in that folder.
+    /// The contents of the case's files, by path in the folder of cases.
     pub files: BTreeMap<String, Vec<u8>>,
     /// The name of the program.
     pub program: String,
     /// The program's arguments.
     pub args: Vec<String>,
-    /// The expected exit status. `None` until the reference has given one.
+    /// The expected exit status. If the case states none, this is `None` until the reference's
+    /// [`Answer`] is added.
     pub status: Option<Status>,
     /// Whether outputs are compared byte for byte.
     pub is_binary: bool,
-    /// Whether it is withheld from students.
+    /// Whether the case is withheld from students.
     pub is_secret: bool,
+    /// The requirements and the summary, from the first comment of `NAME.toml`.
     header: Header,
 }
 
@@ -48,26 +50,27 @@ pub struct Case {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Status {
-    /// 0.
+    /// The status must be 0.
     Success,
-    /// Any other than 0.
+    /// The status must not be 0.
     Failed,
-    /// Exactly this one.
+    /// The status must be exactly this number.
     Code(u8),
 }
 
-/// The results of the reference on a case that does not state them all. `tests.lock` keeps them.
+/// The reference's results on a case that does not state its expected output or exit status. Answers
+/// are stored in `tests.lock`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answer {
     /// The exit status.
     pub status: u8,
-    /// Standard output, unless the case has a file for it.
+    /// The standard output. `None` if the case has a file with the expected output.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stdout: Option<String>,
 }
 
 impl Status {
-    /// Returns whether a program may exit with `status`.
+    /// Returns whether a program's actual exit `status` meets this expectation.
     pub fn accepts(self, status: i32) -> bool {
         match self {
             Self::Success => status == 0,
@@ -83,12 +86,14 @@ impl Case {
         self.file(Role::Input).map_or(&[], |(_, bytes)| bytes)
     }
 
-    /// Returns the expected standard output, unless the reference has yet to give it.
+    /// Returns the expected standard output. Returns `None` if the case has no file for the output and
+    /// the reference's answer has not been added.
     pub fn output(&self) -> Option<&[u8]> {
         self.file(Role::Output).map(|(_, bytes)| bytes)
     }
 
-    /// Returns the files of the program's working directory, by path in it.
+    /// Returns the files that the program finds in its working directory: the relative path and the
+    /// contents of each.
     pub fn working_files(&self) -> impl Iterator<Item = (&str, &[u8])> {
         self.files
             .iter()
@@ -109,7 +114,8 @@ impl Case {
         words.join(" ")
     }
 
-    /// Takes the results that the case lacks from the reference's `answer`.
+    /// Fills in the expected status and output from the reference's `answer`, where the case does not
+    /// state them.
     pub(crate) fn complete(&mut self, answer: &Answer) {
         self.status.get_or_insert(Status::Code(answer.status));
         if self.output().is_none()
@@ -120,13 +126,14 @@ impl Case {
         }
     }
 
-    /// Returns a key that puts public cases first, and `9` before `10`.
+    /// Returns a sort key that puts public cases before secret cases, and the name `9` before `10`.
     pub(crate) fn rank(&self) -> (bool, &str, usize, &str) {
         let stem = self.name.trim_end_matches(|c: char| c.is_ascii_digit());
         (self.is_secret, stem, self.name.len(), &self.name)
     }
 
-    /// Describes its check. `has_other_programs` tells whether cargo needs the program's name.
+    /// Returns the description of the check `id`, which runs this case. If the exercise
+    /// `has_other_programs`, the command that is shown to students names the case's program.
     pub(crate) fn describe(&self, id: CheckId, has_other_programs: bool) -> CheckInfo {
         let Header {
             requirements,
@@ -138,7 +145,8 @@ impl Case {
         }
 
         // `cargo run` would start the program without the files of the case.
-        let has_command = !self.is_secret && self.working_files().next().is_none();
+        let needs_files = self.working_files().next().is_some();
+        let has_command = !self.is_secret && !needs_files;
         CheckInfo {
             is_secret: self.is_secret,
             command: has_command.then(|| self.command(has_other_programs)),
@@ -176,7 +184,8 @@ pub fn folder(id: &ExerciseId) -> String {
     format!("exercises/{id}/{FOLDER}")
 }
 
-/// Reads the cases of an exercise whose reference has these `programs`.
+/// Reads the cases of the exercise `id`, and returns them by the ID of their check. `programs` are the
+/// names of the reference's programs.
 pub(crate) fn read(
     course: &Course,
     id: &ExerciseId,
@@ -194,26 +203,27 @@ pub(crate) fn read(
 
         settings::apply(&mut case, &label, programs)?;
 
+        // Different file names can give the same ID, such as `a.b` and `a_b`.
         let check = CheckId::new(CheckKind::Case, layout::check_name(&case.name));
         let name = case.name.clone();
         if let Some(other) = cases.insert(check.clone(), case) {
             let message = format!("`{}` and `{name}` are both the check `{check}`", other.name);
-            return Err(Diagnostic::about(
-                course.label(&folder),
-                message,
-                "rename one",
-            ));
+            let remedy = "rename one of the cases";
+            return Err(Diagnostic::about(course.label(&folder), message, remedy));
         }
     }
     Ok(cases)
 }
 
-/// Returns a case for each name in `folder`, with only its files.
+/// Groups the files in `folder` into cases by their name. The settings of the cases are not read yet.
+///
+/// Fails if a file belongs to no case, or if a case has two files with the same role.
 fn group_files(course: &Course, folder: &str) -> Result<Vec<Case>, Diagnostic> {
     let mut cases: BTreeMap<&str, Case> = BTreeMap::new();
     for (location, bytes) in course.below(folder) {
         let path = &location[folder.len() + 1..];
         let Some((name, role)) = classify(path) else {
+            // Markdown files are notes for people.
             if path.ends_with(".md") {
                 continue;
             }
@@ -229,6 +239,8 @@ fn group_files(course: &Course, folder: &str) -> Result<Vec<Case>, Diagnostic> {
             is_secret: layout::is_secret(name),
             ..Case::default()
         });
+
+        // For example, `a.in` and `a.stdin` would both be the input.
         if let Some((other, _)) = case.file(role) {
             let message = format!("`{other}` has the same meaning");
             return Err(Diagnostic::about(

@@ -16,9 +16,10 @@ mod key;
 mod package;
 mod release;
 
-pub use assignments::{Part, PartError, Parts};
+pub use crate::assignment_part::{Part, Parts};
+pub use crate::exercise_key::exercise_key;
+pub use assignments::PartError;
 use inputs::{required_text, workspace_crates};
-pub use key::exercise_key;
 pub use package::Package;
 pub use release::NothingReleased;
 
@@ -27,7 +28,7 @@ pub use release::NothingReleased;
 pub struct Catalog {
     /// The exercises by ID.
     pub packages: BTreeMap<ExerciseId, Package>,
-    /// Pass mark, letters, late policy.
+    /// The settings of course.toml, such as the pass mark, the letters and the late policy.
     pub rules: CourseRules,
 }
 
@@ -37,7 +38,8 @@ pub struct Catalog {
 pub struct Invalid(pub Vec<Diagnostic>);
 
 impl Catalog {
-    /// Reads the `wanted` exercises (all, if empty), without extensions if those are switched off.
+    /// Reads the course's rules and the `wanted` exercises, or all exercises if `wanted` is empty. If
+    /// course.toml has `extensions = false`, the checks of extension requirements are removed.
     ///
     /// # Errors
     ///
@@ -105,7 +107,8 @@ impl Catalog {
     }
 }
 
-/// Returns the exercise of a folder in `exercises/`. Its name must be the ID exactly.
+/// Returns the exercise ID that the folder `name` in `exercises/` stands for. Fails unless the name is
+/// exactly that ID.
 fn parse_folder_name(course: &Course, name: &str) -> Result<ExerciseId, Diagnostic> {
     let message = match name.parse::<ExerciseId>() {
         Ok(id) if id.as_str() == name => return Ok(id),
@@ -146,7 +149,8 @@ fn read_packages(
     results.into_iter().flatten().collect()
 }
 
-/// Reports exercises with the `folder` of another one, since work there could belong to either.
+/// Reports each exercise whose setting `folder` equals that of another exercise. The grader could not
+/// tell which of the two exercises the work in that folder belongs to.
 fn report_shared_folders(
     course: &Course,
     packages: &BTreeMap<ExerciseId, Package>,

@@ -22,8 +22,8 @@ pub use concepts::concepts;
 pub(crate) use course::report_in_course;
 pub use course::{CourseFile, check_assignments, course};
 pub use exercise::exercise;
-pub(crate) use rubric::selects;
 pub use rubric::{RubricFile, rubric};
+pub(crate) use rubric::{SKIPPED_REMEDY, rubric_with_skipped, selects};
 pub use source::suggest;
 
 /// Returns the schemas of the files whose keys are easily confused, each with its name in messages.

@@ -1,5 +1,5 @@
 //! Supplies, in memory, the files that a course may leave out: the runtimes, the cargo manifests,
-//! the files that a `checks.rs` stands for, and the judge of an exercise that has only budgets. The
+//! the files generated from a `checks.rs`, and the judge of an exercise that has only budgets. The
 //! course's own files always win.
 
 use toml::{Table, Value};
@@ -7,7 +7,7 @@ use toml::{Table, Value};
 use super::embedded::Blob;
 use super::manifest::{Manifest, table_at};
 use super::skeleton::fill;
-use super::{Tree, checks};
+use super::{Course, Tree, checks};
 use moulinette_model::ids::ExerciseId;
 
 const CHECKS_MANIFEST: &str = r#"[package]
@@ -43,16 +43,25 @@ const JUDGE: &str = "pub fn main() -> std::process::ExitCode {
 }
 ";
 
-/// The files that hidden checks need, each with the text that stands in for it.
+/// The files that hidden checks need, each with its default text for an exercise with only budgets.
 const HIDDEN: [(&str, &str); 3] = [
     ("protocol.rs", PROTOCOL),
     ("driver.rs", DRIVER),
     ("judge.rs", JUDGE),
 ];
 
-/// Returns the source of a judge that has no hidden checks. It still measures budgets.
-pub(super) fn judge(id: &ExerciseId) -> String {
-    fill(JUDGE, id)
+impl Course {
+    /// Returns whether the exercise has hidden checks or budgets, and so needs a judge and a
+    /// runner.
+    pub fn has_judge(&self, id: &ExerciseId) -> bool {
+        needs_judge(&self.files, id)
+    }
+
+    /// Returns whether the exercise has hidden checks. The default judge only measures budgets.
+    pub fn has_hidden_checks(&self, id: &ExerciseId) -> bool {
+        let judge = self.text(&format!("exercises/{id}/judge.rs"));
+        self.has_judge(id) && judge.is_none_or(|text| text != fill(JUDGE, id))
+    }
 }
 
 /// Adds the program's runtimes, workspace manifest and lockfile.
@@ -122,7 +131,8 @@ fn add_judge_files(files: &mut Tree, id: &ExerciseId, settings: &Table) {
     }
     add_if_missing(files, format!("{folder}/main.rs"), main);
 
-    // With only some of the three, the catalog reports the others as missing.
+    // An exercise with only budgets gets default files. If the author wrote some of these files, the
+    // catalog reports the other files as missing.
     if !has_hidden_file(files, id) {
         for (name, template) in HIDDEN {
             add_if_missing(files, format!("{folder}/{name}"), fill(template, id));
@@ -142,7 +152,7 @@ fn add_if_missing(files: &mut Tree, path: String, text: String) {
 }
 
 /// Returns whether an exercise has any of the files of hidden checks or budgets.
-pub(super) fn needs_judge(files: &Tree, id: &ExerciseId) -> bool {
+fn needs_judge(files: &Tree, id: &ExerciseId) -> bool {
     has_hidden_file(files, id) || files.contains_key(&format!("exercises/{id}/workload.rs"))
 }
 

@@ -30,7 +30,7 @@ pub struct Location {
 }
 
 impl Diagnostic {
-    /// A problem of a whole file.
+    /// Creates a problem that concerns a whole file, and so has no location.
     pub fn about(
         file: impl Into<String>,
         message: impl Into<String>,
@@ -44,12 +44,12 @@ impl Diagnostic {
         }
     }
 
-    /// The line, or 0 for a problem of the whole file.
+    /// Returns the number of the line, or 0 for a problem of the whole file.
     pub fn line(&self) -> usize {
         self.location.as_ref().map_or(0, |location| location.line)
     }
 
-    /// The problem as text, with colours or without.
+    /// Returns the problem as text, with its source line and its remedy. `renderer` sets the colours.
     pub fn render(&self, renderer: &Renderer) -> String {
         let title = Level::ERROR.primary_title(&self.message);
         let report = match &self.location {

@@ -1,7 +1,8 @@
 //! Keeps drafts apart from the checks that count.
 //!
-//! A *draft* is a `#[check]` in `checks.rs` that names no requirement. Drafts are taken out when a
-//! course is read, so no mark, report or handout can depend on one, even if it does not compile.
+//! A *draft* is a `#[check]` in `checks.rs` that names no requirement. The other checks are
+//! *accepted*. Drafts are taken out when a course is read, so no mark, report or handout can depend on
+//! a draft, even if the draft does not compile.
 //! [`Course::with_drafts`] returns a second course, whose hidden checks are the drafts.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,6 +11,7 @@ use proc_macro2::TokenStream;
 
 use super::checks::path;
 use super::discovery::starts_with_requirement;
+use super::files::Drafts;
 use super::source_edit::{self, Patch};
 use super::{Course, Tree};
 use items::{Item, Role};
@@ -30,23 +32,28 @@ const JUDGE_SOURCES: [&str; 9] = [
     "workload.rs",
 ];
 
-/// The drafts of one exercise.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Drafts {
-    /// The names of their functions. Empty if the file cannot be split into tokens.
-    pub names: Vec<String>,
-    /// The text of `checks.rs` without its other checks. Each line keeps its number.
-    text: String,
+/// The doc comment that drafts get in their own course, because a judge only runs checks that name a
+/// requirement.
+const PLACEHOLDER_HEADER: &str = "#[doc = \"R1: a draft.\"] ";
+
+/// A `checks.rs` that was separated into its accepted checks and its drafts.
+#[derive(Debug, PartialEq, Eq)]
+struct Split {
+    /// The text of the file without the drafts. `None` if no check or budget remains.
+    accepted: Option<String>,
+    drafts: Drafts,
 }
 
-/// Removes the drafts from `files`, and returns them. A file with only drafts is removed entirely.
+/// Removes the drafts from every `checks.rs` in `files`, and returns the drafts by exercise. A file
+/// with only drafts is removed entirely.
 pub(super) fn take(files: &mut Tree) -> BTreeMap<ExerciseId, Drafts> {
     let ids: Vec<ExerciseId> = files.keys().filter_map(|path| exercise_of(path)).collect();
 
-    let mut taken = BTreeMap::new();
+    let mut drafts_by_exercise = BTreeMap::new();
     for id in ids {
         let path = path(&id);
-        let Some((accepted, drafts)) = split(&String::from_utf8_lossy(&files[&path])) else {
+        let Some(Split { accepted, drafts }) = split(&String::from_utf8_lossy(&files[&path]))
+        else {
             continue;
         };
 
@@ -54,13 +61,13 @@ pub(super) fn take(files: &mut Tree) -> BTreeMap<ExerciseId, Drafts> {
             Some(text) => files.insert(path, text.into_bytes().into()),
             None => files.remove(&path),
         };
-        taken.insert(id, drafts);
+        drafts_by_exercise.insert(id, drafts);
     }
-    taken
+    drafts_by_exercise
 }
 
-/// Makes `drafts` the only checks of their exercises. Those of other exercises are expanded already,
-/// so their `checks.rs` is removed.
+/// Changes `files` so that each exercise in `drafts` has its drafts as its only hidden checks. The
+/// caller must then generate the judges of these exercises again.
 pub(super) fn put_back(files: &mut Tree, drafts: &BTreeMap<ExerciseId, Drafts>) {
     files.retain(|path, _| {
         let components: Vec<&str> = path.splitn(4, '/').collect();
@@ -68,6 +75,8 @@ pub(super) fn put_back(files: &mut Tree, drafts: &BTreeMap<ExerciseId, Drafts>) 
             return true;
         };
 
+        // An exercise with drafts loses its judge. Any other exercise keeps the files that were
+        // generated from its `checks.rs`, so that file need not be expanded again.
         let has_drafts = drafts.keys().any(|id| id.as_str() == exercise);
         let is_replaced = has_drafts && JUDGE_SOURCES.contains(&entry);
         !is_replaced && entry != "checks.rs"
@@ -79,13 +88,14 @@ pub(super) fn put_back(files: &mut Tree, drafts: &BTreeMap<ExerciseId, Drafts>) 
 }
 
 impl Course {
-    /// Returns the names of an exercise's drafts, or `None` if it has none. The list is empty if a
-    /// syntax error hides the names.
+    /// Returns the names of an exercise's drafts, or `None` if the exercise has no drafts. The list is
+    /// empty if a syntax error hides the names.
     pub fn draft_names(&self, id: &ExerciseId) -> Option<&[String]> {
         Some(&self.drafts.get(id)?.names)
     }
 }
 
+/// Returns the ID in a path `exercises/ID/checks.rs`, if the ID is valid exactly as written.
 fn exercise_of(path: &str) -> Option<ExerciseId> {
     let name = path
         .strip_prefix("exercises/")?
@@ -94,9 +104,9 @@ fn exercise_of(path: &str) -> Option<ExerciseId> {
     (id.as_str() == name).then_some(id)
 }
 
-/// Splits the `text` of a `checks.rs` into the text with the checks that count, if there are any,
-/// and the drafts. Returns `None` if there is no draft.
-fn split(text: &str) -> Option<(Option<String>, Drafts)> {
+/// Separates the `text` of a `checks.rs` into the accepted checks and the drafts. Returns `None` if
+/// there is no draft.
+fn split(text: &str) -> Option<Split> {
     let Ok(tokens) = text.parse::<TokenStream>() else {
         return split_unbalanced(text);
     };
@@ -107,67 +117,97 @@ fn split(text: &str) -> Option<(Option<String>, Drafts)> {
         return None;
     }
 
-    let of_drafts = needed_by(&items, Role::Draft);
-    let of_accepted = needed_by(&items, Role::Accepted);
-    let accepted = (!of_accepted.is_empty()).then(|| {
-        let patches = remove(text, &items, &(&of_drafts - &of_accepted));
-        source_edit::patch(text, patches).trim_end().to_owned() + "\n"
-    });
+    // Each half loses the items that only the other half needs.
+    let needed_by_drafts = needed_by(&items, Role::Draft);
+    let needed_by_accepted = needed_by(&items, Role::Accepted);
+    let only_for_drafts = &needed_by_drafts - &needed_by_accepted;
+    let only_for_accepted = &needed_by_accepted - &needed_by_drafts;
 
-    // A judge only runs checks that name a requirement.
-    let mut patches = remove(text, &items, &(&of_accepted - &of_drafts));
-    for draft in &drafts {
-        let start = draft.bytes.start;
-        patches.push((start..start, "#[doc = \"R1: a draft.\"] ".to_owned()));
+    let mut accepted = None;
+    if !needed_by_accepted.is_empty() {
+        let patches = blank_out(text, &items, &only_for_drafts);
+        accepted = Some(without_trailing_lines(&source_edit::patch(text, patches)));
     }
 
+    let mut patches = blank_out(text, &items, &only_for_accepted);
+    for draft in &drafts {
+        let start = draft.bytes.start;
+        patches.push((start..start, PLACEHOLDER_HEADER.to_owned()));
+    }
     let drafts = Drafts {
         names: drafts.iter().map(|draft| draft.name.clone()).collect(),
         text: source_edit::patch(text, patches),
     };
-    Some((accepted, drafts))
+
+    Some(Split { accepted, drafts })
 }
 
-/// Like [`split`], for a file with a stray bracket or quote. Returns `None` unless the paragraphs
-/// that have the mistake are drafts, or nothing in the file names a requirement.
-fn split_unbalanced(text: &str) -> Option<(Option<String>, Drafts)> {
+/// Like [`split`], for a file that cannot be read as tokens because of a stray bracket or quote.
+///
+/// The accepted checks are rescued if the mistake is in a draft. Otherwise this returns `None`, so
+/// that the mistake stays in the course and is reported as an error.
+fn split_unbalanced(text: &str) -> Option<Split> {
+    // The drafts keep the mistake, which is reported when they are run.
     let drafts = Drafts {
         names: Vec::new(),
         text: text.to_owned(),
     };
     if !has_requirement(text) {
-        return Some((None, drafts));
+        return Some(Split {
+            accepted: None,
+            drafts,
+        });
     }
 
-    let mut paragraphs: Vec<String> = Vec::new();
-    for part in text.split_inclusive("\n\n") {
-        match paragraphs.last_mut() {
-            Some(last) if part.starts_with([' ', '\t']) => *last += part,
-            _ => paragraphs.push(part.to_owned()),
-        }
-    }
-    for paragraph in &mut paragraphs {
-        let is_draft = paragraph.contains("#[check") && !has_requirement(paragraph);
-        if is_draft && paragraph.parse::<TokenStream>().is_err() {
-            *paragraph = source_edit::instead(paragraph, "", "");
-        }
+    let repaired = without_unbalanced_drafts(text);
+    let is_balanced = repaired.parse::<TokenStream>().is_ok();
+    if !is_balanced {
+        return None;
     }
 
-    let rest = paragraphs.concat();
-    rest.parse::<TokenStream>().ok()?;
-    match split(&rest) {
-        Some((accepted, _)) => Some((accepted, drafts)),
-        None => Some((Some(rest.trim_end().to_owned() + "\n"), drafts)),
-    }
+    // The file may also have drafts without a mistake.
+    let accepted = match split(&repaired) {
+        Some(halves) => halves.accepted,
+        None => Some(without_trailing_lines(&repaired)),
+    };
+    Some(Split { accepted, drafts })
 }
 
+/// Returns `text` with empty lines in place of each draft that has a stray bracket or quote.
+fn without_unbalanced_drafts(text: &str) -> String {
+    // Without tokens, only the layout shows where an item ends. A new item starts after a blank line,
+    // unless the next line is indented.
+    let mut item_texts: Vec<String> = Vec::new();
+    for paragraph in text.split_inclusive("\n\n") {
+        match item_texts.last_mut() {
+            Some(last) if paragraph.starts_with([' ', '\t']) => *last += paragraph,
+            _ => item_texts.push(paragraph.to_owned()),
+        }
+    }
+
+    for item_text in &mut item_texts {
+        let is_draft = item_text.contains("#[check") && !has_requirement(item_text);
+        if is_draft && item_text.parse::<TokenStream>().is_err() {
+            *item_text = source_edit::instead(item_text, "", "");
+        }
+    }
+    item_texts.concat()
+}
+
+/// Removes the empty lines at the end of `text`. Appending a draft to a file then leaves the accepted
+/// text unchanged, so that cached results stay valid.
+fn without_trailing_lines(text: &str) -> String {
+    format!("{}\n", text.trim_end())
+}
+
+/// Returns whether any doc comment in `text` starts with a requirement.
 fn has_requirement(text: &str) -> bool {
     let mut comments = text.lines().filter_map(|line| line.split_once("///"));
     comments.any(|(_, comment)| starts_with_requirement(comment))
 }
 
 /// Returns the patches that replace the items at `indices` with empty lines.
-fn remove(text: &str, items: &[Item], indices: &BTreeSet<usize>) -> Vec<Patch> {
+fn blank_out(text: &str, items: &[Item], indices: &BTreeSet<usize>) -> Vec<Patch> {
     let mut patches = Vec::new();
     for index in indices {
         let bytes = items[*index].bytes.clone();
@@ -177,8 +217,8 @@ fn remove(text: &str, items: &[Item], indices: &BTreeSet<usize>) -> Vec<Patch> {
     patches
 }
 
-/// Returns the indices of the items that have `role`, and of the helpers that they mention,
-/// directly or not.
+/// Returns the indices of the items that have `role`, and of the helpers that these items mention,
+/// directly or through other helpers.
 fn needed_by(items: &[Item], role: Role) -> BTreeSet<usize> {
     let mut needed = BTreeSet::new();
     let mut pending: Vec<usize> = (0..items.len()).collect();
@@ -188,9 +228,11 @@ fn needed_by(items: &[Item], role: Role) -> BTreeSet<usize> {
         if !needed.insert(index) {
             continue;
         }
-        for (other, item) in items.iter().enumerate() {
-            if item.role == Role::Helper && items[index].words.contains(&item.name) {
-                pending.push(other);
+
+        let mentioned = &items[index].identifiers;
+        for (other_index, other) in items.iter().enumerate() {
+            if other.role == Role::Helper && mentioned.contains(&other.name) {
+                pending.push(other_index);
             }
         }
     }
@@ -226,7 +268,7 @@ pub(crate) fn large() -> Range<u8> { small() }
     fn appending_a_draft_leaves_the_accepted_text_unchanged() {
         assert_eq!(split(ACCEPTED), None);
 
-        let (accepted, drafts) = split(&format!("{ACCEPTED}{DRAFT}")).unwrap();
+        let Split { accepted, drafts } = split(&format!("{ACCEPTED}{DRAFT}")).unwrap();
         assert_eq!(accepted.as_deref(), Some(ACCEPTED));
         assert_eq!(drafts.names, ["stacks"]);
         assert!(!drafts.text.contains("sorts"));
@@ -238,7 +280,7 @@ pub(crate) fn large() -> Range<u8> { small() }
         let text = format!("{DRAFT}{}", ACCEPTED.trim_start_matches("//! Checks."));
         let line_of = |text: &str, word| text.lines().position(|line| line.contains(word));
 
-        let (accepted, drafts) = split(&text).unwrap();
+        let Split { accepted, drafts } = split(&text).unwrap();
         let accepted = accepted.unwrap();
         assert_eq!(line_of(&accepted, "sorts"), line_of(&text, "sorts"));
         assert_eq!(
@@ -249,11 +291,11 @@ pub(crate) fn large() -> Range<u8> { small() }
 
     #[test]
     fn syntax_error_in_a_draft_spares_the_accepted_checks() {
-        assert_eq!(split(&format!("{DRAFT}{{")).unwrap().0, None);
+        assert_eq!(split(&format!("{DRAFT}{{")).unwrap().accepted, None);
 
         for broken in ["fn f() {", "fn f(\") {}", "fn f() -> u8"] {
             let text = format!("#[check]\n{broken}\n\n/// R1: counts.\n#[check]\nfn g() {{}}\n");
-            let accepted = split(&text).unwrap().0.unwrap();
+            let accepted = split(&text).unwrap().accepted.unwrap();
             assert_eq!(accepted.trim(), "/// R1: counts.\n#[check]\nfn g() {}");
         }
     }

@@ -8,13 +8,11 @@ use std::sync::{Arc, OnceLock};
 
 use walkdir::WalkDir;
 
-use super::drafts::{self, Drafts};
-use super::embedded::{Blob, Embedded};
 use super::file_path::join;
 use super::handout::{Damaged, Handout};
 use super::manifest::{self, CargoManifest, Manifest};
-use super::parts::{PARTS, is_ignored};
-use super::{Tree, defaults, lints, path_crates};
+use super::parts::is_ignored;
+use super::{Tree, path_crates};
 use moulinette_model::ids::ExerciseId;
 
 /// The folder of a checkout that holds the sample submissions.
@@ -23,28 +21,35 @@ pub const SAMPLES: &str = "tests/submissions";
 /// A larger file is assumed to be in the course by mistake.
 pub const MAX_FILE_BYTES: u64 = 16 << 20;
 
-/// The parts that a directory must have to be a course.
-const REQUIRED_PARTS: [&str; 3] = ["exercises", "reference", "rubrics"];
-
 /// The files of a course by path relative to its root, with `/` between folders.
 #[derive(Debug, Clone)]
 pub struct Course {
-    files: Tree,
+    pub(super) files: Tree,
     origin: Origin,
     /// The drafts that were taken out of `files`.
     pub(super) drafts: BTreeMap<ExerciseId, Drafts>,
     /// The files of `rubrics/` that were replaced, by path.
     replaced: BTreeMap<String, Replacement>,
+    /// The folders of the course's own crates that manifests depend on by path.
     path_crates: BTreeSet<String>,
     manifest: Arc<OnceLock<Option<CargoManifest>>>,
 }
 
-/// The record of a replaced rubric.
+/// The drafts of one exercise: the checks in its `checks.rs` that name no requirement.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Drafts {
+    /// The function name of each draft. Empty if a stray bracket or quote hides the names.
+    pub names: Vec<String>,
+    /// The text of `checks.rs` without the accepted checks. Each line keeps its number.
+    pub text: String,
+}
+
+/// A file of `rubrics/` that was replaced by a file from outside the course, as with `--rubrics`.
 #[derive(Debug, Clone)]
 struct Replacement {
     /// The real path of the file that is used.
     source: PathBuf,
-    /// The course's own text.
+    /// The text that the course itself has for the file.
     original: String,
 }
 
@@ -91,7 +96,8 @@ pub enum CourseError {
 }
 
 impl Course {
-    fn new(files: Tree, origin: Origin) -> Self {
+    /// Wraps `files` as they are. The module `loading` has the constructors that complete them.
+    pub(super) fn new(files: Tree, origin: Origin) -> Self {
         Self {
             path_crates: path_crates::find(&files),
             manifest: Arc::default(),
@@ -100,66 +106,6 @@ impl Course {
             drafts: BTreeMap::new(),
             replaced: BTreeMap::new(),
         }
-    }
-
-    /// Returns the course that a program was built with. It may have no exercises.
-    pub fn embedded(embedded: Embedded) -> Self {
-        let mut files = Tree::new();
-        for (path, bytes) in embedded.runtimes.files().chain(embedded.course.files()) {
-            files.insert(path.to_owned(), Cow::Borrowed(bytes));
-        }
-
-        Self::without_drafts(files, Origin::Embedded)
-    }
-
-    /// Reads a course from a directory, and supplies the optional files that it leaves out.
-    /// `runtimes` are used unless the directory has its own.
-    pub fn read(root: &Path, runtimes: Blob) -> Result<Self, CourseError> {
-        let mut files = Tree::new();
-        for part in PARTS {
-            let path = root.join(part);
-            if path.exists() {
-                files.append(&mut read_tree(root, &path)?);
-            } else if REQUIRED_PARTS.contains(part) {
-                return Err(CourseError::NotACourse(root.to_owned(), part));
-            }
-        }
-        for name in lints::ROOT_FILES {
-            let path = root.join(name);
-            if path.is_file() {
-                files.append(&mut read_tree(root, &path)?);
-            }
-        }
-        read_path_crates(root, &mut files)?;
-
-        if !root.join("grader/runner").exists() {
-            defaults::add_runtimes(&mut files, runtimes);
-        }
-
-        Ok(Self::without_drafts(
-            files,
-            Origin::Directory(root.to_owned()),
-        ))
-    }
-
-    /// Sets the drafts in the author's `files` aside, and supplies the optional files.
-    fn without_drafts(mut files: Tree, origin: Origin) -> Self {
-        let drafts = drafts::take(&mut files);
-        defaults::add_exercise_files(&mut files);
-        Self {
-            drafts,
-            ..Self::new(files, origin)
-        }
-    }
-
-    /// Returns a course whose hidden checks are the [drafts] of this one. It must never be used
-    /// for marks.
-    #[must_use]
-    pub fn with_drafts(&self) -> Self {
-        let mut course = self.clone();
-        drafts::put_back(&mut course.files, &self.drafts);
-        defaults::add_exercise_files(&mut course.files);
-        course
     }
 
     /// Reads the public part of a course from a handout.
@@ -192,18 +138,6 @@ impl Course {
         Ok(self)
     }
 
-    /// Returns whether the exercise has hidden checks or budgets, and so needs a judge and a
-    /// runner.
-    pub fn has_judge(&self, id: &ExerciseId) -> bool {
-        defaults::needs_judge(&self.files, id)
-    }
-
-    /// Returns whether the exercise has hidden checks. The default judge only measures budgets.
-    pub fn has_hidden_checks(&self, id: &ExerciseId) -> bool {
-        let judge = self.text(&format!("exercises/{id}/judge.rs"));
-        self.has_judge(id) && judge.is_none_or(|text| text != defaults::judge(id))
-    }
-
     /// Returns the folders of the course's own crates that manifests depend on by path.
     pub fn path_crates(&self) -> impl Iterator<Item = &str> {
         self.path_crates.iter().map(String::as_str)
@@ -232,7 +166,8 @@ impl Course {
         self.below(SAMPLES).next().is_some()
     }
 
-    /// Replaces files of `rubrics/` with those in `directory`.
+    /// Replaces files of `rubrics/` with the TOML files of the same names in `directory`. Fails if
+    /// `directory` has no such file, or has a TOML file that matches no rubric.
     pub fn with_rubrics(mut self, directory: &Path) -> Result<Self, CourseError> {
         let mut edited = read_tree(directory, directory)?;
         edited.retain(|name, _| name.ends_with(".toml") && !name.contains('/'));
@@ -255,8 +190,8 @@ impl Course {
         Ok(self)
     }
 
-    /// Replaces the file `name` of `rubrics/` with the `text` of `source`, unless it is replaced
-    /// already.
+    /// Replaces the file `name` of `rubrics/` with `text`, which was read from the path `source`. Does
+    /// nothing if that file has been replaced already.
     pub fn offer_rubric(&mut self, name: &str, text: &str, source: PathBuf) {
         if self.has_replaced_rubric(name) {
             return;
@@ -273,7 +208,8 @@ impl Course {
         self.replaced.contains_key(&format!("rubrics/{name}"))
     }
 
-    /// Returns the course's own text of the file `name` of `rubrics/`, or else an empty one.
+    /// Returns the text that the file `name` of `rubrics/` had before any replacement. The text is
+    /// empty if the course has no such file.
     pub fn original_rubric(&self, name: &str) -> Cow<'_, str> {
         let path = format!("rubrics/{name}");
         match self.replaced.get(&path) {
@@ -371,34 +307,6 @@ pub fn hash_file(hasher: &mut blake3::Hasher, path: &str, bytes: &[u8]) {
 /// Removes `folder` from the start of a `path` below it.
 fn relative_to<'a>(folder: &str, path: &'a str) -> &'a str {
     &path[folder.trim_end_matches('/').len() + 1..]
-}
-
-/// Adds the crates that the manifests in `files` depend on by path, directly or not.
-fn read_path_crates(root: &Path, files: &mut Tree) -> Result<(), CourseError> {
-    // The manifest of a crate that was just read may lead to further ones.
-    loop {
-        let folders = path_crates::find(files);
-        let Some(unread) = folders
-            .into_iter()
-            .find(|folder| !has_manifest(files, folder))
-        else {
-            return Ok(());
-        };
-
-        let is_inside_course = !unread.is_empty() && !unread.starts_with(['/', '.']);
-        let path = root.join(&unread);
-        if is_inside_course && path.is_dir() {
-            files.append(&mut read_tree(root, &path)?);
-        }
-
-        if !has_manifest(files, &unread) {
-            return Err(CourseError::PathCrate(root.to_owned(), unread));
-        }
-    }
-}
-
-fn has_manifest(files: &Tree, folder: &str) -> bool {
-    files.contains_key(&format!("{folder}/Cargo.toml"))
 }
 
 /// Reads the files at or below `path`, keyed by their path relative to `root`.

@@ -1,4 +1,4 @@
-//! Opens a handout and checks its integrity. The `handout` module writes one.
+//! Opens a handout and checks its integrity. The crate `authoring` writes handouts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::MetadataExt;
@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
-use crate::catalog::Parts;
+use crate::assignment_part::Parts;
 use moulinette_host::{cache, glibc};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::ExerciseId;
@@ -25,7 +25,7 @@ pub const INDEX_DIGEST: &str = "handout.json.blake3";
 pub struct HandoutIndex {
     /// The output of `rustc -vV` for the compiler that built the libraries.
     pub toolchain: String,
-    /// The oldest glibc that loads its programs and procedural macros.
+    /// The oldest glibc that loads the handout's programs and procedural macros.
     pub glibc: glibc::Version,
     /// The key of the instructor's kit.
     pub kit_key: String,
@@ -50,10 +50,11 @@ pub struct Options {
     pub secret_tests: bool,
 }
 
-/// The facts about an exercise that are otherwise derived from its private files.
+/// The facts about an exercise that a handout must store, because it lacks the private files from
+/// which they are derived.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublishedExercise {
-    /// The digest of everything that its verdicts depend on.
+    /// The digest of everything that the exercise's verdicts depend on.
     pub key: String,
     /// The checks that the handout runs.
     pub checks: Vec<CheckInfo>,
@@ -61,7 +62,8 @@ pub struct PublishedExercise {
     pub omitted_tests: usize,
     /// Whether the official mark counts hidden checks or budgets.
     pub is_judged: bool,
-    /// The assignments whose tests were published, if some count only a part of the exercise.
+    /// The part of the exercise that each published assignment counts. Empty if all assignments count
+    /// the whole exercise.
     #[serde(default, skip_serializing_if = "Parts::is_empty")]
     pub parts: Parts,
     /// The public items whose type differs between the starter and the reference.

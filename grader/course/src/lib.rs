@@ -24,6 +24,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+mod assignment_part;
 pub mod cargo_config;
 pub mod cases;
 pub mod catalog;
@@ -34,6 +35,7 @@ pub mod diagnostic;
 pub mod discovery;
 pub mod drafts;
 pub mod embedded;
+mod exercise_key;
 pub mod extracted;
 pub mod file_path;
 pub mod file_use;
@@ -42,6 +44,7 @@ pub mod handout;
 pub mod item_path;
 pub mod lints;
 pub mod listing;
+mod loading;
 pub mod manifest;
 pub mod module_tree;
 mod parts;

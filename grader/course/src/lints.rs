@@ -13,7 +13,8 @@ use moulinette_model::language::Language;
 use moulinette_model::lint::{Lint, Tool};
 use moulinette_model::locale;
 
-/// The settings files that the root of a course may have. Each tool accepts two names.
+/// The settings files of clippy and rustfmt that the root of a course may have. Each tool accepts its
+/// file with or without a leading dot.
 pub(crate) const ROOT_FILES: [&str; 4] = [
     "clippy.toml",
     ".clippy.toml",
@@ -28,7 +29,8 @@ pub const DISALLOWING_LINTS: [&str; 3] = [
     "disallowed_macros",
 ];
 
-/// Returns the lints of an exercise: those of the course that it does not replace, then its `own`.
+/// Returns all lints of an exercise: the lints `of_course`, followed by the exercise's `own` lints. An
+/// own lint replaces a lint of the course that has the same ID.
 pub(crate) fn combine(of_course: &[Lint], own: &[Lint]) -> Vec<Lint> {
     let mut lints = of_course.to_vec();
     lints.retain(|lint| own.iter().all(|other| other.id != lint.id));
@@ -36,15 +38,15 @@ pub(crate) fn combine(of_course: &[Lint], own: &[Lint]) -> Vec<Lint> {
     lints
 }
 
-/// Returns the check of a lint.
+/// Returns the description of the check that runs `lint`. Its summary is in English.
 pub(crate) fn to_check(lint: &Lint) -> CheckInfo {
     let summary = locale::with(Language::English, || lint.describe());
     let requirements = Vec::from_iter(lint.requirement.clone());
     CheckInfo::new(lint.check_id(), requirements, summary)
 }
 
-/// Returns the tools that any exercise needs. Invalid files are skipped, so this works on a course
-/// that has no catalog yet.
+/// Returns the tools, such as clippy, that any lint of the course needs. Invalid files are skipped, so
+/// this also works on a course whose catalog cannot be read.
 pub fn needed_tools(course: &Course) -> BTreeSet<Tool> {
     #[derive(Deserialize)]
     struct File {
@@ -67,7 +69,8 @@ pub fn needed_tools(course: &Course) -> BTreeSet<Tool> {
     tools
 }
 
-/// Returns the path of the settings of `tool` for an exercise, if the course has any.
+/// Returns the path of the settings file of `tool`, such as `clippy.toml`, that applies to the
+/// exercise `id`. A file in the exercise's folders wins over a file in the root of the course.
 pub fn settings_path(course: &Course, id: &ExerciseId, tool: Tool) -> Option<String> {
     let name = tool.settings_file();
     let candidates = [
@@ -82,13 +85,14 @@ pub fn settings_path(course: &Course, id: &ExerciseId, tool: Tool) -> Option<Str
         .find(|path| course.bytes(path).is_some())
 }
 
-/// Returns the text of those settings, which is empty if there are none.
+/// Returns the text of the settings file of `tool` for the exercise `id`. The text is empty if the
+/// course has no such file.
 pub fn settings(course: &Course, id: &ExerciseId, tool: Tool) -> String {
     let text = settings_path(course, id, tool).and_then(|path| course.text(&path));
     text.unwrap_or_default().into_owned()
 }
 
-/// Requires the settings of the tools that `lints` need to be TOML.
+/// Fails if a tool that one of the `lints` needs has a settings file that is not valid TOML.
 pub(crate) fn validate_settings(
     course: &Course,
     id: &ExerciseId,
@@ -110,9 +114,11 @@ pub(crate) fn validate_settings(
     Ok(())
 }
 
-/// Returns a clippy.toml that has the course's `settings` and disallows the `paths`.
+/// Returns the text of a clippy.toml that extends the course's `settings`, so that clippy reports every
+/// use of the forbidden `paths`.
 ///
-/// A path does not tell which kind of item it names, so each goes into all three lists.
+/// A path does not tell which kind of item it names, so each path goes into the lists of all three
+/// [`DISALLOWING_LINTS`].
 pub fn disallow(settings: &str, paths: &[String]) -> String {
     if paths.is_empty() {
         return settings.to_owned();
@@ -133,7 +139,7 @@ pub fn disallow(settings: &str, paths: &[String]) -> String {
     table.to_string()
 }
 
-/// Returns a forbidden `path` as clippy wants it, with the name of the exercise's crate for `crate`.
+/// Replaces a leading `crate::` in a forbidden `path` with `crate_name`, since clippy needs the name.
 pub fn absolute_path(path: &str, crate_name: &str) -> String {
     match path.strip_prefix("crate::") {
         Some(rest) => format!("{crate_name}::{rest}"),
@@ -141,7 +147,7 @@ pub fn absolute_path(path: &str, crate_name: &str) -> String {
     }
 }
 
-/// Returns the name of a lint or group of clippy without `clippy::`, and with `_` for `-`.
+/// Normalises the name of a clippy lint or group: `clippy::needless-return` becomes `needless_return`.
 pub fn clippy_name(written: &str) -> String {
     written.trim_start_matches("clippy::").replace('-', "_")
 }

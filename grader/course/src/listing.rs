@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Course;
 use super::cases::Answer;
-use super::catalog::exercise_key;
+use super::exercise_key::exercise_key;
 use super::extracted::{Example, UnitTests};
 use super::file_use::FileUse;
 use moulinette_model::ids::{CheckId, ExerciseId};

@@ -19,7 +19,8 @@ pub fn blank(text: &str) -> String {
         .collect()
 }
 
-/// Returns `front` and `back`, separated by as many newlines as `text` contains.
+/// Returns a replacement for `text` that keeps the line numbers of the code after it: `front`, then
+/// as many newlines as `text` contains, then `back`.
 pub fn instead(text: &str, front: &str, back: &str) -> String {
     let lines: String = text.chars().filter(|c| *c == '\n').collect();
     format!("{front}{lines}{back}")

@@ -1,24 +1,24 @@
-//! The names of the files in a folder of cases.
+//! Tells from a file's path which case the file belongs to, and what role it has there.
 
-/// The folders whose cases students never get. The first is the name that programming contests use.
-/// The others are too easily taken for it.
+/// The names of the folders whose cases students never get. Programming contests use `secret`. An
+/// instructor who writes `hidden` or `private` means the same, and must not publish cases by mistake.
 const SECRET_FOLDERS: [&str; 3] = ["secret", "hidden", "private"];
 
-/// The part that a file plays in its case.
+/// The purpose of a file within its case.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role<'a> {
     /// Standard input: `NAME.stdin`, or `NAME.in` as in contests.
     Input,
     /// The expected output: `NAME.stdout`, or `NAME.out` or `NAME.ans` as in contests.
     Output,
-    /// `NAME.toml`.
+    /// The settings, such as the arguments: `NAME.toml`.
     Settings,
     /// A file in the folder `NAME.in`, with its path in the program's working directory.
     Data(&'a str),
 }
 
-/// Returns the name of the case that the file at `path` in a folder of cases belongs to, and its
-/// role. Returns `None` if it belongs to none.
+/// Returns the name of the case that a file belongs to, and the file's role. `path` is relative to the
+/// folder of cases. Returns `None` if the file belongs to no case.
 pub fn classify(path: &str) -> Option<(&str, Role<'_>)> {
     if let Some((name, inner)) = path.split_once(".in/") {
         return Some((name, Role::Data(inner)));

@@ -1,4 +1,4 @@
-//! Parses the `NAME.toml` of a case. Its keys are some of those of the crate trycmd.
+//! Parses the `NAME.toml` of a case. The keys are a subset of the keys of the crate trycmd.
 
 use serde::Deserialize;
 
@@ -32,8 +32,10 @@ enum Args {
     Line(String),
 }
 
-/// Gives `case` the settings of its file, which messages call `label`, or else the defaults. It must
-/// run one of the `programs`.
+/// Parses the `NAME.toml` of `case`, and stores the settings in `case`. A case without that file gets
+/// the defaults.
+///
+/// `label` is the path of the file in messages. The case must run one of the `programs`.
 pub(super) fn apply(case: &mut Case, label: &str, programs: &[&str]) -> Result<(), Diagnostic> {
     let text = match case.file(Role::Settings) {
         Some((_, bytes)) => String::from_utf8_lossy(bytes).into_owned(),
@@ -52,6 +54,7 @@ pub(super) fn apply(case: &mut Case, label: &str, programs: &[&str]) -> Result<(
     Ok(())
 }
 
+/// Returns the program that `bin` names. The key may be left out if there is only one program.
 fn choose_program(bin: Option<Bin>, label: &str, programs: &[&str]) -> Result<String, Diagnostic> {
     let message = match (bin, programs) {
         (None, [only]) => return Ok((*only).to_owned()),
@@ -64,6 +67,7 @@ fn choose_program(bin: Option<Bin>, label: &str, programs: &[&str]) -> Result<St
     Err(Diagnostic::about(label, message, remedy))
 }
 
+/// Returns the arguments as a list. A string is split at whitespace, and must not contain quotes.
 fn split_args(args: Option<Args>, label: &str) -> Result<Vec<String>, Diagnostic> {
     let words = match args {
         None => Vec::new(),

@@ -1,34 +1,13 @@
-//! Assignments that count only some tests of an exercise, as when one crate grows over the term.
+//! Reduces a catalog to the checks that an assignment counts.
 //!
-//! A [`Package`] is read whole, with the [`Part`] that each assignment has of it. Selecting an
-//! assignment removes all other checks, so that no later stage needs to know of parts.
+//! A [`Package`] is read whole, together with the [part](super::Part) that each assignment counts.
+//! Selecting an assignment removes all other checks, so that no later stage needs to know of parts.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use serde::{Deserialize, Serialize};
-
-use super::{Catalog, Package};
-use crate::diagnostic::Diagnostic;
-use crate::suite::Places;
-use crate::{Course, config};
-use moulinette_model::check::CheckInfo;
+use super::Catalog;
+use super::package::{Package, is_divided};
 use moulinette_model::ids::{CheckId, ExerciseId};
-use moulinette_model::rules::{Assignment, CourseRules};
-
-/// The most places that the remedy for an unknown one names.
-const MAX_SUGGESTED: usize = 20;
-
-/// The share of an exercise that one assignment counts.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Part {
-    /// The entries of its `tests`, as they are written. Empty if it counts the whole exercise.
-    pub tests: Vec<String>,
-    /// The checks that they select.
-    pub checks: BTreeSet<CheckId>,
-}
-
-/// The parts of an exercise, by the name of their assignment.
-pub type Parts = BTreeMap<String, Part>;
 
 /// The reason why a catalog cannot be reduced to an assignment.
 #[derive(Debug, thiserror::Error)]
@@ -47,6 +26,7 @@ impl Catalog {
         self.retain_assignments(&[name])?;
         self.rules.selected_assignment = Some(name.to_owned());
 
+        // If a student uploads a loose file, these folders tell where in the crate it belongs.
         for package in self.packages.values_mut() {
             let part = package.parts.get(name);
             if part.is_some_and(|part| !part.tests.is_empty()) {
@@ -71,21 +51,21 @@ impl Catalog {
         Ok(())
     }
 
-    /// Returns whether an exercise lacks checks that the assignment `name` counts, because they
-    /// were removed or not published.
+    /// Returns whether any exercise lacks checks that the assignment `name` counts. That happens if
+    /// the checks were removed from the catalog, or were not published in the handout.
     pub fn lacks_tests_of(&self, name: &str) -> bool {
         let Some(assignment) = self.rules.assignment(name) else {
             return false;
         };
         self.packages.iter().any(|(id, package)| {
-            let has_part = assignment.exercises.contains(id) && is_divided(id, &self.rules);
-            has_part && !package.parts.contains_key(name)
+            let needs_part = assignment.exercises.contains(id) && is_divided(id, &self.rules);
+            needs_part && !package.parts.contains_key(name)
         })
     }
 }
 
 impl Package {
-    /// Returns the exercise as the assignment `name` grades it.
+    /// Returns a copy of the package with only the checks that the assignment `name` counts.
     pub fn part(&self, name: &str) -> Result<Self, PartError> {
         let counted = self.checks_of(&[name]);
         let mut package = self.clone();
@@ -93,7 +73,7 @@ impl Package {
         Ok(package)
     }
 
-    /// Returns whether the exercise is divided, and one of the named assignments has a part of it.
+    /// Returns whether [`Package::parts`] has an entry for any of the named assignments.
     pub(super) fn has_part_in(&self, names: &[&str]) -> bool {
         names.iter().any(|name| self.parts.contains_key(*name))
     }
@@ -104,7 +84,8 @@ impl Package {
         parts.flat_map(|part| part.checks.clone()).collect()
     }
 
-    /// Removes the other checks with their code, and scales the rubric to those that are kept.
+    /// Removes each check for which `is_kept` is false, together with its test code. The rubric is
+    /// scaled so that the remaining checks give full points.
     pub(super) fn retain_checks(
         &mut self,
         is_kept: impl Fn(&CheckId) -> bool,
@@ -115,10 +96,12 @@ impl Package {
             return Ok(());
         }
 
-        // A handout has no check of an assignment whose tests are all secret.
+        // If all tests of an assignment are secret, a handout has none of its checks. The handout can
+        // then only tell students whether their code compiles.
         let is_all_secret = self.is_published && dropped.len() == self.checks.len();
 
         self.suite.cut_tests(&dropped);
+        // Forget each part that has lost a check, so that it cannot be selected later.
         self.parts
             .retain(|_, part| dropped.iter().all(|id| !part.checks.contains(id)));
         self.drop_checks(&dropped);
@@ -131,119 +114,4 @@ impl Package {
         }
         Ok(())
     }
-}
-
-/// Returns whether any assignment counts only some tests of the exercise.
-fn is_divided(id: &ExerciseId, rules: &CourseRules) -> bool {
-    let mut assignments = rules.assignments.iter();
-    assignments.any(|assignment| assignment.tests.contains_key(id))
-}
-
-/// Returns the part of `package` that each of its assignments counts, or none if all count it whole.
-///
-/// # Errors
-///
-/// Reports each entry of `tests` that selects nothing, and each part without points.
-pub(super) fn read_parts(
-    course: &Course,
-    package: &Package,
-    rules: &CourseRules,
-) -> Result<Parts, Vec<Diagnostic>> {
-    let id = &package.exercise.id;
-    if !is_divided(id, rules) {
-        return Ok(Parts::new());
-    }
-
-    let places = package.suite.places();
-    let mut parts = Parts::new();
-    let mut problems = Vec::new();
-    for (index, assignment) in rules.assignments.iter().enumerate() {
-        if !assignment.exercises.contains(id) {
-            continue;
-        }
-
-        let mut report = |entry: Option<usize>, message: String, remedy: &str| {
-            let suffix = entry.map(|entry| format!(".{entry}")).unwrap_or_default();
-            let key = format!("assignment.{index}.tests.{id}{suffix}");
-            problems.extend(config::report_in_course(course, &key, &message, remedy));
-        };
-        let part = read_part(assignment, package, &places, &mut report);
-        parts.insert(assignment.name.clone(), part);
-    }
-
-    if problems.is_empty() {
-        Ok(parts)
-    } else {
-        Err(problems)
-    }
-}
-
-/// Resolves the `tests` of one assignment. `report` takes the index of the entry at fault, if one
-/// is, the problem and its remedy.
-fn read_part(
-    assignment: &Assignment,
-    package: &Package,
-    places: &Places,
-    report: &mut dyn FnMut(Option<usize>, String, &str),
-) -> Part {
-    let id = &package.exercise.id;
-    let all: BTreeSet<CheckId> = package.checks.iter().map(|it| it.id.clone()).collect();
-    let Some(entries) = assignment.tests.get(id) else {
-        return Part {
-            tests: Vec::new(),
-            checks: all,
-        };
-    };
-
-    let mut checks = BTreeSet::new();
-    for (index, entry) in entries.iter().enumerate() {
-        let selected = select(entry, places, &package.checks);
-        if selected.is_empty() {
-            let message = format!("`{entry}` selects no graded test of {id}");
-            report(Some(index), message, &suggest(entry, places, package));
-        }
-        checks.extend(selected);
-    }
-
-    let others = Vec::from_iter(&all - &checks);
-    if !checks.is_empty() && package.rubric.without(&others).is_none() {
-        let remedy = "select a test that is neither voided nor a bonus";
-        report(None, "these tests carry no points".to_owned(), remedy);
-    }
-    Part {
-        tests: entries.clone(),
-        checks,
-    }
-}
-
-/// Returns the checks that `entry` names: as a place, or else as a selector of a rubric.
-fn select(entry: &str, places: &Places, checks: &[CheckInfo]) -> BTreeSet<CheckId> {
-    let place = entry
-        .trim_start_matches("./")
-        .trim_start_matches("crate::")
-        .trim_end_matches('/');
-    if let Some(tests) = places.get(place) {
-        return tests.clone();
-    }
-
-    let selected = checks.iter().filter(|check| config::selects(entry, check));
-    selected.map(|check| check.id.clone()).collect()
-}
-
-/// Returns the remedy for an `entry` that selects nothing.
-fn suggest(entry: &str, places: &Places, package: &Package) -> String {
-    // The start of the path is missing, as in `week2.rs` for `tests/week2.rs`.
-    let endings = [format!("/{entry}"), format!("::{entry}")];
-    let is_completion = |place: &&String| endings.iter().any(|ending| place.ends_with(ending));
-    if let Some(place) = places.keys().find(is_completion) {
-        return format!("did you mean `{place}`?");
-    }
-
-    let groups = Vec::from_iter(package.suite.groups().into_iter().take(MAX_SUGGESTED));
-    let fallback = if groups.is_empty() {
-        "name a file or module with tests, or a check".to_owned()
-    } else {
-        format!("name a file or module, such as `{}`", groups.join("`, `"))
-    };
-    config::suggest(entry, places.keys(), &fallback)
 }

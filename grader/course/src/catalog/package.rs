@@ -4,10 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::Invalid;
-use super::assignments::{Parts, read_parts};
 use super::inputs::{required_text, to_diagnostics, workspace_crates};
-use super::key::{exercise_key, lint_key, package_key, subset_key};
+use super::key::{lint_key, package_key, subset_key};
+use crate::assignment_part::Parts;
 use crate::diagnostic::Diagnostic;
+use crate::exercise_key::exercise_key;
 use crate::listing::Listing;
 use crate::suite::{Suite, Test};
 use crate::{Course, checks, config, discovery, lints, skeleton};
@@ -19,6 +20,12 @@ use moulinette_model::rubric::Rubric;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::starter::Starter;
 
+mod check_list;
+mod parts;
+
+use check_list::{list_checks, read_hidden_checks};
+pub(super) use parts::is_divided;
+
 /// The length of [`Package::rubric_digest`], in hexadecimal digits.
 const RUBRIC_DIGEST_DIGITS: usize = 32;
 
@@ -27,7 +34,7 @@ const RUBRIC_DIGEST_DIGITS: usize = 32;
 pub struct Package {
     /// The contents of exercise.toml.
     pub exercise: Exercise,
-    /// Its checks: public ones, hidden ones, budgets, lints, each in the order of its file.
+    /// All checks of the exercise: public checks, hidden checks, budgets and then lints.
     pub checks: Vec<CheckInfo>,
     /// The public checks.
     pub suite: Suite,
@@ -35,27 +42,30 @@ pub struct Package {
     pub driver: Vec<(String, String)>,
     /// The text of workload.rs, if the exercise has budgets.
     pub workload: Option<String>,
-    /// A digest of everything that its verdicts depend on.
+    /// A digest of everything that the exercise's verdicts depend on. Results are cached under it.
     pub key: String,
-    /// Its rubric.
+    /// The exercise's rubric.
     pub rubric: Rubric,
     /// A digest of the rubric's text.
     pub rubric_digest: String,
-    /// The share of each assignment whose checks it has. Empty if all count the whole exercise.
+    /// The part of the exercise that each assignment counts. An assignment is missing if some of its
+    /// checks were removed. Empty if all assignments count the whole exercise.
     pub parts: Parts,
-    /// Whether it was read from a handout.
+    /// Whether the package was read from a handout.
     pub(super) is_published: bool,
 }
 
 impl Package {
-    /// Returns whether every check but the lints names a requirement. `verify` holds such an exercise to the
-    /// rules for new exercises. An adopted one keeps its starter and its reference as they are.
+    /// Returns whether every check other than the lints names a requirement.
+    ///
+    /// `verify` applies stricter rules to such an exercise. An adopted exercise has tests without
+    /// requirements, and may keep its starter and its reference as they are.
     pub fn is_specified(&self) -> bool {
         let mut checks = self.checks.iter();
         checks.all(|check| !check.requirements.is_empty() || check.id.kind() == CheckKind::Lint)
     }
 
-    /// Returns the lints that are among its checks.
+    /// Returns the exercise's lints, without those whose check was removed from the package.
     pub fn lints(&self) -> impl Iterator<Item = &Lint> {
         self.exercise.lints.iter().filter(|lint| {
             let id = lint.check_id();
@@ -63,8 +73,8 @@ impl Package {
         })
     }
 
-    /// Reads as much of an exercise as it takes to list its tests. The package has no checks, and
-    /// a placeholder for a rubric.
+    /// Reads only the files that are needed to compile an exercise's tests and list them. The returned
+    /// package has no checks, and its rubric is a placeholder.
     pub fn unlisted(course: &Course, id: &ExerciseId) -> Result<Self, Invalid> {
         let crates = workspace_crates(course).map_err(Invalid)?;
         let mut exercise = read_settings(course, id, &crates).map_err(Invalid)?;
@@ -98,7 +108,7 @@ impl Package {
         package
     }
 
-    /// Returns a copy whose only checks are the exercise's drafts. `course` comes from
+    /// Returns a copy whose only checks are the exercise's drafts. `course` must come from
     /// [`Course::with_drafts`]. The rubric does not apply to the copy.
     pub fn drafts(&self, course: &Course) -> Result<Self, Invalid> {
         let id = &self.exercise.id;
@@ -124,24 +134,19 @@ impl Package {
         let mut exercise = read_settings(course, id, crates)?;
         let (suite, public_checks) =
             Suite::read(course, &exercise).map_err(|problem| vec![problem])?;
-        exercise.programs = list_programs(&suite);
-        exercise.tests.has_cases = suite.has_cases;
-        let used = &suite.listing.files;
-        exercise.tests.data.extend(used.of_tests());
-        exercise.tests.own_files = used.solution.union(&suite.work).cloned().collect();
+        add_facts_of_suite(&mut exercise, &suite);
 
         exercise.lints = lints::combine(&rules.lints, &exercise.lints);
         lints::validate_settings(course, id, &exercise.lints).map_err(|problem| vec![problem])?;
 
-        // A handout, the course as packaged for students, lacks the sources of hidden checks. Its
-        // manifest stores what is otherwise computed from them: the list of checks, and the key (a
-        // digest) under which results are cached.
+        // A handout lacks the sources of hidden checks. Its index stores what is otherwise computed
+        // from those sources: the list of checks, the key of cached results, and the parts.
         let published = course
             .handout()
             .and_then(|handout| handout.index.exercises.get(id));
         let checks = match published {
             Some(published) => {
-                // A handout may leave out budgets (performance checks). Drop their settings too.
+                // A handout may leave out budgets. Drop their settings too.
                 retain_listed_budgets(&mut exercise, &published.checks);
                 published.checks.clone()
             }
@@ -152,45 +157,24 @@ impl Package {
             None => lint_key(package_key(course, id, &suite), course, &exercise),
         };
 
-        let rubric_path = format!("rubrics/{id}.toml");
-        let rubric_text = required_text(course, &rubric_path)?;
-        let rubric = config::rubric(
-            &course.label(&rubric_path),
-            &rubric_text,
-            id,
-            &checks,
-            rules,
-        )
-        .map_err(|problems| explain_skipped(problems, &exercise))?;
-        let rubric_digest =
-            blake3::hash(rubric_text.as_bytes()).to_hex()[..RUBRIC_DIGEST_DIGITS].to_owned();
-
-        // The driver calls the submission for hidden checks, and the workload does so for budgets.
-        let driver = read_driver(course, id)?;
-        let workload = if exercise.budgets.is_empty() {
-            None
-        } else {
-            Some(required_text(
-                course,
-                &format!("exercises/{id}/workload.rs"),
-            )?)
-        };
+        let (rubric, rubric_digest) = read_rubric(course, &exercise, &checks, rules)?;
 
         let mut package = Self {
+            driver: read_driver(course, id)?,
+            workload: read_workload(course, &exercise)?,
             exercise,
             checks,
             suite,
-            driver,
-            workload,
             key,
             rubric,
             rubric_digest,
             parts: Parts::new(),
             is_published: published.is_some(),
         };
+        // The parts come last, because they are selected from the package's checks.
         package.parts = match published {
             Some(published) => published.parts.clone(),
-            None => read_parts(course, &package, rules)?,
+            None => parts::read(course, &package, rules)?,
         };
         Ok(package)
     }
@@ -229,7 +213,8 @@ impl Package {
         Ok(())
     }
 
-    /// Removes checks, and the settings of the budgets among them. The caller scales the rubric.
+    /// Removes the `dropped` checks, and the settings of any budget among them. The caller must scale
+    /// the rubric.
     pub(super) fn drop_checks(&mut self, dropped: &[CheckId]) {
         self.checks.retain(|check| !dropped.contains(&check.id));
 
@@ -281,6 +266,47 @@ fn read_settings(
     Ok(exercise)
 }
 
+/// Adds to `exercise` the settings that follow from its tests: its programs, whether it has cases,
+/// and the files that the tests and the solution use.
+fn add_facts_of_suite(exercise: &mut Exercise, suite: &Suite) {
+    exercise.programs = list_programs(suite);
+    exercise.tests.has_cases = suite.has_cases;
+
+    let used = &suite.listing.files;
+    exercise.tests.data.extend(used.of_tests());
+    exercise.tests.own_files = used.solution.union(&suite.work).cloned().collect();
+}
+
+/// Reads the rubric that distributes points over the `checks` of `exercise`. Also returns a digest of
+/// the rubric's text.
+fn read_rubric(
+    course: &Course,
+    exercise: &Exercise,
+    checks: &[CheckInfo],
+    rules: &CourseRules,
+) -> Result<(Rubric, String), Vec<Diagnostic>> {
+    let id = &exercise.id;
+    let path = format!("rubrics/{id}.toml");
+    let text = required_text(course, &path)?;
+
+    let label = course.label(&path);
+    let skipped = Vec::from_iter(exercise.tests.skip.keys().cloned());
+    let rubric = config::rubric_with_skipped(&label, &text, id, checks, &skipped, rules)?;
+
+    let digest = blake3::hash(text.as_bytes()).to_hex()[..RUBRIC_DIGEST_DIGITS].to_owned();
+    Ok((rubric, digest))
+}
+
+/// Returns the text of workload.rs, or `None` if the exercise has no budgets.
+fn read_workload(course: &Course, exercise: &Exercise) -> Result<Option<String>, Vec<Diagnostic>> {
+    if exercise.budgets.is_empty() {
+        return Ok(None);
+    }
+    let path = format!("exercises/{}/workload.rs", exercise.id);
+    required_text(course, &path).map(Some)
+}
+
+/// Returns the files of `templates/ID`, with the course's manifest if the starter may inherit from it.
 fn read_starter(course: &Course, id: &ExerciseId) -> Starter {
     let folder = format!("templates/{id}/");
     let mut files = BTreeMap::new();
@@ -309,7 +335,7 @@ fn list_programs(suite: &Suite) -> Vec<Program> {
     programs
 }
 
-/// Returns the rubric of a new exercise, for one invented check.
+/// Returns a valid rubric for a package that has no checks yet. The rubric has one invented check.
 fn placeholder_rubric(id: &ExerciseId) -> Result<Rubric, Vec<Diagnostic>> {
     let check_id = CheckId::new(CheckKind::Spec, "any");
     let check = CheckInfo::new(check_id, Vec::new(), String::new());
@@ -330,116 +356,7 @@ fn retain_listed_budgets(exercise: &mut Exercise, checks: &[CheckInfo]) {
     });
 }
 
-/// Returns all checks of an exercise: the `public` ones, the hidden ones, budgets and lints.
-fn list_checks(
-    course: &Course,
-    exercise: &Exercise,
-    public: Vec<CheckInfo>,
-) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
-    let mut checks = public;
-    if course.has_hidden_checks(&exercise.id) {
-        checks.extend(read_hidden_checks(course, &exercise.id)?);
-    }
-
-    for budget in &exercise.budgets {
-        let id = CheckId::new(CheckKind::Budget, budget.id.clone());
-        let requirements = vec![budget.requirement.clone()];
-        checks.push(CheckInfo::new(id, requirements, String::new()));
-    }
-    checks.extend(exercise.lints.iter().map(lints::to_check));
-
-    mark_api_requirements(exercise, &mut checks);
-    link_invariants(course, exercise, &mut checks)?;
-    Ok(checks)
-}
-
-/// Records in each check the extensions that no check names first. Such a requirement only lists
-/// items, and the checks that call them name it in order to be dropped along with it.
-///
-/// This needs all checks, which a handout or a scorecard may not have.
-fn mark_api_requirements(exercise: &Exercise, checks: &mut [CheckInfo]) {
-    for requirement in &exercise.requirements {
-        let id = &requirement.id;
-        let is_tested = checks.iter().any(|it| it.requirements.first() == Some(id));
-        if is_tested || !requirement.extension {
-            continue;
-        }
-
-        for check in checks.iter_mut().filter(|it| it.requirements.contains(id)) {
-            check.api_requirements.push(id.clone());
-        }
-    }
-}
-
-/// Returns the hidden checks of checks.rs, or else those of judge.rs and its modules.
-fn read_hidden_checks(course: &Course, id: &ExerciseId) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
-    let expansion = checks::read(course, id).map_err(|problem| vec![problem])?;
-    let mut declared = expansion.map(|it| it.checks).unwrap_or_default();
-
-    if declared.is_empty() {
-        let path = format!("exercises/{id}/judge.rs");
-        let text = required_text(course, &path)?;
-        let modules = course.texts(&format!("exercises/{id}/judge"));
-        let found = discovery::hidden_checks(&path, &text, &modules)
-            .map_err(|problems| to_diagnostics(course, problems))?;
-        declared.extend(found.into_iter().map(|check| (check.name, check.header)));
-    }
-
-    let mut checks = Vec::new();
-    for (name, header) in declared {
-        let id = CheckId::new(CheckKind::Hidden, name);
-        checks.push(CheckInfo::new(id, header.requirements, header.summary));
-    }
-    Ok(checks)
-}
-
-/// Records in each check the IDs of the invariants that list it. Fails if an invariant lists an
-/// unknown check.
-///
-/// An invariant is a safety condition that exercise.toml states, with the checks that test it.
-fn link_invariants(
-    course: &Course,
-    exercise: &Exercise,
-    checks: &mut [CheckInfo],
-) -> Result<(), Vec<Diagnostic>> {
-    let file = course.label(&format!("exercises/{}/exercise.toml", exercise.id));
-
-    let mut problems = Vec::new();
-    for invariant in &exercise.invariants {
-        for id in &invariant.checks {
-            match checks.iter_mut().find(|check| check.id == *id) {
-                Some(check) => check.invariants.push(invariant.id.clone()),
-                None => problems.push(Diagnostic::about(
-                    &file,
-                    format!(
-                        "the invariant `{}` lists the unknown check `{id}`",
-                        invariant.id
-                    ),
-                    "correct its name, or remove it from `checks`",
-                )),
-            }
-        }
-    }
-
-    if problems.is_empty() {
-        Ok(())
-    } else {
-        Err(explain_skipped(problems, exercise))
-    }
-}
-
-/// Gives the right remedy to the `problems` about an unknown check that is a skipped test.
-fn explain_skipped(mut problems: Vec<Diagnostic>, exercise: &Exercise) -> Vec<Diagnostic> {
-    for problem in &mut problems {
-        let mut skipped = exercise.tests.skip.keys();
-        if skipped.any(|id| problem.message.contains(&format!("`{id}`"))) {
-            problem.remedy = "`[tests.skip]` leaves that test out; remove it here".to_owned();
-        }
-    }
-    problems
-}
-
-/// Returns the files for [`Package::driver`].
+/// Returns the path and the text of driver.rs and of each file in the folder `driver/`.
 fn read_driver(course: &Course, id: &ExerciseId) -> Result<Vec<(String, String)>, Vec<Diagnostic>> {
     let mut files = Vec::new();
     if course.has_judge(id) {

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::source::{Source, parse, suggest};
+use super::source::{Source, parse};
 use crate::diagnostic::Diagnostic;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exact::Exact;
@@ -23,7 +23,10 @@ use moulinette_model::rules::CourseRules;
 mod selectors;
 
 pub(crate) use selectors::selects;
-use selectors::{assign_checks, assign_weights, validate_selectors};
+use selectors::{Known, assign_checks, assign_weights, validate_selectors};
+
+/// The remedy for a reference to a test that exercise.toml skips.
+pub(crate) const SKIPPED_REMEDY: &str = "`[tests.skip]` leaves that test out; remove it here";
 
 /// The marking scheme of one exercise: `rubrics/exNN.toml`.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -115,6 +118,20 @@ pub fn rubric(
     checks: &[CheckInfo],
     rules: &CourseRules,
 ) -> Result<Rubric, Vec<Diagnostic>> {
+    rubric_with_skipped(path, text, exercise, checks, &[], rules)
+}
+
+/// Like [`rubric`], for an exercise whose `[tests.skip]` leaves out the `skipped` tests. If the rubric
+/// names such a test, the error says why the test is not among the `checks`.
+pub(crate) fn rubric_with_skipped(
+    path: &str,
+    text: &str,
+    exercise: &ExerciseId,
+    checks: &[CheckInfo],
+    skipped: &[CheckId],
+    rules: &CourseRules,
+) -> Result<Rubric, Vec<Diagnostic>> {
+    let known = Known { checks, skipped };
     parse(path, text, |file: RubricFile, source| {
         if file.exercise != *exercise {
             let remedy = format!("write `{exercise}`, or rename the file");
@@ -127,17 +144,17 @@ pub fn rubric(
             }
         }
 
-        let criteria = build_criteria(file.criterion, checks, &file.void, source);
+        let criteria = build_criteria(file.criterion, known, &file.void, source);
         // The rubric's own penalties and cap override the defaults of the course.
         let penalties = file.penalties.apply(&rules.penalties);
         let critical = Critical {
-            checks: select_critical(&file.critical, checks, source),
+            checks: select_critical(&file.critical, known, source),
             cap: file.critical_cap.unwrap_or(rules.critical_cap),
         };
         source.require_range("critical_cap", critical.cap, Points::ZERO..=Points::FULL);
 
         let rubric = assemble(file.exercise, criteria, penalties, source)?;
-        void_checks(rubric.with_critical(critical), file.void, checks, source)
+        void_checks(rubric.with_critical(critical), file.void, known, source)
     })
 }
 
@@ -154,7 +171,8 @@ fn validate_manual(index: usize, table: &CriterionTable, source: &mut Source<'_>
         if is_given {
             let path = format!("criterion.{index}.{key}");
             let message = format!("a criterion that is marked by hand has no `{key}`");
-            source.report(&path, message, "remove it, or `manual`");
+            let remedy = format!("remove `{key}`, or remove `manual`");
+            source.report(&path, message, &remedy);
         }
     }
 }
@@ -162,18 +180,19 @@ fn validate_manual(index: usize, table: &CriterionTable, source: &mut Source<'_>
 /// Returns the criteria, each with the checks that it selects and their weights.
 fn build_criteria(
     tables: Vec<CriterionTable>,
-    checks: &[CheckInfo],
+    known: Known<'_>,
     voided: &BTreeMap<CheckId, Text>,
     source: &mut Source<'_>,
 ) -> Vec<Criterion> {
-    let checks_by_criterion = assign_checks(&tables, checks, voided, source);
+    let checks_by_criterion = assign_checks(&tables, known, voided, source);
 
     let mut criteria = Vec::new();
     for (index, table) in tables.into_iter().enumerate() {
         source.require_text(&format!("criterion.{index}.title"), &table.title);
-        validate_deduction(index, &table, &checks_by_criterion[index], source);
+        let members = &checks_by_criterion[index];
+        validate_deduction(index, &table, members, source);
         criteria.push(Criterion {
-            checks: assign_weights(index, &table, &checks_by_criterion[index], source),
+            checks: assign_weights(index, &table, members, known, source),
             id: table.id,
             title: table.title,
             points: table.points,
@@ -189,22 +208,23 @@ fn build_criteria(
     criteria
 }
 
-/// Validates the `per_finding` of a criterion whose checks are `members`.
+/// Validates `per_finding`, the points that each finding costs, of the criterion with this index.
+/// The key is allowed only if all the criterion's checks, the `members`, are lints.
 fn validate_deduction(
     index: usize,
     table: &CriterionTable,
     members: &[&CheckInfo],
     source: &mut Source<'_>,
 ) {
-    let Some(each) = table.per_finding else {
+    let Some(cost) = table.per_finding else {
         return;
     };
 
     let path = format!("criterion.{index}.per_finding");
-    source.require_range(&path, each, Points::from_hundredths(1)..=Points::FULL);
+    source.require_range(&path, cost, Points::from_hundredths(1)..=Points::FULL);
     if table.rule == Rule::AllOrNothing {
         let message = "with `all-or-nothing`, the first finding costs all points";
-        source.report(&path, message, "remove it, or `rule`");
+        source.report(&path, message, "remove `per_finding`, or remove `rule`");
     }
 
     let mut ids = members.iter().map(|check| &check.id);
@@ -217,13 +237,13 @@ fn validate_deduction(
 /// Validates the list `critical`, and returns the checks that any of its `selectors` matches.
 fn select_critical(
     selectors: &[String],
-    checks: &[CheckInfo],
+    known: Known<'_>,
     source: &mut Source<'_>,
 ) -> BTreeSet<CheckId> {
-    validate_selectors("critical", selectors, checks, source);
+    validate_selectors("critical", selectors, known, source);
 
     let mut critical = BTreeSet::new();
-    for check in checks {
+    for check in known.checks {
         if selectors.iter().any(|selector| selects(selector, check)) {
             critical.insert(check.id.clone());
         }
@@ -261,8 +281,8 @@ fn assemble(
     }
 }
 
-/// Returns the key at which an error is shown. One about the total goes to the criterion
-/// `last_regular`, the last without a bonus.
+/// Returns the path of the TOML key at which `error` is shown. An error about the total of the points
+/// is shown at the criterion `last_regular`, which is the last criterion that is no bonus.
 fn path_of(error: &RubricError, last_regular: usize) -> String {
     let (index, key) = match *error {
         RubricError::NoAutomaticPoints => (last_regular, "points"),
@@ -293,18 +313,17 @@ fn remedy_for(error: &RubricError) -> &'static str {
 fn void_checks(
     rubric: Rubric,
     voided: BTreeMap<CheckId, Text>,
-    checks: &[CheckInfo],
+    known: Known<'_>,
     source: &mut Source<'_>,
 ) -> Option<Rubric> {
     for (id, reason) in &voided {
         let path = format!("void.{id}");
         source.require_text(&path, reason);
 
-        let is_known = checks.iter().any(|check| check.id == *id);
+        let is_known = known.checks.iter().any(|check| check.id == *id);
         if !is_known {
-            let known = checks.iter().map(|check| &check.id);
             let fallback = "write the ID that reports give the check";
-            let remedy = suggest(&id.to_string(), known, fallback);
+            let remedy = known.remedy_for(&id.to_string(), fallback);
             source.report(&path, format!("unknown check `{id}`"), &remedy);
         }
     }

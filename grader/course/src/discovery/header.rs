@@ -25,12 +25,14 @@ pub(crate) enum HeaderError {
 }
 
 impl Header {
-    /// Like [`Self::of`], but a comment without requirements is all summary.
+    /// Parses a doc comment that need not name a requirement. Without a requirement, the whole first
+    /// paragraph is the summary.
     pub(super) fn optional(attributes: &[Attribute]) -> Self {
         Self::of_text(&first_paragraph(attributes))
     }
 
-    /// Like [`Self::optional`], for a comment on one line.
+    /// Parses the first `paragraph` of a comment, given as one line. Without a requirement, the whole
+    /// paragraph is the summary.
     pub(crate) fn of_text(paragraph: &str) -> Self {
         Self::parse(paragraph).unwrap_or_else(|_| Self {
             requirements: Vec::new(),
@@ -38,7 +40,7 @@ impl Header {
         })
     }
 
-    /// Parses a function's doc comment.
+    /// Parses a function's doc comment. Fails unless it starts with requirements and a summary.
     pub(crate) fn of(attributes: &[Attribute]) -> Result<Self, HeaderError> {
         Self::parse(&first_paragraph(attributes))
     }

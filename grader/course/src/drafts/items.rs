@@ -1,4 +1,4 @@
-//! Splits a `checks.rs` into items. They are not parsed, since a draft may have syntax errors.
+//! Splits a `checks.rs` into items. This works on tokens, since a draft may have syntax errors.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -7,53 +7,53 @@ use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 use crate::discovery::starts_with_requirement;
 
-/// The part that an item of `checks.rs` plays.
+/// The kind of an item of `checks.rs`. It decides whether the item stays with the accepted checks,
+/// goes with the drafts, or both.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
-    /// A budget, or an item that names a requirement.
+    /// A budget, or an item whose doc comment names a requirement.
     Accepted,
+    /// A `#[check]` whose doc comment names no requirement.
     Draft,
-    /// A function, or the operations of a type.
+    /// Any other function, or a block with `#[operations]`. It goes with the checks that mention it.
     Helper,
-    /// An import, a type or a constant. Both courses keep it.
+    /// An import, a type or a constant. The accepted checks and the drafts both keep it.
     Shared,
 }
 
-/// A top-level item.
+/// A top-level item of `checks.rs`.
 pub(super) struct Item {
     pub role: Role,
-    /// The name of a function, or that of the type of `#[operations]`.
+    /// The name of the function. For a block with `#[operations]`, the name of its type.
     pub name: String,
-    /// All identifiers in it.
-    pub words: BTreeSet<String>,
+    /// Every identifier that occurs in the item.
+    pub identifiers: BTreeSet<String>,
+    /// The byte range of the item in the file, including its attributes.
     pub bytes: Range<usize>,
 }
 
-/// Splits a file after each semicolon and each block. Inner attributes belong to no item.
+/// Splits the `tokens` of a file into items. An item ends with a semicolon or with a block in braces.
+/// Inner attributes, such as `//!` comments, belong to no item.
 pub(super) fn read(tokens: TokenStream) -> Vec<Item> {
     let mut items = Vec::new();
+    // The tokens of the item that is being collected.
     let mut current = Vec::new();
     for token in tokens {
-        // An unfinished draft must not take in the check that follows it.
-        let starts_attribute = matches!(&token, TokenTree::Punct(mark) if mark.as_char() == '#');
-        if starts_attribute && current.iter().any(|it| matches!(it, TokenTree::Ident(_))) {
+        // An attribute after the start of an item means that the item is unfinished. End it here, so
+        // that an unfinished draft does not swallow the next check.
+        let has_started = current.iter().any(|it| matches!(it, TokenTree::Ident(_)));
+        if is_punctuation(&token, '#') && has_started {
             items.push(Item::read(&current));
             current.clear();
         }
 
-        let is_last = match &token {
-            TokenTree::Group(group) => group.delimiter() == Delimiter::Brace,
-            TokenTree::Punct(mark) => mark.as_char() == ';',
-            _ => false,
-        };
+        let ends_item = is_punctuation(&token, ';') || is_block(&token);
         current.push(token);
 
-        if is_last {
+        if ends_item {
             items.push(Item::read(&current));
             current.clear();
-        } else if let [_, TokenTree::Punct(mark), TokenTree::Group(_)] = current.as_slice()
-            && mark.as_char() == '!'
-        {
+        } else if is_inner_attribute(&current) {
             current.clear();
         }
     }
@@ -67,57 +67,86 @@ pub(super) fn read(tokens: TokenStream) -> Vec<Item> {
 impl Item {
     /// Reads an item from its `tokens`, of which there is at least one.
     fn read(tokens: &[TokenTree]) -> Self {
-        let mut attributes = Vec::new();
-        let mut has_requirement = false;
-        let mut rest = tokens;
-        while let [TokenTree::Punct(_), TokenTree::Group(attribute), tail @ ..] = rest {
-            let contents: Vec<TokenTree> = attribute.stream().into_iter().collect();
-            if let [_, _, TokenTree::Literal(text)] = contents.as_slice()
-                && let syn::Lit::Str(comment) = syn::Lit::new(text.clone())
-            {
-                has_requirement |= starts_with_requirement(&comment.value());
-            }
-            attributes.extend(contents.first().map(ToString::to_string));
-            rest = tail;
-        }
+        let (attributes, after_attributes) = Attributes::read(tokens);
+        let leading_words = words_up_to_name(after_attributes);
+        let is_function = leading_words.iter().any(|word| word == "fn");
 
-        let has = |name: &str| attributes.iter().any(|attribute| attribute == name);
-        let head = words_before_arguments(rest);
-        let is_function = head.iter().any(|word| word == "fn");
-        let role = if has("budget") || has_requirement {
+        let role = if attributes.has("budget") || attributes.names_requirement {
             Role::Accepted
-        } else if has("check") {
+        } else if attributes.has("check") {
             Role::Draft
-        } else if has("operations") || is_function {
+        } else if attributes.has("operations") || is_function {
             Role::Helper
         } else {
             Role::Shared
         };
 
-        let mut words = BTreeSet::new();
-        collect_words(tokens.iter().cloned().collect(), &mut words);
+        let mut identifiers = BTreeSet::new();
+        collect_identifiers(tokens.iter().cloned().collect(), &mut identifiers);
 
         let start = tokens[0].span().byte_range().start;
         let end = tokens[tokens.len() - 1].span().byte_range().end;
         Self {
             role,
-            name: head.last().cloned().unwrap_or_default(),
-            words,
+            name: leading_words.last().cloned().unwrap_or_default(),
+            identifiers,
             bytes: start..end,
         }
     }
 }
 
-/// Returns the identifiers up to the name of an item: `pub fn f`, or `impl lists Stack`.
-fn words_before_arguments(tokens: &[TokenTree]) -> Vec<String> {
+/// The attributes and doc comments at the start of an item.
+#[derive(Default)]
+struct Attributes {
+    /// The name of each attribute, such as `check`.
+    names: Vec<String>,
+    /// Whether any line of the doc comment starts with a requirement.
+    names_requirement: bool,
+}
+
+impl Attributes {
+    /// Reads the attributes at the start of `tokens`. Also returns the tokens that follow them.
+    fn read(tokens: &[TokenTree]) -> (Self, &[TokenTree]) {
+        let mut attributes = Self::default();
+        let mut rest = tokens;
+        while let [TokenTree::Punct(_), TokenTree::Group(brackets), tail @ ..] = rest {
+            let contents: Vec<TokenTree> = brackets.stream().into_iter().collect();
+            if let Some(name) = contents.first() {
+                attributes.names.push(name.to_string());
+            }
+
+            // As tokens, a line of a doc comment is `#[doc = "text"]`.
+            if let [_, _, TokenTree::Literal(text)] = contents.as_slice()
+                && let syn::Lit::Str(comment) = syn::Lit::new(text.clone())
+            {
+                attributes.names_requirement |= starts_with_requirement(&comment.value());
+            }
+            rest = tail;
+        }
+        (attributes, rest)
+    }
+
+    fn has(&self, name: &str) -> bool {
+        self.names.iter().any(|own| own == name)
+    }
+}
+
+/// Returns the identifiers from the start of an item up to and including its name. That is
+/// `pub`, `fn`, `f` for `pub(crate) fn f(..)`, and `impl`, `lists`, `Stack` for
+/// `impl<'a> lists::Stack<u8>`.
+fn words_up_to_name(tokens: &[TokenTree]) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
     let mut is_in_generics = false;
     for token in tokens {
+        if is_in_generics {
+            is_in_generics = !is_punctuation(token, '>');
+            continue;
+        }
+
         let follows_keyword = words.last().is_some_and(|it| it == "impl" || it == "pub");
         match token {
-            TokenTree::Punct(mark) if is_in_generics => is_in_generics = mark.as_char() != '>',
-            _ if is_in_generics => {}
             TokenTree::Ident(word) => words.push(word.to_string()),
+            // Skip the `::` of a path, the `<..>` after `impl`, and the `(..)` after `pub`.
             TokenTree::Punct(mark) if mark.as_char() == ':' => {}
             TokenTree::Punct(_) if follows_keyword => is_in_generics = true,
             TokenTree::Group(_) if follows_keyword => {}
@@ -127,12 +156,27 @@ fn words_before_arguments(tokens: &[TokenTree]) -> Vec<String> {
     words
 }
 
-fn collect_words(tokens: TokenStream, words: &mut BTreeSet<String>) {
+fn collect_identifiers(tokens: TokenStream, identifiers: &mut BTreeSet<String>) {
     for token in tokens {
         match token {
-            TokenTree::Ident(word) => words.extend([word.to_string()]),
-            TokenTree::Group(group) => collect_words(group.stream(), words),
-            _ => {}
+            TokenTree::Ident(word) => {
+                identifiers.insert(word.to_string());
+            }
+            TokenTree::Group(group) => collect_identifiers(group.stream(), identifiers),
+            TokenTree::Punct(_) | TokenTree::Literal(_) => {}
         }
     }
+}
+
+fn is_punctuation(token: &TokenTree, character: char) -> bool {
+    matches!(token, TokenTree::Punct(mark) if mark.as_char() == character)
+}
+
+fn is_block(token: &TokenTree) -> bool {
+    matches!(token, TokenTree::Group(group) if group.delimiter() == Delimiter::Brace)
+}
+
+/// Returns whether `tokens` are exactly one inner attribute: `#`, `!` and `[..]`.
+fn is_inner_attribute(tokens: &[TokenTree]) -> bool {
+    matches!(tokens, [_, mark, TokenTree::Group(_)] if is_punctuation(mark, '!'))
 }

@@ -8,20 +8,49 @@ use std::collections::BTreeMap;
 
 use wildmatch::WildMatch;
 
-use super::CriterionTable;
+use super::{CriterionTable, SKIPPED_REMEDY};
 use crate::config::source::{Source, suggest};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckId;
 use moulinette_model::language::Text;
 use moulinette_model::points::Weight;
 
+/// The checks of an exercise, as far as its rubric needs to know them.
+#[derive(Clone, Copy)]
+pub(super) struct Known<'a> {
+    /// The checks that the rubric must assign to criteria.
+    pub checks: &'a [CheckInfo],
+    /// The tests that `[tests.skip]` leaves out. The rubric must not name them.
+    pub skipped: &'a [CheckId],
+}
+
+impl Known<'_> {
+    fn is_skipped(self, selector: &str) -> bool {
+        self.skipped.iter().any(|id| id.to_string() == selector)
+    }
+
+    /// Returns the remedy for a `selector` that matches no check. It is `fallback`, unless the
+    /// selector names a skipped test or resembles the ID of a check.
+    pub fn remedy_for(self, selector: &str, fallback: &str) -> String {
+        if self.is_skipped(selector) {
+            return SKIPPED_REMEDY.to_owned();
+        }
+        let ids = self.checks.iter().map(|check| &check.id);
+        suggest(selector, ids, fallback)
+    }
+}
+
 /// The ways in which a selector matches a check, most specific first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Match {
+    /// The selector is the check's ID.
     Id,
+    /// The selector is a pattern that matches the check's ID.
     Pattern,
-    /// Holds the position among the check's requirements, which are followed by its invariants.
+    /// The selector is a requirement or an invariant of the check. The number is its position among
+    /// the check's requirements, which are followed by the check's invariants.
     Requirement(usize),
+    /// The selector is `*`.
     Any,
 }
 
@@ -52,7 +81,8 @@ pub(crate) fn selects(selector: &str, check: &CheckInfo) -> bool {
     Match::of(selector, check).is_some()
 }
 
-/// Returns the values of the most specific selectors that match `check`.
+/// Finds the most specific of the `selectors` that match `check`, and returns the value that is paired
+/// with each of them. There are several values if equally specific selectors match.
 fn best_matches<'a, T>(
     check: &CheckInfo,
     selectors: impl IntoIterator<Item = (&'a String, T)>,
@@ -70,22 +100,18 @@ fn best_matches<'a, T>(
 pub(super) fn validate_selectors(
     path: &str,
     selectors: &[String],
-    checks: &[CheckInfo],
+    known: Known<'_>,
     source: &mut Source<'_>,
 ) {
     source.require_unique(&format!("{path}.*"), selectors);
 
     for (index, selector) in selectors.iter().enumerate() {
-        if checks.iter().any(|check| selects(selector, check)) {
+        if known.checks.iter().any(|check| selects(selector, check)) {
             continue;
         }
 
-        let ids = checks.iter().map(|check| &check.id);
-        let remedy = suggest(
-            selector,
-            ids,
-            "write the ID of a check or a requirement, or a pattern such as `spec/*`",
-        );
+        let fallback = "write the ID of a check or a requirement, or a pattern such as `spec/*`";
+        let remedy = known.remedy_for(selector, fallback);
         let message = format!("`{selector}` matches no check");
         source.report(&format!("{path}.{index}"), message, &remedy);
     }
@@ -98,7 +124,7 @@ pub(super) fn validate_selectors(
 /// that later.
 pub(super) fn assign_checks<'c>(
     tables: &[CriterionTable],
-    checks: &'c [CheckInfo],
+    known: Known<'c>,
     voided: &BTreeMap<CheckId, Text>,
     source: &mut Source<'_>,
 ) -> Vec<Vec<&'c CheckInfo>> {
@@ -106,7 +132,7 @@ pub(super) fn assign_checks<'c>(
     let mut selectors = Vec::new();
     for (index, table) in tables.iter().enumerate() {
         let path = format!("criterion.{index}.checks");
-        validate_selectors(&path, &table.checks, checks, source);
+        validate_selectors(&path, &table.checks, known, source);
         for selector in &table.checks {
             selectors.push((selector, index));
         }
@@ -116,7 +142,7 @@ pub(super) fn assign_checks<'c>(
     // would only repeat that error.
     let reports_leftovers = source.is_valid();
     let mut checks_by_criterion = vec![Vec::new(); tables.len()];
-    for check in checks {
+    for check in known.checks {
         // Find the criteria with the most specific selectors for this check.
         let mut criterion_indices = best_matches(check, selectors.iter().copied());
         criterion_indices.dedup();
@@ -161,13 +187,18 @@ pub(super) fn assign_weights(
     index: usize,
     table: &CriterionTable,
     members: &[&CheckInfo],
+    known: Known<'_>,
     source: &mut Source<'_>,
 ) -> Vec<(CheckId, Weight)> {
     let path = format!("criterion.{index}.weights");
     for selector in table.weights.keys() {
         if !members.iter().any(|check| selects(selector, check)) {
             let message = format!("`{selector}` matches no check of this criterion");
-            let remedy = "add it to `checks`, or remove the weight";
+            let remedy = if known.is_skipped(selector) {
+                SKIPPED_REMEDY
+            } else {
+                "add it to `checks`, or remove the weight"
+            };
             source.report(&format!("{path}.{selector}"), message, remedy);
         }
     }

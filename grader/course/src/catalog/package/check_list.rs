@@ -1,0 +1,116 @@
+//! Lists all checks of an exercise, and links them to its requirements and invariants.
+
+use crate::catalog::inputs::{required_text, to_diagnostics};
+use crate::diagnostic::Diagnostic;
+use crate::{Course, checks, config, discovery, lints};
+use moulinette_model::check::CheckInfo;
+use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
+
+/// Returns all checks of an exercise, in this order: the `public` checks, the hidden checks, the
+/// budgets and the lints.
+pub(super) fn list_checks(
+    course: &Course,
+    exercise: &Exercise,
+    public: Vec<CheckInfo>,
+) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
+    let mut checks = public;
+    if course.has_hidden_checks(&exercise.id) {
+        checks.extend(read_hidden_checks(course, &exercise.id)?);
+    }
+
+    for budget in &exercise.budgets {
+        let id = CheckId::new(CheckKind::Budget, budget.id.clone());
+        let requirements = vec![budget.requirement.clone()];
+        checks.push(CheckInfo::new(id, requirements, String::new()));
+    }
+    checks.extend(exercise.lints.iter().map(lints::to_check));
+
+    mark_api_requirements(exercise, &mut checks);
+    link_invariants(course, exercise, &mut checks)?;
+    Ok(checks)
+}
+
+/// Fills in [`CheckInfo::api_requirements`] for each of the `checks`.
+///
+/// An *API requirement* is an extension that is no check's first requirement. It only lists functions
+/// that students must add. A check that calls these functions also names the requirement, so that the
+/// check is dropped when extensions are switched off.
+///
+/// The result is stored in each check, because a handout or a scorecard may lack some checks.
+fn mark_api_requirements(exercise: &Exercise, checks: &mut [CheckInfo]) {
+    for requirement in &exercise.requirements {
+        let id = &requirement.id;
+        let is_tested = checks.iter().any(|it| it.requirements.first() == Some(id));
+        if is_tested || !requirement.extension {
+            continue;
+        }
+
+        for check in checks.iter_mut().filter(|it| it.requirements.contains(id)) {
+            check.api_requirements.push(id.clone());
+        }
+    }
+}
+
+/// Returns the hidden checks that the exercise's checks.rs declares. If there are none, returns the
+/// checks of its judge.rs and of that file's modules.
+pub(super) fn read_hidden_checks(
+    course: &Course,
+    id: &ExerciseId,
+) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
+    let expansion = checks::read(course, id).map_err(|problem| vec![problem])?;
+    let mut declared = expansion.map(|it| it.checks).unwrap_or_default();
+
+    if declared.is_empty() {
+        let path = format!("exercises/{id}/judge.rs");
+        let text = required_text(course, &path)?;
+        let modules = course.texts(&format!("exercises/{id}/judge"));
+        let found = discovery::hidden_checks(&path, &text, &modules)
+            .map_err(|problems| to_diagnostics(course, problems))?;
+        declared.extend(found.into_iter().map(|check| (check.name, check.header)));
+    }
+
+    let mut checks = Vec::new();
+    for (name, header) in declared {
+        let id = CheckId::new(CheckKind::Hidden, name);
+        checks.push(CheckInfo::new(id, header.requirements, header.summary));
+    }
+    Ok(checks)
+}
+
+/// Records in each check the IDs of the invariants that list it. Fails if an invariant lists an
+/// unknown check.
+///
+/// An invariant is a safety condition that exercise.toml states, with the checks that test it.
+fn link_invariants(
+    course: &Course,
+    exercise: &Exercise,
+    checks: &mut [CheckInfo],
+) -> Result<(), Vec<Diagnostic>> {
+    let file = course.label(&format!("exercises/{}/exercise.toml", exercise.id));
+
+    let mut problems = Vec::new();
+    for invariant in &exercise.invariants {
+        for id in &invariant.checks {
+            if let Some(check) = checks.iter_mut().find(|check| check.id == *id) {
+                check.invariants.push(invariant.id.clone());
+                continue;
+            }
+
+            let name = &invariant.id;
+            let message = format!("the invariant `{name}` lists the unknown check `{id}`");
+            let remedy = if exercise.tests.skip.contains_key(id) {
+                config::SKIPPED_REMEDY
+            } else {
+                "correct its name, or remove it from `checks`"
+            };
+            problems.push(Diagnostic::about(&file, message, remedy));
+        }
+    }
+
+    if problems.is_empty() {
+        Ok(())
+    } else {
+        Err(problems)
+    }
+}

@@ -1,0 +1,149 @@
+//! Finds the checks that the `tests` of each assignment in course.toml select in one exercise.
+
+use std::collections::BTreeSet;
+
+use super::Package;
+use crate::assignment_part::{Part, Parts};
+use crate::diagnostic::Diagnostic;
+use crate::suite::Places;
+use crate::{Course, config};
+use moulinette_model::ids::{CheckId, ExerciseId};
+use moulinette_model::rules::CourseRules;
+
+/// The maximum number of files and modules that are suggested for an entry that selects nothing.
+const MAX_SUGGESTED: usize = 20;
+
+/// Returns whether any assignment counts only some tests of the exercise `id`.
+pub(in crate::catalog) fn is_divided(id: &ExerciseId, rules: &CourseRules) -> bool {
+    let mut assignments = rules.assignments.iter();
+    assignments.any(|assignment| assignment.tests.contains_key(id))
+}
+
+/// Returns the part of `package` that each of its assignments counts. The result is empty if all
+/// assignments count the whole exercise.
+///
+/// # Errors
+///
+/// Reports each entry of `tests` that selects nothing, and each part without points.
+pub(super) fn read(
+    course: &Course,
+    package: &Package,
+    rules: &CourseRules,
+) -> Result<Parts, Vec<Diagnostic>> {
+    let id = &package.exercise.id;
+    if !is_divided(id, rules) {
+        return Ok(Parts::new());
+    }
+
+    let mut reader = PartReader {
+        course,
+        package,
+        places: package.suite.places(),
+        problems: Vec::new(),
+    };
+    let mut parts = Parts::new();
+    for (index, assignment) in rules.assignments.iter().enumerate() {
+        if !assignment.exercises.contains(id) {
+            continue;
+        }
+
+        let part = match assignment.tests.get(id) {
+            Some(entries) => reader.read_part(entries, &format!("assignment.{index}.tests.{id}")),
+            None => Part {
+                tests: Vec::new(),
+                checks: reader.all_checks(),
+            },
+        };
+        parts.insert(assignment.name.clone(), part);
+    }
+
+    if reader.problems.is_empty() {
+        Ok(parts)
+    } else {
+        Err(reader.problems)
+    }
+}
+
+/// Reads the parts of one exercise, and collects the mistakes in them.
+struct PartReader<'a> {
+    course: &'a Course,
+    package: &'a Package,
+    /// The exercise's tests by file, folder and module.
+    places: Places,
+    problems: Vec<Diagnostic>,
+}
+
+impl PartReader<'_> {
+    /// Returns the part that the `entries` of one assignment's `tests` select. `key` is the path of
+    /// that list in course.toml, for error messages.
+    fn read_part(&mut self, entries: &[String], key: &str) -> Part {
+        let id = &self.package.exercise.id;
+
+        let mut checks = BTreeSet::new();
+        for (index, entry) in entries.iter().enumerate() {
+            let selected = self.select(entry);
+            if selected.is_empty() {
+                let message = format!("`{entry}` selects no graded test of {id}");
+                self.report(&format!("{key}.{index}"), &message, &self.suggest(entry));
+            }
+            checks.extend(selected);
+        }
+
+        // The rubric is scaled to the selected checks, which is impossible if they have no points.
+        let unselected = Vec::from_iter(&self.all_checks() - &checks);
+        if !checks.is_empty() && self.package.rubric.without(&unselected).is_none() {
+            let remedy = "select a test that is neither voided nor a bonus";
+            self.report(key, "these tests carry no points", remedy);
+        }
+
+        Part {
+            tests: entries.to_vec(),
+            checks,
+        }
+    }
+
+    fn all_checks(&self) -> BTreeSet<CheckId> {
+        let checks = self.package.checks.iter();
+        checks.map(|check| check.id.clone()).collect()
+    }
+
+    /// Returns the checks that one `entry` of `tests` selects. The entry is looked up as a file, a
+    /// folder or a module first. Otherwise it is matched like a selector of a rubric.
+    fn select(&self, entry: &str) -> BTreeSet<CheckId> {
+        let place = entry
+            .trim_start_matches("./")
+            .trim_start_matches("crate::")
+            .trim_end_matches('/');
+        if let Some(tests) = self.places.get(place) {
+            return tests.clone();
+        }
+
+        let checks = self.package.checks.iter();
+        let selected = checks.filter(|check| config::selects(entry, check));
+        selected.map(|check| check.id.clone()).collect()
+    }
+
+    /// Returns the remedy for an `entry` that selects nothing.
+    fn suggest(&self, entry: &str) -> String {
+        // The start of the path may be missing, as in `week2.rs` for `tests/week2.rs`.
+        for place in self.places.keys() {
+            if place.ends_with(&format!("/{entry}")) || place.ends_with(&format!("::{entry}")) {
+                return format!("did you mean `{place}`?");
+            }
+        }
+
+        // Otherwise suggest a place with a similar spelling, or else list some places.
+        let groups = Vec::from_iter(self.package.suite.groups().into_iter().take(MAX_SUGGESTED));
+        let fallback = if groups.is_empty() {
+            "name a file or module with tests, or a check".to_owned()
+        } else {
+            format!("name a file or module, such as `{}`", groups.join("`, `"))
+        };
+        config::suggest(entry, self.places.keys(), &fallback)
+    }
+
+    fn report(&mut self, key: &str, message: &str, remedy: &str) {
+        let problems = config::report_in_course(self.course, key, message, remedy);
+        self.problems.extend(problems);
+    }
+}

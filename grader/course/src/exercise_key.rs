@@ -1,0 +1,108 @@
+//! Computes the digest of an exercise's files, which decides when its judge is built again.
+
+use crate::{Course, cases, hash_file};
+use moulinette_model::ids::ExerciseId;
+
+/// The length of a key, in hexadecimal digits.
+const KEY_DIGITS: usize = 16;
+
+/// The endings of the files in `exercises/ID/` that no judge is built from.
+const UNUSED_FILES: [&str; 3] = [".md", "/mutants.toml", "/tests.lock"];
+
+/// The keys of exercise.toml that the digest leaves out. No verdict depends on them, except on
+/// `lint`, which the catalog adds to the key of the results.
+const PROSE_KEYS: [&str; 7] = [
+    "lint",
+    "title",
+    "summary",
+    "requirement",
+    "core",
+    "invariant",
+    "may_publish",
+];
+
+/// Returns a digest of the files that an exercise's judge and verdicts depend on.
+///
+/// Prose and mutants (deliberate mistakes that test the checks) are left out, so editing or
+/// translating them rebuilds nothing. The cases are left out too, because no judge is built from
+/// them. The catalog adds the cases to the key of the results.
+pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
+    let mut hasher = blake3::Hasher::new();
+
+    let cases_folder = format!("{}/", cases::folder(exercise));
+    for (path, bytes) in course.below(&format!("exercises/{exercise}")) {
+        let is_unused = UNUSED_FILES.iter().any(|ending| path.ends_with(ending));
+        if !is_unused && !path.starts_with(&cases_folder) {
+            hash_without_prose(&mut hasher, path, bytes);
+        }
+    }
+
+    for (path, bytes) in course.below(&format!("reference/{exercise}")) {
+        hash_without_prose(&mut hasher, path, bytes);
+    }
+
+    // The starter is the crate that students begin with. Its Rust files do not affect verdicts, but
+    // tests can read its data, and its manifest adds to the allowed crates.
+    for (path, bytes) in course.below(&format!("templates/{exercise}")) {
+        if !path.ends_with(".rs") {
+            hash_without_prose(&mut hasher, path, bytes);
+        }
+    }
+
+    // These are the course's own crates, which references and starters depend on by path.
+    for folder in course.path_crates() {
+        for (path, bytes) in course.below(folder) {
+            hash_without_prose(&mut hasher, path, bytes);
+        }
+    }
+
+    shorten(hasher.finalize())
+}
+
+/// Adds a file to `hasher`. If the file is an exercise.toml, its [`PROSE_KEYS`] are left out.
+fn hash_without_prose(hasher: &mut blake3::Hasher, path: &str, bytes: &[u8]) {
+    if path.ends_with("/exercise.toml")
+        && let Ok(mut settings) = toml::from_slice::<toml::Table>(bytes)
+    {
+        for key in PROSE_KEYS {
+            settings.remove(key);
+        }
+        hash_file(hasher, path, settings.to_string().as_bytes());
+    } else {
+        hash_file(hasher, path, bytes);
+    }
+}
+
+/// Returns the first digits of `digest`, which serve as a key.
+pub(crate) fn shorten(digest: blake3::Hash) -> String {
+    digest.to_hex()[..KEY_DIGITS].to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::embedded::{Blob, Embedded};
+
+    #[test]
+    fn prose_and_mutants_do_not_change_the_exercise_key() {
+        let mut course = Course::embedded(Embedded {
+            runtimes: Blob::default(),
+            course: Blob::default(),
+        });
+        let mut key_with = |path: &str| {
+            course.insert(path.to_owned(), "text".to_owned());
+            exercise_key(&course, &"ex00".parse().unwrap())
+        };
+
+        let first = key_with("Cargo.lock");
+
+        assert_eq!(key_with("exercises/ex00/statement.md"), first);
+        assert_eq!(key_with("exercises/ex00/mutants.toml"), first);
+        assert_eq!(key_with("exercises/ex00/tests.lock"), first);
+        assert_eq!(key_with("templates/ex00/src/lib.rs"), first);
+
+        let second = key_with("exercises/ex00/judge/order.rs");
+        assert_ne!(second, first);
+        assert_ne!(key_with("reference/ex00/src/lib.rs"), second);
+    }
+}

@@ -1,0 +1,107 @@
+//! Builds a [`Course`] from a directory, or from the files that are embedded in the program.
+//!
+//! Loading sets the [drafts] aside, and then adds the files that a course may leave out.
+
+use std::borrow::Cow;
+use std::path::Path;
+
+use crate::embedded::{Blob, Embedded};
+use crate::files::{Course, CourseError, Origin, read_tree};
+use crate::parts::PARTS;
+use crate::{Tree, defaults, drafts, lints, path_crates};
+
+/// The parts that a directory must have to be a course.
+const REQUIRED_PARTS: [&str; 3] = ["exercises", "reference", "rubrics"];
+
+impl Course {
+    /// Returns the course that a program was built with. It may have no exercises.
+    pub fn embedded(embedded: Embedded) -> Self {
+        let mut files = Tree::new();
+        for (path, bytes) in embedded.runtimes.files().chain(embedded.course.files()) {
+            files.insert(path.to_owned(), Cow::Borrowed(bytes));
+        }
+
+        Self::without_drafts(files, Origin::Embedded)
+    }
+
+    /// Reads a course from a directory, and supplies the optional files that it leaves out.
+    /// `runtimes` has the sources of the judge and the runner, which are added unless the directory
+    /// has its own.
+    pub fn read(root: &Path, runtimes: Blob) -> Result<Self, CourseError> {
+        let mut files = Tree::new();
+        for part in PARTS {
+            let path = root.join(part);
+            if path.exists() {
+                files.append(&mut read_tree(root, &path)?);
+            } else if REQUIRED_PARTS.contains(part) {
+                return Err(CourseError::NotACourse(root.to_owned(), part));
+            }
+        }
+
+        // The settings of clippy and rustfmt, and crates that are used by path, lie outside the parts.
+        for name in lints::ROOT_FILES {
+            let path = root.join(name);
+            if path.is_file() {
+                files.append(&mut read_tree(root, &path)?);
+            }
+        }
+        read_path_crates(root, &mut files)?;
+
+        if !root.join("grader/runner").exists() {
+            defaults::add_runtimes(&mut files, runtimes);
+        }
+
+        Ok(Self::without_drafts(
+            files,
+            Origin::Directory(root.to_owned()),
+        ))
+    }
+
+    /// Sets the drafts in the author's `files` aside, and supplies the optional files.
+    fn without_drafts(mut files: Tree, origin: Origin) -> Self {
+        let drafts = drafts::take(&mut files);
+        defaults::add_exercise_files(&mut files);
+
+        let mut course = Self::new(files, origin);
+        course.drafts = drafts;
+        course
+    }
+
+    /// Returns a copy of the course in which the [drafts] replace the hidden checks of their
+    /// exercises. The copy must never be used for marks.
+    #[must_use]
+    pub fn with_drafts(&self) -> Self {
+        let mut course = self.clone();
+        drafts::put_back(&mut course.files, &self.drafts);
+        defaults::add_exercise_files(&mut course.files);
+        course
+    }
+}
+
+/// Adds the crates that the manifests in `files` depend on by path, directly or not.
+fn read_path_crates(root: &Path, files: &mut Tree) -> Result<(), CourseError> {
+    // The manifest of a crate that was just read may lead to further ones.
+    loop {
+        let folders = path_crates::find(files);
+        let Some(unread) = folders
+            .into_iter()
+            .find(|folder| !has_manifest(files, folder))
+        else {
+            return Ok(());
+        };
+
+        let is_inside_course = !unread.is_empty() && !unread.starts_with(['/', '.']);
+        let path = root.join(&unread);
+        if is_inside_course && path.is_dir() {
+            files.append(&mut read_tree(root, &path)?);
+        }
+
+        if !has_manifest(files, &unread) {
+            return Err(CourseError::PathCrate(root.to_owned(), unread));
+        }
+    }
+}
+
+fn has_manifest(files: &Tree, folder: &str) -> bool {
+    files.contains_key(&format!("{folder}/Cargo.toml"))
+}
