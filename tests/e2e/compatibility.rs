@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use moulinette_cohort::Class;
@@ -119,7 +119,7 @@ fn a_recorded_scorecard_is_read_without_loss() {
 
 #[test]
 fn a_recorded_class_is_scored_again_with_the_same_grades() {
-    for (version, site) in versions() {
+    for (version, site) in versions_with("class/marks") {
         let grades = site.path().join("class/grades.csv");
         let recorded = read_rows(&grades);
         assert_eq!(recorded.as_array().unwrap().len(), 5);
@@ -168,7 +168,7 @@ fn a_recorded_term_gets_the_same_totals() {
 
 #[test]
 fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
-    for (version, site) in versions() {
+    for (version, site) in versions_with("class/marks") {
         let class = Class::open(&site.path().join("class")).unwrap();
         for upload in class.uploads() {
             for (id, files) in class.sources(upload).unwrap() {
@@ -187,5 +187,53 @@ fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
         let again = Class::open(&class.dir).unwrap().state.uploads;
         assert_eq!(again.len(), class.state.uploads.len(), "{version}");
         assert_eq!(again.iter().filter(|it| it.is_current).count(), 3);
+    }
+}
+
+/// Returns the contents of every file below `folder`, by path.
+fn read_files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+    let mut files = BTreeMap::new();
+    for name in names(folder) {
+        let path = folder.join(name);
+        if path.is_dir() {
+            files.extend(read_files(&path));
+        } else {
+            files.insert(path.clone(), fs::read(path).expect("the file is readable"));
+        }
+    }
+    files
+}
+
+#[test]
+fn a_class_of_version_1_0_is_refused_unchanged() {
+    let (_, site) = versions().remove(0);
+    let recorded = read_files(&site.path().join("class"));
+
+    for arguments in [
+        "cohort --output class",
+        "merge class --output class",
+        "merge class --output merged",
+        "rescore class",
+        "rescore class --apply",
+        "history class",
+        "history class 1",
+        "history class --restore 1",
+        "mark class",
+        "similarity class",
+        "term class --output term",
+        "diff class class",
+    ] {
+        let mut command = command();
+        command.args(arguments.split(' ')).current_dir(&site);
+        command.args(["--course", "course"]);
+
+        let error = finish(command).expect(2).stderr;
+        let has_advice =
+            error.contains("cohort --output class") && error.contains("moulinette 1.1");
+        assert!(has_advice, "{arguments}: {error}");
+        assert!(
+            read_files(&site.path().join("class")) == recorded,
+            "{arguments}"
+        );
     }
 }

@@ -27,6 +27,7 @@ pub(super) struct HistoryArgs {
 }
 
 pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError> {
+    Class::refuse_version_1_0(&args.dir)?;
     if let Some(number) = args.restore {
         return restore(args, number, common);
     }

@@ -77,7 +77,7 @@ pub(super) fn catalog(
     }
     let course = update.apply_rubrics(session::course(common)?, parts)?;
     let graded = &parts.first().unwrap_or(&update.class).state;
-    let exercises = graded.exercises_to_score(&read_rules(&course)?);
+    let exercises = graded.assigned_exercises(&read_rules(&course)?);
     let common = Common {
         assignment,
         ..common.clone()

@@ -144,7 +144,7 @@ pub(super) fn select(
             continue;
         }
 
-        let judgement = match state.judgement(&name) {
+        let judgement = match state.judgements.get(&name) {
             Some(judgement) if !judgement.covers(class, exercise, key)? => judgement,
             _ => {
                 applied.push(adjustment.clone());
@@ -152,17 +152,10 @@ pub(super) fn select(
             }
         };
 
-        let is_carried_over = state.has_old_rules && !matches!(adjustment.change, Change::Set(_));
-        let consequence = if is_carried_over {
-            applied.push(adjustment.clone());
-            "now applies to the attempt that counts"
-        } else {
-            "does not apply to the work that counts"
-        };
         let text = format!(
-            "{description} was made for {}, and {consequence}; add `attempt = N` to it in {ADJUSTMENTS} to say \
-             which attempt it is for",
-            describe_work(state, student, &judgement, key),
+            "{description} was made for {}, and does not apply to the work that counts; add \
+             `attempt = N` to it in {ADJUSTMENTS} to say which attempt it is for",
+            describe_work(state, student, judgement, key),
         );
         attention.push(Attention::new(Concern::Adjustment, text));
     }

@@ -23,6 +23,7 @@ use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
 mod error;
+mod upgrade;
 
 pub(super) use error::{ClassError, ResultsError};
 
@@ -117,6 +118,10 @@ impl Class {
         let Some(state) = read_state(&path, remedy)? else {
             return Ok(None);
         };
+        if state.is_of_version_1_0 {
+            let dir = dir.to_owned();
+            return Err(ClassError::ClassOfVersion1_0 { dir }.into());
+        }
         Ok(Some(Self {
             dir: dir.to_owned(),
             state,
@@ -127,6 +132,7 @@ impl Class {
     /// Calls `on_wait` first if another process holds the lock.
     pub(super) fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
         refuse_foreign_directory(dir)?;
+        Self::refuse_version_1_0(dir)?;
         let file = create_lock_file(dir).map_err(|source| ClassError::CannotLock {
             dir: dir.to_owned(),
             source,

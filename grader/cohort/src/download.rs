@@ -83,15 +83,14 @@ impl Class {
     /// Updates the roster from the Moodle worksheet in `files`, which comes without a download. A
     /// later time in it belongs to an upload that the class lacks, and is no correction.
     ///
-    /// Does nothing unless an earlier worksheet described the uploads, or while the rules of
-    /// version 1.0.0 apply.
+    /// Does nothing unless an earlier worksheet described the uploads.
     pub fn follow_worksheet(
         &mut self,
         files: RosterFiles<'_>,
         rules: &CourseRules,
     ) -> Result<(), CohortError> {
         let earlier = self.state.latest_roster().filter(Roster::has_worksheet);
-        if earlier.is_none() || self.state.has_old_rules {
+        if earlier.is_none() {
             return Ok(());
         }
 
@@ -99,22 +98,6 @@ impl Class {
             self.state.match_again(None, Some(roster), false);
         }
         Ok(())
-    }
-
-    /// Records the work in the uploads that version 1.0.0 stored, as far as they can be read.
-    pub(super) fn complete_uploads(&mut self) {
-        let graded_with = self.state.graded_with.as_ref();
-        let settings = graded_with.unwrap_or(&self.state.settings);
-        let exercises: Vec<_> = settings.exercises.keys().cloned().collect();
-
-        for index in 0..self.state.uploads.len() {
-            let upload = &self.state.uploads[index];
-            if upload.work.is_empty() && upload.error.is_none() {
-                // A lost copy is treated as having no exercise, until a download brings it back.
-                let submission = self.submission(&upload.key).unwrap_or_default();
-                self.state.uploads[index].work = work::of(&submission, &exercises);
-            }
-        }
     }
 }
 

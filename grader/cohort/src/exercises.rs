@@ -15,15 +15,6 @@ impl ClassState {
         }
     }
 
-    /// Like [`Self::assigned_exercises`], for a command that grades nothing. A class of version
-    /// 1.0.0 then keeps its marks, and so gets no new exercise.
-    pub fn exercises_to_score(&self, rules: &CourseRules) -> Vec<ExerciseId> {
-        if self.has_old_rules {
-            return self.remaining_exercises(rules);
-        }
-        self.assigned_exercises(rules)
-    }
-
     /// Records the exercises that the instructor `named`, which may be none. Naming all those of
     /// the selected assignment is the same as naming none.
     pub fn name_exercises(&mut self, named: &[ExerciseId], rules: &CourseRules) {

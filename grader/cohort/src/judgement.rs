@@ -39,9 +39,6 @@ pub(super) struct Judgement {
     /// Whether its row has a mistake. The points that replace it are then a correction.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_mistake: bool,
-    /// Whether this was inferred from the history of a class of version 1.0.0.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_inferred: bool,
 }
 
 impl Judgement {
@@ -75,16 +72,6 @@ impl Judgement {
 }
 
 impl ClassState {
-    /// Returns the judgement of the decision `name`, if there is one.
-    pub(super) fn judgement(&self, name: &str) -> Option<Judgement> {
-        let judgement = self.judgements.get(name);
-        let is_from_old_version = judgement.is_none_or(|judgement| judgement.is_inferred);
-        if self.has_old_rules && is_from_old_version {
-            return self.old_judgement(name);
-        }
-        judgement.cloned()
-    }
-
     /// Returns the key of the student's attempt `number`, which the decision `name` is for.
     ///
     /// Returns `None` if that number does not stand for the upload that the author meant, as after
@@ -96,7 +83,7 @@ impl ClassState {
         number: usize,
     ) -> Option<&str> {
         let upload = self.upload_of(student.attempts.get(number - 1)?);
-        let is_meant = match self.judgement(&numbered(name, number)) {
+        let is_meant = match self.judgements.get(&numbered(name, number)) {
             Some(judgement) => judgement.uploads.iter().any(|key| upload.has_key(key)),
             None => true,
         };

@@ -54,7 +54,6 @@ mod local;
 pub mod marking;
 mod matching;
 mod moodle;
-mod old_rules;
 mod outputs;
 mod page;
 mod renumbering;

@@ -49,13 +49,6 @@ pub(super) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
     }
 
     items.extend(review_team(&scorer.class.state, student));
-    if let Some(effect) = scorer.class.state.changed_by_new_rules.get(&student.id) {
-        let text = format!(
-            "this follows the rules of version 1.0.0; the current ones would {effect}, and `{}` applies them",
-            advise!("cohort --output {}", scorer.class.dir.display())
-        );
-        items.push(Attention::new(Concern::Adjustment, text));
-    }
 
     entry.row.attention.extend(items);
     entry.row.attention.sort();

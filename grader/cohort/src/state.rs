@@ -71,18 +71,10 @@ pub struct ClassState {
     /// The number of the state since which markers have had the same uploads and rubrics.
     #[serde(default)]
     pub(super) same_work_since: u32,
-    /// Whether version 1.0.0 graded the class, so that its rules apply. See `old_rules.rs`.
-    #[serde(default = "is_old_by_default")]
-    pub(super) has_old_rules: bool,
-    /// Under those rules, the key of the upload that each adjustment was made for.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(super) adjusted_uploads: BTreeMap<String, String>,
-    /// The same for hand marks.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(super) hand_marked_uploads: BTreeMap<String, String>,
-    /// Under those rules, the effect that the current ones would have on each student.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(super) changed_by_new_rules: BTreeMap<StudentId, String>,
+    /// Whether version 1.0 graded the class. Version 1.0 did not write this key, and version 1.1
+    /// sets it to `false` when it brings a class up to date. Such a state is only ever refused.
+    #[serde(rename = "has_old_rules", default = "is_old_by_default")]
+    pub(super) is_of_version_1_0: bool,
     /// Values that settings no longer have. Returning to one needs confirmation.
     pub(super) superseded: BTreeSet<(String, Option<String>)>,
     /// The rubrics.

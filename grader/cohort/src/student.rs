@@ -216,7 +216,7 @@ impl Upload {
         &self,
         mut exercises: impl Iterator<Item = &'a ExerciseId>,
     ) -> Option<&'a ExerciseId> {
-        // Version 1.0.0 recorded no work, and never added an exercise.
+        // An upload that could not be read has no work at all.
         exercises.find(|id| !self.work.is_empty() && !self.work.contains_key(*id))
     }
 

@@ -9,9 +9,7 @@ use std::path::Path;
 
 use super::change::Change;
 use super::layout::{APPLIED_RUBRICS, STATE_FILE};
-use super::{
-    Attention, Class, ClassState, CohortError, Concern, CourseLink, Settings, export, old_rules,
-};
+use super::{Attention, Class, ClassState, CohortError, Concern, CourseLink, Settings, export};
 use moulinette_course::Course;
 
 mod error;
@@ -66,11 +64,7 @@ impl Update {
         Self::new(class, saved, None)
     }
 
-    fn new(mut class: Class, saved: Option<ClassState>, lock: Option<File>) -> Self {
-        if class.state.has_old_rules {
-            class.state.has_named_exercises = old_rules::has_named_exercises(&class);
-        }
-
+    fn new(class: Class, saved: Option<ClassState>, lock: Option<File>) -> Self {
         Self {
             class,
             confirmed: false,
@@ -120,8 +114,6 @@ impl Update {
     }
 
     /// Sets how uploads are graded. The seed of a class cannot change.
-    ///
-    /// A class of version 1.0.0 follows the current rules from here on.
     pub fn set_settings(&mut self, settings: Settings) -> Result<(), CohortError> {
         let saved_seed = self.saved.as_ref().map(|saved| saved.settings.seed);
         if saved_seed.is_some_and(|seed| seed != settings.seed) {
@@ -129,9 +121,7 @@ impl Update {
             return Err(UpdateError::OtherSeed { dir }.into());
         }
 
-        self.class.complete_uploads();
         let state = &mut self.class.state;
-        state.drop_old_rules();
         state.settings = settings;
         state.graded_with = None;
         Ok(())

@@ -169,8 +169,6 @@ pub struct LatePolicy {
     pub exercises: BTreeMap<ExerciseId, Timestamp>,
     /// Days late that cost nothing. Only `term` sets them, for one student at a time.
     pub free_days: u32,
-    /// Whether a due time such as 23:59:59 lasts until the end of that second, unlike in 1.0.0.
-    pub includes_last_second: bool,
 }
 
 impl CourseRules {
@@ -256,7 +254,6 @@ impl LatePolicy {
             due: None,
             exercises: BTreeMap::new(),
             free_days: 0,
-            includes_last_second: true,
         }
     }
 
@@ -264,7 +261,7 @@ impl LatePolicy {
     /// minute, such as the end of a day, includes that whole second.
     pub fn last_instant(&self, due: Timestamp) -> Timestamp {
         let is_last_second = due.as_second().rem_euclid(60) == 59 && due.subsec_nanosecond() == 0;
-        if !is_last_second || !self.includes_last_second {
+        if !is_last_second {
             return due;
         }
         let rest_of_second = SignedDuration::from_nanos(999_999_999);

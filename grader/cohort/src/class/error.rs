@@ -10,6 +10,18 @@ use moulinette_model::advise;
 /// An argument names a class, or a part of a class, that cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum ClassError {
+    #[error(
+        "`{dir}` was graded by moulinette 1.0, whose marking rules this version does not have. \
+         Nothing was changed. To bring the class up to date, run `{cohort}` with moulinette 1.1, \
+         adding the `--course` that the class was graded with, if any",
+        cohort = advise!("cohort --output {}", dir.display())
+    )]
+    ClassOfVersion1_0 { dir: PathBuf },
+    #[error(
+        "state {number} follows the marking rules of moulinette 1.0, which this version does not \
+         have; choose a later state"
+    )]
+    StateOfVersion1_0 { number: u32 },
     #[error("you may not read `{dir}`; ask its owner to share it with a group of yours")]
     PermissionDenied { dir: PathBuf },
     #[error("`{dir}` has no {STATE_FILE}; give the `--output` of `cohort`")]

@@ -172,7 +172,6 @@ impl<'a> Scorer<'a> {
             }
         }
         rules.late.free_days = free_days;
-        rules.late.includes_last_second = !self.class.state.has_old_rules;
         rules
     }
 

@@ -116,7 +116,13 @@ impl HandSheet {
         }
 
         // Zero is the same out of any maximum.
-        let judgement = subject.class.state.judgement(&name).unwrap_or_default();
+        let judgement = subject
+            .class
+            .state
+            .judgements
+            .get(&name)
+            .cloned()
+            .unwrap_or_default();
         let maximum = criterion.maximum;
         if let Some(seen) = self.stated_maxima[index].or(judgement.maximum)
             && seen != maximum
@@ -212,7 +218,7 @@ impl Line {
                 None => Ok(false),
             };
         }
-        match class.state.judgement(name) {
+        match class.state.judgements.get(name) {
             Some(judgement) => judgement.covers(class, exercise, subject.key),
             None => Ok(true),
         }

@@ -250,7 +250,7 @@ impl Line {
         } else if self.moodle.is_none() {
             self.written = Some(Box::new(self.student.clone()));
         } else {
-            // The line is from an earlier worksheet, or version 1.0.0 has mixed it with one.
+            // The line is from an earlier worksheet.
             self.student.attention.clear();
             if !self.student.team.is_empty() && self.student.team != participant.team {
                 self.warn(

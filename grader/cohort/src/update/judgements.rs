@@ -3,7 +3,7 @@
 use super::Update;
 use crate::hand_marks::HandSheet;
 use crate::judgement::{Recorder, View};
-use crate::{ClassState, CohortError, adjustments, history, old_rules};
+use crate::{ClassState, CohortError, adjustments, history};
 use moulinette_course::catalog::Catalog;
 
 impl Update {
@@ -22,9 +22,6 @@ impl Update {
         };
 
         let mut earlier = class.state.judgements.clone();
-        if saved.has_old_rules && earlier.is_empty() {
-            earlier = old_rules::infer_judgements(class, saved, catalog)?;
-        }
         let decisions = adjustments::parse(class, catalog.rules.scale)?;
         adjustments::follow_conversions(class, saved, &decisions, &mut earlier);
         let mut recorder = Recorder::new(&earlier);

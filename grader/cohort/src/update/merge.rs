@@ -29,7 +29,7 @@ impl Update {
         // The parts agree, so the first one speaks for all.
         self.set_settings(first.state.settings.clone())?;
         let merged = &mut self.class.state;
-        merged.has_named_exercises = first.state.has_named_exercises || first.state.has_old_rules;
+        merged.has_named_exercises = first.state.has_named_exercises;
         let is_new_class = self.saved.is_none();
         if is_new_class {
             merged.language = first.state.language;

@@ -6,7 +6,7 @@ use super::error::{Unconfirmed, UpdateError};
 use crate::adjustments::AdjustmentsError;
 use crate::change::Change;
 use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
-use crate::{Attention, CohortError, Concern, announce, changes, old_rules, renumbering, storage};
+use crate::{Attention, CohortError, Concern, announce, changes, renumbering, storage};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 
@@ -38,9 +38,6 @@ impl Update {
         self.read_marks_files()?;
         let sheet = self.read_hand_marks(catalog)?;
         self.record_judgements(&sheet, catalog)?;
-        if self.class.state.has_old_rules {
-            self.class.state.changed_by_new_rules = old_rules::compare(&self.class, catalog)?;
-        }
 
         self.compare_with_saved(course);
         let is_preview = self.lock.is_none();

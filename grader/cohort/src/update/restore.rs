@@ -4,6 +4,7 @@ use std::io;
 use std::path::Path;
 
 use super::Update;
+use crate::class::ClassError;
 use crate::layout::{ADJUSTMENTS, STATE_FILE};
 use crate::{Class, ClassState, CohortError, Concern, history, state_numbers, storage};
 
@@ -12,7 +13,11 @@ impl Update {
     /// the history, and works even if `class.json` is lost. Calls `on_wait` if another process has
     /// the lock.
     pub fn restore(dir: &Path, number: u32, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
+        Class::refuse_version_1_0(dir)?;
         let earlier = history::read(dir, number)?;
+        if earlier.is_of_version_1_0 {
+            return Err(ClassError::StateOfVersion1_0 { number }.into());
+        }
         let lock = Class::lock(dir, on_wait)?;
         let current = match Class::open(dir) {
             Ok(class) => class.state,

@@ -122,12 +122,7 @@ impl Directory {
         is_cohort: bool,
     ) -> Result<(), CohortError> {
         let rules = &plan.catalog(&[]).rules;
-        let state = &update.class.state;
-        let exercises = if is_cohort {
-            state.assigned_exercises(rules)
-        } else {
-            state.exercises_to_score(rules)
-        };
+        let exercises = update.class.state.assigned_exercises(rules);
         let catalog = plan.catalog(&exercises);
 
         let write = |name: &str, text: &Option<String>| {

@@ -1,12 +1,10 @@
-//! Decisions that the sequences leave out: comments, mistakes, choices, and those of version 1.0.0.
-
-use serde_json::{Value, json};
+//! Decisions that the sequences leave out: comments, mistakes and choices.
 
 use super::lms::{Delivery, Lms, Source, Work};
 use super::runs::{Directory, Plan};
 use crate::entry::Scorer;
 use crate::model_test::Dice;
-use crate::{Class, CohortError, Concern, Update, history, state_numbers};
+use crate::{Class, CohortError, Concern, Update};
 
 const PLAN: Plan = Plan {
     has_beta: false,
@@ -76,26 +74,6 @@ impl Scene {
         let scorer = Scorer::new(&class, &catalog).unwrap();
         let entry = scorer.mark(&class.state.students[0]).unwrap();
         serde_json::to_string(&entry.card).unwrap()
-    }
-
-    /// Rewrites every state as version 1.0.0 would have, and lets `edit` change the last one.
-    fn make_old(&self, edit: impl Fn(&mut Value)) {
-        let dir = self.class.fixture.path("class");
-        let numbers = state_numbers(&dir).unwrap();
-        let states = numbers.into_iter().map(|it| history::path(&dir, it));
-        for path in states.chain([dir.join("class.json")]) {
-            let mut state: Value = serde_json::from_slice(&fs_err::read(&path).unwrap()).unwrap();
-            for key in ["judgements", "has_old_rules", "same_work_since"] {
-                state.as_object_mut().unwrap().remove(key);
-            }
-            for upload in state["uploads"].as_array_mut().unwrap() {
-                upload.as_object_mut().unwrap().remove("work");
-            }
-            if path.ends_with("class.json") {
-                edit(&mut state);
-            }
-            fs_err::write(path, state.to_string()).unwrap();
-        }
     }
 }
 
@@ -373,32 +351,4 @@ fn joint_authors_keep_their_row_when_they_resubmit() {
     scene.fill(",submission_1,,5,");
     scene.rescore().unwrap();
     assert_eq!(scene.summary()[..2], ["graded", "graded"]);
-}
-
-#[test]
-fn old_class_keeps_its_marks_until_it_is_graded_again() {
-    let mut scene = Scene::new(Source::Roster, &[0]);
-    scene.fill(",blue,,0,");
-    scene.adjust("adjustment = [{ student = '11', points = -5, reason = 'Example' }]");
-    scene.upload(&[0, 1]);
-    scene.fill(",blue,,0,\n,red,,15,");
-    scene.rescore().unwrap();
-    let current = scene.class.state.marks.clone();
-
-    // Version 1.0.0 tied the absentees' 0 to their late upload.
-    let first = scene.class.state.uploads[0].key.clone();
-    let late = current.values().last().unwrap().upload.clone();
-    scene.make_old(|state| {
-        state["hand_marked_uploads"] = json!({ "team blue alpha/design 0": late });
-        state["adjusted_uploads"] = json!({ "11 -5": first });
-    });
-    for _ in 0..2 {
-        scene.rescore().unwrap();
-        let listed = "graded adjustment";
-        assert_eq!(scene.summary(), [listed, "graded", listed, listed]);
-        assert_eq!(scene.class.state.changed_by_new_rules.len(), 3);
-    }
-
-    scene.upload(&[]);
-    assert_eq!(scene.class.state.marks, current);
 }

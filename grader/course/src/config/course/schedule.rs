@@ -167,7 +167,6 @@ impl Resolver<'_, '_> {
             floor: table.floor,
             // The file has no such key. The command `term` grants free days, one student at a time.
             free_days: 0,
-            includes_last_second: true,
             due: self.resolve_due("late.due", table.due),
         }
     }
