@@ -2,12 +2,16 @@
 //!
 //! 1. `candidates` finds the crates, and `pairing` gives each solution its starter and its tests.
 //!    `ids` names the pairs.
-//! 2. Each pair becomes a [`Draft`]: the files of an exercise, in memory, with narrow `settings`.
-//! 3. `trial` grades the drafts in a temporary course, in rounds: a solution that fails for want of
-//!    a setting is tried again with it. `needs` finds that setting, or else `failures` skips the
-//!    test.
-//! 4. The drafts that pass become the course. The [`Summary`] says why the others were left out.
-//!    If the course exists, `existing` merges them with the exercises that it has.
+//! 2. Each pair becomes a [`NewExercise`]: the files of an exercise, in memory, with narrow
+//!    `settings`.
+//! 3. `trial` grades the solution and the starter of each new exercise in a temporary course. If
+//!    the solution fails a test, `needs` searches for a setting that helps, and the trial is
+//!    repeated. If no setting helps, `failures` skips the test.
+//! 4. The exercises that pass their trial become the course. The [`Summary`] says why the other
+//!    crates were left out. If the course exists already, `existing` merges the new exercises into
+//!    it.
+//!
+//! A *helper* is a local crate that a starter or a solution depends on by path.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -18,16 +22,20 @@ use futures_util::stream::{self, StreamExt};
 use moulinette_course::embedded::Blob;
 use moulinette_course::{Course, skeleton};
 use moulinette_engine::grade::Grader;
-use moulinette_engine::run::RunError;
+
 use moulinette_host::scheduler;
 
+mod build_faults;
+mod built_solution;
 mod candidates;
 mod cargo_config;
 mod cases;
+mod counts;
+mod crate_copy;
 mod crates;
 mod differences;
-mod draft;
 mod empty_starter;
+mod error;
 mod existing;
 mod failures;
 mod file_tree;
@@ -35,6 +43,7 @@ mod helper_crates;
 mod ids;
 mod lint_settings;
 mod needs;
+mod new_exercise;
 mod pairing;
 mod partners;
 mod private_crates;
@@ -47,11 +56,15 @@ mod tests_crate;
 mod tests_folder;
 mod trial;
 
-use draft::Draft;
+use counts::Counts;
+pub use error::{
+    AdoptError, CrateError, ExistingError, FullMarksCause, HostError, TestsError, TrialError,
+};
 use existing::Existing;
 pub use existing::{RECORD, Update};
+use new_exercise::NewExercise;
 pub use summary::Summary;
-use trial::{Counts, Trial};
+use trial::TrialOutcome;
 
 /// File contents by relative path, with `/` between folders.
 pub type Files = BTreeMap<String, Vec<u8>>;
@@ -63,7 +76,7 @@ pub struct Inputs<'a> {
     pub starters: Option<&'a Path>,
     /// The finished crates.
     pub solutions: &'a Path,
-    /// The tests to grade, in place of those in the `tests/` of each solution.
+    /// The folder with the tests to grade. Without it, each solution's own tests are graded.
     pub tests: Option<&'a Path>,
     /// Whether tests marked `#[ignore]` are graded.
     pub include_ignored: bool,
@@ -73,52 +86,40 @@ pub struct Inputs<'a> {
     pub runtimes: Blob,
 }
 
-/// A failure to adopt a course or one of its exercises.
-#[derive(Debug, thiserror::Error)]
-pub enum AdoptError {
-    /// The fault is in the given crates. If it concerns one exercise, only that one is left out.
-    #[error("{0}")]
-    Input(String),
-    /// The host failed.
-    #[error("{0}")]
-    Host(String),
-    /// A file could not be read or written. The message includes its path.
-    #[error(transparent)]
-    Io(#[from] io::Error),
-    /// The grader failed.
-    #[error(transparent)]
-    Run(#[from] RunError),
-}
-
-/// An adoption in progress. Call [`Self::try_pending`] until [`Self::pending_course`] returns `None`.
+/// An adoption in progress. Call [`Self::try_pending`] until [`Self::pending_course`] returns
+/// `None`, and then [`Self::finish`].
 pub struct Adoption {
     runtimes: Blob,
-    /// The exercises to try in the next round.
-    pending: Vec<Draft>,
+    /// The exercises that await a trial.
+    pending: Vec<NewExercise>,
     /// The exercises that have passed their trial.
-    passed: Vec<(Draft, Counts)>,
+    passed: Vec<(NewExercise, Counts)>,
     existing: Existing,
     summary: Summary,
 }
 
 impl Adoption {
-    /// Finds and pairs the crates, and reads each pair into a draft that awaits its trial. Builds
-    /// nothing. A pair that is unusable, or that conflicts with an exercise of the existing course,
-    /// is left out and noted in the summary.
+    /// Finds and pairs the crates, and reads each pair into an exercise that awaits its trial.
+    /// Builds nothing.
+    ///
+    /// A pair that is unusable, or that conflicts with an exercise of the existing course, is left
+    /// out and noted in the summary.
     pub fn start(inputs: &Inputs<'_>) -> Result<Self, AdoptError> {
         let mut summary = Summary::default();
-        // A helper is a local crate that a starter or a solution depends on.
         let (pairs, mut helpers) = pairing::find(inputs, &mut summary)?;
+
         let mut existing = Existing::read(inputs.course, inputs.runtimes)?;
         summary.has_assignments = existing.has_assignments;
         let names = existing.keep_names(&pairs, ids::assign(&pairs));
 
         let mut pending = Vec::new();
         for (pair, name) in pairs.iter().zip(names) {
-            let draft = Draft::new(pair, name, inputs, &mut helpers);
-            match draft.and_then(|draft| existing.admit(draft)) {
+            let exercise = NewExercise::new(pair, name, inputs, &mut helpers);
+            match exercise.and_then(|exercise| existing.admit(exercise)) {
                 Ok(admitted) => pending.push(admitted),
-                Err(AdoptError::Input(reason)) => summary.leave_out(pair.starter.label(), reason),
+                Err(error) if error.is_input_fault() => {
+                    summary.leave_out(pair.starter.label(), error);
+                }
                 Err(error) => return Err(error),
             }
         }
@@ -132,7 +133,8 @@ impl Adoption {
         })
     }
 
-    /// Returns a course of the exercises that are still to be tried, with the folder that holds it.
+    /// Writes the exercises that await a trial into a temporary course. Returns that course and its
+    /// folder, or `None` if no exercise awaits a trial.
     pub fn pending_course(&self) -> Result<Option<(Course, tempfile::TempDir)>, AdoptError> {
         if self.pending.is_empty() {
             return Ok(None);
@@ -143,29 +145,30 @@ impl Adoption {
 
         let folder = tempfile::tempdir()?;
         write(folder.path(), &files)?;
-        let course = Course::read(folder.path(), self.runtimes)
-            .map_err(|error| AdoptError::Host(error.to_string()))?;
+        let course =
+            Course::read(folder.path(), self.runtimes).map_err(HostError::TemporaryCourse)?;
         Ok(Some((course, folder)))
     }
 
-    /// Grades the pending exercises, several at a time, with a `grader` of
-    /// [`Self::pending_course`]. Each is then adopted, left out, or pending again with wider
-    /// settings.
+    /// Runs one trial of each pending exercise, several at a time. `grader` must grade the course
+    /// from [`Self::pending_course`]. Each exercise then has passed, is left out, or is pending
+    /// again with wider settings.
     pub async fn try_pending(&mut self, grader: &Grader) -> Result<(), AdoptError> {
-        let drafts = std::mem::take(&mut self.pending);
-        let trials = drafts.into_iter().map(|mut draft| async {
-            let outcome = trial::run(grader, &mut draft).await;
-            (draft, outcome)
+        let exercises = std::mem::take(&mut self.pending);
+        let trials = exercises.into_iter().map(|mut exercise| async {
+            let outcome = trial::run(grader, &mut exercise).await;
+            (exercise, outcome)
         });
 
         let mut finished = stream::iter(trials).buffer_unordered(scheduler::available_cpus());
-        while let Some((draft, outcome)) = finished.next().await {
+        while let Some((exercise, outcome)) = finished.next().await {
             match outcome {
-                Ok(Trial::Repeat) => self.pending.push(draft),
-                Ok(Trial::Passed(counts)) => self.passed.push((draft, counts)),
-                Err(AdoptError::Input(reason)) => {
-                    let reason = draft.explain(reason) + &self.existing.explain_failure(&draft)?;
-                    self.summary.leave_out(&draft.label, reason);
+                Ok(TrialOutcome::Repeat) => self.pending.push(exercise),
+                Ok(TrialOutcome::Passed(counts)) => self.passed.push((exercise, counts)),
+                Err(error) if error.is_input_fault() => {
+                    let mut reason = exercise.explain(&error);
+                    reason += &self.existing.explain_failure(&exercise)?;
+                    self.summary.leave_out(&exercise.label, reason);
                 }
                 Err(error) => return Err(error),
             }
@@ -173,29 +176,34 @@ impl Adoption {
         Ok(())
     }
 
-    /// Returns the changes to make to the course, and what became of each crate.
+    /// Returns the changes to make to the course, and the summary of the adoption.
     pub fn finish(mut self) -> Result<(Update, Summary), AdoptError> {
         // Leaving out one exercise can be a reason to leave out another.
-        while let Some((index, reason)) = self.find_objection()? {
-            let (draft, _) = self.passed.remove(index);
-            self.summary.leave_out(&draft.label, reason);
+        while let Some((index, conflict)) = self.find_helper_conflict()? {
+            let (exercise, _) = self.passed.remove(index);
+            self.summary.leave_out(&exercise.label, conflict);
         }
 
-        let update = Update::new(self.existing, self.passed.iter().map(|(draft, _)| draft))?;
-        for (draft, counts) in self.passed {
-            self.summary.add(&draft, counts);
+        let adopted = self.passed.iter().map(|(exercise, _)| exercise);
+        let update = Update::new(self.existing, adopted)?;
+        for (exercise, counts) in self.passed {
+            self.summary.add(&exercise, counts);
         }
         Ok((update, self.summary))
     }
 
-    /// Returns the index of a passed exercise that would change another one, and the reason.
-    fn find_objection(&self) -> Result<Option<(usize, String)>, AdoptError> {
-        let ids = self.passed.iter().map(|(draft, _)| draft.name.id.clone());
-        let passed = ids.collect();
+    /// Finds a passed exercise that changes a helper of an exercise that has not passed a trial.
+    /// Returns the index in `passed` of the first such exercise, and the conflict.
+    fn find_helper_conflict(&self) -> Result<Option<(usize, ExistingError)>, AdoptError> {
+        let ids = self
+            .passed
+            .iter()
+            .map(|(exercise, _)| exercise.name.id.clone());
+        let passed_ids = ids.collect();
 
-        for (index, (draft, _)) in self.passed.iter().enumerate() {
-            if let Some(reason) = self.existing.find_objection(draft, &passed)? {
-                return Ok(Some((index, reason)));
+        for (index, (exercise, _)) in self.passed.iter().enumerate() {
+            if let Some(conflict) = self.existing.find_helper_conflict(exercise, &passed_ids)? {
+                return Ok(Some((index, conflict)));
             }
         }
         Ok(None)
@@ -210,8 +218,8 @@ pub fn write(root: &Path, files: &Files) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns the settings of a new course, with the penalties for warnings and documentation
-/// commented out.
+/// Returns the `rubrics/course.toml` of a new course. The penalties for warnings and for missing
+/// documentation are commented out, since the solutions were not written to avoid them.
 fn course_files() -> Files {
     let (path, skeleton_text) = skeleton::COURSE;
 

@@ -45,6 +45,9 @@ const NUMBERED_FOLDERS_GLOB: &str = "ex[0-9][0-9]";
 /// The key of the shared workspace in [`Summary::workspaces`].
 const SHARED_WORKSPACE: &str = "";
 
+/// The contents of files, by path in the repository.
+type Files = BTreeMap<String, Vec<u8>>;
+
 /// A continuous integration service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Ci {

@@ -9,8 +9,8 @@ use std::path::{Component, Path};
 /// The length of a digest, in hexadecimal digits.
 const DIGEST_DIGITS: usize = 32;
 
-/// Returns the digest of a file's contents. It is the same for `\n` and `\r\n`, between which git
-/// may convert.
+/// Returns the digest of a file's contents. Line endings do not affect the digest, because git may
+/// convert between `\n` and `\r\n`.
 pub(crate) fn digest(bytes: &[u8]) -> String {
     let mut hasher = blake3::Hasher::new();
     for line in bytes.split_inclusive(|byte| *byte == b'\n') {
@@ -35,7 +35,7 @@ pub(crate) fn write(root: &Path, path: &str, bytes: &[u8]) -> io::Result<()> {
     fs_err::write(file, bytes)
 }
 
-/// Removes the file `path` below `root`, and the folders that this leaves empty.
+/// Removes the file `path` below `root`, and then each of its parent folders that has become empty.
 pub(crate) fn remove(root: &Path, path: &str) -> io::Result<()> {
     fs_err::remove_file(root.join(path))?;
 

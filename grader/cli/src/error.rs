@@ -121,9 +121,9 @@ impl From<RunError> for CliError {
 impl From<AdoptError> for CliError {
     fn from(error: AdoptError) -> Self {
         match error {
-            AdoptError::Input(message) => Self::Usage(message),
             AdoptError::Run(error) => error.into(),
-            AdoptError::Host(_) | AdoptError::Io(_) => Self::Failed(error.to_string()),
+            _ if error.is_input_fault() => Self::Usage(error.to_string()),
+            _ => Self::Failed(error.to_string()),
         }
     }
 }

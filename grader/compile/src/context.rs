@@ -14,7 +14,7 @@ use moulinette_host::scheduler::{Queue, ScheduledSandbox, Scheduler, Stage};
 use moulinette_host::toolchain::Toolchain;
 use moulinette_host::workdir::{Workdir, WorkdirError};
 use moulinette_model::progress::{Event, Observer};
-use sandbox::Sandbox;
+use sandbox::{Sandbox, Termination};
 
 /// A course and the host that it is graded on. Shared by all submissions.
 pub struct Environment {
@@ -65,6 +65,8 @@ pub struct Context {
     pub queue: Queue,
     /// The control program for checks, once one was needed.
     pub control: Arc<OnceLock<Executable>>,
+    /// The limits that have ended a compiler call of this context so far.
+    pub reached_compiler_limits: Arc<std::sync::Mutex<Vec<Termination>>>,
 }
 
 impl Context {
@@ -108,6 +110,7 @@ impl Context {
             kit: Arc::new(kit),
             queue: queue.clone(),
             control: Arc::default(),
+            reached_compiler_limits: Arc::default(),
         })
     }
 
@@ -162,6 +165,7 @@ impl Context {
             has_debug_info: false,
             control: Some(self),
             exhausted: None,
+            reached_limits: &self.reached_compiler_limits,
         }
     }
 }

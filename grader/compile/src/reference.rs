@@ -99,7 +99,16 @@ pub(super) fn crates(
 /// Returns the error for known-good sources that were refused or do not compile. `rejected` holds
 /// the findings or the compiler's errors.
 pub(super) fn rejection(exercise: &Exercise, rejected: &RunResults) -> BuildError {
-    invalid(exercise, describe_rejection(rejected).join("\n  "))
+    let refusals = match rejected {
+        RunResults::Refused { findings } => findings.clone(),
+        _ => Vec::new(),
+    };
+    BuildError::Checks {
+        exercise: exercise.id.clone(),
+        text: describe_rejection(rejected).join("\n  "),
+        errors: Vec::new(),
+        refusals,
+    }
 }
 
 /// Describes sources that were refused or do not compile: a heading, and a line for each cause.
@@ -133,6 +142,7 @@ pub(super) fn invalid(exercise: &Exercise, problem: impl Display) -> BuildError 
         exercise: exercise.id.clone(),
         text: problem.to_string(),
         errors: Vec::new(),
+        refusals: Vec::new(),
     }
 }
 

@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{Mutex, OnceLock};
 
-use sandbox::{Job, Outcome, Profile, Sandbox};
+use sandbox::{Job, Outcome, Profile, Sandbox, Termination};
 
 use crate::artifact;
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
@@ -90,6 +90,8 @@ pub struct Builder<'a> {
     /// Stores the outcome of the first compiler call that reaches a limit. Later calls return that
     /// outcome without running. With `None`, every call runs.
     pub exhausted: Option<&'a OnceLock<Outcome>>,
+    /// Receives the limit that has ended each such call. Adoption raises these limits.
+    pub reached_limits: &'a Mutex<Vec<Termination>>,
 }
 
 impl Builder<'_> {

@@ -98,6 +98,10 @@ pub struct CheckRecord {
     /// The exhausted resource, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Resource>,
+    /// Whether a public test failed after a limit kept it from starting a thread. Only adoption
+    /// needs this, so it is not stored.
+    #[serde(skip)]
+    pub was_refused_a_thread: bool,
     /// The figures of a budget. They vary from run to run, so a scorecard keeps them in its timing
     /// block.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -128,6 +128,7 @@ pub fn record(id: &CheckId, verdict: Verdict) -> CheckRecord {
         counterexample: None,
         findings: Vec::new(),
         resource: None,
+        was_refused_a_thread: false,
         measurement: None,
         repetitions: Vec::new(),
         wall_ms: 1.0,

@@ -83,6 +83,7 @@ impl Fixture {
             has_debug_info: false,
             control: None,
             exhausted: None,
+            reached_limits: &std::sync::Mutex::default(),
         };
         builder.submission(&admitted, Emit::Code)
     }

@@ -1,7 +1,8 @@
 //! Finds the crates below the given folders, and sorts them into starters, solutions and tests.
 //!
-//! A crate's folder gives its role. Where one folder holds several kinds, the names do: `lab_ref`
-//! is the solution of `lab`, and `lab_test` has its tests.
+//! A crate's role usually follows from the folder in which it is found. If one folder holds crates
+//! of several roles, their names decide: `lab_ref` is the solution of `lab`, and `lab_test` has the
+//! tests of `lab`.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -10,22 +11,26 @@ use fs_err as fs;
 use walkdir::DirEntry;
 
 use super::crates::{Cargo, Crate, is_target_folder};
+use super::error::CrateError;
 use super::file_tree::{relative, walk};
-use super::partners::{Names, Role};
+use super::partners::Role;
 use super::{AdoptError, Inputs, Summary};
 use moulinette_course::manifest::Manifest;
 
-/// The crates that were found.
+/// The crates that were found, by role. They are not paired yet.
+#[derive(Default)]
 pub(super) struct Candidates {
-    /// Empty for a course without starters.
+    /// The starters. A course may have none.
     pub starters: Vec<Crate>,
     pub solutions: Vec<Crate>,
     pub tests: Vec<Crate>,
 }
 
 impl Candidates {
-    /// Searches the folders of `inputs`. Fails if it finds no starter or no solution, unless
-    /// `summary` already lists a crate that was left out, which may be the reason.
+    /// Searches the folders of `inputs` for crates. A crate that cargo cannot read is left out in
+    /// `summary`.
+    ///
+    /// Fails if the folder of starters or the folder of solutions holds no crate.
     pub fn find(
         inputs: &Inputs<'_>,
         cargo: &mut Cargo,
@@ -36,82 +41,88 @@ impl Candidates {
         let tests_root = inputs.tests.map(canonical_folder).transpose()?;
 
         // One folder may lie inside another, so no search enters the starters or the solutions. The
-        // folder of tests is entered, because it may also hold those.
-        let mut roots = vec![solutions_root.as_path()];
-        roots.extend(starters_root.as_deref());
-        let mut search_in = |root: Option<&PathBuf>| match root {
-            Some(root) => search(root, &roots, cargo, summary),
-            None => Ok(Vec::new()),
-        };
-        let mut found = Self {
-            starters: search_in(starters_root.as_ref())?,
-            solutions: search_in(Some(&solutions_root))?,
-            tests: search_in(tests_root.as_ref())?,
-        };
+        // folder of tests is entered, because the starters and the solutions may be inside it.
+        let mut exercise_roots = vec![solutions_root.as_path()];
+        exercise_roots.extend(starters_root.as_deref());
 
-        let is_empty = [
-            (inputs.starters, found.starters.is_empty()),
-            (Some(inputs.solutions), found.solutions.is_empty()),
-        ];
-        for (root, is_empty) in is_empty {
-            if let Some(root) = root
-                && is_empty
-                && !summary.has_left_out()
-            {
-                return Err(AdoptError::Input(format!(
-                    "`{}` holds no crate; give a folder with a Cargo.toml in it or below it",
-                    root.display()
-                )));
-            }
+        let mut found = Self::default();
+        if let Some(root) = &starters_root {
+            found.starters = search(root, &exercise_roots, cargo, summary)?;
+        }
+        found.solutions = search(&solutions_root, &exercise_roots, cargo, summary)?;
+        if let Some(root) = &tests_root {
+            found.tests = search(root, &exercise_roots, cargo, summary)?;
         }
 
+        // If a crate was left out, the summary explains an empty folder better than an error would.
+        if !summary.has_left_out() {
+            found.require_crates(inputs)?;
+        }
+
+        // Crates such as `lab_test` are never exercises. They supply the tests, unless `--tests`
+        // names a folder of its own.
         let named_tests = found.remove_named_tests();
-        let shares_tests_root = tests_root.is_none_or(|root| roots.contains(&root.as_path()));
-        if shares_tests_root && !named_tests.is_empty() {
+        let has_own_tests_root =
+            tests_root.is_some_and(|root| !exercise_roots.contains(&root.as_path()));
+        if !has_own_tests_root && !named_tests.is_empty() {
             found.tests = named_tests;
         }
+
         if starters_root.as_ref() == Some(&solutions_root) {
             found.separate_solutions(inputs.solutions)?;
         }
         Ok(found)
     }
 
+    /// Fails if no solution was found, or if a folder of starters was given and none was found.
+    fn require_crates(&self, inputs: &Inputs<'_>) -> Result<(), CrateError> {
+        if let Some(folder) = inputs.starters
+            && self.starters.is_empty()
+        {
+            let folder = folder.to_owned();
+            return Err(CrateError::NoCrates { folder });
+        }
+        if self.solutions.is_empty() {
+            let folder = inputs.solutions.to_owned();
+            return Err(CrateError::NoCrates { folder });
+        }
+        Ok(())
+    }
+
     /// Removes the crates such as `lab_test` from the starters and the solutions, and returns them.
     fn remove_named_tests(&mut self) -> Vec<Crate> {
-        let mut named: Vec<Crate> = Vec::new();
+        let mut named_tests: Vec<Crate> = Vec::new();
         let all: Vec<&Crate> = self.solutions.iter().chain(&self.starters).collect();
         for &candidate in &all {
-            // With a starter and a solution of its own, it is an exercise.
+            // A crate with a starter and a solution that differ is an exercise, whatever its name.
             let is_exercise = all
                 .iter()
                 .any(|twin| twin.folder == candidate.folder && !twin.has_sources_of(candidate));
             if is_named_after_any(candidate, &all, Role::Tests) && !is_exercise {
-                named.push(candidate.clone());
+                named_tests.push(candidate.clone());
             }
         }
 
-        let dirs: BTreeSet<PathBuf> = named.iter().map(|tests| tests.dir.clone()).collect();
+        let dirs: BTreeSet<PathBuf> = named_tests.iter().map(|tests| tests.dir.clone()).collect();
         self.starters.retain(|starter| !dirs.contains(&starter.dir));
         self.solutions
             .retain(|solution| !dirs.contains(&solution.dir));
 
-        // Both sides may have a copy. That of the solutions is first.
+        // The starters and the solutions may each have a copy. Keep the solutions' copy, which is first.
         let mut folders = BTreeSet::new();
-        named.retain(|tests| folders.insert(tests.folder.clone()));
-        named
+        named_tests.retain(|tests| folders.insert(tests.folder.clone()));
+        named_tests
     }
 
-    /// Tells the solutions from the starters, when both lists have the crates of one `root`.
+    /// Divides the crates by their names, if `root` is the folder of both the starters and the
+    /// solutions. Before the call, both lists have all crates of `root`.
     fn separate_solutions(&mut self, root: &Path) -> Result<(), AdoptError> {
         let all: Vec<&Crate> = self.starters.iter().collect();
         self.solutions
             .retain(|candidate| is_named_after_any(candidate, &all, Role::Solution));
         if self.solutions.is_empty() {
-            return Err(AdoptError::Input(format!(
-                "`{}` holds both the starters and the solutions, but no crate is named like the \
-                 solution of another; name them as in `lab` and `lab_ref`, or give two folders",
-                root.display()
-            )));
+            let folder = root.to_owned();
+            return Err(CrateError::NoNamedSolutions { folder }.into());
         }
 
         let solutions = &self.solutions;
@@ -121,26 +132,28 @@ impl Candidates {
     }
 }
 
-/// Returns whether the name of `candidate` is that of another crate with a word for `role`.
+/// Returns whether `candidate` is named like one of the `others` plus a word for `role`, as
+/// `lab_ref` is named after `lab`.
 fn is_named_after_any(candidate: &Crate, others: &[&Crate], role: Role) -> bool {
-    let names = Names::of(candidate);
+    let names = candidate.names();
     others
         .iter()
-        .any(|other| other.dir != candidate.dir && names.is_named_after(Names::of(other), role))
+        .any(|other| other.dir != candidate.dir && names.is_named_after(other.names(), role))
 }
 
 fn canonical_folder(path: &Path) -> Result<PathBuf, AdoptError> {
     match path.canonicalize() {
         Ok(folder) if folder.is_dir() => Ok(folder),
-        _ => Err(AdoptError::Input(format!(
-            "`{}` is not a folder",
-            path.display()
-        ))),
+        _ => {
+            let path = path.to_owned();
+            Err(CrateError::NotAFolder { path }.into())
+        }
     }
 }
 
-/// Returns the crates at or below `root`, but none below the `excluded` folders inside it. A crate
-/// that cargo cannot read is skipped and noted in `summary`. If that crate is `root` itself, the
+/// Returns the crates at or below `root`, without entering the `excluded` folders.
+///
+/// A crate that cargo cannot read is left out in `summary`. If that crate is `root` itself, the
 /// search fails instead.
 fn search(
     root: &Path,
@@ -174,9 +187,7 @@ fn search(
                 folder,
                 ..described
             }),
-            Err(AdoptError::Input(reason)) if !is_root => {
-                summary.leave_out(&folder, reason);
-            }
+            Err(error) if error.is_input_fault() && !is_root => summary.leave_out(&folder, error),
             Err(error) => return Err(error),
         }
     }

@@ -12,11 +12,13 @@ use toml::{Table, Value};
 use super::AdoptError;
 use super::crates::Pair;
 use super::differences::host_cfg;
+use super::error::CrateError;
 use moulinette_course::cargo_config;
 use moulinette_model::cargo_config::{CargoConfig, Variable};
 use moulinette_submission::cfg::host_triple;
 
-/// Settings that decide where cargo finds and keeps things, or what it prints. No test notices them.
+/// The keys that need no warning. Most of them only decide where cargo finds and keeps files, or
+/// what it prints, so no test notices them.
 const HARMLESS_KEYS: [&str; 26] = [
     "alias",
     "build.build-dir",
@@ -39,7 +41,7 @@ const HARMLESS_KEYS: [&str; 26] = [
     "source",
     "target.linker",
     "term",
-    // These are read.
+    // Adoption reads these keys, and warns about single values.
     "build.rustdocflags",
     "build.rustflags",
     "env",
@@ -47,11 +49,13 @@ const HARMLESS_KEYS: [&str; 26] = [
     "target.rustflags",
 ];
 
-/// The configuration of an exercise.
+/// The part of cargo's configuration that an exercise takes over, and the warnings about the rest.
 #[derive(Debug, Default)]
-pub(super) struct Found {
+pub(super) struct AdoptedConfig {
+    /// The `--cfg` options and environment variables to write into exercise.toml.
     pub config: CargoConfig,
-    /// A line for the summary about each setting that is not applied, or that students will see.
+    /// A line for the summary about each setting that is not applied, or that is revealed to
+    /// students.
     pub warnings: BTreeSet<String>,
 }
 
@@ -62,26 +66,31 @@ struct ConfigFile {
     table: Table,
 }
 
-/// Returns the configuration of the crates of `pair`, whose graded tests have this `test_code`.
-pub(super) fn read(pair: &Pair, test_code: &str) -> Result<Found, AdoptError> {
+/// Returns the combined configuration of the starter, the crate of tests and the solution of `pair`.
+///
+/// Students can read the result. A text variable that only the solution has is therefore taken over
+/// only if `test_code`, the source of the graded tests, names the variable.
+pub(super) fn read(pair: &Pair, test_code: &str) -> Result<AdoptedConfig, AdoptError> {
     let homes = cargo_homes();
-    let solution = read_crate(&pair.solution.dir, &homes)?;
+    let of_solution = read_crate(&pair.solution.dir, &homes)?;
 
-    let mut found = Found::default();
+    let mut adopted = AdoptedConfig::default();
     if pair.has_starter {
-        found = read_crate(&pair.starter.dir, &homes)?;
+        adopted = read_crate(&pair.starter.dir, &homes)?;
     }
+
     if let Some(tests) = &pair.tests {
-        // A crate of tests that lies among the solutions inherits their variables.
-        let mut own = read_crate(&tests.dir, &homes)?;
-        let inherited = &solution.config.env;
-        own.config
-            .env
-            .retain(|name, value| inherited.get(name) != Some(value));
-        found.join(own, |_| true);
+        // A crate of tests that lies among the solutions inherits their variables, which may be
+        // private. The tests are assumed to need all their other variables.
+        let mut of_tests = read_crate(&tests.dir, &homes)?;
+        let variables = &mut of_tests.config.env;
+        variables.retain(|name, value| of_solution.config.env.get(name) != Some(value));
+        adopted.join(of_tests, |_| true);
     }
-    found.join(solution, |name| test_code.contains(&format!("\"{name}\"")));
-    Ok(found)
+
+    let is_named_in_tests = |name: &str| test_code.contains(&format!("\"{name}\""));
+    adopted.join(of_solution, is_named_in_tests);
+    Ok(adopted)
 }
 
 /// Returns the folders with the instructor's personal configuration, which is no part of a course.
@@ -93,37 +102,40 @@ fn cargo_homes() -> Vec<PathBuf> {
     homes.filter_map(|home| home.canonicalize().ok()).collect()
 }
 
-/// Returns the configuration that cargo has when it is started in `dir`, without that in `homes`.
-fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<Found, AdoptError> {
+/// Returns the configuration that cargo applies when it is started in `dir`. The personal
+/// configuration in the folders `homes` is left out.
+fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<AdoptedConfig, AdoptError> {
     let files = find_files(dir, homes)?;
-    let mut found = Found::default();
+    let mut adopted = AdoptedConfig::default();
 
     for flag in group_flags(&effective_flags(&files, "rustflags")) {
         match cfg_option(&flag) {
-            Some(option) => found.add_option(option),
-            None => found.skip(&format!("`{flag}` in `rustflags`")),
+            Some(option) => adopted.add_option(option),
+            None => adopted.warn_not_applied(&format!("`{flag}` in `rustflags`")),
         }
     }
     // Doctests get the same options as all other code.
     for flag in group_flags(&effective_flags(&files, "rustdocflags")) {
-        let is_applied = cfg_option(&flag).is_some_and(|option| found.config.cfg.contains(&option));
+        let is_applied =
+            cfg_option(&flag).is_some_and(|option| adopted.config.cfg.contains(&option));
         if !is_applied {
-            found.skip(&format!("`{flag}` in `rustdocflags`"));
+            adopted.warn_not_applied(&format!("`{flag}` in `rustdocflags`"));
         }
     }
 
     for file in &files {
         for (name, entry) in entries(file.table.get("env")) {
-            found.add_variable(name, entry, &file.base, dir);
+            adopted.add_variable(name, entry, &file.base, dir);
         }
         for key in unread_keys(&file.table) {
-            found.skip(&format!("`{key}`"));
+            adopted.warn_not_applied(&format!("`{key}`"));
         }
     }
-    Ok(found)
+    Ok(adopted)
 }
 
-/// Reads the configuration files in `dir` and above it, the outermost first.
+/// Reads the configuration files in `dir` and in the folders above it, except the files in `homes`.
+/// Returns the outermost file first.
 fn find_files(dir: &Path, homes: &[PathBuf]) -> Result<Vec<ConfigFile>, AdoptError> {
     let mut files = Vec::new();
     for base in dir.ancestors() {
@@ -140,9 +152,11 @@ fn find_files(dir: &Path, homes: &[PathBuf]) -> Result<Vec<ConfigFile>, AdoptErr
         let Some(path) = candidates.iter().find(|path| path.is_file()) else {
             continue;
         };
-        let table = toml::from_slice(&fs::read(path)?).map_err(|error| {
-            AdoptError::Input(format!("`{}` is invalid: {error}", path.display()))
-        })?;
+        let table =
+            toml::from_slice(&fs::read(path)?).map_err(|error| CrateError::InvalidCargoConfig {
+                path: path.clone(),
+                error: Box::new(error),
+            })?;
         let base = base.to_owned();
         files.push(ConfigFile { base, table });
     }
@@ -151,8 +165,8 @@ fn find_files(dir: &Path, homes: &[PathBuf]) -> Result<Vec<ConfigFile>, AdoptErr
     Ok(files)
 }
 
-/// Returns the flags that cargo takes from `key`, which is `rustflags` or `rustdocflags`. Those
-/// under `[build]` count only if no `[target]` table of this host has any.
+/// Returns the flags that cargo takes from `key`, which is `rustflags` or `rustdocflags`. The flags
+/// under `[build]` count only if no `[target]` table for this host has flags.
 fn effective_flags(files: &[ConfigFile], key: &str) -> Vec<String> {
     let mut platforms = BTreeSet::new();
     for file in files {
@@ -169,8 +183,8 @@ fn effective_flags(files: &[ConfigFile], key: &str) -> Vec<String> {
     flags
 }
 
-/// Returns the flags under `keys`. Lists from several files are joined, while a string replaces
-/// the value of the files further out.
+/// Returns the flags that the `files` set under the path `keys`, such as `["build", "rustflags"]`.
+/// A list adds to the flags of the files further out, while a string replaces those flags.
 fn merged_flags(files: &[ConfigFile], keys: &[&str]) -> Vec<String> {
     let mut flags = Vec::new();
     for file in files {
@@ -192,13 +206,14 @@ fn merged_flags(files: &[ConfigFile], keys: &[&str]) -> Vec<String> {
     flags
 }
 
-/// Returns the `[target]` tables of a file that apply to this host, each with its key.
+/// Returns the `[target.PLATFORM]` tables of a file that apply to this host, each with its
+/// `PLATFORM`.
 fn host_targets(file: &Table) -> impl Iterator<Item = (&String, &Value)> {
     entries(file.get("target"))
         .filter(|(platform, _)| **platform == host_triple() || host_cfg().matches_target(platform))
 }
 
-/// Joins each flag with the value that follows it, as in `--cfg loom`.
+/// Joins each flag with the words that follow it, so that `--cfg` and `loom` become `--cfg loom`.
 fn group_flags(words: &[String]) -> Vec<String> {
     let mut flags: Vec<String> = Vec::new();
     for word in words {
@@ -210,13 +225,15 @@ fn group_flags(words: &[String]) -> Vec<String> {
     flags
 }
 
-/// Returns `loom` for the flags `--cfg loom` and `--cfg=loom`.
+/// Returns the option that a `--cfg` flag sets: `loom` for `--cfg loom` and for `--cfg=loom`.
+/// Returns `None` for any other flag.
 fn cfg_option(flag: &str) -> Option<String> {
     let option = flag.strip_prefix("--cfg")?.strip_prefix([' ', '='])?;
     cargo_config::is_option(option).then(|| option.to_owned())
 }
 
-/// Returns the settings of a file that are neither read nor harmless, such as `build.target`.
+/// Returns the keys of a file that adoption ignores although they may affect the tests, such as
+/// `build.target`.
 fn unread_keys(file: &Table) -> Vec<String> {
     let mut keys = Vec::new();
     for (key, value) in file {
@@ -236,14 +253,17 @@ fn unread_keys(file: &Table) -> Vec<String> {
     keys
 }
 
-/// Returns the keys and values of `table`. A value that is missing or no table has none.
+/// Returns the keys and values of `table`, or nothing if it is missing or is not a table.
 fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
     table.and_then(Value::as_table).into_iter().flatten()
 }
 
-impl Found {
-    /// Adds the settings of a crate that students do not get. They can read every variable, so one
-    /// with a text is added only if it `is_needed` by tests, and none replaces a value.
+impl AdoptedConfig {
+    /// Adds the configuration of a crate that students do not get, such as the solution.
+    ///
+    /// Students can read every variable that is added. A variable with a text value is therefore
+    /// added only if `is_needed` accepts its name. A variable that is set already keeps its value.
+    /// Each added or rejected variable gets a warning.
     fn join(&mut self, other: Self, is_needed: impl Fn(&str) -> bool) {
         for option in other.config.cfg {
             self.add_option(option);
@@ -279,11 +299,14 @@ impl Found {
         }
     }
 
-    /// Adds an `entry` of `[env]` from the configuration in `base`, for the crate in `dir`.
+    /// Adds the variable `name` from an `entry` of `[env]`, or warns that it cannot be applied. A
+    /// relative path in the entry starts at the folder `base`, and must lead into the crate in
+    /// `dir`.
     fn add_variable(&mut self, name: &str, entry: &Value, base: &Path, dir: &Path) {
+        // An entry is either a string, or a table with a `value`.
         let text = entry.get("value").unwrap_or(entry).as_str();
         let Some(text) = text.filter(|_| cargo_config::may_set(name)) else {
-            self.skip(&format!("`env.{name}`"));
+            self.warn_not_applied(&format!("`env.{name}`"));
             return;
         };
 
@@ -299,20 +322,23 @@ impl Found {
             }
             None => {
                 self.config.env.remove(name);
-                self.skip(&format!("`env.{name}`, a path outside the crate,"));
+                self.warn_not_applied(&format!("`env.{name}`, a path outside the crate,"));
             }
         }
     }
 
-    fn skip(&mut self, setting: &str) {
+    fn warn_not_applied(&mut self, setting: &str) {
         let file = cargo_config::FILE;
         self.warnings
             .insert(format!("{setting} of `{file}` is not applied"));
     }
 }
 
-/// Returns the absolute `path` relative to the crate in `dir`. An adopted crate is its own
-/// workspace, so a folder that contains it becomes the crate's own.
+/// Converts an absolute `path` into a path relative to the crate in `dir`. Returns `None` if `path`
+/// is outside the crate.
+///
+/// A folder above the crate, such as the root of its workspace, becomes the empty path, because an
+/// adopted crate is its own workspace.
 fn path_in_crate(path: &Path, dir: &Path) -> Option<String> {
     let mut normal = PathBuf::new();
     for component in path.components() {

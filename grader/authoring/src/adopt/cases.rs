@@ -1,59 +1,90 @@
 //! Finds the cases of a program among the files of its crates.
 
 use super::Files;
+use super::crate_copy::CrateCopy;
+use super::crates::Crate;
 use moulinette_course::cases::{self, Role};
 
 /// The folders of a crate that may hold cases, in the order in which they are tried.
 const FOLDERS: [&str; 3] = [cases::FOLDER, "tests/cases", "tests"];
 
-/// Takes the cases out of both crates, and returns their files by path in a folder of cases. The
-/// reference's version of a file wins.
-pub(super) fn take(template: &mut Files, reference: &mut Files) -> Files {
-    let is_folder_of_cases = |folder: &&str| {
-        let has_cases = has_cases(reference, folder) || has_cases(template, folder);
-        has_cases && !may_be_read(reference, folder)
-    };
-    let Some(folder) = FOLDERS.into_iter().find(is_folder_of_cases) else {
+/// Moves the cases out of both copies if the `solution` has a program. Returns the files of the
+/// cases, by path in the exercise's folder of cases.
+pub(super) fn take_if_program(
+    solution: &Crate,
+    template: &mut CrateCopy<'_>,
+    reference: &mut CrateCopy<'_>,
+) -> Files {
+    if solution.programs().next().is_none() {
+        return Files::new();
+    }
+    take(&mut template.files, &mut reference.files)
+}
+
+/// Moves the cases out of the files of both crates, and returns the moved files. If both crates
+/// have a file, the reference's version is returned.
+fn take(template: &mut Files, reference: &mut Files) -> Files {
+    let Some(folder) = find_folder(template, reference) else {
         return Files::new();
     };
 
     let mut taken = Files::new();
     for files in [template, reference] {
-        let is_of_case = |path: &String, _: &mut Vec<u8>| role(path, folder).is_some();
-        for (path, bytes) in files.extract_if(.., is_of_case) {
-            taken.insert(path[folder.len() + 1..].to_owned(), bytes);
+        let is_part_of_case = |path: &String, _: &mut Vec<u8>| role(path, folder).is_some();
+        for (path, bytes) in files.extract_if(.., is_part_of_case) {
+            let path_in_folder = &path[folder.len() + 1..];
+            taken.insert(path_in_folder.to_owned(), bytes);
         }
     }
     taken
 }
 
-/// Returns the role of the crate's file at `path`, if it is part of a case in `folder`.
+/// Returns the first of [`FOLDERS`] that holds cases in either crate, and that no code reads.
+fn find_folder(template: &Files, reference: &Files) -> Option<&'static str> {
+    for folder in FOLDERS {
+        let holds_cases = has_cases(reference, folder) || has_cases(template, folder);
+        if holds_cases && !may_be_read(reference, folder) {
+            return Some(folder);
+        }
+    }
+    None
+}
+
+/// Returns the part that the file at `path` plays in a case, such as its input. Returns `None` if
+/// the file is outside `folder` or belongs to no case.
 fn role<'p>(path: &'p str, folder: &str) -> Option<Role<'p>> {
     let inside = path.strip_prefix(folder)?.strip_prefix('/')?;
     cases::classify(inside).map(|(_, role)| role)
 }
 
-/// Returns whether `folder` has the input or the output of a case. Only `cases` is taken on the
-/// evidence of a TOML file.
+/// Returns whether `folder` holds the input or the output of a case. A TOML file alone counts as a
+/// case only in the folder `cases`, since other folders may have TOML files for other purposes.
 fn has_cases(files: &Files, folder: &str) -> bool {
     let mut roles = files.keys().filter_map(|path| role(path, folder));
     roles.any(|role| role != Role::Settings || folder == cases::FOLDER)
 }
 
-/// Returns whether the files in `folder` may be the data of cargo tests, or of the solution itself.
-/// They then stay where that code expects them.
+/// Returns whether a cargo test or the solution itself may read the files in `folder`. Such files
+/// must stay where that code expects them.
 fn may_be_read(reference: &Files, folder: &str) -> bool {
     let mentions = [
         format!("\"{folder}/"),
         format!("\"{folder}\""),
         format!("/{folder}/"),
     ];
-    let mut sources = reference.iter().filter(|(path, _)| path.ends_with(".rs"));
-    sources.any(|(path, bytes)| {
+
+    for (path, bytes) in reference {
+        if !path.ends_with(".rs") {
+            continue;
+        }
         let text = String::from_utf8_lossy(bytes);
-        let is_beside_test = path.starts_with("tests/") && folder.starts_with("tests");
-        is_beside_test || mentions.iter().any(|mention| text.contains(mention))
-    })
+        let is_test_beside_folder = path.starts_with("tests/") && folder.starts_with("tests");
+        let names_folder = mentions.iter().any(|mention| text.contains(mention));
+        if is_test_beside_folder || names_folder {
+            return true;
+        }
+    }
+    false
 }
 
 #[cfg(test)]

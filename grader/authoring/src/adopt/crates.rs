@@ -7,29 +7,33 @@ use std::path::{Path, PathBuf};
 use cargo_metadata::{Dependency, Metadata, MetadataCommand, Package, Target};
 use fs_err as fs;
 
+use super::error::{CrateError, HostError};
 use super::file_tree::{read_files, read_files_except, relative};
-use super::partners::Role;
+use super::partners::{Names, Role};
 use super::{AdoptError, Files};
 
 /// A package as cargo describes it.
 #[derive(Debug, Clone)]
 pub(super) struct Crate {
-    /// The canonical path of its folder.
+    /// The canonical path of the crate's folder.
     pub dir: PathBuf,
-    /// The same folder, relative to the one that was searched. Empty if they are equal.
+    /// The path of the crate's folder below the folder that was searched. It is empty if the
+    /// searched folder is the crate itself.
     pub folder: String,
-    /// The root of its workspace, which may be `dir`.
+    /// The root folder of the crate's workspace, which may be `dir`.
     pub workspace: PathBuf,
     pub package: Package,
 }
 
 /// The crates of one exercise.
 pub(super) struct Pair {
-    /// In a course without starters, this is the solution, which gives the exercise its names.
+    /// The crate that gives the exercise its names: the starter, or the solution if the course has
+    /// no starters.
     pub starter: Crate,
+    /// Whether `starter` is a real starter, and not a second copy of the solution.
     pub has_starter: bool,
     pub solution: Crate,
-    /// The crate whose tests replace those of the solution, if there is one.
+    /// The crate whose tests replace the solution's tests, if there is one.
     pub tests: Option<Crate>,
 }
 
@@ -45,12 +49,21 @@ impl Pair {
 }
 
 impl Crate {
-    /// Returns the name by which the user knows the crate.
+    /// Returns the name by which the instructor knows the crate: its folder, or else its package
+    /// name.
     pub fn label(&self) -> &str {
         if self.folder.is_empty() {
             &self.package.name
         } else {
             &self.folder
+        }
+    }
+
+    /// Returns the names by which the crate is matched with the other crates of its exercise.
+    pub fn names(&self) -> Names<'_> {
+        Names {
+            folder: &self.folder,
+            package: &self.package.name,
         }
     }
 
@@ -64,7 +77,7 @@ impl Crate {
         self.package.name.replace('-', "_")
     }
 
-    /// Reads the files of the crate, without those of the crates nested in it.
+    /// Reads the files of the crate. The files of other crates inside its folder are left out.
     pub fn files(&self) -> Result<Files, AdoptError> {
         let is_nested_crate = |folder: &Path| {
             folder.join("Cargo.toml").exists() && !is_target_folder(folder, &self.dir)
@@ -72,18 +85,19 @@ impl Crate {
         read_files_except(&self.dir, is_nested_crate)
     }
 
-    /// Returns whether its folder or its package has a name such as `lab_test`.
+    /// Returns whether the crate's folder or package has a name such as `lab_test`.
     pub fn is_named_like_tests(&self) -> bool {
         let names = [self.folder_name(), self.package.name.as_str()];
         names.iter().any(|name| Role::Tests.stem(name).is_some())
     }
 
-    /// Returns the canonical folders of the other crates that it depends on by path.
+    /// Returns the canonical folders of the other crates that this crate depends on by path.
     pub fn path_dependencies(&self) -> BTreeSet<PathBuf> {
         self.path_dependencies_if(|_| true)
     }
 
-    /// Like [`Self::path_dependencies`], for the dependencies for which `is_wanted` holds.
+    /// Like [`Self::path_dependencies`], but considers only the dependencies that `is_wanted`
+    /// accepts.
     pub fn path_dependencies_if(
         &self,
         is_wanted: impl Fn(&Dependency) -> bool,
@@ -110,13 +124,15 @@ impl Crate {
         self.package.targets.iter().filter(|target| target.is_bin())
     }
 
-    /// Returns the path in the crate of the root file of one of its targets.
+    /// Returns the root file of one of the crate's targets, as a path in the crate such as
+    /// `src/lib.rs`.
     pub fn root(&self, target: &Target) -> String {
         let dir = self.package.manifest_path.with_file_name("");
         relative(target.src_path.as_std_path(), dir.as_std_path())
     }
 
-    /// Returns the root file of the library, if there is one, and then those of the programs.
+    /// Returns the root file of the library, if there is one, followed by the root files of the
+    /// programs.
     pub(crate) fn roots(&self) -> Vec<String> {
         let targets = self.library().into_iter().chain(self.programs());
         targets.map(|target| self.root(target)).collect()
@@ -133,7 +149,7 @@ impl Crate {
 /// Runs `cargo metadata`, once for each workspace.
 #[derive(Default)]
 pub(super) struct Cargo {
-    /// The members of the workspaces so far, by canonical folder.
+    /// The members of all workspaces that were read so far, by canonical folder.
     crates: BTreeMap<PathBuf, Crate>,
 }
 
@@ -145,10 +161,10 @@ impl Cargo {
         }
         match self.crates.get(dir) {
             Some(described) => Ok(described.clone()),
-            None => Err(AdoptError::Input(format!(
-                "`{}` holds no package",
-                dir.display()
-            ))),
+            None => {
+                let folder = dir.to_owned();
+                Err(CrateError::NoPackage { folder }.into())
+            }
         }
     }
 
@@ -168,8 +184,8 @@ impl Cargo {
     }
 }
 
-/// Runs `cargo metadata` on the crate in `dir`. A failure that names a manifest is the crate's
-/// fault, and any other the host's.
+/// Runs `cargo metadata` on the crate in `dir`. If cargo's error names a manifest, the crate is at
+/// fault. Otherwise the host is at fault.
 fn read_metadata(dir: &Path) -> Result<Metadata, AdoptError> {
     let outcome = MetadataCommand::new()
         .cargo_path(env::var_os("CARGO").unwrap_or("cargo".into()))
@@ -183,19 +199,14 @@ fn read_metadata(dir: &Path) -> Result<Metadata, AdoptError> {
     match outcome {
         Ok(metadata) => Ok(metadata),
         Err(cargo_metadata::Error::CargoMetadata { stderr }) if stderr.contains("Cargo.toml") => {
-            Err(AdoptError::Input(format!(
-                "cargo cannot read it: {}",
-                stderr.trim()
-            )))
+            Err(CrateError::RejectedByCargo { stderr }.into())
         }
-        Err(error) => Err(AdoptError::Host(format!(
-            "{error}; install Rust with rustup, or set CARGO to the cargo to use"
-        ))),
+        Err(error) => Err(HostError::Cargo(error).into()),
     }
 }
 
-/// Returns whether `path` lies among the targets of the crate in `dir`, where a manifest is test
-/// data.
+/// Returns whether `path` is inside the `src/`, `tests/`, `benches/` or `examples/` folder of the
+/// crate in `dir`. A manifest in such a place is test data, and declares no crate to adopt.
 pub(super) fn is_target_folder(path: &Path, dir: &Path) -> bool {
     ["src", "tests", "benches", "examples"]
         .iter()

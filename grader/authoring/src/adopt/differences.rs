@@ -1,4 +1,7 @@
-//! Compares the tests that a starter shows with the solution's, which are graded in their place.
+//! Compares the tests that a starter shows with the solution's tests, which are the tests that are
+//! graded.
+//!
+//! In this module, *shown* code is the starter's, and *graded* code is the solution's.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,36 +16,42 @@ const DEFINITIONS: [&str; 8] = [
     "const", "enum", "fn", "mod", "static", "struct", "trait", "type",
 ];
 
-/// How the tests of a solution differ from those of its starter.
+/// The ways in which the tests of a solution differ from the tests of its starter.
 pub(super) struct Differences {
     /// Whether the starter has a test file or unit tests that the solution changes.
     pub changes_tests: bool,
-    /// The names of the test items that the solution changes, by file.
+    /// The names of the test items that both crates have with different code, by file.
     pub changed_tests: BTreeMap<String, Vec<String>>,
     /// Whether the starter shows students any unit test.
     pub shows_unit_tests: bool,
-    /// Whether the library and the programs differ outside their tests.
+    /// Whether the starter's library and programs differ from the solution's outside their tests.
     pub changes_code: bool,
-    /// The solution's items that its unit tests use, and that no file for students mentions.
+    /// The names of the solution's items that its unit tests use, but that no file for students
+    /// mentions.
     pub unknown_items: Vec<String>,
 }
 
 impl Differences {
-    /// Compares the files of the starter, `template`, with those of `solution`, `reference`.
+    /// Compares the files of an exercise's `template` with the files of its `reference`. The crate
+    /// `solution` supplies the root files of both.
     pub fn find(solution: &Crate, template: &Files, reference: &Files) -> Self {
         let shown = Items::read(solution, template);
         let graded = Items::read(solution, reference);
 
         let changes_unit_tests = !shown.tests.is_empty() && shown.tests != graded.tests;
         let changed_tests = changed_tests(solution, template, reference);
+
+        // The starter may have unit tests in a module that it does not declare yet.
         let mut sources = template.clone();
         sources.retain(|path, _| path.starts_with("src/"));
+        let shows_unit_tests = !shown.tests.is_empty() || has_test_functions(&sources);
+
         Self {
             changes_tests: changes_unit_tests
                 || changes_test_file(template, reference)
                 || !changed_tests.is_empty(),
             changed_tests,
-            shows_unit_tests: !shown.tests.is_empty() || has_test_functions(&sources),
+            shows_unit_tests,
             changes_code: shown.code != graded.code,
             unknown_items: unknown_items(&graded, &public_words(template, reference)),
         }
@@ -60,29 +69,37 @@ fn changed_tests(
     let shown_texts = rust_texts(template);
     let graded_texts = rust_texts(reference);
 
-    // A file holds only tests if its outermost module does. That one is read first.
-    let mut is_test_file = BTreeMap::new();
+    // A file holds only tests if its outermost module does, which is the file's first module.
+    let mut holds_only_tests = BTreeMap::new();
     for root in solution.roots() {
         for module in modules::read(&graded_texts, &root, &host_cfg()) {
-            is_test_file.entry(module.file).or_insert(module.is_test);
+            holds_only_tests
+                .entry(module.file)
+                .or_insert(module.is_test);
         }
     }
 
     let mut changed = BTreeMap::new();
     for (path, graded_text) in &graded_texts {
-        let is_test_file = match is_test_file.get(path) {
+        // Outside `tests/`, a file that belongs to no module is not compiled.
+        let is_test_file = match holds_only_tests.get(path) {
             Some(is_test) => *is_test,
             None if path.starts_with("tests/") => true,
             None => continue,
         };
-        let Some(shown_text) = shown_texts.get(path).filter(|text| *text != graded_text) else {
+        let Some(shown_text) = shown_texts.get(path) else {
             continue;
         };
+        if shown_text == graded_text {
+            continue;
+        }
 
-        let shown = test_items(shown_text, is_test_file);
+        let shown_items = test_items(shown_text, is_test_file);
         let mut names = Vec::new();
-        for (name, code) in test_items(graded_text, is_test_file) {
-            if shown.get(&name).is_some_and(|other| *other != code) {
+        for (name, graded_code) in test_items(graded_text, is_test_file) {
+            if let Some(shown_code) = shown_items.get(&name)
+                && *shown_code != graded_code
+            {
                 names.push(name);
             }
         }
@@ -93,7 +110,8 @@ fn changed_tests(
     changed
 }
 
-/// Returns the tokens of the named test items of one file, by their paths in that file.
+/// Returns the tokens of each named test item in the `text` of one file, by the item's path in that
+/// file, such as `tests::adds`. If `is_test_file` is set, every item counts as a test item.
 fn test_items(text: &str, is_test_file: bool) -> BTreeMap<String, Vec<String>> {
     let mut items = BTreeMap::new();
     for module in inline_modules(text) {
@@ -110,7 +128,7 @@ fn test_items(text: &str, is_test_file: bool) -> BTreeMap<String, Vec<String>> {
     items
 }
 
-/// Returns the modules of one file, as if it were the root of a crate.
+/// Returns the top level of one file and the modules that are written inline in it.
 fn inline_modules(text: &str) -> Vec<Module> {
     const ROOT: &str = "lib.rs";
     let files = BTreeMap::from([(ROOT.to_owned(), text.to_owned())]);
@@ -124,7 +142,8 @@ pub(super) fn has_test_functions(files: &Files) -> bool {
     modules.any(|module| module.items.iter().any(|item| item.is_test_function))
 }
 
-/// Returns the tokens of `code`, without commas and the attributes that are not a student's work.
+/// Returns the tokens by which two versions of a test are compared. Commas, doc comments,
+/// `#[ignore]` and `#[allow]` are left out, because they do not change what a test checks.
 fn significant_tokens(code: &str) -> Vec<String> {
     with_lexer(|| {
         let tokens = Tokens::read(code);
@@ -138,6 +157,7 @@ fn significant_tokens(code: &str) -> Vec<String> {
                 continue;
             }
 
+            // Only the text of a token counts, and not its spacing or the position of its partner.
             match tokens.kind(at) {
                 Some(Kind::Punct(',', _)) => {}
                 Some(Kind::Punct(character, _)) => kept.push(character.to_string()),
@@ -150,7 +170,7 @@ fn significant_tokens(code: &str) -> Vec<String> {
     })
 }
 
-/// Returns whether both crates have a file in `tests/`, with different contents.
+/// Returns whether some file in `tests/` exists in both crates with different contents.
 fn changes_test_file(template: &Files, reference: &Files) -> bool {
     for (path, graded) in reference {
         if path.starts_with("tests/")
@@ -180,8 +200,8 @@ fn public_words(template: &Files, reference: &Files) -> BTreeSet<String> {
     words
 }
 
-/// Returns, sorted, the names that the code of the `solution` defines and its unit tests use, and
-/// that are not among the `public_words`.
+/// Returns the names that students cannot know: the `solution` defines them and its unit tests use
+/// them, but they are not among the `public_words`. The names are sorted.
 fn unknown_items(solution: &Items, public_words: &BTreeSet<String>) -> Vec<String> {
     let used_by_tests = words(&solution.tests);
 
@@ -198,7 +218,8 @@ fn unknown_items(solution: &Items, public_words: &BTreeSet<String>) -> Vec<Strin
     unknown.into_iter().collect()
 }
 
-/// The text of the items of a library and its programs, without the modules around them.
+/// The source text of the items of a crate's library and programs, divided into tests and other
+/// code.
 #[derive(Default)]
 struct Items {
     /// The items that exist only for tests.
@@ -208,11 +229,12 @@ struct Items {
 }
 
 impl Items {
-    /// Reads the items in `files`, starting from the root files that the crate `of` has.
-    fn read(of: &Crate, files: &Files) -> Self {
+    /// Reads the items in `files`. The modules are found from the root files of the crate
+    /// `solution`.
+    fn read(solution: &Crate, files: &Files) -> Self {
         let texts = rust_texts(files);
         let mut items = Self::default();
-        for root in of.roots() {
+        for root in solution.roots() {
             for module in modules::read(&texts, &root, &host_cfg()) {
                 items.add(&module, &texts[&module.file]);
             }
@@ -244,8 +266,8 @@ impl Items {
     }
 }
 
-/// Returns the integration tests, the unit tests and the doctests among `files`,
-/// which have the targets of `solution`.
+/// Returns the source text of all integration tests, unit tests and doctests among `files`. The
+/// modules are found from the root files of the crate `solution`.
 pub(super) fn test_code(solution: &Crate, files: &Files) -> String {
     let mut code = Items::read(solution, files).tests;
     for (path, text) in rust_texts(files) {
@@ -254,19 +276,33 @@ pub(super) fn test_code(solution: &Crate, files: &Files) -> String {
             continue;
         }
 
-        let mut is_in_example = false;
-        for line in text.lines().map(str::trim_start) {
-            let is_documentation = line.starts_with("///") || line.starts_with("//!");
-            is_in_example = is_documentation && (is_in_example != line.contains("```"));
-            if is_in_example && path.starts_with("src/") {
-                code += line;
-            }
+        if path.starts_with("src/") {
+            code += &example_lines(&text);
         }
     }
     code
 }
 
-/// Returns the text of each Rust file.
+/// Returns the lines of a file's doc comments that are inside fenced code blocks, joined together.
+fn example_lines(text: &str) -> String {
+    let mut lines = String::new();
+    let mut is_in_example = false;
+    for line in text.lines().map(str::trim_start) {
+        let is_documentation = line.starts_with("///") || line.starts_with("//!");
+        if !is_documentation {
+            is_in_example = false;
+        } else if line.contains("```") {
+            is_in_example = !is_in_example;
+        }
+
+        if is_in_example {
+            lines += line;
+        }
+    }
+    lines
+}
+
+/// Returns the text of each Rust file among `files`, by path.
 pub(super) fn rust_texts(files: &Files) -> BTreeMap<String, String> {
     let mut texts = BTreeMap::new();
     for (path, bytes) in files {
@@ -277,7 +313,7 @@ pub(super) fn rust_texts(files: &Files) -> BTreeMap<String, String> {
     texts
 }
 
-/// Returns the options of a debug build without features.
+/// Returns the `cfg` options of a debug build for this host, without features.
 pub(super) fn host_cfg() -> Cfg {
     Cfg::new(&host_triple(), &[], true)
 }

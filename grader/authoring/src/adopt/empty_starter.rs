@@ -1,7 +1,7 @@
-//! Makes the starter of an exercise that has none: an empty crate with the solution's targets.
+//! Makes an empty starter for an exercise that has none. The starter has the solution's targets.
 
 use super::Files;
-use super::draft::CrateCopy;
+use super::crate_copy::CrateCopy;
 
 /// The tables of a solution's manifest that students need.
 const TABLES: [&str; 10] = [
@@ -17,10 +17,11 @@ const TABLES: [&str; 10] = [
     "lints",
 ];
 
-/// The keys of `[package]` that students need. Others name files that they do not get.
+/// The keys of `[package]` that students need. Other keys may name files that students do not get.
 const PACKAGE_KEYS: [&str; 5] = ["name", "version", "edition", "rust-version", "default-run"];
 
-/// Returns a crate with the names and the dependencies of `solution`, and none of its files.
+/// Returns a crate with the names and the dependencies of `solution`, and none of its code. The
+/// library is an empty file, and each program has an empty `main`.
 pub(super) fn of<'c>(solution: &CrateCopy<'c>) -> CrateCopy<'c> {
     let source = solution.source;
     let mut manifest = solution.manifest.excerpt(&TABLES);

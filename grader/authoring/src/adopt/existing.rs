@@ -1,8 +1,9 @@
 //! Adopts into a course that exists already. See `docs/corrections.md`.
 //!
-//! A pair of crates is a new exercise, or the next version of one that the course has. A draft
-//! knows nothing of the course. Its files are merged with the course's (`merge`) for each trial, and
-//! once more for the `update` that is written. The `record` tells which files were edited by hand.
+//! A pair of crates becomes either an additional exercise, or the next version of an exercise that
+//! the course has. A [`NewExercise`] is made from the crates alone. `merge` combines its files with
+//! the course's files, once for each trial and once more for the `update` that is written. The
+//! `record` of earlier adoptions shows which files the instructor has edited since.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -11,9 +12,10 @@ use std::path::{Path, PathBuf};
 use toml::Table;
 
 use super::crates::{Crate, Pair};
-use super::draft::Draft;
+use super::error::ExistingError;
 use super::file_tree::read_files;
 use super::ids::Name;
+use super::new_exercise::NewExercise;
 use super::{AdoptError, Files};
 use crate::written;
 use moulinette_course::embedded::Blob;
@@ -23,6 +25,7 @@ use moulinette_model::ids::ExerciseId;
 
 mod checks;
 mod merge;
+mod paths;
 mod record;
 mod settings;
 mod update;
@@ -35,44 +38,45 @@ pub use update::Update;
 /// The files of a course that any of its exercises may need.
 const SHARED_FILES: [&str; 3] = ["Cargo.toml", "Cargo.lock", "rubrics/concepts.toml"];
 
-/// The files in `exercises/ID` that an instructor can add to the public tests.
+/// The files that an instructor may add to `exercises/ID`, and that the public tests are compiled
+/// with.
 const PUBLIC_SOURCES: [&str; 2] = ["spec.rs", "shims.rs"];
 
 /// The course that exercises are adopted into. It is empty if the course is new.
 #[derive(Default)]
 pub(super) struct Existing {
+    /// The course's folder and its files. `None` if the course is new.
     course: Option<(PathBuf, Course)>,
-    exercises: BTreeMap<ExerciseId, Known>,
+    exercises: BTreeMap<ExerciseId, ExistingExercise>,
     record: Record,
-    /// Whether its `rubrics/course.toml` has any assignment.
+    /// Whether the course's `rubrics/course.toml` declares any assignment.
     pub has_assignments: bool,
 }
 
-/// An exercise of the course.
-struct Known {
-    /// The key `folder` of its exercise.toml.
+/// An exercise that the course has already.
+struct ExistingExercise {
+    /// The value of `folder` in the exercise's exercise.toml.
     folder: Option<String>,
-    /// The name of its starter's package.
+    /// The package name of the exercise's starter.
     package: String,
-    /// The folders of the path crates that it uses.
+    /// The folders in the course of the helpers that the exercise uses.
     path_crates: BTreeSet<String>,
 }
 
 impl Existing {
-    /// Reads the course at `root`. Its rubrics and its lists of tests may be out of date.
+    /// Reads the course at `root`, or returns an empty course if there is no `root`. The rubrics
+    /// and listings are not validated, because the adoption may be about to correct them.
     pub fn read(root: Option<&Path>, runtimes: Blob) -> Result<Self, AdoptError> {
         let Some(root) = root else {
             return Ok(Self::default());
         };
-        let course =
-            Course::read(root, runtimes).map_err(|error| AdoptError::Input(error.to_string()))?;
-        let rules =
-            catalog::read_rules(&course).map_err(|error| AdoptError::Input(error.to_string()))?;
+        let course = Course::read(root, runtimes).map_err(ExistingError::Unreadable)?;
+        let rules = catalog::read_rules(&course).map_err(ExistingError::InvalidRules)?;
 
         let mut exercises = BTreeMap::new();
         for name in course.entries("exercises") {
             if let Ok(id) = name.parse() {
-                let known = Known::read(&course, &id)?;
+                let known = ExistingExercise::read(&course, &id)?;
                 exercises.insert(id, known);
             }
         }
@@ -85,8 +89,11 @@ impl Existing {
         })
     }
 
-    /// Gives each pair that is the next version of an exercise the name of that exercise. A
-    /// derived name depends on the other crates, so it can differ from one adoption to the next.
+    /// Returns the `names` of the `pairs`, in which each pair that is the next version of an
+    /// existing exercise has the name of that exercise.
+    ///
+    /// A derived name depends on which other crates are adopted, so it could otherwise change from
+    /// one adoption to the next.
     pub fn keep_names(&self, pairs: &[Pair], mut names: Vec<Name>) -> Vec<Name> {
         for (id, known) in &self.exercises {
             let mut candidates = Vec::new();
@@ -96,6 +103,7 @@ impl Existing {
                 }
             }
 
+            // If several pairs fit, none of them is taken for the next version.
             if let [index] = candidates[..] {
                 names[index] = Name {
                     id: id.clone(),
@@ -106,65 +114,68 @@ impl Existing {
         names
     }
 
-    /// Refuses a draft that is no version of an exercise, but has the ID or the folder of one.
-    pub fn admit(&mut self, mut draft: Draft) -> Result<Draft, AdoptError> {
-        let known = self.exercises.get(&draft.name.id);
-        let is_update = known.is_some_and(|known| known.folder == draft.name.folder);
+    /// Returns `exercise` if the course can take it, either as an addition or as the next version
+    /// of an existing exercise. Fails if an addition has the ID or the folder of an existing
+    /// exercise.
+    pub fn admit(&mut self, mut exercise: NewExercise) -> Result<NewExercise, AdoptError> {
+        let known = self.exercises.get(&exercise.name.id);
+        let is_update = known.is_some_and(|known| known.folder == exercise.name.folder);
 
         if !is_update {
-            self.check_name(&draft)?;
-        } else if !self.record.settings.contains_key(&draft.name.id) {
-            self.infer_record(&mut draft)?;
+            self.check_name(&exercise)?;
+        } else if !self.record.settings.contains_key(&exercise.name.id) {
+            self.infer_record(&mut exercise)?;
         }
-        Ok(draft)
+        Ok(exercise)
     }
 
-    /// Fails if an exercise has the draft's ID, or if work in the draft's folder would be taken for
-    /// work on that exercise.
-    fn check_name(&self, draft: &Draft) -> Result<(), AdoptError> {
+    /// Fails if an existing exercise has the ID of `exercise`, or if a student's work on `exercise`
+    /// would be taken for work on an existing exercise because of its folder.
+    fn check_name(&self, exercise: &NewExercise) -> Result<(), ExistingError> {
         for (id, known) in &self.exercises {
-            let folder = known.folder.as_deref().unwrap_or(id.as_str());
-            if id.crate_name() == draft.name.id.crate_name() {
-                return Err(AdoptError::Input(format!(
-                    "the course has an exercise `{id}` from the folder `{folder}`; if this is that exercise, change \
-                     `folder` in exercises/{id}/exercise.toml, and if not, rename its package"
-                )));
+            let folder = known.folder.as_deref().unwrap_or(id.as_str()).to_owned();
+            let id = id.clone();
+
+            if id.crate_name() == exercise.name.id.crate_name() {
+                return Err(ExistingError::IdTaken { id, folder });
             }
-            if Path::new(&draft.label).ends_with(folder) {
-                return Err(AdoptError::Input(format!(
-                    "work in `{folder}` is graded as the course's `{id}`; if this is another exercise, rename its \
-                     folder, or write a longer `folder` in exercises/{id}/exercise.toml"
-                )));
+            if Path::new(&exercise.label).ends_with(&folder) {
+                return Err(ExistingError::FolderTaken { id, folder });
             }
         }
         Ok(())
     }
 
-    /// Records the rubric and the statement that an exercise without a record would have been given.
-    /// Unlike its other files, these follow from what the course has.
-    fn infer_record(&mut self, draft: &mut Draft) -> Result<(), AdoptError> {
-        let id = draft.name.id.clone();
-        let old_files = self.read_counterparts(&draft.files())?;
+    /// Fills in the record for an existing exercise that `adopted.lock` does not list.
+    ///
+    /// Adoption generates the statement from the starter's README, and the rubric from the ID. Both
+    /// files can therefore be generated again from the course's files, to see whether the
+    /// instructor has edited them. The original versions of the other files are unknown.
+    fn infer_record(&mut self, exercise: &mut NewExercise) -> Result<(), AdoptError> {
+        let id = exercise.name.id.clone();
+        let old_files = self.read_counterparts(&exercise.files())?;
 
-        let new_copies = std::mem::replace(&mut draft.copies, old_files);
-        let generated = draft.files();
-        draft.copies = new_copies;
+        // Generate the files as if the course's crates were adopted, and then restore the new ones.
+        let new_copies = std::mem::replace(&mut exercise.copies, old_files);
+        let generated = exercise.files();
+        exercise.copies = new_copies;
 
-        let statement = merge::statement_path(&id);
+        let statement = paths::statement_path(&id);
         if let Some(bytes) = generated.get(&statement) {
             self.record.files.insert(statement, written::digest(bytes));
         }
         let rubric = written::digest(skeleton::rubric(&id).as_bytes());
-        self.record.files.insert(merge::rubric_path(&id), rubric);
+        self.record.files.insert(paths::rubric_path(&id), rubric);
         Ok(())
     }
 
-    /// Returns the files with which the `drafts` are tried: those that the course would have, but
-    /// without hidden checks and budgets, and with equal points.
-    pub fn trial_files(&self, drafts: &[Draft]) -> Result<Files, AdoptError> {
+    /// Returns the files of the temporary course in which the `exercises` have their trials. These
+    /// are the files that the course would have after the adoption, but without hidden checks and
+    /// budgets, and with rubrics that give each test equal points.
+    pub fn trial_files(&self, exercises: &[NewExercise]) -> Result<Files, AdoptError> {
         let mut files = Files::new();
-        for draft in drafts {
-            files.extend(self.public_files(draft)?);
+        for exercise in exercises {
+            files.extend(self.public_files(exercise)?);
         }
         let Some((root, course)) = &self.course else {
             return Ok(files);
@@ -175,7 +186,7 @@ impl Existing {
                 files.insert(path.to_owned(), bytes);
             }
         }
-        // A manifest that was edited by hand may name a crate that no draft has.
+        // A manifest that was edited by hand may depend on a helper that no new exercise brings.
         for folder in course.path_crates() {
             if !files.contains_key(&format!("{folder}/Cargo.toml")) {
                 for (path, bytes) in course.below(folder) {
@@ -186,82 +197,93 @@ impl Existing {
         Ok(files)
     }
 
-    fn public_files(&self, draft: &Draft) -> Result<Files, AdoptError> {
-        let id = &draft.name.id;
+    /// Returns the merged files of one `exercise` that its trial needs: everything except the
+    /// hidden checks, budgets and lints. The rubric is the generated one.
+    fn public_files(&self, exercise: &NewExercise) -> Result<Files, AdoptError> {
+        let id = &exercise.name.id;
         let Merged {
             mut files, adopted, ..
-        } = self.merge(draft)?;
+        } = self.merge(exercise)?;
 
+        // In `exercises/ID/`, keep the cases, the adopted files and the sources of public tests.
         let folder = format!("exercises/{id}/");
         files.retain(|path, _| match path.strip_prefix(&folder) {
             Some(name) if name.starts_with("cases/") => true,
             Some(name) => adopted.contains_key(path) || PUBLIC_SOURCES.contains(&name),
             None => true,
         });
-        if let Some(bytes) = files.get_mut(&merge::settings_path(id)) {
+        if let Some(bytes) = files.get_mut(&paths::settings_path(id)) {
             *bytes = settings::without_hidden_checks(bytes)?;
         }
 
-        let rubric = merge::rubric_path(id);
-        files.extend(adopted.into_iter().filter(|(path, _)| *path == rubric));
+        // The instructor's rubric may name checks that the trial lacks.
+        let rubric_path = paths::rubric_path(id);
+        if let Some(generated_rubric) = adopted.get(&rubric_path) {
+            files.insert(rubric_path, generated_rubric.clone());
+        }
         Ok(files)
     }
 
-    /// Returns why a draft must be left out if only the `passed` ones are written: it changes a path
-    /// crate of an exercise that has not passed a trial with that change.
-    pub fn find_objection(
+    /// Returns a conflict if `exercise` changes a helper that an existing exercise uses, and that
+    /// existing exercise is not among the exercises that have `passed` a trial with the change.
+    pub fn find_helper_conflict(
         &self,
-        draft: &Draft,
+        exercise: &NewExercise,
         passed: &BTreeSet<ExerciseId>,
-    ) -> Result<Option<String>, AdoptError> {
-        let merged = self.merge(draft)?;
+    ) -> Result<Option<ExistingError>, AdoptError> {
+        let merged = self.merge(exercise)?;
         for path in merged.changed_paths() {
-            let Some(folder) = merge::folder_of(path) else {
+            let Some(folder) = paths::folder_of(path) else {
                 continue;
             };
 
-            let mut exercises = self.exercises.iter();
-            let untried_user = exercises
-                .find(|(id, known)| known.path_crates.contains(folder) && !passed.contains(id));
-            if let Some((user, _)) = untried_user {
-                return Ok(Some(format!(
-                    "it changes `{path}`, with which the course's `{user}` has not passed a trial; adopt both \
-                     together, rename the crate, or update the course's copy by hand"
-                )));
+            for (id, known) in &self.exercises {
+                if known.path_crates.contains(folder) && !passed.contains(id) {
+                    return Ok(Some(ExistingError::ChangesSharedHelper {
+                        path: path.clone(),
+                        user: id.clone(),
+                    }));
+                }
             }
         }
         Ok(None)
     }
 
-    /// Returns a line to add to the reason for leaving out `draft`, if the course has that exercise.
-    pub fn explain_failure(&self, draft: &Draft) -> Result<String, AdoptError> {
-        let id = &draft.name.id;
+    /// Returns a line that tells the instructor that the course keeps its old version of an
+    /// `exercise` whose trial has failed. Returns an empty text if the course has no such exercise.
+    pub fn explain_failure(&self, exercise: &NewExercise) -> Result<String, AdoptError> {
+        let id = &exercise.name.id;
         if !self.exercises.contains_key(id) {
             return Ok(String::new());
         }
 
         let mut text = format!("\nthe course's `{id}` stays as it was");
-        let own_paths = self.merge(draft)?.own_paths();
-        if !own_paths.is_empty() {
-            text += &format!("; it was tried with your `{}`", own_paths.join("`, `"));
+        let kept_crate_files = self.merge(exercise)?.kept_crate_files();
+        if !kept_crate_files.is_empty() {
+            text += &format!(
+                "; it was tried with your `{}`",
+                kept_crate_files.join("`, `")
+            );
         }
         Ok(text)
     }
 
-    fn merge(&self, draft: &Draft) -> Result<Merged, AdoptError> {
-        let adopted = draft.files();
+    /// Merges the files of `exercise` with the course's version of that exercise.
+    fn merge(&self, exercise: &NewExercise) -> Result<Merged, AdoptError> {
+        let adopted = exercise.files();
         let old = self.read_counterparts(&adopted)?;
-        merge::merge(&draft.name.id, &self.record, old, adopted)
+        merge::merge(&exercise.name.id, &self.record, old, adopted)
     }
 
-    /// Reads the course's files that have the paths of the `adopted` ones, or are in their folders.
+    /// Reads the course's version of an exercise: each file that has the path of an `adopted` file,
+    /// or that is in the same folder, such as `reference/ID`.
     fn read_counterparts(&self, adopted: &Files) -> Result<Files, AdoptError> {
         let mut files = Files::new();
         let Some((root, _)) = &self.course else {
             return Ok(files);
         };
 
-        let folders = merge::folders(adopted);
+        let folders = paths::folders(adopted);
         for folder in &folders {
             if root.join(folder).is_dir() {
                 for (name, bytes) in read_files(&root.join(folder))? {
@@ -270,7 +292,7 @@ impl Existing {
             }
         }
 
-        // Reading a folder skips its hidden files.
+        // Reading the folders has missed their hidden files, and the rubric, which is in no such folder.
         for path in adopted.keys().chain(self.record.paths_in(&folders)) {
             if !files.contains_key(path)
                 && let Some(bytes) = read_file(root, path)?
@@ -282,11 +304,16 @@ impl Existing {
     }
 }
 
-impl Known {
+impl ExistingExercise {
     fn read(course: &Course, id: &ExerciseId) -> Result<Self, AdoptError> {
-        let path = merge::settings_path(id);
-        let settings: Table = toml::from_slice(course.bytes(&path).unwrap_or_default())
-            .map_err(|error| AdoptError::Input(format!("{}: {error}", course.label(&path))))?;
+        let path = paths::settings_path(id);
+        let settings: Table =
+            toml::from_slice(course.bytes(&path).unwrap_or_default()).map_err(|error| {
+                ExistingError::InvalidSettings {
+                    file: course.label(&path),
+                    error: Box::new(error),
+                }
+            })?;
         let folder = settings.get("folder").and_then(toml::Value::as_str);
 
         let starter = PortableManifest::read(course, &format!("templates/{id}"));
@@ -303,7 +330,8 @@ impl Known {
         })
     }
 
-    /// Returns whether `starter`, which would be called `name`, is a version of this exercise.
+    /// Returns whether `starter` is the next version of this exercise, whose ID is `id`. `name` is
+    /// the name that the starter would get as a new exercise.
     fn is_version(&self, id: &ExerciseId, starter: &Crate, name: &Name) -> bool {
         let folder = self.folder.as_deref().unwrap_or(id.as_str());
         let has_folder = starter.dir.ends_with(folder);
@@ -313,6 +341,7 @@ impl Known {
         if has_folder {
             has_id || has_package
         } else {
+            // The starter has moved. Its ID counts only if that ID needs no folder to be unique.
             has_id && name.folder.is_none()
         }
     }

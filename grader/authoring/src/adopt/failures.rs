@@ -1,14 +1,14 @@
 //! Finds out why a solution fails a test, and widens the settings or skips that test.
 //!
-//! One round of the trial settles all failures that it has seen:
+//! After a trial in which the solution has failed some tests, these steps deal with every failure:
 //!
-//! 1. Skip the tests that the solution passes only in some runs. An inconclusive one first gets
-//!    another round.
-//! 2. Skip the tests that fail under cargo too.
-//! 3. Search for the limits and permissions that each other test [needs](super::needs).
-//! 4. Skip the tests that none of them helps.
+//! 1. Skip the tests that the solution passes only in some runs. A test with an inconclusive
+//!    verdict first gets another trial.
+//! 2. Skip the tests that fail under `cargo test` too.
+//! 3. Search for the limits and permissions that each remaining test [needs](super::needs).
+//! 4. Skip the tests that no limit or permission helps.
 //!
-//! The settings are those that the graded tests need, so none stays for a skipped one.
+//! A setting is kept only while a graded test needs it, so skipping a test may narrow the settings.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,12 +16,14 @@ use std::sync::Arc;
 use toml::Value;
 
 use super::AdoptError;
-use super::needs::{Found, Search};
+use super::built_solution::BuiltSolution;
+use super::error::{HostError, TrialError};
+use super::needs::{Search, SearchOutcome};
 use super::settings::{Needs, RAISED_CPU_MS, Settings};
 use moulinette_compile::kit::CargoVerdict;
-use moulinette_course::Course;
+
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{Build, Grader};
+
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::CheckId;
@@ -29,52 +31,46 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// The number of further runs of each test, which show whether its verdict varies.
+/// The number of further runs of each test, which show whether the test's verdict varies.
 const REPETITIONS: u64 = 2;
-/// A test that takes more CPU time, in milliseconds, is run only once.
+/// A test that takes more than this CPU time, in milliseconds, is not repeated.
 const MAX_REPEATED_CPU_MS: f64 = 1000.0;
 
+/// The reason for skipping a test whose verdict varies.
 const FLAKY: &str = "the solution passes it only in some runs";
 
-/// The findings about the tests that one solution has failed so far.
+/// The tests that one solution has failed in its trials so far, and what is known about them.
 #[derive(Debug, Default)]
 pub(super) struct Failures {
-    /// The tests that are left out.
+    /// The tests that are not graded, each with the reason.
     pub skipped: BTreeMap<CheckId, Skip>,
+    /// The outcome under `cargo test` of each test that cargo was asked to run.
     under_cargo: BTreeMap<CheckId, CargoVerdict>,
     /// The tests that have had an inconclusive verdict.
     inconclusive: BTreeSet<CheckId>,
-    /// The tests that have passed in some round, and were then run with further seeds.
+    /// The tests that have passed in some trial, and were then repeated with other seeds.
     repeated: BTreeSet<CheckId>,
-    /// The settings without which a graded test fails.
+    /// For each graded test, the settings without which the solution fails that test.
     needs: BTreeMap<CheckId, Needs>,
 }
 
-/// The cause of leaving a test out.
+/// The explanation of why a test is skipped.
 #[derive(Debug)]
 pub(super) struct Skip {
-    /// For the course and its students. It quotes nothing that the solution printed.
+    /// The reason for exercise.toml. Students may read it, so it quotes no output of the solution.
     pub reason: String,
-    /// The first line of the failure, for the instructor.
+    /// The first line of the test's failure. Only the instructor sees it.
     pub detail: String,
 }
 
-/// A solution that was built, and the results of its first run.
-pub(super) struct Solution<'a> {
-    pub grader: &'a Grader,
-    pub course: &'a Course,
-    pub package: &'a Package,
-    pub options: RunOptions,
-    pub build: &'a Build,
-    pub checks: &'a [CheckRecord],
-}
-
 impl Failures {
-    /// Returns `true` if the `solution` passes every test in every run. Otherwise skips tests or
-    /// widens `settings`, and the trial must be repeated.
+    /// Returns `true` if the `solution` passes every test in every run.
+    ///
+    /// Otherwise skips the failed tests or adds their needs to `settings`, and returns `false`. The
+    /// trial must then be repeated.
     pub async fn examine(
         &mut self,
-        solution: &Solution<'_>,
+        solution: &BuiltSolution<'_>,
         settings: &mut Settings,
     ) -> Result<bool, AdoptError> {
         self.require_skips_applied(solution.checks)?;
@@ -85,6 +81,7 @@ impl Failures {
             return Ok(true);
         }
 
+        // No setting can repair a test whose verdict varies.
         for failure in &flaky {
             failed.retain(|check| check.id != failure.id);
             if !self.earns_another_round(&failure.id, failure.verdict) {
@@ -92,92 +89,108 @@ impl Failures {
             }
         }
 
-        let tried = settings.clone();
-        for failure in &failed {
-            if failure.verdict == Verdict::NotCompiled {
-                settings.raise_compiler_limits(&failure.detail);
-            }
-        }
-        if *settings == tried {
-            self.settle(solution, settings, failed).await?;
-        }
+        self.skip_broken_tests(solution, settings, &failed).await?;
+        failed.retain(|check| !self.skipped.contains_key(&check.id));
 
+        if !failed.is_empty() {
+            self.find_needs(solution, settings, &failed).await?;
+        }
         settings.needs = self.needs.values().flatten().copied().collect();
         Ok(false)
     }
 
-    /// Skips each test that has `failed` with `settings`, or records what it needs.
-    async fn settle(
+    /// Skips each of the `failed` tests that the sandbox is not to blame for: the test needs a
+    /// private file of the solution, does not compile, or fails under `cargo test` too.
+    async fn skip_broken_tests(
         &mut self,
-        solution: &Solution<'_>,
+        solution: &BuiltSolution<'_>,
         settings: &Settings,
-        mut failed: Vec<&CheckRecord>,
+        failed: &[&CheckRecord],
     ) -> Result<(), AdoptError> {
-        // Cargo has no limits, so it is asked about a test that reached one only as a last resort.
-        let mut within_limits = failed.clone();
+        // Cargo sets no limits, so it runs a test that has reached a limit only as a last resort.
+        let mut within_limits = failed.to_vec();
         within_limits.retain(|check| settings.next_limit(check, &Needs::new()).is_none());
         self.ask_cargo(solution, &within_limits).await?;
+
         for failure in within_limits {
+            let is_broken =
+                failure.verdict == Verdict::NotCompiled || self.fails_under_cargo(&failure.id);
+
             if let Some(path) = find_withheld(solution.package, failure) {
                 let reason = format!("it needs `{path}`, which is a part of the solution");
                 self.skip(failure, &reason);
-            } else if failure.verdict == Verdict::NotCompiled || self.fails_under_cargo(&failure.id)
-            {
+            } else if is_broken {
                 self.skip_failure(failure);
             }
         }
+        Ok(())
+    }
 
-        failed.retain(|check| !self.skipped.contains_key(&check.id));
-        if failed.is_empty() {
-            return Ok(());
-        }
+    /// Records the permissions and limits that each of the `failed` tests needs beyond `settings`.
+    /// Skips a test that fails even with all of them.
+    async fn find_needs(
+        &mut self,
+        solution: &BuiltSolution<'_>,
+        settings: &Settings,
+        failed: &[&CheckRecord],
+    ) -> Result<(), AdoptError> {
+        let search = Search::new(solution, settings, failed).await?;
 
-        let search = Search::new(solution, settings, &failed).await?;
-        for failure in failed {
+        for &failure in failed {
             match search.find(failure).await? {
-                Found::Needs(needs) if needs.is_empty() => self.skip(failure, FLAKY),
-                Found::Needs(needs) => {
-                    let known = self.needs.entry(failure.id.clone()).or_default();
-                    known.extend(needs);
+                // The test has now passed with the very settings with which it had failed.
+                SearchOutcome::Needs(needs) if needs.is_empty() => self.skip(failure, FLAKY),
+                SearchOutcome::Needs(needs) => {
+                    let known_needs = self.needs.entry(failure.id.clone()).or_default();
+                    known_needs.extend(needs);
                 }
-                Found::Failure(last) => {
-                    self.ask_cargo(solution, &[&last]).await?;
-                    // Another host may be able to run the test, and a skip would be permanent.
-                    let passes = self.under_cargo.get(&last.id) == Some(&CargoVerdict::Passed);
-                    if passes && let Some(reason) = &search.unsupported {
-                        return Err(AdoptError::Host(reason.text.clone()));
+                SearchOutcome::Failure(last_run) => {
+                    self.ask_cargo(solution, &[&last_run]).await?;
+                    let cargo_verdict = self.under_cargo.get(&last_run.id);
+
+                    // The test may need a permission that this host cannot grant. Another host may
+                    // be able to run the test, and a skip would be permanent.
+                    if cargo_verdict == Some(&CargoVerdict::Passed)
+                        && let Some(reason) = search.unsupported.clone()
+                    {
+                        return Err(HostError::Unsupported { reason }.into());
                     }
-                    self.skip_failure(&last);
+                    self.skip_failure(&last_run);
                 }
             }
         }
         Ok(())
     }
 
-    /// Returns whether `verdict` is the first inconclusive one of a test. The host may have caused
-    /// it, and a skip would be permanent.
+    /// Returns whether `verdict` is the first inconclusive verdict of the test `id`. Such a test
+    /// gets one more trial, because the host may have caused the verdict and a skip would be
+    /// permanent.
     fn earns_another_round(&mut self, id: &CheckId, verdict: Verdict) -> bool {
         verdict == Verdict::Inconclusive && self.inconclusive.insert(id.clone())
     }
 
-    /// Fails if a skipped test is among the `checks`. The instructor has then removed it from
-    /// `[tests.skip]` in an existing course, and skipping it again would change nothing.
+    /// Fails if a skipped test was run and is among the `checks`. That happens if the instructor
+    /// has removed the test from `[tests.skip]` in an existing course. Skipping the test again
+    /// would then change nothing.
     fn require_skips_applied(&self, checks: &[CheckRecord]) -> Result<(), AdoptError> {
         for CheckRecord { id, .. } in checks {
             if let Some(Skip { reason, detail }) = self.skipped.get(id) {
-                return Err(AdoptError::Input(format!(
-                    "you removed `{id}` from `[tests.skip]`, but {reason} ({detail}); \
-                     correct that, or list the test again"
-                )));
+                let error = TrialError::SkipRemoved {
+                    test: id.clone(),
+                    reason: reason.clone(),
+                    detail: detail.clone(),
+                };
+                return Err(error.into());
             }
         }
         Ok(())
     }
 
-    /// Runs those of the `failed` tests with cargo that it has not run yet.
+    /// Runs the `failed` tests with `cargo test`, outside the sandbox, and records the outcomes in
+    /// `under_cargo`. A test is run in this way at most once.
     async fn ask_cargo(
         &mut self,
-        solution: &Solution<'_>,
+        solution: &BuiltSolution<'_>,
         failed: &[&CheckRecord],
     ) -> Result<(), RunError> {
         let mut ids = Vec::new();
@@ -192,6 +205,7 @@ impl Failures {
             return Ok(());
         }
 
+        // Cargo may also run a test together with the others, but not with these.
         let mut avoided = Vec::new();
         for check in solution.checks {
             if matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted) {
@@ -206,8 +220,8 @@ impl Failures {
                 .cargo_verdicts(&env.course, &package, &env.toolchain, &ids, &avoided)
         };
         let queue = solution.grader.env.scheduler.queue();
-        self.under_cargo
-            .extend(queue.run_now(Stage::Kit, job).await?);
+        let verdicts = queue.run_now(Stage::Kit, job).await?;
+        self.under_cargo.extend(verdicts);
         Ok(())
     }
 
@@ -220,7 +234,7 @@ impl Failures {
         )
     }
 
-    /// Skips a test that no setting repairs.
+    /// Skips a test that no setting repairs. The reason says how the test fares under `cargo test`.
     fn skip_failure(&mut self, failure: &CheckRecord) {
         let reason = explain(failure, self.under_cargo.get(&failure.id));
         self.skip(failure, &reason);
@@ -235,7 +249,7 @@ impl Failures {
         self.needs.remove(&failure.id);
     }
 
-    /// Returns the table `[tests.skip]` of exercise.toml, or nothing.
+    /// Returns the table `[tests.skip]` of exercise.toml, or an empty text if no test is skipped.
     pub fn to_toml(&self) -> String {
         if self.skipped.is_empty() {
             return String::new();
@@ -248,7 +262,8 @@ impl Failures {
         text
     }
 
-    /// Returns a line for each skipped test, with its reason and its failure.
+    /// Returns a line for each skipped test, with its reason and its failure. A further line
+    /// reports each error that keeps cargo from building a skipped test.
     pub fn describe(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (id, Skip { reason, detail }) in &self.skipped {
@@ -270,53 +285,71 @@ impl Failures {
         lines
     }
 
-    /// Runs the quick tests again with other seeds, unless an earlier round has done so with a pass.
-    /// Returns a failure of each test whose verdict varies or is inconclusive.
-    async fn find_flaky(&mut self, solution: &Solution<'_>) -> Result<Vec<CheckRecord>, RunError> {
-        let mut first_run = BTreeMap::new();
-        for check in solution.checks {
-            let has_finished = matches!(check.verdict, Verdict::Passed | Verdict::Failed);
-            let is_quick = check.cpu_ms.max(check.wall_ms / 10.0) < MAX_REPEATED_CPU_MS;
-            let is_known = check.verdict.earns() && !self.repeated.insert(check.id.clone());
-            if has_finished && is_quick && !is_known {
-                first_run.insert(check.id.clone(), check);
-            }
-        }
-
+    /// Finds the tests whose verdict is inconclusive, or changes when they run with other seeds.
+    /// Returns the record of a failed run of each such test.
+    async fn find_flaky(
+        &mut self,
+        solution: &BuiltSolution<'_>,
+    ) -> Result<Vec<CheckRecord>, RunError> {
         let mut flaky = solution.checks.to_vec();
         flaky.retain(|check| check.verdict == Verdict::Inconclusive);
+
+        let mut first_runs = self.choose_tests_to_repeat(solution.checks);
         for repetition in 1..=REPETITIONS {
             let options = RunOptions {
                 seed: solution.options.seed.wrapping_add(repetition),
                 ..solution.options.clone()
             };
-            let scope = Scope::Only(first_run.keys().cloned().collect());
-            let RunResults::Graded { checks, .. } =
-                solution.build.run_checks(&scope, &options).await?
-            else {
+            let scope = Scope::Only(first_runs.keys().cloned().collect());
+            let results = solution.build.run_checks(&scope, &options).await?;
+            let RunResults::Graded { checks, .. } = results else {
                 continue;
             };
 
-            for check in checks {
-                let first = first_run[&check.id];
-                if check.verdict.earns() == first.verdict.earns()
-                    || check.verdict == Verdict::NotRun
-                {
+            for new_run in checks {
+                let first_run = first_runs[&new_run.id];
+                let has_same_outcome = new_run.verdict.earns() == first_run.verdict.earns();
+                if has_same_outcome || new_run.verdict == Verdict::NotRun {
                     continue;
                 }
-                first_run.remove(&check.id);
-                flaky.push(if check.verdict.earns() {
-                    first.clone()
+
+                // The test is flaky, and needs no further repetition.
+                first_runs.remove(&new_run.id);
+                if new_run.verdict.earns() {
+                    flaky.push(first_run.clone());
                 } else {
-                    check
-                });
+                    flaky.push(new_run);
+                }
             }
         }
         Ok(flaky)
     }
+
+    /// Returns the `checks` that are worth running again, by ID: the tests that have finished
+    /// quickly. A passing test is chosen only in the first trial in which it passes.
+    fn choose_tests_to_repeat<'c>(
+        &mut self,
+        checks: &'c [CheckRecord],
+    ) -> BTreeMap<CheckId, &'c CheckRecord> {
+        let mut chosen = BTreeMap::new();
+        for check in checks {
+            let has_finished = matches!(check.verdict, Verdict::Passed | Verdict::Failed);
+            // Waiting is cheaper than computing, so a test may take ten times as much wall time.
+            let is_quick = check.cpu_ms.max(check.wall_ms / 10.0) < MAX_REPEATED_CPU_MS;
+            let has_passed_before =
+                check.verdict.earns() && !self.repeated.insert(check.id.clone());
+
+            if has_finished && is_quick && !has_passed_before {
+                chosen.insert(check.id.clone(), check);
+            }
+        }
+        chosen
+    }
 }
 
-/// Returns the checks that did not pass. Those that were not run wait until the others are settled.
+/// Returns the checks that ran and did not pass. If there are none, returns the checks that were
+/// not run. Those checks are left for last, because another check's failure is usually why they did
+/// not run.
 fn failed_checks(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
     let (not_run, failed): (Vec<_>, Vec<_>) = checks
         .iter()
@@ -325,13 +358,15 @@ fn failed_checks(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
     if failed.is_empty() { not_run } else { failed }
 }
 
-/// Returns the file of the solution that tests do not get, if the `failure` names one.
+/// Returns the private file of the solution that the message of a `failure` names, if there is one.
+/// Tests cannot read such a file.
 fn find_withheld<'p>(package: &'p Package, failure: &CheckRecord) -> Option<&'p String> {
     let mut withheld = package.suite.withheld.iter();
     withheld.find(|path| failure.detail.contains(path.as_str()))
 }
 
-/// Returns whether a test has timed out after computing for most of the highest limit.
+/// Returns whether a test has timed out after computing for more than half of the highest CPU
+/// limit.
 fn has_spent_cpu(check: &CheckRecord) -> bool {
     check.verdict == Verdict::TimedOut && check.cpu_ms > RAISED_CPU_MS as f64 / 2.0
 }

@@ -6,16 +6,17 @@ use std::path::Path;
 use fs_err as fs;
 use walkdir::{DirEntry, WalkDir};
 
+use super::error::CrateError;
 use super::{AdoptError, Files};
 use moulinette_course::{MAX_FILE_BYTES, is_ignored};
 
-/// Reads the files below `root` that a course would keep.
+/// Reads the files below `root`, except the files that a course ignores, such as hidden files.
 pub(super) fn read_files(root: &Path) -> Result<Files, AdoptError> {
     read_files_except(root, |_| false)
 }
 
-/// Reads the files below `root` that a course would keep, apart from the folders for which
-/// `is_skipped` holds. Fails on a file that is too large for a course.
+/// Like [`read_files`], but does not enter the folders that `is_skipped` accepts. Fails on a file
+/// that is too large for a course.
 pub(super) fn read_files_except(
     root: &Path,
     is_skipped: impl Fn(&Path) -> bool,
@@ -30,17 +31,16 @@ pub(super) fn read_files_except(
         }
 
         if fs::metadata(&path)?.len() > MAX_FILE_BYTES {
-            let limit_mib = MAX_FILE_BYTES >> 20;
-            let problem = format!("`{}` is larger than {limit_mib} MiB", path.display());
-            return Err(AdoptError::Input(problem));
+            return Err(CrateError::FileTooLarge { path }.into());
         }
         files.insert(relative(&path, root), fs::read(&path)?);
     }
     Ok(files)
 }
 
-/// Returns `root`, and then in name order the entries below it that are wanted and that a course
-/// does not ignore. Follows links, but skips those that dangle or form a loop.
+/// Returns `root` and the files and folders below it, in order of name. Skips each entry that
+/// `is_wanted` rejects or that a course ignores, with its contents. Follows links, but skips a link
+/// that dangles or forms a loop.
 pub(super) fn walk(
     root: &Path,
     is_wanted: impl Fn(&DirEntry) -> bool,
@@ -67,7 +67,7 @@ fn is_broken_link(error: &walkdir::Error) -> bool {
     }
 }
 
-/// Returns `path` relative to `root`, or unchanged if it is elsewhere.
+/// Returns `path` relative to `root`. A path outside `root` is returned unchanged.
 pub(super) fn relative(path: &Path, root: &Path) -> String {
     let relative = path.strip_prefix(root).unwrap_or(path);
     relative.to_string_lossy().into_owned()

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use super::AdoptError;
 use super::crates::{Cargo, Crate};
+use super::error::CrateError;
 
 /// Gives each crate that exercises depend on by path one folder in `crates/`.
 pub(super) struct Helpers {
@@ -37,7 +38,8 @@ impl Helpers {
         }
     }
 
-    /// Uses `starter` wherever `solution` is a dependency.
+    /// Makes every crate that depends on the folder `solution` use the folder `starter` instead.
+    /// `is_solved` tells whether both folders have the same sources.
     pub(crate) fn substitute(&mut self, solution: &Path, starter: &Path, is_solved: bool) {
         let substitute = Substitute {
             dir: starter.to_owned(),
@@ -46,7 +48,7 @@ impl Helpers {
         self.substitutes.insert(solution.to_owned(), substitute);
     }
 
-    /// Keeps `solution` from becoming a helper.
+    /// Forbids copying the crate in the folder `solution` as a helper, since students would get it.
     pub(crate) fn withhold(&mut self, solution: &Path) {
         self.withheld.insert(solution.to_owned());
     }
@@ -57,14 +59,18 @@ impl Helpers {
             .is_ok_and(|dir| self.withheld.contains(&dir))
     }
 
-    /// Returns whether the crate in `dir` is replaced by a starter with other sources.
+    /// Returns whether `dir` holds a solution that is replaced by its starter, and the starter's
+    /// sources differ from the solution's.
     pub(crate) fn is_unsolved(&self, dir: &Path) -> bool {
         self.substitutes
             .get(dir)
             .is_some_and(|starter| !starter.is_solved)
     }
 
-    /// Returns the crate to use for the one in `dir`, and the name of its folder in `crates/`.
+    /// Returns the helper to copy for a dependency on the folder `dir`, and the helper's name in
+    /// `crates/`. If `dir` holds a solution, the helper is the starter of that solution.
+    ///
+    /// Fails if `dir` holds a solution that has no starter.
     pub fn resolve(&mut self, dir: &Path) -> Result<(Crate, String), AdoptError> {
         let used_dir = match self.substitutes.get(dir) {
             Some(starter) => &starter.dir,
@@ -72,10 +78,8 @@ impl Helpers {
         };
         let helper = self.cargo.describe(used_dir)?;
         if self.withheld.contains(dir) {
-            return Err(AdoptError::Input(format!(
-                "it needs `{}`, which only the solutions have and students must not get",
-                helper.package.name
-            )));
+            let package = helper.package.name.to_string();
+            return Err(CrateError::PrivateDependency { package }.into());
         }
 
         if !self.names.contains_key(&helper.dir) {
@@ -86,7 +90,8 @@ impl Helpers {
         Ok((helper, name))
     }
 
-    /// Returns the first of `package`, `package-2`, `package-3` and so on that no helper has.
+    /// Returns the first of the names `PACKAGE`, `PACKAGE-2`, `PACKAGE-3` and so on that no helper
+    /// has yet.
     fn free_name(&self, package: &str) -> String {
         let mut name = package.to_owned();
         let mut number = 1;

@@ -16,7 +16,8 @@ use moulinette_model::ids::{ExerciseId, MAX_EXERCISE_CHARS};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Name {
     pub id: ExerciseId,
-    /// The end of the starter's path that tells it from the others, unless that is the ID.
+    /// The folder in which students submit the exercise: the shortest end of the starter's path
+    /// that no other starter has. `None` if that folder is named like the ID.
     pub folder: Option<String>,
 }
 
@@ -24,11 +25,13 @@ pub(super) struct Name {
 #[derive(Clone, Copy)]
 struct Starter<'a> {
     package: &'a str,
-    /// Its path below `--starters`. Empty if it is that folder.
+    /// The starter's path below the folder that `--starters` names. It is empty if that folder is
+    /// the starter.
     folder: &'a str,
 }
 
-/// Names each pair after its starter.
+/// Returns a distinct name for each of the `pairs`, in order. The name is derived from the pair's
+/// starter.
 pub(super) fn assign(pairs: &[Pair]) -> Vec<Name> {
     let mut starters = Vec::new();
     for Pair { starter, .. } in pairs {
@@ -40,8 +43,8 @@ pub(super) fn assign(pairs: &[Pair]) -> Vec<Name> {
     names(&starters)
 }
 
-/// Names each of the `starters`: after its package if that is unique and a valid ID, and otherwise
-/// after its folder.
+/// Names each of the `starters` after its package, if the package name is unique and a valid ID.
+/// Otherwise the starter is named after its folder.
 fn names(starters: &[Starter<'_>]) -> Vec<Name> {
     let mut taken = BTreeSet::new();
     let mut names = Vec::new();

@@ -1,6 +1,7 @@
-//! Finds the settings that `cargo clippy` and `cargo fmt` apply to an adopted crate.
+//! Finds the settings files that `cargo clippy` and `cargo fmt` apply to an adopted crate.
 //!
-//! They are often in a folder above the crate, or in a hidden file, and so not among its own files.
+//! Such a file is often hidden, or in a folder above the crate, and is then not copied with the
+//! crate.
 
 use std::env;
 use std::io;
@@ -12,8 +13,8 @@ use super::Files;
 use super::crates::Pair;
 use moulinette_model::lint::Tool;
 
-/// Returns the settings files of the starter of `pair`, or else of its solution, by name. Those that
-/// the `template` has already are left out.
+/// Returns the settings files of clippy and rustfmt for the exercise of `pair`, by file name. The
+/// starter's file wins over the solution's. A file that the `template` has already is left out.
 pub(super) fn read(pair: &Pair, template: &Files) -> io::Result<Files> {
     let mut files = Files::new();
     for name in [Tool::Clippy, Tool::Rustfmt].map(Tool::settings_file) {
@@ -27,8 +28,8 @@ pub(super) fn read(pair: &Pair, template: &Files) -> io::Result<Files> {
     Ok(files)
 }
 
-/// Returns the nearest file called `name` or `.name` in `dir` or above it. Settings outside the
-/// repository or in the home folder are personal.
+/// Returns the nearest file called `.NAME` or `NAME` in `dir` or above it. The search ends at the
+/// root of the git repository and below the home folder, because settings further up are personal.
 fn find(dir: &Path, name: &str) -> Option<PathBuf> {
     let home = env::home_dir();
     for folder in dir.ancestors() {

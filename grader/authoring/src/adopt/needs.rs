@@ -1,11 +1,13 @@
 //! Finds the limits and permissions with which a solution passes a test that it has failed.
 //!
-//! Only that test is run again, from one build, with settings that are changed in memory.
+//! The failed tests are built once. Each test is then run on its own, with settings that are
+//! changed in memory.
 
 use std::sync::Arc;
 
 use super::AdoptError;
-use super::failures::Solution;
+use super::built_solution::BuiltSolution;
+use super::error::{HostError, TrialError};
 use super::settings::{Need, Needs, Settings};
 use moulinette_compile::context::Context;
 use moulinette_compile::reference;
@@ -24,41 +26,45 @@ const PERMISSIONS: [&[Need]; 4] = [
     &[Need::Processes, Need::Network],
 ];
 
-/// The outcome of a search.
-pub(super) enum Found {
-    /// The test passes with these additions to the settings. There are none if it passed by chance.
+/// The outcome of the search for the needs of one test.
+pub(super) enum SearchOutcome {
+    /// The test passes with these additions to the settings. The set is empty if the test has
+    /// passed by chance.
     Needs(Needs),
-    /// It fails like this with the widest settings.
+    /// The test fails even with the widest settings. This is the record of its last run.
     Failure(Box<CheckRecord>),
 }
 
-/// A build of the failed tests of a solution.
+/// A build of a solution's failed tests, which can be run with different settings.
 pub(super) struct Search<'a> {
-    solution: &'a Solution<'a>,
+    solution: &'a BuiltSolution<'a>,
     /// The settings with which the tests have failed.
     settings: &'a Settings,
-    /// The exercise with all files that its tests may use. A test that stopped early has not shown
-    /// yet which of them it reads.
+    /// The exercise, with all files that its tests may use. A test that stopped early has not shown
+    /// yet which files it reads.
     package: Package,
-    /// The combinations of permissions that the settings lack and this host can grant.
+    /// The combinations of permissions to try, narrowest first. The settings lack them, and this
+    /// host can grant them.
     permissions: Vec<Needs>,
-    /// The reason why it cannot grant the others.
+    /// The reason why this host cannot grant some permission, if that is so.
     pub unsupported: Option<Message>,
     build: Build,
 }
 
 impl<'a> Search<'a> {
-    /// Builds the tests of the `failures` that the `solution` has had with `settings`.
+    /// Builds the tests that the `solution` has failed with `settings`, and lists the permissions
+    /// that are worth trying.
     pub async fn new(
-        solution: &'a Solution<'a>,
+        solution: &'a BuiltSolution<'a>,
         settings: &'a Settings,
         failures: &[&CheckRecord],
     ) -> Result<Self, AdoptError> {
-        let Solution { grader, course, .. } = solution;
+        let BuiltSolution { grader, course, .. } = solution;
         let package = Package::unlisted(course, &solution.package.exercise.id)
-            .map_err(super::trial::invalid)?
+            .map_err(TrialError::InvalidExercise)?
             .for_observation(course, &solution.package.suite.listing);
 
+        // Keep the combinations of permissions that are new, and that this host can grant.
         let mut permissions = Vec::new();
         let mut unsupported = None;
         let mut widest = package.clone();
@@ -77,12 +83,13 @@ impl<'a> Search<'a> {
             }
         }
 
+        // A build with the widest permissions serves the narrower ones too.
         let sources = reference::sources(course, &widest);
         let scope = Scope::Only(failures.iter().map(|check| check.id.clone()).collect());
         let stage = BuildStage::new(grader, &widest);
         let build = match stage.build(sources, BuildMode::Clean(&scope)).await? {
             Ok(build) => build,
-            Err(rejected) => return Err(super::trial::describe_rejection(rejected)),
+            Err(rejected) => return Err(AdoptError::for_rejected_solution(rejected)),
         };
 
         Ok(Self {
@@ -95,38 +102,42 @@ impl<'a> Search<'a> {
         })
     }
 
-    /// Finds out what the test of a `failure` needs. It first gets all permissions and the limits
-    /// that it runs into, so a test that no setting helps is usually run only once.
-    pub async fn find(&self, failure: &CheckRecord) -> Result<Found, AdoptError> {
-        let widest = self.permissions.last().cloned().unwrap_or_default();
-        let mut limits = Needs::from_iter(self.settings.next_limit(failure, &Needs::new()));
+    /// Finds the narrowest additions to the settings with which the test of a `failure` passes.
+    pub async fn find(&self, failure: &CheckRecord) -> Result<SearchOutcome, AdoptError> {
+        let id = &failure.id;
+        let all_permissions = self.permissions.last().cloned().unwrap_or_default();
+
+        // 1. Grant all permissions, and raise each limit that the test reaches until it passes.
+        // Starting wide means that a test which no setting helps is usually run only once.
+        let first_limit = self.settings.next_limit(failure, &Needs::new());
+        let mut limits = Needs::from_iter(first_limit);
         loop {
-            let check = self.run(&failure.id, &(&limits | &widest)).await?;
+            let check = self.run(id, &union(&limits, &all_permissions)).await?;
             if check.verdict.earns() {
                 break;
             }
             let Some(limit) = self.settings.next_limit(&check, &limits) else {
-                return Ok(Found::Failure(Box::new(check)));
+                return Ok(SearchOutcome::Failure(Box::new(check)));
             };
             limits.insert(limit);
         }
 
-        let mut needs = &limits | &widest;
-        for permissions in self.permissions.iter().filter(|it| **it != widest) {
-            let narrower = &limits | permissions;
-            if self.passes(&failure.id, &narrower).await? {
-                needs = narrower;
+        // 2. Find the narrowest permissions with which the test still passes.
+        let mut permissions = &all_permissions;
+        for narrower in &self.permissions {
+            if *narrower != all_permissions && self.passes(id, &union(&limits, narrower)).await? {
+                permissions = narrower;
                 break;
             }
         }
 
-        // A test may have reached a limit only by waiting for something that it was not allowed.
-        let permissions = &needs - &limits;
-        let has_both = !permissions.is_empty() && !limits.is_empty();
-        if has_both && self.passes(&failure.id, &permissions).await? {
-            needs = permissions;
+        // 3. The test may have reached a limit only because it waited for something forbidden. With
+        // the permission, it may pass under the usual limits.
+        let needs_both = !permissions.is_empty() && !limits.is_empty();
+        if needs_both && self.passes(id, permissions).await? {
+            limits.clear();
         }
-        Ok(Found::Needs(needs))
+        Ok(SearchOutcome::Needs(union(&limits, permissions)))
     }
 
     async fn passes(&self, id: &CheckId, needs: &Needs) -> Result<bool, AdoptError> {
@@ -137,7 +148,7 @@ impl<'a> Search<'a> {
     async fn run(&self, id: &CheckId, needs: &Needs) -> Result<CheckRecord, AdoptError> {
         let package = widen(&self.package, needs);
         if let Some(reason) = self.solution.grader.unsupported(&package) {
-            return Err(AdoptError::Host(reason.text));
+            return Err(HostError::Unsupported { reason }.into());
         }
 
         let build = Build {
@@ -153,15 +164,19 @@ impl<'a> Search<'a> {
         let results = build.run_checks(&scope, &self.solution.options).await?;
 
         let RunResults::Graded { mut checks, .. } = results else {
-            return Err(super::trial::describe_rejection(results));
+            return Err(AdoptError::for_rejected_solution(results));
         };
         Ok(checks.remove(0))
     }
 }
 
-/// Returns a copy of `package` that is granted the `needs`.
+/// Returns a copy of `package` whose settings grant the `needs`.
 fn widen(package: &Package, needs: &Needs) -> Package {
     let mut widened = package.clone();
     Settings::widen(&mut widened.exercise, needs);
     widened
+}
+
+fn union(limits: &Needs, permissions: &Needs) -> Needs {
+    limits.union(permissions).copied().collect()
 }

@@ -1,6 +1,7 @@
-//! Gives each exercise its crates: a solution, and a starter and tests if there are any.
+//! Gives each exercise its crates: a solution, and a starter and a crate of tests if they exist.
 //!
-//! A *helper* is a crate that another one depends on by path. It needs no partner.
+//! The crates of one exercise are *partners*. A *helper* is a crate that another crate depends on
+//! by path. A helper needs no partner.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -11,51 +12,62 @@ use super::helper_crates::Helpers;
 use super::partners::{self, Names, Partner, Role};
 use super::{AdoptError, Inputs, Summary, differences, private_crates, tests_folder};
 
-/// The folders of the helpers.
+/// The canonical folders of all helpers.
 struct HelperFolders(BTreeSet<PathBuf>);
 
-/// Returns the exercises, and the means to copy the crates that they depend on by path. Crates
-/// without a partner are left out in `summary`.
+/// Returns the crates of each exercise, and the helpers that the exercises may depend on. A crate
+/// without a partner is left out in `summary`.
 pub(super) fn find(
     inputs: &Inputs<'_>,
     summary: &mut Summary,
 ) -> Result<(Vec<Pair>, Helpers), AdoptError> {
+    // 1. Find the crates.
     let mut cargo = Cargo::default();
     let candidates = Candidates::find(inputs, &mut cargo, summary)?;
     summary.starter_crates = candidates.starters.len();
     summary.solution_crates = candidates.solutions.len();
-    let unreadable = summary.left_out_labels();
+    let unreadable_folders = summary.left_out_labels();
 
+    // 2. Give each starter its solution and its tests.
     let helper_folders = HelperFolders::of(&candidates);
     let mut helpers = Helpers::new(cargo);
-    let mut pairs = match inputs.starters {
-        Some(_) => pair_starters(&candidates, &helper_folders, &mut helpers, summary),
-        None => candidates
-            .solutions
-            .iter()
-            .map(Pair::without_starter)
-            .collect(),
+    let mut pairs = if inputs.starters.is_some() {
+        pair_starters(&candidates, &helper_folders, &mut helpers, summary)
+    } else {
+        let solutions = candidates.solutions.iter();
+        solutions.map(Pair::without_starter).collect()
     };
-    let ambiguous = add_tests(&mut pairs, &candidates.tests, &helper_folders, summary);
+    let starters_with_ambiguous_tests =
+        add_tests(&mut pairs, &candidates.tests, &helper_folders, summary);
 
-    for private in private_crates::find(inputs, &candidates, &pairs, &unreadable) {
-        // The others are in the summary already.
-        if helper_folders.contains(private) && !helpers.is_withheld(&private.dir) {
+    // 3. An unpaired crate that may be a solution must not reach students as a helper.
+    for private in private_crates::find(inputs, &candidates, &pairs, &unreadable_folders) {
+        // Step 2 has reported the crates that are no helpers, and the ambiguous solutions.
+        let is_reported = !helper_folders.contains(private) || helpers.is_withheld(&private.dir);
+        if !is_reported {
             let reason = "it has no starter and may be a solution, so students do not get it";
-            summary.leave_out(private.label(), reason.to_owned());
+            summary.leave_out(private.label(), reason);
         }
         helpers.withhold(&private.dir);
     }
 
-    pairs.retain(|pair| {
-        let is_exercise = classify(pair, inputs, &helper_folders, &mut helpers);
-        is_exercise && !ambiguous.contains(&pair.starter.dir)
-    });
-    Ok((pairs, helpers))
+    // 4. Keep the pairs that are exercises, and keep their solutions out of the helpers.
+    let mut exercises = Vec::new();
+    for pair in pairs {
+        let is_exercise = is_exercise(&pair, inputs, &helper_folders);
+        protect_solution(&pair, is_exercise, &mut helpers);
+
+        if is_exercise && !starters_with_ambiguous_tests.contains(&pair.starter.dir) {
+            exercises.push(pair);
+        }
+    }
+    Ok((exercises, helpers))
 }
 
-/// Returns each starter with its solution. Any other crate that is no helper is left out in
-/// `summary`. The possible solutions of an ambiguous starter are withheld from `helpers`.
+/// Pairs each starter with its solution, and returns the pairs.
+///
+/// A starter or a solution without a partner is left out in `summary`, unless it is a helper. If a
+/// starter has several possible solutions, none of them may become a helper.
 fn pair_starters(
     candidates: &Candidates,
     helper_folders: &HelperFolders,
@@ -67,16 +79,16 @@ fn pair_starters(
         solutions,
         ..
     } = candidates;
-    let listed: Vec<&Crate> = starters.iter().collect();
-    let partners = find_partners(&listed, solutions, Role::Solution, helper_folders);
+    let starter_refs: Vec<&Crate> = starters.iter().collect();
+    let partners = find_partners(&starter_refs, solutions, Role::Solution, helper_folders);
 
     let mut pairs = Vec::new();
     // Links may lead to one folder several times, so solutions are compared by canonical path.
-    let mut mentioned = BTreeSet::new();
+    let mut claimed_solutions = BTreeSet::new();
     for (starter, partner) in starters.iter().zip(partners) {
         match partner {
             Partner::Found(index) => {
-                mentioned.insert(&solutions[index].dir);
+                claimed_solutions.insert(&solutions[index].dir);
                 pairs.push(Pair {
                     starter: starter.clone(),
                     has_starter: true,
@@ -86,7 +98,7 @@ fn pair_starters(
             }
             Partner::Ambiguous(indices) => {
                 for &index in &indices {
-                    mentioned.insert(&solutions[index].dir);
+                    claimed_solutions.insert(&solutions[index].dir);
                     helpers.withhold(&solutions[index].dir);
                 }
                 let reason = describe_ambiguity("solution", &indices, solutions);
@@ -96,22 +108,25 @@ fn pair_starters(
             Partner::Missing => {
                 let reason = "no solution has the same folder or package name, \
                               with or without an ending such as `_ref`";
-                summary.leave_out(starter.label(), reason.to_owned());
+                summary.leave_out(starter.label(), reason);
             }
         }
     }
 
     for solution in solutions {
-        if !mentioned.contains(&solution.dir) && !helper_folders.contains(solution) {
+        if !claimed_solutions.contains(&solution.dir) && !helper_folders.contains(solution) {
             let reason = "no starter has the same folder or package name";
-            summary.leave_out(solution.label(), reason.to_owned());
+            summary.leave_out(solution.label(), reason);
         }
     }
     pairs
 }
 
-/// Gives each pair its crate among `tests`. Returns the folders of the starters that have several,
-/// which are left out in `summary`.
+/// Gives each pair its crate of tests, chosen among `tests` by name, or else by its dependency on
+/// the pair's crates.
+///
+/// A pair with several possible crates of tests is left out in `summary`. Returns the starter
+/// folders of those pairs.
 fn add_tests(
     pairs: &mut [Pair],
     tests: &[Crate],
@@ -121,11 +136,12 @@ fn add_tests(
     let starters: Vec<&Crate> = pairs.iter().map(|pair| &pair.starter).collect();
     let partners = find_partners(&starters, tests, Role::Tests, helper_folders);
 
+    // The crates of tests whose names match no starter.
     let mut unmatched: Vec<usize> = (0..tests.len()).collect();
     unmatched.retain(|index| !partners.contains(&Partner::Found(*index)));
 
-    let mut ambiguous = BTreeSet::new();
-    let mut mentioned = BTreeSet::new();
+    let mut ambiguous_starters = BTreeSet::new();
+    let mut claimed_tests = BTreeSet::new();
     for (pair, partner) in pairs.iter_mut().zip(partners) {
         let partner = match partner {
             Partner::Missing => find_dependent(pair, tests, &unmatched, helper_folders),
@@ -134,37 +150,39 @@ fn add_tests(
 
         match partner {
             Partner::Found(index) => {
-                mentioned.insert(index);
+                claimed_tests.insert(index);
                 pair.tests = Some(tests[index].clone());
             }
             Partner::Ambiguous(indices) => {
                 let reason = describe_ambiguity("crate of tests", &indices, tests);
                 summary.leave_out(pair.starter.label(), reason);
-                ambiguous.insert(pair.starter.dir.clone());
-                mentioned.extend(indices);
+                ambiguous_starters.insert(pair.starter.dir.clone());
+                claimed_tests.extend(indices);
             }
             Partner::Missing => {}
         }
     }
 
-    for (index, unused) in tests.iter().enumerate() {
-        let is_reported = unused.is_named_like_tests() && !helper_folders.contains(unused);
-        if is_reported && !mentioned.contains(&index) {
-            summary.leave_out(unused.label(), "its tests belong to no exercise".to_owned());
+    // Report each crate that looks like a crate of tests, but that no exercise has claimed.
+    for (index, candidate) in tests.iter().enumerate() {
+        let looks_like_tests =
+            candidate.is_named_like_tests() && !helper_folders.contains(candidate);
+        if looks_like_tests && !claimed_tests.contains(&index) {
+            summary.leave_out(candidate.label(), "its tests belong to no exercise");
         }
     }
-    ambiguous
+    ambiguous_starters
 }
 
-/// Returns the partner of each of the `starters` among the `others`.
+/// Returns the partner of each starter among the `others`, which are crates with the given `role`.
 fn find_partners(
     starters: &[&Crate],
     others: &[Crate],
     role: Role,
     helper_folders: &HelperFolders,
 ) -> Vec<Partner> {
-    let starter_names: Vec<Names<'_>> = starters.iter().map(|starter| Names::of(starter)).collect();
-    let other_names: Vec<Names<'_>> = others.iter().map(Names::of).collect();
+    let starter_names: Vec<Names<'_>> = starters.iter().map(|starter| starter.names()).collect();
+    let other_names: Vec<Names<'_>> = others.iter().map(Crate::names).collect();
     let mut partners = partners::find(&starter_names, &other_names, role);
 
     // If each side has just one crate besides its helpers, those two are partners whatever their
@@ -179,13 +197,15 @@ fn find_partners(
     partners
 }
 
-/// Returns the one among the `unmatched` crates of `tests` that depends on the crates of `pair`.
+/// Finds the crate of tests that depends on the starter or the solution of `pair`. Only the crates
+/// of `tests` with the `unmatched` indices are considered.
 fn find_dependent(
     pair: &Pair,
     tests: &[Crate],
     unmatched: &[usize],
     helper_folders: &HelperFolders,
 ) -> Partner {
+    // Any crate of tests may depend on a helper without testing it.
     if helper_folders.contains(&pair.solution) {
         return Partner::Missing;
     }
@@ -202,6 +222,8 @@ fn find_dependent(
     }
 }
 
+/// Returns the reason for leaving out a starter whose partner may be any of the `crates` with these
+/// `indices`. `role` is the partner's role in words.
 fn describe_ambiguity(role: &str, indices: &[usize], crates: &[Crate]) -> String {
     let labels: Vec<&str> = indices.iter().map(|index| crates[*index].label()).collect();
     let labels = labels.join("`, `");
@@ -213,44 +235,48 @@ fn describe_ambiguity(role: &str, indices: &[usize], crates: &[Crate]) -> String
     }
 }
 
-/// Returns whether `pair` is an exercise, and not just a helper. Tells `helpers` what to do if a
-/// crate depends on its solution or its tests, which students must not get.
-fn classify(
-    pair: &Pair,
-    inputs: &Inputs<'_>,
-    helper_folders: &HelperFolders,
-    helpers: &mut Helpers,
-) -> bool {
-    let Pair {
-        starter, solution, ..
-    } = pair;
-    let is_helper = helper_folders.contains(starter) || helper_folders.contains(solution);
-
-    // Without a starter, only tests show that a helper is the solution of an exercise too.
-    if !pair.has_starter {
-        let is_exercise = !is_helper || has_tests(pair, inputs);
-        if is_exercise {
-            helpers.withhold(&solution.dir);
-        }
-        return is_exercise;
+/// Returns whether `pair` gives students something to do, and is not just a helper.
+fn is_exercise(pair: &Pair, inputs: &Inputs<'_>, helper_folders: &HelperFolders) -> bool {
+    let is_helper =
+        helper_folders.contains(&pair.starter) || helper_folders.contains(&pair.solution);
+    if !is_helper {
+        return true;
     }
 
-    // A helper whose starter is already solved leaves students nothing to do.
-    let is_solved = starter.has_sources_of(solution);
-    helpers.substitute(&solution.dir, &starter.dir, is_solved);
-    if let Some(tests) = &pair.tests {
-        helpers.substitute(&tests.dir, &starter.dir, is_solved);
+    if pair.has_starter {
+        let is_solved = pair.starter.has_sources_of(&pair.solution);
+        !is_solved
+    } else {
+        // Without a starter, only tests show that a helper is the solution of an exercise too.
+        has_tests(pair, inputs)
     }
-    !is_helper || !is_solved
 }
 
+/// Keeps the solution and the tests of `pair` from students, even if another crate depends on them.
+/// The other crate gets the starter instead, or loses the dependency if there is no starter.
+fn protect_solution(pair: &Pair, is_exercise: bool, helpers: &mut Helpers) {
+    if !pair.has_starter {
+        if is_exercise {
+            helpers.withhold(&pair.solution.dir);
+        }
+        return;
+    }
+
+    let is_solved = pair.starter.has_sources_of(&pair.solution);
+    helpers.substitute(&pair.solution.dir, &pair.starter.dir, is_solved);
+    if let Some(tests) = &pair.tests {
+        helpers.substitute(&tests.dir, &pair.starter.dir, is_solved);
+    }
+}
+
+/// Returns whether tests were given for `pair`, or its solution has tests of its own.
 fn has_tests(pair: &Pair, inputs: &Inputs<'_>) -> bool {
     let is_given = |root| tests_folder::find(root, pair).is_some();
     if pair.tests.is_some() || inputs.tests.is_some_and(is_given) {
         return true;
     }
 
-    // A crate that cannot be read gets its message as an exercise.
+    // A crate that cannot be read counts as an exercise, so that the error is reported later.
     match pair.solution.files() {
         Ok(files) => differences::has_test_functions(&files),
         Err(_) => true,
@@ -258,27 +284,26 @@ fn has_tests(pair: &Pair, inputs: &Inputs<'_>) -> bool {
 }
 
 impl HelperFolders {
-    /// Collects the path dependencies of all `candidates`, except the crates that tests are about.
+    /// Collects the crates that any of the `candidates` depends on by path. A crate of tests
+    /// depends on the exercise that it tests, which does not make that exercise a helper.
     fn of(candidates: &Candidates) -> Self {
-        let exercises: Vec<&Crate> = candidates
-            .starters
-            .iter()
-            .chain(&candidates.solutions)
-            .collect();
+        let mut exercises = Vec::from_iter(&candidates.starters);
+        exercises.extend(&candidates.solutions);
 
         let mut folders = BTreeSet::new();
-        for user in &exercises {
-            folders.extend(user.path_dependencies());
+        for exercise in &exercises {
+            folders.extend(exercise.path_dependencies());
         }
 
         for tests in &candidates.tests {
             let mut dependencies = tests.path_dependencies();
+
+            // If the tests depend on several exercises, the names tell which ones they test.
             let mut tested = exercises.clone();
             tested.retain(|exercise| dependencies.contains(&exercise.dir));
             if tested.len() > 1 {
-                let names = Names::of(tests);
                 tested.retain(|exercise| {
-                    names.is_named_after(Names::of(exercise), Role::Tests)
+                    tests.names().is_named_after(exercise.names(), Role::Tests)
                         || exercise.folder_name() == tests.folder_name()
                 });
             }

@@ -6,9 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use super::crates::Crate;
-
-/// The part that a crate plays in an exercise, which its name may state.
+/// The part that a crate plays in an exercise. A word in the crate's name may state it, as in
+/// `lab_ref`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
     Starter,
@@ -19,17 +18,17 @@ pub(super) enum Role {
 /// The names of a crate.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Names<'c> {
-    /// Its path below the folder that was searched.
+    /// The crate's path below the folder that was searched.
     pub folder: &'c str,
     pub package: &'c str,
 }
 
-/// The result of the search for one starter.
+/// The result of the search for one starter's solution, or for its crate of tests.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Partner {
-    /// Holds its index.
+    /// The partner is the crate with this index.
     Found(usize),
-    /// Holds the indices of the crates that may be the partner.
+    /// The partner may be any of the crates with these indices.
     Ambiguous(Vec<usize>),
     Missing,
 }
@@ -45,14 +44,16 @@ enum Key {
     FolderName,
 }
 
-/// Whether a pass takes the names as they are, or without the word for a role.
+/// The form of the names that a pass compares.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Form {
+    /// The whole name.
     Exact,
+    /// The name without the word for its role: `lab` for `lab_ref`.
     Stem,
 }
 
-/// The passes, in order.
+/// The passes of the search, from the strongest evidence to the weakest.
 const PASSES: [(Key, Form); 6] = [
     (Key::Path, Form::Exact),
     (Key::Path, Form::Stem),
@@ -70,6 +71,7 @@ struct Group {
 }
 
 impl Role {
+    /// Returns the words that state this role in a crate's name.
     fn words(self) -> &'static [&'static str] {
         match self {
             Self::Starter => &[
@@ -90,8 +92,11 @@ impl Role {
         }
     }
 
-    /// Returns `path` without the word for this role that is, ends or starts its last name: `1/lab`
-    /// for `1/lab_ref` and `1/solution-lab`, and `1/` for `1/solution`.
+    /// Removes the word for this role from the last component of `path`. The word may be the
+    /// component's start, its end or all of it. Returns `None` if the component has no such word.
+    ///
+    /// For a solution, `1/lab_ref` and `1/solution-lab` become `1/lab`, and `1/solution` becomes
+    /// `1/`.
     pub fn stem(self, path: &str) -> Option<String> {
         let name_start = path.rfind('/').map_or(0, |slash| slash + 1);
         let (parent, name) = path.split_at(name_start);
@@ -110,28 +115,23 @@ impl Role {
     }
 }
 
-impl<'c> Names<'c> {
-    pub fn of(named: &'c Crate) -> Self {
-        Self {
-            folder: &named.folder,
-            package: &named.package.name,
-        }
-    }
-
-    /// Returns whether one of these names is that of `exercise` with a word for `role`. The
-    /// exercise may be a starter or a solution.
-    pub fn is_named_after(self, exercise: Self, role: Role) -> bool {
+impl Names<'_> {
+    /// Returns whether this crate is named like the crate `exercise` plus a word for `role`, as
+    /// `lab_test` is named after `lab`, `lab_starter` and `lab_ref`.
+    pub fn is_named_after(self, exercise: Names<'_>, role: Role) -> bool {
         for key in [Key::Path, Key::Package, Key::FolderName] {
-            let Some(stem) = role.stem(&key.value(self)) else {
+            let Some(own_stem) = role.stem(&key.value(self)) else {
                 continue;
             };
 
-            let name = key.value(exercise);
-            let mut stems = vec![Role::Starter.stem(&name)];
+            // The exercise's name may have a word for a role too.
+            let exercise_name = key.value(exercise);
+            let mut exercise_stems = vec![Role::Starter.stem(&exercise_name)];
             if role == Role::Tests {
-                stems.push(Role::Solution.stem(&name));
+                exercise_stems.push(Role::Solution.stem(&exercise_name));
             }
-            if name == stem || stems.contains(&Some(stem)) {
+
+            if exercise_name == own_stem || exercise_stems.contains(&Some(own_stem)) {
                 return true;
             }
         }
@@ -140,7 +140,7 @@ impl<'c> Names<'c> {
 }
 
 impl Key {
-    /// Returns this name of a crate, with `_` for each `-`.
+    /// Returns the crate's path, package name or folder name, with each `-` replaced by `_`.
     fn value(self, names: Names<'_>) -> String {
         let name = match self {
             Self::Path => names.folder,
@@ -151,41 +151,43 @@ impl Key {
     }
 }
 
-/// Returns, for each of the `starters`, its partner among the `others`, which have the `role`.
+impl Form {
+    /// Returns a crate's `name` in this form. `role` is the role of the crate.
+    fn apply(self, name: String, role: Role) -> String {
+        match self {
+            Self::Exact => name,
+            Self::Stem => role.stem(&name).unwrap_or(name),
+        }
+    }
+}
+
+/// Finds the partner of each starter among the `others`, which are crates with the given `role`.
+/// Returns the partners in the order of the `starters`.
 ///
-/// A pass matches two crates only if they are the only unmatched ones with that name.
+/// A pass matches two crates only if no other unmatched crate has the same name.
 pub(super) fn find(starters: &[Names<'_>], others: &[Names<'_>], role: Role) -> Vec<Partner> {
     let mut partners = vec![Partner::Missing; starters.len()];
     let mut is_settled = vec![false; starters.len()];
     let mut is_taken = vec![false; others.len()];
 
     for (key, form) in PASSES {
-        let name_of = |names: Names<'_>, role: Role| {
-            let name = key.value(names);
-            match form {
-                Form::Exact => name,
-                Form::Stem => role.stem(&name).unwrap_or(name),
-            }
-        };
-
+        // Group the unmatched crates by the name that this pass compares.
         let mut groups: BTreeMap<String, Group> = BTreeMap::new();
         for (index, starter) in starters.iter().enumerate() {
             if !is_settled[index] {
-                let name = name_of(*starter, Role::Starter);
+                let name = form.apply(key.value(*starter), Role::Starter);
                 groups.entry(name).or_default().starters.push(index);
             }
         }
         for (index, other) in others.iter().enumerate() {
             if !is_taken[index] {
-                groups
-                    .entry(name_of(*other, role))
-                    .or_default()
-                    .others
-                    .push(index);
+                let name = form.apply(key.value(*other), role);
+                groups.entry(name).or_default().others.push(index);
             }
         }
 
         for group in groups.values().filter(|group| !group.others.is_empty()) {
+            // One starter and one other crate with the same name are partners.
             if let ([starter], [other]) = (&group.starters[..], &group.others[..]) {
                 partners[*starter] = Partner::Found(*other);
                 is_settled[*starter] = true;
@@ -193,8 +195,9 @@ pub(super) fn find(starters: &[Names<'_>], others: &[Names<'_>], role: Role) -> 
                 continue;
             }
 
-            // Packages and folders often share a name by chance, so a later pass may tell them
-            // apart. Between `lab_ref` and `lab_solution`, it could only guess.
+            // A larger group is ambiguous. Packages and folders often share a name by chance, so a
+            // later pass may still tell them apart. If whole paths are alike, as `lab_ref` and
+            // `lab_solution` are, a later pass could only guess, so the ambiguity is final.
             for &starter in &group.starters {
                 partners[starter] = Partner::Ambiguous(group.others.clone());
                 is_settled[starter] = key == Key::Path;
@@ -202,7 +205,14 @@ pub(super) fn find(starters: &[Names<'_>], others: &[Names<'_>], role: Role) -> 
         }
     }
 
-    for partner in &mut partners {
+    remove_taken_candidates(&mut partners, &is_taken);
+    partners
+}
+
+/// Removes from each ambiguous result the crates that have become the partner of another starter.
+/// A result with no crate left becomes [`Partner::Missing`].
+fn remove_taken_candidates(partners: &mut [Partner], is_taken: &[bool]) {
+    for partner in partners {
         if let Partner::Ambiguous(candidates) = partner {
             candidates.retain(|index| !is_taken[*index]);
             if candidates.is_empty() {
@@ -210,7 +220,6 @@ pub(super) fn find(starters: &[Names<'_>], others: &[Names<'_>], role: Role) -> 
             }
         }
     }
-    partners
 }
 
 #[cfg(test)]

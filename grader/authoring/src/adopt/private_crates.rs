@@ -1,4 +1,4 @@
-//! Finds the crates among the solutions that must not become path crates, which students get.
+//! Finds the unpaired crates among the solutions that students must not get as helpers.
 //!
 //! A crate without a partner may be a helper, or a solution whose starter is misnamed or
 //! unreadable. It counts as a helper only if a starter or a test needs it.
@@ -15,46 +15,56 @@ use super::differences::rust_texts;
 use super::partners::Role;
 use moulinette_submission::sources::words;
 
-/// Returns the crates on the solutions' side that are in none of the `pairs`, and that students
-/// must not get. `unreadable` are the folders of the crates that cargo cannot read.
+/// Returns the crates that were found among the solutions, that belong to none of the `pairs`, and
+/// that students must not get. `unreadable` lists the folders of the crates that cargo cannot read.
 pub(super) fn find<'c>(
     inputs: &Inputs<'_>,
     candidates: &'c Candidates,
     pairs: &[Pair],
     unreadable: &[String],
 ) -> Vec<&'c Crate> {
-    let mut unpaired = Vec::from_iter(&candidates.solutions);
-    // In a folder with both kinds, a solution that lacks its starter passes for a starter.
+    let mut possible_solutions = Vec::from_iter(&candidates.solutions);
+    // If starters and solutions share a folder, a solution without a starter looks like a starter.
     let starters_root = inputs.starters.and_then(|root| root.canonicalize().ok());
     if starters_root == inputs.solutions.canonicalize().ok() {
-        unpaired.extend(&candidates.starters);
+        possible_solutions.extend(&candidates.starters);
     }
-    unpaired.retain(|candidate| {
-        let mut paired = pairs
-            .iter()
-            .flat_map(|pair| [&pair.starter, &pair.solution]);
-        paired.all(|other| other.dir != candidate.dir)
-    });
 
+    let mut paired = BTreeSet::new();
+    for pair in pairs {
+        paired.extend([&pair.starter.dir, &pair.solution.dir]);
+    }
     let needed = find_needed(inputs, candidates, pairs);
-    unpaired.retain(|candidate| {
-        let has_starter = unreadable.iter().any(|other| is_partner(candidate, other));
-        has_starter || !needed.contains(&candidate.dir)
-    });
-    unpaired
+
+    let mut private = Vec::new();
+    for candidate in possible_solutions {
+        if paired.contains(&candidate.dir) {
+            continue;
+        }
+        // A crate whose starter is merely unreadable is a solution, even if another crate needs it.
+        let has_unreadable_starter = unreadable.iter().any(|other| is_partner(candidate, other));
+        if has_unreadable_starter || !needed.contains(&candidate.dir) {
+            private.push(candidate);
+        }
+    }
+    private
 }
 
-/// Returns whether `solution` is named like the starter in `folder`.
-fn is_partner(solution: &Crate, folder: &str) -> bool {
+/// Returns whether `solution` is named like the starter in `starter_folder`, apart from words such
+/// as `ref` and `starter`. Either the whole paths or their last components must agree.
+fn is_partner(solution: &Crate, starter_folder: &str) -> bool {
     let stem = |role: Role, path: &str| role.stem(path).unwrap_or_else(|| path.to_owned());
-    let own = stem(Role::Solution, &solution.folder);
-    let other = stem(Role::Starter, folder);
+    let solution_path = stem(Role::Solution, &solution.folder);
+    let starter_path = stem(Role::Starter, starter_folder);
 
-    let name = other.rsplit('/').next().unwrap_or_default();
-    own == other || (!name.is_empty() && own.rsplit('/').next() == Some(name))
+    let solution_name = solution_path.rsplit('/').next().unwrap_or_default();
+    let starter_name = starter_path.rsplit('/').next().unwrap_or_default();
+    let has_same_name = !starter_name.is_empty() && solution_name == starter_name;
+    solution_path == starter_path || has_same_name
 }
 
-/// Returns the folders of the crates that the starters and the tests of `pairs` are built with.
+/// Returns the folders of the crates that the starters and the tests of `pairs` depend on by path,
+/// directly or through other crates.
 fn find_needed(inputs: &Inputs<'_>, candidates: &Candidates, pairs: &[Pair]) -> BTreeSet<PathBuf> {
     let mut pending = Vec::new();
     for pair in pairs {
@@ -63,6 +73,7 @@ fn find_needed(inputs: &Inputs<'_>, candidates: &Candidates, pairs: &[Pair]) -> 
         pending.extend(dependencies_of_tests(&pair.solution, inputs));
     }
 
+    // Follow the dependencies of those crates in turn.
     let all = [
         &candidates.starters,
         &candidates.solutions,
@@ -70,23 +81,25 @@ fn find_needed(inputs: &Inputs<'_>, candidates: &Candidates, pairs: &[Pair]) -> 
     ];
     let mut needed = BTreeSet::new();
     while let Some(dir) = pending.pop() {
-        // The starter takes the place of a solution, and has its own dependencies.
+        // A solution is replaced by its starter, whose dependencies were added above.
         let is_replaced = pairs.iter().any(|pair| pair.solution.dir == dir);
         if !needed.insert(dir.clone()) || is_replaced {
             continue;
         }
 
         // The tests of a helper are never built.
-        if let Some(helper) = all.into_iter().flatten().find(|it| it.dir == dir) {
-            let used = helper.path_dependencies_if(|it| it.kind != DependencyKind::Development);
+        if let Some(helper) = all.into_iter().flatten().find(|found| found.dir == dir) {
+            let used = helper
+                .path_dependencies_if(|dependency| dependency.kind != DependencyKind::Development);
             pending.extend(used);
         }
     }
     needed
 }
 
-/// Returns the dev-dependencies of `solution`, without those that only its examples and benchmarks
-/// can use.
+/// Returns the folders of the dev-dependencies of `solution` that the graded tests may use. A crate
+/// that neither `src/` nor `tests/` names serves only examples or benchmarks, unless `--tests`
+/// gives other tests.
 fn dependencies_of_tests(solution: &Crate, inputs: &Inputs<'_>) -> BTreeSet<PathBuf> {
     let mut texts = rust_texts(&solution.files().unwrap_or_default());
     texts.retain(|path, _| path.starts_with("src/") || path.starts_with("tests/"));

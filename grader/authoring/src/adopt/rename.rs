@@ -1,21 +1,22 @@
 //! Gives the course's copy of a solution the names of its starter's package, library and programs.
 //!
-//! Students' code and manifests have the starter's names. The tests are published, so they must
-//! import those too.
+//! Students' code and manifests have the starter's names. Students also get the tests, so the tests
+//! must use the starter's names too.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::Files;
+use super::crate_copy::CrateCopy;
 use super::crates::Pair;
 use super::differences::{host_cfg, rust_texts};
-use super::draft::CrateCopy;
 use moulinette_course::manifest::{DependencyKind, Manifest, TargetList};
 use moulinette_course::source_edit::patch;
 use moulinette_submission::modules;
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 
-/// The texts before the name of a program in a test, and after it.
+/// The ways in which a test names a program. Each pair is the text before the name and the text
+/// after it.
 const PROGRAM_CONTEXTS: [(&str, &str); 4] = [
     ("\"CARGO_BIN_EXE_", "\""),
     ("cargo_bin(\"", "\")"),
@@ -25,68 +26,83 @@ const PROGRAM_CONTEXTS: [(&str, &str); 4] = [
 
 /// Returns the name by which students import the library of an exercise.
 pub(super) fn library_name(pair: &Pair) -> String {
-    match (pair.starter.library(), pair.solution.library()) {
-        (Some(library), _) => library.name.clone(),
-        (None, Some(library)) if library.name != pair.solution.import_name() => {
-            library.name.clone()
-        }
-        (None, _) => pair.starter.import_name(),
+    if let Some(library) = pair.starter.library() {
+        return library.name.clone();
+    }
+
+    // Students must add the library themselves. It is named after their package, unless the
+    // solution's manifest chooses a name under `[lib]`.
+    match pair.solution.library() {
+        Some(library) if library.name != pair.solution.import_name() => library.name.clone(),
+        _ => pair.starter.import_name(),
     }
 }
 
-/// Changes the names in `reference`, which is the solution of `pair`, to those of the starter.
+/// Gives `reference`, the copy of the solution of `pair`, the starter's names for its package, its
+/// library and its programs.
 pub(super) fn to_starter(reference: &mut CrateCopy<'_>, pair: &Pair) {
+    use_starter_package_name(&mut reference.manifest, pair);
+    use_starter_library_name(reference, pair);
+    use_starter_program_names(reference, pair);
+}
+
+fn use_starter_package_name(manifest: &mut Manifest, pair: &Pair) {
+    let old_name = pair.solution.package.name.as_str();
+    let new_name = pair.starter.package.name.as_str();
+    let package = manifest.section("package");
+    package.insert("name".to_owned(), new_name.into());
+
+    // A crate may depend on itself, to give its tests a feature.
+    let dev_dependencies = manifest.dependencies_of(DependencyKind::Dev);
+    if dev_dependencies.iter().any(|entry| entry.name == old_name) {
+        let entries = manifest.section("dev-dependencies");
+        if let Some(entry) = entries.remove(old_name) {
+            entries.insert(new_name.to_owned(), entry);
+        }
+    }
+}
+
+/// Renames the solution's library in the manifest, and in the code that imports the library.
+fn use_starter_library_name(reference: &mut CrateCopy<'_>, pair: &Pair) {
+    let Some(library) = pair.solution.library() else {
+        return;
+    };
+    let new_name = library_name(pair);
+
+    // Without a name under `[lib]`, cargo names the library after the package.
+    let has_explicit_name = reference.manifest.declared_library_name().is_some();
+    if has_explicit_name || new_name != pair.starter.import_name() {
+        let lib_table = reference.manifest.section("lib");
+        lib_table.insert("name".to_owned(), new_name.as_str().into());
+    }
+
+    let root = pair.solution.root(library);
+    rename_library(&mut reference.files, &root, &library.name, &new_name);
+}
+
+/// Gives each program of the solution the name of the starter's program with the same root file.
+/// If the starter has no such program, only a program that is named after the package is renamed.
+fn use_starter_program_names(reference: &mut CrateCopy<'_>, pair: &Pair) {
     let Pair {
         starter, solution, ..
     } = pair;
-    let package = starter.package.name.as_str();
-    let manifest = &mut reference.manifest;
-    manifest
-        .section("package")
-        .insert("name".to_owned(), package.into());
-
-    // A crate may depend on itself, to give its tests a feature.
-    let old_package = solution.package.name.as_str();
-    let dev_dependencies = manifest.dependencies_of(DependencyKind::Dev);
-    if dev_dependencies
-        .iter()
-        .any(|dependency| dependency.name == old_package)
-        && let Some(entry) = manifest.section("dev-dependencies").remove(old_package)
-    {
-        manifest
-            .section("dev-dependencies")
-            .insert(package.to_owned(), entry);
-    }
-
-    if let Some(library) = solution.library() {
-        let name = library_name(pair);
-        let has_explicit_name = manifest.declared_library_name().is_some();
-        if has_explicit_name || name != starter.import_name() {
-            manifest
-                .section("lib")
-                .insert("name".to_owned(), name.as_str().into());
-        }
-        rename_library(
-            &mut reference.files,
-            &solution.root(library),
-            &library.name,
-            &name,
-        );
-    }
 
     for program in solution.programs() {
         let root = solution.root(program);
-        let name = match starter.programs().find(|own| starter.root(own) == root) {
-            Some(own) => own.name.as_str(),
-            None if program.name == solution.package.name.as_str() => package,
+        let of_starter = starter.programs().find(|other| starter.root(other) == root);
+        let new_name = match of_starter {
+            Some(of_starter) => of_starter.name.as_str(),
+            None if program.name == solution.package.name.as_str() => starter.package.name.as_str(),
             None => continue,
         };
-        name_program(manifest, &root, &program.name, name);
-        rename_program(&mut reference.files, &program.name, name);
+
+        name_program(&mut reference.manifest, &root, &program.name, new_name);
+        rename_program(&mut reference.files, &program.name, new_name);
     }
 }
 
-/// Makes `new` the name of the program with this `root` file, which was called `old`.
+/// Changes the name of a program in the `manifest` from `old` to `new`. `root` is the program's
+/// root file. The package must already have its new name.
 fn name_program(manifest: &mut Manifest, root: &str, old: &str, new: &str) {
     if manifest.default_program() == Some(old) {
         let package = manifest.section("package");
@@ -103,7 +119,8 @@ fn name_program(manifest: &mut Manifest, root: &str, old: &str, new: &str) {
     }
 }
 
-/// Changes the name by which the tests among `files` ask for a program.
+/// Changes the name of a program from `old` to `new` wherever the tests among `files` start that
+/// program.
 fn rename_program(files: &mut Files, old: &str, new: &str) {
     edit_texts(files, |_, text| {
         let mut edited = text.to_owned();
@@ -117,7 +134,8 @@ fn rename_program(files: &mut Files, old: &str, new: &str) {
     });
 }
 
-/// Changes the imports of the library whose root file among `files` is `root`.
+/// Changes the name of the crate's own library from `old` to `new` wherever `files` import it.
+/// `root` is the library's root file.
 fn rename_library(files: &mut Files, root: &str, old: &str, new: &str) {
     if old == new {
         return;
@@ -127,7 +145,7 @@ fn rename_library(files: &mut Files, root: &str, old: &str, new: &str) {
 
     edit_texts(files, |path, text| {
         let mut imports = find_imports(text, old);
-        // A library names itself only in its documentation. In its code, this is a module.
+        // A library imports itself only in its doctests. In its code, the same name is a module.
         if own_files.contains(path) {
             let literals = literals(text);
             imports.retain(|import| literals.iter().any(|bytes| bytes.contains(&import.start)));
@@ -136,13 +154,13 @@ fn rename_library(files: &mut Files, root: &str, old: &str, new: &str) {
     });
 }
 
-/// Changes the imports of the crate `old` in `files`.
+/// Changes the name of a crate from `old` to `new` wherever `files` import that crate.
 pub(super) fn rename_imports(files: &mut Files, old: &str, new: &str) {
     edit_texts(files, |_, text| replace(text, find_imports(text, old), new));
 }
 
-/// Replaces each Rust and Markdown file with the result of `edit` for its path and its text.
-/// Markdown may hold doctests.
+/// Replaces the text of each Rust or Markdown file with the result of `edit(path, text)`. Markdown
+/// files are included because they may hold doctests.
 pub(super) fn edit_texts(files: &mut Files, edit: impl Fn(&str, &str) -> String) {
     for (path, bytes) in files {
         let may_have_code = path.ends_with(".rs") || path.ends_with(".md");
@@ -152,6 +170,7 @@ pub(super) fn edit_texts(files: &mut Files, edit: impl Fn(&str, &str) -> String)
     }
 }
 
+/// Returns `text` with each of the byte ranges in `places` replaced by `new`.
 fn replace(text: &str, places: Vec<Range<usize>>, new: &str) -> String {
     let patches: Vec<_> = places
         .into_iter()
@@ -160,14 +179,14 @@ fn replace(text: &str, places: Vec<Range<usize>>, new: &str) -> String {
     patch(text, patches)
 }
 
-/// Returns the places in `text` where `name` starts a path, or is imported on its own. Comments
-/// count, because of doctests.
+/// Returns the byte ranges in `text` at which `name` refers to a crate, as in `name::f()`, `use
+/// name` and `extern crate name`. Comments are searched too, because they may hold doctests.
 pub(super) fn find_imports(text: &str, name: &str) -> Vec<Range<usize>> {
     let mut imports = Vec::new();
     for (start, _) in text.match_indices(name) {
         let end = start + name.len();
-        let (before, after) = text.split_at(start);
-        let after = &after[name.len()..];
+        let before = &text[..start];
+        let after = &text[end..];
         if before.ends_with(is_in_word) || after.starts_with(is_in_word) {
             continue;
         }
@@ -187,12 +206,14 @@ fn is_in_word(character: char) -> bool {
     character.is_alphanumeric() || character == '_'
 }
 
-/// Returns whether a name after `before` is inside a path, as in `a::name` and `a::{b, name}`.
+/// Returns whether a name that follows the text `before` continues a path, as in `a::name` and
+/// `a::{b, name}`. Such a name cannot be a crate.
 fn continues_path(before: &str) -> bool {
     if let Some(parent) = before.strip_suffix("::") {
         return parent.ends_with(is_in_word) || parent.ends_with('>');
     }
 
+    // Search backwards, within the statement, for an unclosed `{` that follows `::`.
     let mut depth = 0;
     for (at, character) in before.char_indices().rev() {
         match character {

@@ -1,6 +1,6 @@
-//! The settings that a solution needs: narrow at first, and widened if it fails.
+//! The settings that a solution needs. They start narrow, and are widened when the solution fails.
 //!
-//! Limits take one of a few values, so that they rarely depend on a measurement.
+//! Each limit takes one of a few values, so that the result rarely depends on a measurement.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use sandbox::{Clock, Termination};
 use toml::{Table, Value};
 
 use super::crates::Crate;
-use moulinette_engine::run::public::THREAD_REFUSED;
+
 use moulinette_model::cargo_config::CargoConfig;
 use moulinette_model::exercise::{Exercise, Module, Network, ProcessLimits};
 use moulinette_model::ids::CheckId;
@@ -19,27 +19,31 @@ use moulinette_submission::policy::rules;
 
 /// The usual limit on the CPU time of a test, in milliseconds.
 const USUAL_CPU_MS: u64 = 10_000;
-/// The limit for a solution that is too slow for the usual one.
+/// The limit on the CPU time of a test if the solution is too slow for the usual limit, in
+/// milliseconds.
 pub(super) const RAISED_CPU_MS: u64 = 60_000;
-/// The usual limit is kept if a solution this many times slower would meet it.
+/// The usual CPU limit is kept only if code that is this many times slower than the solution would
+/// meet it.
 const CPU_MARGIN: f64 = 10.0;
-/// The usual limit on threads and processes. Students may start some even if the solution does not.
-/// With a higher one, only a cgroup can limit the memory.
+/// The usual limit on threads and processes. Students may start threads even if the solution does
+/// not. With a higher limit, only a cgroup can limit the memory.
 const USUAL_THREADS: u64 = 256;
-/// The limit for a solution that exceeds the usual one.
+/// The limit on threads and processes if the solution exceeds the usual limit.
 const RAISED_THREADS: u64 = 2048;
 /// The usual limit on memory, in MiB. The stacks of [`USUAL_THREADS`] threads take half of it.
 const USUAL_MEMORY_MIB: u64 = 1024;
-/// The limit for a solution that runs out of memory, in MiB.
+/// The limit on memory if the solution exceeds the usual limit, in MiB.
 const RAISED_MEMORY_MIB: u64 = 4096;
-/// The limit for a solution that prints too much, in KiB.
+/// The limit on output if the solution exceeds the default limit, in KiB.
 const RAISED_OUTPUT_KIB: u64 = 16_384;
-/// The limit on a compiler run, in milliseconds. A build that does not end then costs a class about
-/// as much as a test that hangs. A solution that needs more gets the default.
+/// The usual limit on the CPU time of a compiler call, in milliseconds. With it, a build that never
+/// ends costs about as much time as a test that hangs. A solution that needs more time gets the
+/// grader's default limit.
 const USUAL_COMPILE_CPU_MS: u64 = 2 * USUAL_CPU_MS;
-/// The highest limit for a solution that writes too much, in MiB.
+/// The highest limit on disk space that a solution can get, in MiB.
 const MAX_DISK_MIB: u64 = 4096;
-/// The trial divides the limits on the disk and the compiler by this, to leave students a margin.
+/// During a trial, the limits on disk space and compile time are divided by this number. The final
+/// limits thus leave students a margin over the solution.
 const TRIAL_DIVISOR: u64 = 4;
 
 /// A permission or a higher limit, without which the solution fails a test.
@@ -51,15 +55,15 @@ pub(super) enum Need {
     Memory,
     Output,
     Threads,
-    /// The limit on the disk, in MiB.
+    /// A limit on disk space of this many MiB.
     Disk(u64),
 }
 
-/// All that one or several tests need.
+/// The permissions and limits that one or several tests need.
 pub(super) type Needs = BTreeSet<Need>;
 
 impl Need {
-    /// Raises the limit that it concerns, if any.
+    /// Raises one of the `limits` to meet this need. A permission changes no limit.
     fn raise(self, limits: &mut ProcessLimits) {
         let (limit, raised) = match self {
             Self::Processes | Self::Network => return,
@@ -73,25 +77,30 @@ impl Need {
     }
 }
 
-/// The keys of exercise.toml that are off by default.
+/// The permissions, limits and test options that adoption writes into exercise.toml.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct Settings {
-    /// Whether the solution breaks a rule of the policy that no setting lifts.
+    /// Whether the solution breaks a rule of the policy that no setting lifts. The rubric then has
+    /// no penalty for the policy.
     pub waives_policy: bool,
-    /// The kinds of tests to grade, unless that is all of them.
+    /// The kinds of tests to grade. The list is empty if all kinds are graded.
     pub kinds: Vec<&'static str>,
     /// The settings that were taken from `.cargo/config.toml`.
     pub cargo: CargoConfig,
-    /// The needs of the graded tests. They add to `allows`, `network` and `limits`.
+    /// The needs of the graded tests. They are granted in addition to `allows`, `network` and
+    /// `limits`.
     pub needs: Needs,
     /// Whether tests with `#[ignore]` are graded.
     ignored: bool,
+    /// The restricted modules that the solution or the starter uses, and `unsafe` if either has
+    /// unsafe code.
     allows: BTreeSet<&'static str>,
+    /// Whether the solution or the starter uses sockets.
     network: bool,
     /// Whether the solution has a build script.
     generated: bool,
     limits: ProcessLimits,
-    /// Whether the trial is over.
+    /// Whether the exercise has passed its last trial.
     is_final: bool,
 }
 
@@ -104,6 +113,7 @@ struct Key {
 }
 
 impl Key {
+    /// The name of the key's table, which is empty at the top level of the file.
     fn new(table: &'static str, name: &str, value: impl Into<Value>) -> Self {
         Self {
             table,
@@ -136,7 +146,8 @@ impl Settings {
         self.allows.insert(name);
     }
 
-    /// Allows what the policy objects to in `results`.
+    /// Changes the settings so that the policy no longer objects to the code that got these
+    /// `results`.
     pub(crate) fn allow_findings(&mut self, results: &RunResults) {
         let (RunResults::Graded { findings, .. } | RunResults::Refused { findings }) = results
         else {
@@ -149,8 +160,9 @@ impl Settings {
         }
     }
 
-    /// Switches on the setting that lifts a finding of the policy. If there is none, waives the
-    /// policy's penalty, except for file inclusion, which is refused and has no penalty.
+    /// Switches on the setting that permits the code in a `finding` of the policy. If no setting
+    /// does, waives the policy's penalty. Including an outside file is always refused, so that
+    /// finding changes nothing.
     fn allow_finding(&mut self, finding: &Finding) {
         if finding.rule == rules::UNSAFE.id {
             self.allow("unsafe");
@@ -165,21 +177,22 @@ impl Settings {
         }
     }
 
-    /// Allows unsafe code if the compiler's `errors` object to it.
-    pub(crate) fn allow_unsafe_for(&mut self, errors: &str) {
-        let signs = ["unsafe-code", "`unsafe`", "unsafe code"];
-        if signs.iter().any(|sign| errors.contains(sign)) {
+    /// Allows unsafe code if it is among the `refusals`, the findings for which the policy has
+    /// refused the solution.
+    pub(crate) fn allow_unsafe_if_refused(&mut self, refusals: &[Finding]) {
+        let mut rules_broken = refusals.iter().map(|finding| &finding.rule);
+        if rules_broken.any(|rule| rule == rules::UNSAFE.id) {
             self.allow("unsafe");
         }
     }
 
-    /// Raises the limit that has ended the compiler, if its `errors` name one.
-    pub(crate) fn raise_compiler_limits(&mut self, errors: &str) {
-        let names = |termination: Termination| errors.contains(&termination.to_string());
-        if names(Termination::TimedOut(Clock::Cpu)) {
+    /// Raises the limits on compile time and disk space, if they are among the limits that the
+    /// compiler has `reached`.
+    pub(crate) fn raise_compiler_limits(&mut self, reached: &[Termination]) {
+        if reached.contains(&Termination::TimedOut(Clock::Cpu)) {
             self.limits.compile_cpu_ms = ProcessLimits::default().compile_cpu_ms;
         }
-        if names(Termination::Exhausted(Resource::Disk)) {
+        if reached.contains(&Termination::Exhausted(Resource::Disk)) {
             self.limits.disk_mib = more_disk(&self.limits_with(&Needs::new()));
         }
     }
@@ -193,12 +206,14 @@ impl Settings {
         }
     }
 
-    /// Returns the higher limit to try after a `failure`, if there is one. The test ran with these
-    /// settings and with the needs that were `tried`.
+    /// Returns the higher limit to try after a `failure`. The test ran with these settings plus the
+    /// needs in `tried`. Returns `None` if the test has reached no limit, or if that limit cannot
+    /// be raised further.
     pub(crate) fn next_limit(&self, failure: &CheckRecord, tried: &Needs) -> Option<Need> {
-        // A process that cannot be started gives `EAGAIN`.
-        let signs = [THREAD_REFUSED, "os error 11", "code: 11,"];
-        let could_not_spawn = signs.iter().any(|sign| failure.detail.contains(sign));
+        // If a process cannot be started, the test's panic quotes the system's error `EAGAIN`.
+        let quotes_eagain =
+            failure.detail.contains("os error 11") || failure.detail.contains("code: 11,");
+        let could_not_spawn = failure.was_refused_a_thread || quotes_eagain;
 
         let need = match failure.resource {
             Some(Resource::Memory) => Need::Memory,
@@ -213,7 +228,8 @@ impl Settings {
         is_new.then_some(need)
     }
 
-    /// Grants `needs` to an `exercise` that is on trial.
+    /// Changes the permissions and limits of `exercise`, in memory, so that they meet the `needs`
+    /// during a trial.
     pub(crate) fn widen(exercise: &mut Exercise, needs: &Needs) {
         for need in needs {
             match *need {
@@ -225,7 +241,8 @@ impl Settings {
         }
     }
 
-    /// Returns the limits with the needs of the tests, and with `more`.
+    /// Returns the limits after raising them for the needs of the graded tests, and for the needs
+    /// in `more`.
     fn limits_with(&self, more: &Needs) -> ProcessLimits {
         let mut limits = self.limits;
         for need in self.needs.union(more) {
@@ -234,7 +251,8 @@ impl Settings {
         limits
     }
 
-    /// Returns the modules that the solution, the starter or a test needs.
+    /// Returns the value of `allows` in exercise.toml: the restricted modules that the solution,
+    /// the starter or a test needs.
     fn all_allows(&self) -> BTreeSet<&'static str> {
         let mut allows = self.allows.clone();
         if self.needs.contains(&Need::Processes) {
@@ -243,9 +261,11 @@ impl Settings {
         allows
     }
 
-    /// Ends the trial, and leaves room for solutions that need more than the one that passed
-    /// `checks`. Returns the slowest test, if the limit on CPU time is raised for it.
-    pub(crate) fn add_margin(&mut self, checks: &[CheckRecord]) -> Option<CheckId> {
+    /// Makes the settings final, after the solution has passed these `checks`.
+    ///
+    /// Raises the limit on CPU time if it leaves too little room for code that is slower than the
+    /// solution. Returns the slowest test in that case.
+    pub(crate) fn finish_trials(&mut self, checks: &[CheckRecord]) -> Option<CheckId> {
         self.is_final = true;
 
         let slowest = checks.iter().max_by(|a, b| a.cpu_ms.total_cmp(&b.cpu_ms))?;
@@ -256,7 +276,8 @@ impl Settings {
         Some(slowest.id.clone())
     }
 
-    /// Returns the limits for exercise.toml, which are tighter during the trial.
+    /// Returns the limits to write into exercise.toml. Until the settings are final, the limits on
+    /// disk space and compile time are tighter.
     fn written_limits(&self) -> ProcessLimits {
         let mut limits = self.limits_with(&Needs::new());
         if !self.is_final {
@@ -306,7 +327,7 @@ impl Settings {
         keys
     }
 
-    /// Returns the end of exercise.toml.
+    /// Returns the settings as TOML, to follow the ID and the description in exercise.toml.
     pub(crate) fn to_toml(&self) -> String {
         let mut text = String::new();
         let mut current_table = "";
@@ -327,7 +348,7 @@ impl Settings {
         text
     }
 
-    /// Describes each setting that not every adopted exercise has, as in `limits.threads = 2048`.
+    /// Returns a line for the summary about each unusual setting, such as `limits.threads = 2048`.
     pub fn describe(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.waives_policy {
@@ -342,7 +363,7 @@ impl Settings {
                 // This key is written only with its usual value.
                 "compile_cpu_ms" => {}
                 "threads" if limits.threads == USUAL_THREADS => {}
-                // These follow from the options of the command.
+                // The instructor has chosen these two with the options of the command.
                 "ignored" | "kinds" => {}
                 // The summary groups exercises by line, so each permission gets its own.
                 "allows" => {
@@ -358,15 +379,20 @@ impl Settings {
     }
 }
 
-/// Returns the disk limit to try after `tried`, in MiB.
+/// Returns the next limit on disk space to try, in MiB: four times the `tried` limit, up to
+/// [`MAX_DISK_MIB`].
 fn more_disk(tried: &ProcessLimits) -> u64 {
     (tried.disk_mib * 4).min(MAX_DISK_MIB)
 }
 
-/// Returns the restricted module, such as `std::process`, whose use `finding` reports.
+/// Returns the restricted module, such as `std::process`, whose use a `finding` reports.
 fn restricted_module(finding: &Finding) -> Option<&'static str> {
-    Module::NAMED
-        .iter()
-        .map(|(name, _)| *name)
-        .find(|name| finding.message.text.starts_with(&format!("`{name}")))
+    // A finding that lists further lines has the plain finding's message as an argument.
+    let message = &finding.message;
+    let plain_message = message.args.get("finding").unwrap_or(message);
+
+    // The subject is the path of the restricted item, such as `std::process::exit`.
+    let item = plain_message.args.get("subject")?.text.trim_matches('`');
+    let mut modules = Module::NAMED.iter().map(|(name, _)| *name);
+    modules.find(|module| item.starts_with(module))
 }

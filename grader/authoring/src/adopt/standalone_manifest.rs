@@ -10,6 +10,7 @@ use fs_err as fs;
 
 use super::AdoptError;
 use super::crates::Crate;
+use super::error::CrateError;
 use moulinette_course::manifest::{self, DependencyKind, Manifest};
 
 /// Reads the manifest of the crate `source`, and adds all settings that its workspace gives it. The
@@ -90,6 +91,9 @@ fn absolute(base: &Path, path: &str) -> String {
 fn parse(dir: &Path) -> Result<Manifest, AdoptError> {
     let path = dir.join(manifest::FILE);
     let text = fs::read_to_string(&path)?;
-    Manifest::parse(&text)
-        .map_err(|error| AdoptError::Input(format!("{}: {error}", path.display())))
+    let manifest = Manifest::parse(&text).map_err(|error| CrateError::InvalidManifest {
+        path,
+        error: Box::new(error),
+    })?;
+    Ok(manifest)
 }

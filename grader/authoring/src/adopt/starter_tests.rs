@@ -1,8 +1,9 @@
 //! Decides which files of the starter's `tests/` stay in the template.
 //!
-//! Students get the reference's tests unless those are made secret, so the template must not have
-//! its own copies of them. It keeps the files that no test uses, which the solution does not
-//! provide, and the data that the solution changes, which may be the student's work.
+//! Students get the reference's tests, unless the instructor makes those tests secret. A second
+//! copy in the template would reveal a secret test, so the template loses the files that the
+//! reference has too. Two kinds of files stay: files that no test uses, which students would
+//! otherwise not get, and data files that the solution changes, which may be the student's work.
 
 use super::Files;
 use moulinette_course::catalog::Package;
@@ -12,23 +13,26 @@ use moulinette_course::file_use::is_kept_by_test_crate;
 pub(super) struct StarterTests(Files);
 
 impl StarterTests {
-    /// Takes the files out of `template` that the `reference` has in `tests/` too. `solution`
-    /// has the files of the reference before other tests replaced its own.
+    /// Moves out of `template` each file in `tests/` that the `reference` has too, except data that
+    /// may be the student's work. `solution` has the solution's files as they were before any other
+    /// tests replaced its own.
     pub(super) fn take(template: &mut Files, reference: &Files, solution: &Files) -> Self {
-        let is_shared = |path: &String, bytes: &mut Vec<u8>| {
-            let Some(graded) = reference.get(path) else {
+        let is_taken = |path: &String, starter_bytes: &mut Vec<u8>| {
+            let Some(graded_bytes) = reference.get(path) else {
                 return false;
             };
             let is_data = !path.ends_with(".rs") && !is_kept_by_test_crate(path);
-            let is_changed = graded != bytes && solution.get(path) == Some(graded);
-            let may_be_work = is_data && is_changed;
+            let is_changed_by_solution =
+                graded_bytes != starter_bytes && solution.get(path) == Some(graded_bytes);
+
+            let may_be_work = is_data && is_changed_by_solution;
             path.starts_with("tests/") && !may_be_work
         };
-        Self(template.extract_if(.., is_shared).collect())
+        Self(template.extract_if(.., is_taken).collect())
     }
 
-    /// Puts those that the tests of `package` turn out not to use back into the course's `files`.
-    /// Returns whether there were any.
+    /// Puts each taken file that no test of `package` uses back into the template, among the
+    /// course's `files`. Returns whether any file was put back.
     pub(super) fn restore_unused(&mut self, package: &Package, files: &mut Files) -> bool {
         let id = &package.exercise.id;
         let is_unused = |path: &String, _: &mut Vec<u8>| !package.suite.files.contains_key(path);

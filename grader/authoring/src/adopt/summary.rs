@@ -3,14 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use super::draft::Draft;
-use super::trial::Counts;
+use super::counts::Counts;
+use super::differences::Differences;
+use super::new_exercise::{NewExercise, Notes};
 use moulinette_model::ids::ExerciseId;
 
 /// Separates the lines about one crate.
 const NEXT_LINE: &str = "\n    ";
 
-/// A single crate with this many files or modules of tests may be a whole term's work.
+/// If a course is one crate with at least this many test files or test modules, the summary
+/// explains how to divide the tests into weeks.
 const MIN_GROUPS: usize = 3;
 
 /// The crates that were found, the settings that they need, and the reasons for leaving some out.
@@ -26,13 +28,13 @@ pub struct Summary {
     tests: usize,
     /// The number of tests with `#[ignore]` that are not graded.
     ignored: usize,
-    /// The folders in `crates/`.
+    /// The names of the helpers in the course's `crates/` folder.
     helpers: BTreeSet<String>,
-    /// The exercises that need each setting, by its description.
+    /// The IDs of the exercises that need a setting, by the setting's description.
     settings: BTreeMap<String, BTreeSet<String>>,
-    /// The reason for each crate that was left out, by its label.
+    /// The reason for leaving out a crate, by the crate's label.
     left_out: BTreeMap<String, String>,
-    /// The files and modules with the tests of the exercise that was adopted last.
+    /// The test files and test modules of the exercise that was adopted last.
     groups: Vec<String>,
     /// Whether the course has assignments already.
     pub(super) has_assignments: bool,
@@ -53,29 +55,33 @@ impl Summary {
         self.left_out.keys().cloned().collect()
     }
 
-    /// Keeps only the first reason: the partner of an unreadable crate is not worth another.
-    pub(super) fn leave_out(&mut self, label: &str, reason: String) {
-        self.left_out.entry(label.to_owned()).or_insert(reason);
+    /// Records the reason for leaving out the crate called `label`.
+    ///
+    /// Only the first reason for a label is kept. If a starter is unreadable, for example, it is no
+    /// news that the solution with the same label has no starter.
+    pub(super) fn leave_out(&mut self, label: &str, reason: impl fmt::Display) {
+        let entry = self.left_out.entry(label.to_owned());
+        entry.or_insert_with(|| reason.to_string());
     }
 
     /// Records an exercise that has passed its trial.
-    pub(super) fn add(&mut self, draft: &Draft, counts: Counts) {
-        let id = &draft.name.id;
-        let mut lines = vec![headline(draft, &counts)];
-        lines.extend(warnings(draft, &counts));
+    pub(super) fn add(&mut self, exercise: &NewExercise, counts: Counts) {
+        let id = &exercise.name.id;
+        let mut lines = vec![headline(exercise, &counts)];
+        lines.extend(warnings(exercise, &counts));
         if let Some(test) = &counts.slowest {
             lines.push(format!(
                 "tests get more CPU time, because the solution is slow in `{test}`"
             ));
         }
-        lines.extend(counts.files);
+        lines.extend(counts.file_decisions);
         self.adopted.insert(id.clone(), lines.join(NEXT_LINE));
 
         self.groups.clone_from(&counts.groups);
         self.tests += counts.tests;
         self.ignored += counts.ignored;
-        self.helpers.extend(draft.helpers.iter().cloned());
-        for setting in draft.settings.describe() {
+        self.helpers.extend(exercise.helpers.iter().cloned());
+        for setting in exercise.settings.describe() {
             self.settings
                 .entry(setting)
                 .or_default()
@@ -83,7 +89,7 @@ impl Summary {
         }
     }
 
-    /// Writes the exercises, the crates that they use, and the tests that are not graded.
+    /// Writes the adopted exercises, their helpers, and the number of ignored tests.
     fn write_adopted(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let exercises = count(self.adopted.len(), "exercise");
         writeln!(f, "adopted {exercises} with {}", count(self.tests, "test"))?;
@@ -108,7 +114,8 @@ impl Summary {
         Ok(())
     }
 
-    /// Says how to divide the tests into weeks, if the course is one crate with many groups of them.
+    /// Writes advice on dividing the tests into weekly assignments. Writes nothing unless the
+    /// course is one exercise with many test files or test modules, and has no assignments yet.
     fn write_division(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let ids = Vec::from_iter(self.adopted.keys());
         let [id] = ids.as_slice() else {
@@ -118,6 +125,7 @@ impl Summary {
             return Ok(());
         }
 
+        // Describe the groups, as in "1 file (`tests/a.rs`) and 2 modules (`b`, `c`)".
         let groups = self.groups.iter().map(String::as_str);
         let (files, modules): (Vec<_>, Vec<_>) = groups.partition(|group| group.ends_with(".rs"));
         let mut places = Vec::new();
@@ -134,6 +142,8 @@ impl Summary {
             "to grade them week by week, add a table like this to rubrics/course.toml for each week \
              (see \"One crate that grows\" in the manual)"
         )?;
+
+        // The example assignment counts the first group.
         writeln!(f, "  [[assignment]]")?;
         writeln!(f, "  name = \"week-1\"")?;
         writeln!(f, "  exercises = [\"{id}\"]")?;
@@ -184,7 +194,7 @@ impl fmt::Display for Summary {
 
 /// Returns the first line about an exercise, such as
 /// `5 tests (and 1 ignored); the starter passes 2`.
-fn headline(draft: &Draft, counts: &Counts) -> String {
+fn headline(exercise: &NewExercise, counts: &Counts) -> String {
     let mut line = match counts.tests {
         0 => "only has to compile".to_owned(),
         tests => count(tests, "test"),
@@ -196,66 +206,86 @@ fn headline(draft: &Draft, counts: &Counts) -> String {
     if counts.ignored > 0 {
         line += &format!(" (and {} ignored)", counts.ignored);
     }
-    if !draft.failures.skipped.is_empty() {
-        line += &format!(" (and {} skipped)", draft.failures.skipped.len());
+    if !exercise.failures.skipped.is_empty() {
+        line += &format!(" (and {} skipped)", exercise.failures.skipped.len());
     }
 
     match counts.starter_passes {
         Some(passes) if counts.tests > 0 => line += &format!("; the starter passes {passes}"),
         _ => line += "; the starter does not compile",
     }
-    if draft.label != draft.name.id.as_str() {
-        line += &format!("; from `{}`", draft.label);
+    if exercise.label != exercise.name.id.as_str() {
+        line += &format!("; from `{}`", exercise.label);
     }
     line
 }
 
 /// Returns a line for each way in which the exercise may not be graded as its author expects.
-fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
-    let differences = &draft.differences;
-
-    let mut warnings = draft.failures.describe();
-    if draft.failures.skipped.len() > counts.tests {
+fn warnings(exercise: &NewExercise, counts: &Counts) -> Vec<String> {
+    let mut warnings = exercise.failures.describe();
+    if exercise.failures.skipped.len() > counts.tests {
         let warning = "most tests are skipped; make sure that this solution is the right one";
         warnings.push(warning.to_owned());
     }
-    warnings.extend(draft.config_warnings.iter().cloned());
-    for path in &draft.unused_tests {
+
+    let notes = &exercise.notes;
+    warnings.extend(notes.config_warnings.iter().cloned());
+    warnings.extend(warn_of_ungraded_tests(notes, counts));
+    warnings.extend(warn_of_unknown_unit_tests(&notes.differences, counts));
+    warnings.extend(warn_of_work_inside_tests(&notes.differences));
+    warnings
+}
+
+/// Returns the warnings about tests that the instructor's crates have, but that are not graded.
+fn warn_of_ungraded_tests(notes: &Notes, counts: &Counts) -> Vec<String> {
+    let mut warnings = Vec::new();
+    for path in &notes.ungraded_test_files {
         warnings.push(format!(
             "`{path}` is not graded, because only the starter has it"
         ));
     }
-    // `unlisted` is a complete warning about the test functions that are in the sources, but not in
-    // the compiler's list of tests.
-    if let Some(unlisted) = &counts.unlisted {
-        warnings.push(unlisted.clone());
-    }
+    warnings.extend(counts.unlisted_warning.clone());
 
-    if !draft.replaced_tests.is_empty() {
-        let tests = draft.replaced_tests.join(", ");
+    if !notes.replaced_tests.is_empty() {
+        let tests = notes.replaced_tests.join(", ");
         warnings.push(format!(
             "not graded, since other tests replace the solution's own: {tests}"
         ));
     }
-    if draft.drops_doctests {
+    if notes.drops_doctests {
         let warning = "the examples in the documentation of its crate of tests are not graded";
         warnings.push(warning.to_owned());
     }
+    warnings
+}
 
-    let grades_unit_tests = counts.unit_tests > 0;
-    if grades_unit_tests && !differences.shows_unit_tests {
+/// Returns a warning if students cannot tell from the starter what the graded unit tests require.
+fn warn_of_unknown_unit_tests(differences: &Differences, counts: &Counts) -> Option<String> {
+    if counts.unit_tests == 0 {
+        return None;
+    }
+
+    if !differences.shows_unit_tests {
         let tests = count(counts.unit_tests, "unit test");
-        warnings.push(format!(
+        return Some(format!(
             "the starter lacks the solution's {tests}; if students cannot know what is tested, \
              leave unit tests out with `kinds = [\"integration\", \"doc\"]` under `[tests]` in exercise.toml"
         ));
-    } else if grades_unit_tests && !differences.unknown_items.is_empty() {
+    }
+    if !differences.unknown_items.is_empty() {
         let names = differences.unknown_items.join("`, `");
-        warnings.push(format!(
+        return Some(format!(
             "the solution's unit tests use `{names}`, which the starter never mentions; \
              correct work fails them until you change the tests or the statement"
         ));
     }
+    None
+}
+
+/// Returns the warnings about tests that students are meant to edit. Such edits earn nothing,
+/// because the grader runs the solution's version of each test.
+fn warn_of_work_inside_tests(differences: &Differences) -> Vec<String> {
+    let mut warnings = Vec::new();
 
     let differs_only_in_tests = differences.changes_tests && !differences.changes_code;
     if differs_only_in_tests {
@@ -263,6 +293,7 @@ fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
             "the starter already has the solution's code, so all the work lies inside tests";
         warnings.push(warning.to_owned());
     }
+
     if !differences.changed_tests.is_empty() {
         let warning = "work inside tests is not graded: the solution's version replaces the \
                        student's in these. List those that need no other work under `[tests.skip]`";
@@ -279,7 +310,7 @@ fn list(names: &BTreeSet<String>) -> String {
     names.join(", ")
 }
 
-/// Returns `1 test` or `2 tests`.
+/// Returns a number with its noun in the singular or the plural, such as `1 test` or `2 tests`.
 fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

@@ -14,9 +14,10 @@ use std::collections::BTreeMap;
 
 use cargo_metadata::Target;
 
+use super::crate_copy::CrateCopy;
 use super::crates::{Crate, Pair};
 use super::differences::{has_test_functions, host_cfg, rust_texts};
-use super::draft::CrateCopy;
+use super::error::TestsError;
 use super::{AdoptError, Files, rename, standalone_manifest};
 use moulinette_course::manifest::{Manifest, TargetList};
 use moulinette_course::source_edit::patch;
@@ -26,28 +27,30 @@ mod dependencies;
 
 use dependencies::tested_dependency;
 
-/// The top-level entries of a crate of tests that are neither tests nor their data.
+/// The files and folders at the top of a crate of tests that are not copied, because they are
+/// neither tests nor their data.
 const SKIPPED_ENTRIES: [&str; 5] = ["Cargo.toml", "README.md", "benches", "build.rs", "examples"];
 
-/// The tests in the layout of the reference.
+/// The files of a crate of tests, at the paths that they get in the reference.
 struct MovedTests<'c> {
     source: &'c Crate,
     files: Files,
-    /// The root file of each test program, with the target that it was.
+    /// The root file of each test program in the reference, with the target of `source` that it
+    /// comes from.
     roots: BTreeMap<String, &'c Target>,
 }
 
-/// Returns whether `tests` uses the exercise from outside. If not, it is a version of the exercise
-/// itself, like a starter.
+/// Returns whether the crate `tests` tests the exercise of `pair` from outside. Otherwise `tests`
+/// is a version of the exercise's own crate, like the starter, that has the tests inside.
 pub(super) fn is_separate(tests: &Crate, pair: &Pair) -> bool {
-    // Nothing can depend on a program.
+    // No crate can depend on a program, so only the name shows that a crate tests one.
     let tests_program = pair.solution.library().is_none() && tests.is_named_like_tests();
     let is_version = tests.package.name == pair.starter.package.name;
     !is_version && (tests_program || tested_dependency(tests, pair).is_some())
 }
 
-/// Replaces the tests of `reference` with those of the crate `tests`, and declares them in the
-/// manifests of `reference` and `template`.
+/// Replaces the tests of `reference` with the tests of the separate crate `tests`. Declares the
+/// test programs in the manifests of both `reference` and `template`.
 pub(super) fn merge<'c>(
     tests: &Crate,
     pair: &Pair,
@@ -55,16 +58,16 @@ pub(super) fn merge<'c>(
     reference: &mut CrateCopy<'c>,
 ) -> Result<(), AdoptError> {
     if tests.package.targets.iter().any(Target::is_custom_build) {
-        return Err(AdoptError::Input(format!(
-            "its tests in `{}` have a build script; put the files that it generates into that crate",
-            tests.label()
-        )));
+        let tests = tests.label().to_owned();
+        return Err(TestsError::BuildScript { tests }.into());
     }
 
+    // 1. Rewrite the tests so that they compile as integration tests of the reference.
     let mut moved = MovedTests::read(tests)?;
     moved.use_starter_names(pair);
     moved.share_library();
 
+    // 2. The dependencies of the tests become the reference's dev-dependencies.
     let manifest = standalone_manifest::read(tests)?;
     let dependencies = dependencies::for_reference(tests, &manifest, pair, &mut moved.files);
     reference.manifest.remove("test");
@@ -73,12 +76,14 @@ pub(super) fn merge<'c>(
         *reference.manifest.section("dev-dependencies") = dependencies;
     }
 
+    // 3. Both crates need the test programs, and the exercise's features that the tests enable.
     let features = tested_dependency(tests, pair).map(|tested| tested.features.as_slice());
     for copy in [&mut *template, &mut *reference] {
         moved.declare(copy, &manifest);
         dependencies::enable_features(&mut copy.manifest, features.unwrap_or_default());
     }
 
+    // 4. Replace the test files.
     reference
         .files
         .retain(|path, _| !path.starts_with("tests/"));
@@ -87,47 +92,51 @@ pub(super) fn merge<'c>(
 }
 
 impl<'c> MovedTests<'c> {
-    /// Reads the files of `source`. Fails if two of them would get the same path.
+    /// Reads the files of the crate of tests `source`, and gives each file its path in the
+    /// reference. Fails if two files would get the same path.
     fn read(source: &'c Crate) -> Result<Self, AdoptError> {
-        let name = source.import_name();
-        let mut new_roots = BTreeMap::new();
+        // The library, the programs and the integration tests all become test programs.
+        let mut targets = Vec::from_iter(source.library());
+        targets.extend(source.programs());
+        targets.extend(
+            source
+                .package
+                .targets
+                .iter()
+                .filter(|target| target.is_test()),
+        );
+
         let mut roots = BTreeMap::new();
-        let integration_tests = source
-            .package
-            .targets
-            .iter()
-            .filter(|target| target.is_test());
-        for target in source
-            .library()
-            .into_iter()
-            .chain(source.programs())
-            .chain(integration_tests)
-        {
-            let old = source.root(target);
-            let new = match old.as_str() {
-                "src/main.rs" if source.library().is_some() => format!("tests/{name}_main.rs"),
-                "src/lib.rs" | "src/main.rs" => format!("tests/{name}.rs"),
-                _ => moved_path(&old),
-            };
-            roots.insert(new.clone(), target);
-            new_roots.insert(old, new);
+        let mut new_path_of_root = BTreeMap::new();
+        for target in targets {
+            let old_path = source.root(target);
+            let new_path = moved_root(source, &old_path);
+            roots.insert(new_path.clone(), target);
+            new_path_of_root.insert(old_path, new_path);
         }
 
         let mut files = Files::new();
-        for (old, bytes) in source.files()? {
-            let top_level = old.split('/').next().unwrap_or_default();
+        for (old_path, bytes) in source.files()? {
+            let top_level = old_path.split('/').next().unwrap_or_default();
             if SKIPPED_ENTRIES.contains(&top_level) {
                 continue;
             }
 
-            let new = new_roots.remove(&old).unwrap_or_else(|| moved_path(&old));
-            if files.insert(new.clone(), bytes).is_some() {
-                return Err(AdoptError::Input(format!(
-                    "two files of its tests in `{}` would become `{new}`; rename `{old}`",
-                    source.label()
-                )));
+            let new_path = match new_path_of_root.remove(&old_path) {
+                Some(new_path) => new_path,
+                None => moved_path(&old_path),
+            };
+            if files.contains_key(&new_path) {
+                let error = TestsError::PathCollision {
+                    tests: source.label().to_owned(),
+                    old_path,
+                    new_path,
+                };
+                return Err(error.into());
             }
+            files.insert(new_path, bytes);
         }
+
         Ok(Self {
             source,
             files,
@@ -135,123 +144,114 @@ impl<'c> MovedTests<'c> {
         })
     }
 
-    /// Makes the tests refer to the crate that they are now a part of, by the starter's names.
+    /// Rewrites the tests' references to the exercise, which is now their own crate: imports get
+    /// the name of the starter's library, and paths such as `"../lab"` become `"."`.
     fn use_starter_names(&mut self, pair: &Pair) {
-        let library = rename::library_name(pair);
-        if let Some(tested) = tested_dependency(self.source, pair) {
-            let imported = match (&tested.rename, pair.solution.library()) {
+        if let Some(dependency) = tested_dependency(self.source, pair) {
+            let new_name = rename::library_name(pair);
+            let depends_on_solution = dependency.name == pair.solution.package.name.as_str();
+            let old_name = match (&dependency.rename, pair.solution.library()) {
                 (Some(alias), _) => alias.replace('-', "_"),
-                (None, Some(own)) if tested.name == pair.solution.package.name.as_str() => {
-                    own.name.clone()
-                }
-                (None, _) => library.clone(),
+                (None, Some(library)) if depends_on_solution => library.name.clone(),
+                (None, _) => new_name.clone(),
             };
-            rename::rename_imports(&mut self.files, &imported, &library);
+            rename::rename_imports(&mut self.files, &old_name, &new_name);
         }
 
         rename::edit_texts(&mut self.files, |path, text| {
-            if !path.ends_with(".rs") {
-                return text.to_owned();
+            if path.ends_with(".rs") {
+                localize_paths(text, pair)
+            } else {
+                text.to_owned()
             }
-            let mut patches = Vec::new();
-            for bytes in rename::literals(text) {
-                if let Some(local) = localize_path(&text[bytes.clone()], pair) {
-                    patches.push((bytes, local.to_owned()));
-                }
-            }
-            patch(text, patches)
         });
     }
 
-    /// Lets the other test programs import the crate's library, which may hold their helpers. It
-    /// becomes a module of each, without its tests, since a path crate could not call the exercise.
+    /// Lets the other test programs keep importing the library of the crate of tests, which may
+    /// hold their helper functions.
+    ///
+    /// A copy of the library, without its tests, becomes a module of each program that imports it.
+    /// It cannot become a helper crate, because a helper cannot call the student's code.
     fn share_library(&mut self) {
         let Some(library) = self.source.library() else {
             return;
         };
-        let Some((root, _)) = self.roots.iter().find(|(_, target)| **target == library) else {
+        let Some((library_root, _)) = self.roots.iter().find(|(_, target)| **target == library)
+        else {
             return;
         };
-        let root = root.clone();
-        let name = &library.name;
+        let library_root = library_root.clone();
         let texts = rust_texts(&self.files);
-        let shared = format!("{}_shared.rs", root.trim_end_matches(".rs"));
+        let shared_path = format!("{}_shared.rs", library_root.trim_end_matches(".rs"));
 
-        for other in self.roots.keys().filter(|other| **other != root) {
-            let modules = modules::read(&texts, other, &host_cfg());
-            let imports_library = modules
-                .iter()
-                .any(|module| !rename::find_imports(&texts[&module.file], name).is_empty());
-            if !imports_library {
+        for root in self.roots.keys() {
+            if *root == library_root || !imports_crate(&texts, root, &library.name) {
                 continue;
             }
 
-            let up = "../".repeat(other.matches('/').count());
-            let import = format!(
-                "\n#[path = \"{up}{shared}\"]\n#[allow(dead_code)]\nmod {name}_shared;\n\
-                 pub use {name}_shared::*;\nextern crate self as {name};\n"
-            );
-            self.files
-                .entry(other.clone())
-                .or_default()
-                .extend(import.bytes());
-            self.files
-                .insert(shared.clone(), without_tests(&texts, &root).into_bytes());
+            let declaration = declare_shared_module(root, &shared_path, &library.name);
+            let program = self.files.entry(root.clone()).or_default();
+            program.extend(declaration.bytes());
+
+            let shared_code = without_tests(&texts, &library_root);
+            self.files.insert(shared_path.clone(), shared_code.into());
         }
 
-        // A library of helpers is no test program.
-        let mut own_files = Files::new();
-        for module in modules::read(&texts, &root, &host_cfg()) {
-            own_files.insert(module.file.clone(), self.files[&module.file].clone());
+        // A library that has only helper functions need not be a test program itself.
+        let mut library_files = Files::new();
+        for module in modules::read(&texts, &library_root, &host_cfg()) {
+            library_files.insert(module.file.clone(), self.files[&module.file].clone());
         }
-        if self.roots.len() > 1 && !has_test_functions(&own_files) {
-            self.roots.remove(&root);
-            self.files.remove(&root);
+        if self.roots.len() > 1 && !has_test_functions(&library_files) {
+            self.roots.remove(&library_root);
+            self.files.remove(&library_root);
         }
     }
 
-    /// Adds `[[test]]` entries to the manifest of `copy`, unless cargo would find the same programs
-    /// by itself. `original` is the manifest of the crate of tests.
+    /// Adds a `[[test]]` entry for each test program to the manifest of `copy`, unless cargo would
+    /// find the same programs by itself. `original` is the manifest of the crate of tests.
     fn declare(&self, copy: &mut CrateCopy<'_>, original: &Manifest) {
-        let is_discovered = |path: &String| test_name(path).is_some();
-        let mut is_default = self
-            .roots
-            .keys()
-            .eq(self.files.keys().filter(|path| is_discovered(path)));
-
         let mut entries = Vec::new();
+        let mut has_special_settings = false;
         for (path, target) in &self.roots {
+            let mut settings = toml::Table::new();
+            if target.edition != copy.source.package.edition {
+                settings.insert("edition".to_owned(), target.edition.as_str().into());
+            }
+            if !target.test {
+                settings.insert("test".to_owned(), false.into());
+            } else if lacks_harness(original, target) {
+                settings.insert("harness".to_owned(), false.into());
+            }
+            has_special_settings |= !settings.is_empty();
+
             let name = test_name(path).unwrap_or(&target.name);
             let path = path.as_str();
             let mut entry = toml::toml! { name = name path = path };
-            if target.edition != copy.source.package.edition {
-                entry.insert("edition".to_owned(), target.edition.as_str().into());
-            }
-            if !target.test || lacks_harness(original, target) {
-                entry.insert(
-                    if target.test { "harness" } else { "test" }.to_owned(),
-                    false.into(),
-                );
-            }
-
-            is_default &= entry.len() == 2;
+            entry.extend(settings);
             entries.push(entry);
         }
 
-        let package = copy.manifest.section("package");
-        if is_default {
+        // Cargo would take every file such as `tests/NAME.rs` for a program, even a module.
+        let discovered_roots = self.files.keys().filter(|path| test_name(path).is_some());
+        let cargo_finds_same_roots = self.roots.keys().eq(discovered_roots);
+
+        let manifest = &mut copy.manifest;
+        let package = manifest.section("package");
+        if cargo_finds_same_roots && !has_special_settings {
             package.remove("autotests");
         } else {
             package.insert("autotests".to_owned(), false.into());
-            copy.manifest.remove("test");
+            manifest.remove("test");
             for entry in entries {
-                copy.manifest.add_target(TargetList::Tests, entry);
+                manifest.add_target(TargetList::Tests, entry);
             }
         }
     }
 }
 
-/// Returns the path in the reference of a file that is not `src/lib.rs` or `src/main.rs`.
+/// Returns the path in the reference of a file of the crate of tests: `src/` becomes `tests/`, and
+/// any other path stays.
 fn moved_path(path: &str) -> String {
     match path.strip_prefix("src/") {
         Some(rest) => format!("tests/{rest}"),
@@ -259,7 +259,19 @@ fn moved_path(path: &str) -> String {
     }
 }
 
-/// Returns the name of the test program that cargo finds at `path`, if it finds one.
+/// Returns the path in the reference of the root file `path` of a target of the crate `tests`.
+/// `src/lib.rs` and `src/main.rs` are named after that crate.
+fn moved_root(tests: &Crate, path: &str) -> String {
+    let name = tests.import_name();
+    match path {
+        "src/main.rs" if tests.library().is_some() => format!("tests/{name}_main.rs"),
+        "src/lib.rs" | "src/main.rs" => format!("tests/{name}.rs"),
+        _ => moved_path(path),
+    }
+}
+
+/// Returns the name that cargo gives a test program at `path`, which is `NAME` for `tests/NAME.rs`
+/// and `tests/NAME/main.rs`. Returns `None` for a path at which cargo looks for no program.
 fn test_name(path: &str) -> Option<&str> {
     let below = path.strip_prefix("tests/")?;
     let name = below
@@ -268,8 +280,37 @@ fn test_name(path: &str) -> Option<&str> {
     (!name.contains('/')).then_some(name)
 }
 
-/// Returns the replacement of a string `literal` that leads out of the tests, to the exercise's
-/// folder or its manifest.
+/// Returns whether the test program whose root file is `root` imports the crate `name`.
+fn imports_crate(texts: &BTreeMap<String, String>, root: &str, name: &str) -> bool {
+    let modules = modules::read(texts, root, &host_cfg());
+    let mut module_texts = modules.iter().map(|module| &texts[&module.file]);
+    module_texts.any(|text| !rename::find_imports(text, name).is_empty())
+}
+
+/// Returns the code to append to the root file `root` of a test program, so that the items in the
+/// file `shared_path` can be imported as if they were the crate `name`.
+fn declare_shared_module(root: &str, shared_path: &str, name: &str) -> String {
+    let to_crate_folder = "../".repeat(root.matches('/').count());
+    format!(
+        "\n#[path = \"{to_crate_folder}{shared_path}\"]\n#[allow(dead_code)]\nmod {name}_shared;\n\
+         pub use {name}_shared::*;\nextern crate self as {name};\n"
+    )
+}
+
+/// Returns the Rust code `text` with [`localize_path`] applied to each of its literals.
+fn localize_paths(text: &str, pair: &Pair) -> String {
+    let mut patches = Vec::new();
+    for bytes in rename::literals(text) {
+        if let Some(local) = localize_path(&text[bytes.clone()], pair) {
+            patches.push((bytes, local.to_owned()));
+        }
+    }
+    patch(text, patches)
+}
+
+/// Returns the replacement for a string `literal` that leads from the crate of tests to the
+/// exercise: `"../lab"` becomes `"."`, and `"../lab/Cargo.toml"` becomes `"Cargo.toml"`. Returns
+/// `None` for any other literal.
 fn localize_path(literal: &str, pair: &Pair) -> Option<&'static str> {
     let path = literal.strip_prefix("\"../")?.strip_suffix('"')?;
     let (folder, local) = match path.strip_suffix("/Cargo.toml") {
@@ -296,6 +337,7 @@ fn without_tests(texts: &BTreeMap<String, String>, root: &str) -> String {
     patch(&texts[root], patches)
 }
 
+/// Returns whether the `manifest` declares the test `target` with `harness = false`.
 fn lacks_harness(manifest: &Manifest, target: &Target) -> bool {
     let declared = manifest.targets(TargetList::Tests);
     declared

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use super::crates::{Crate, Pair};
 use super::differences::{host_cfg, rust_texts};
+use super::error::TestsError;
 use super::file_tree::read_files;
 use super::rename::literals;
 use super::{AdoptError, Files};
@@ -24,14 +25,12 @@ type Texts = BTreeMap<String, String>;
 /// folder given as `--starters` is itself the starter crate, they may also be directly in `root`.
 pub(super) fn read(root: &Path, pair: &Pair) -> Result<Files, AdoptError> {
     let Some(place) = find(root, pair) else {
-        let problem = format!(
-            "`{}` has no tests named `{}`",
-            root.display(),
-            pair.starter.label()
-        );
-        return Err(AdoptError::Input(problem));
+        let folder = root.to_owned();
+        let starter = pair.starter.label().to_owned();
+        return Err(TestsError::NotFound { folder, starter }.into());
     };
 
+    // The place is a single file, a crate with a `tests/` folder, or a plain folder of tests.
     let files = if place.is_file() {
         let name = place.file_name().unwrap_or_default().to_string_lossy();
         Files::from([(name.into_owned(), fs_err::read(&place)?)])
@@ -48,7 +47,7 @@ pub(super) fn read(root: &Path, pair: &Pair) -> Result<Files, AdoptError> {
     Ok(in_crate)
 }
 
-/// Returns the crate, folder or file in `root` that has the tests of `pair`.
+/// Returns the crate, folder or file below `root` that holds the tests of `pair`, if there is one.
 pub(super) fn find(root: &Path, pair: &Pair) -> Option<PathBuf> {
     possible_places(root, pair)
         .into_iter()
@@ -82,8 +81,9 @@ fn possible_places(root: &Path, pair: &Pair) -> Vec<PathBuf> {
     places
 }
 
-/// Replaces the unit tests of `reference` with those of the crate `tests`, if that crate has any.
-/// Returns the kinds of tests that `tests` has in `src/`: `unit`, `doc`, both or neither.
+/// Replaces the unit tests in the `reference` files with the unit tests of the crate `tests`, if
+/// that crate has any. Returns the kinds of tests that `tests` has in `src/`: `unit`, `doc`, both
+/// or neither.
 pub(super) fn take_unit_tests(
     tests: &Crate,
     reference: &mut Files,
@@ -115,7 +115,7 @@ pub(super) fn take_unit_tests(
     Ok(kinds)
 }
 
-/// Returns whether a doc comment in `src/` has a block of code.
+/// Returns whether a doc comment of a file in `src/` has a fenced block of code.
 pub(super) fn has_examples(texts: &Texts) -> bool {
     texts.iter().any(|(path, text)| {
         let has_code = |bytes: Range<usize>| text[bytes].contains("```");
@@ -128,7 +128,7 @@ pub(super) fn has_examples(texts: &Texts) -> bool {
 struct Changes {
     /// Whether the other crate has any test item.
     has_unit_tests: bool,
-    /// Its files that hold nothing but tests, which are copied whole.
+    /// The other crate's files that hold nothing but tests. They are copied whole.
     test_files: Files,
     /// The edits of the solution's files, by path.
     patches: BTreeMap<String, Vec<Patch>>,
@@ -156,11 +156,10 @@ impl Changes {
         }
 
         // The modules that remain are those that the solution does not have.
-        for (path, items) in items_by_module {
+        for (module, items) in items_by_module {
             if !items.is_empty() {
-                return Err(AdoptError::Input(format!(
-                    "the solution lacks the module `crate::{path}` of `{root}`, which has unit tests"
-                )));
+                let root = root.to_owned();
+                return Err(TestsError::MissingModule { module, root }.into());
             }
         }
         Ok(())
@@ -197,8 +196,8 @@ impl Changes {
         items_by_module
     }
 
-    /// Removes the test items of the solution's `module`, whose file has this `text`, and appends
-    /// `new_items`. A module that already has exactly those stays as it is.
+    /// Adds the edits that replace the test items of the solution's `module` with `new_items`.
+    /// `text` is the module's file. A module that already has exactly these items is not edited.
     fn replace_items(&mut self, module: &Module, text: &str, new_items: &[&str]) {
         if test_item_texts(module, text) == new_items {
             return;

@@ -1,180 +1,142 @@
-//! Lists the tests of a draft, and grades its solution and its starter.
+//! The trial of a new exercise: lists its tests, and grades its solution and its starter.
+//!
+//! An exercise passes if the solution passes every graded test and the starter does not. If the
+//! solution fails only because of a setting, the trial changes that setting and asks to be repeated.
 
-use super::AdoptError;
-use super::draft::Draft;
-use super::failures::Solution;
-use crate::leaks;
-use moulinette_compile::context::PrepareError;
-use moulinette_compile::kit::KitError;
+use super::built_solution::BuiltSolution;
+use super::counts::Counts;
+use super::error::{FullMarksCause, HostError, TrialError};
+use super::new_exercise::NewExercise;
+use super::{AdoptError, build_faults};
 use moulinette_compile::reference;
-use moulinette_compile::rustc::BuildError;
 use moulinette_course::Course;
-use moulinette_course::catalog::{Catalog, Invalid, Package};
-use moulinette_course::listing::{Listing, TargetKind};
-use moulinette_engine::grade::{self, BuildMode, BuildStage, Grader, listing};
-use moulinette_engine::run::{RunError, RunOptions};
-use moulinette_model::ids::CheckId;
+use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::listing::Listing;
+use moulinette_engine::grade::{self, Build, BuildMode, BuildStage, Grader, listing};
+use moulinette_engine::run::RunOptions;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 
-/// The start of the reason for leaving out an exercise that does not compile.
-pub(super) const NOT_BUILT: &str = "the solution or its tests cannot be built";
-
-/// The number of lines of an error that the summary quotes.
-const MAX_LINES: usize = 8;
-
-/// A log of cargo with one of these reports a failure of the host.
-const HOST_FAULTS: [&str; 6] = [
-    "(signal:",
-    "No space left",
-    "os error",
-    "offline",
-    "linking with",
-    "update registry",
-];
-
-/// A log of cargo with one of these reports a failure of the crate, unless the host failed too.
-const CRATE_FAULTS: [&str; 6] = [
-    "could not compile",
-    "failed to run custom build command",
-    "failed to select a version",
-    "no matching package",
-    "failed to parse",
-    "requires rustc",
-];
-
 /// The result of a trial that gave no reason to leave the exercise out.
-pub(super) enum Trial {
+pub(super) enum TrialOutcome {
+    /// The exercise can be adopted.
     Passed(Counts),
-    /// The settings, the files or the skipped tests have changed, and the draft must be tried again.
+    /// The trial has changed the exercise's settings, files or skipped tests, and must be repeated.
     Repeat,
 }
 
-/// Numbers of tests.
-#[derive(Debug, Clone)]
-pub(super) struct Counts {
-    /// Those that are graded.
-    pub tests: usize,
-    /// The cases among them.
-    pub cases: usize,
-    /// The secret ones among those cases.
-    pub secret_cases: usize,
-    /// Those with `#[ignore]` that are not graded.
-    pub ignored: usize,
-    /// The graded ones in `src/`.
-    pub unit_tests: usize,
-    /// `None` if the starter does not compile.
-    pub starter_passes: Option<usize>,
-    /// Names the test functions that the compiler did not list.
-    pub unlisted: Option<String>,
-    /// Says which files of the solution's folder are published.
-    pub files: Vec<String>,
-    /// The files and modules by which assignments could divide the tests.
-    pub groups: Vec<String>,
-    /// The test for which the limit on CPU time is raised.
-    pub slowest: Option<CheckId>,
-}
-
-/// Tries `draft`, which must be in the course of `grader`, and updates its settings. A failure is
-/// final only if it widened no setting.
-pub(super) async fn run(grader: &Grader, draft: &mut Draft) -> Result<Trial, AdoptError> {
-    let tried_settings = draft.settings.clone();
-    let reason = match grade_both(grader, draft).await.map_err(blame) {
-        Ok(trial) => return Ok(trial),
-        Err(AdoptError::Input(reason)) => reason,
-        Err(error) => return Err(error),
+/// Runs one trial of `exercise`, which must be in the course of `grader`.
+///
+/// A failure is returned only if the trial has found no setting to widen. Otherwise the trial is to
+/// be repeated with the wider settings.
+pub(super) async fn run(
+    grader: &Grader,
+    exercise: &mut NewExercise,
+) -> Result<TrialOutcome, AdoptError> {
+    let tried_settings = exercise.settings.clone();
+    let error = match grade_solution_and_starter(grader, exercise).await {
+        Ok(outcome) => return Ok(outcome),
+        Err(error) => error,
     };
 
-    draft.settings.allow_unsafe_for(&reason);
-    draft.settings.raise_compiler_limits(&reason);
-    if draft.settings == tried_settings {
-        return Err(AdoptError::Input(shorten(&reason)));
+    let refusals = build_faults::refusals(&error);
+    exercise.settings.allow_unsafe_if_refused(refusals);
+
+    let error = build_faults::blame(error);
+    if error.is_input_fault() && exercise.settings != tried_settings {
+        return Ok(TrialOutcome::Repeat);
     }
-    Ok(Trial::Repeat)
+    Err(error)
 }
 
-/// Lists the tests of `draft`, and grades its solution and its starter. Fails if the solution
-/// passes no check, or if the starter passes all that the solution does.
-async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Trial, AdoptError> {
-    let id = draft.name.id.clone();
-    let course = add_listing(grader, draft).await?;
-    let catalog = Catalog::read(&course, std::slice::from_ref(&id)).map_err(invalid)?;
+/// Lists the tests of `exercise`, and grades its solution and its starter. Fails if the solution
+/// passes no check, or if the starter passes every check.
+async fn grade_solution_and_starter(
+    grader: &Grader,
+    exercise: &mut NewExercise,
+) -> Result<TrialOutcome, AdoptError> {
+    // 1. Ask the compiler for the tests.
+    let id = exercise.name.id.clone();
+    let course = add_listing(grader, exercise).await?;
+    let catalog =
+        Catalog::read(&course, std::slice::from_ref(&id)).map_err(TrialError::InvalidExercise)?;
     let package = &catalog.packages[&id];
 
-    let Some(checks) = judge_solution(grader, &course, package, draft).await? else {
-        return Ok(Trial::Repeat);
+    // 2. Grade the solution.
+    let Some(solution_checks) = grade_solution(grader, &course, package, exercise).await? else {
+        return Ok(TrialOutcome::Repeat);
     };
-    if draft
-        .starter_tests
-        .restore_unused(package, &mut draft.copies)
-    {
-        return Ok(Trial::Repeat);
+
+    // 3. The starter gets back the files in `tests/` that no graded test uses.
+    let starter_tests = &mut exercise.starter_tests;
+    if starter_tests.restore_unused(package, &mut exercise.copies) {
+        return Ok(TrialOutcome::Repeat);
     }
 
-    // `starter_passes` is the number of checks that the starter passes, or `None` if it does not
-    // compile.
-    let starter_sources = reference::starter(&course, package);
-    let starter_results = grader.check(package, starter_sources, &Scope::All).await?;
-    let starter_passes = judge_starter(finished(starter_results)?, draft)?;
-
-    let mut counts = count_tests(&course, package, draft, starter_passes);
-    if starter_passes == Some(checks.len()) {
-        let cause = cause_of_full_marks(&counts, draft);
-        let mut lines = vec![format!("the starter would get full marks: {cause}")];
-        lines.extend(draft.failures.describe());
-        return Err(AdoptError::Input(lines.join("\n")));
+    // 4. Grade the starter, which must leave students something to do.
+    let starter_passes = grade_starter(grader, &course, package, exercise).await?;
+    let mut counts = Counts::of(&course, package, starter_passes);
+    if starter_passes == Some(solution_checks.len()) {
+        let cause = cause_of_full_marks(&counts, exercise);
+        let skipped = exercise.failures.describe();
+        return Err(TrialError::StarterPassesAll { cause, skipped }.into());
     }
 
-    // Raise the CPU limit if the solution came close to it, since students' code may be slower.
-    counts.slowest = draft.settings.add_margin(&checks);
-    Ok(Trial::Passed(counts))
+    // 5. Raise the CPU limit if the solution came close to it, since students' code may be slower.
+    counts.slowest = exercise.settings.finish_trials(&solution_checks);
+    Ok(TrialOutcome::Passed(counts))
 }
 
-/// Lists the tests of `draft`, and adds that list to its files. Returns the grader's course with
-/// the list added too.
-async fn add_listing(grader: &Grader, draft: &mut Draft) -> Result<Course, AdoptError> {
-    let id = &draft.name.id;
+/// Lists the tests of `exercise`, and adds the listing to the exercise's files. Returns a copy of
+/// the grader's course that has the listing too.
+async fn add_listing(grader: &Grader, exercise: &mut NewExercise) -> Result<Course, AdoptError> {
+    let id = &exercise.name.id;
     let mut course = grader.env.course.clone();
-    let unlisted = Package::unlisted(&course, id).map_err(invalid)?;
-    let listing = listing::list(grader, &unlisted).await?;
+    let unlisted = Package::unlisted(&course, id).map_err(TrialError::InvalidExercise)?;
 
-    course.insert(Listing::path(id), listing.clone());
-    draft.copies.insert(Listing::path(id), listing.into_bytes());
+    let stage = BuildStage::new(grader, &unlisted);
+    let listed = listing::list_with_stage(grader, &unlisted, &stage).await;
+    if listed.is_err() {
+        let reached_limits = stage.reached_compiler_limits();
+        exercise.settings.raise_compiler_limits(&reached_limits);
+    }
+    let listing = listed?;
+
+    let path = Listing::path(id);
+    course.insert(path.clone(), listing.clone());
+    exercise.copies.insert(path, listing.into_bytes());
     Ok(course)
 }
 
-/// Returns the solution's checks if it passed them all. Otherwise changes `draft` for the next
-/// round, and returns `None`. Either way, allows what the policy objected to.
-async fn judge_solution(
+/// Grades the solution, and returns its checks if it has passed them all.
+///
+/// Otherwise widens the settings of `exercise` or skips tests, and returns `None` so that the trial
+/// is repeated. Fails if no test would be left.
+async fn grade_solution(
     grader: &Grader,
     course: &Course,
     package: &Package,
-    draft: &mut Draft,
+    exercise: &mut NewExercise,
 ) -> Result<Option<Vec<CheckRecord>>, AdoptError> {
-    let sources = reference::sources(course, package);
-    let stage = BuildStage::new(grader, package);
-    let build = match stage.build(sources, BuildMode::Clean(&Scope::All)).await? {
-        Ok(build) => build,
-        Err(rejected) => return Err(reject_solution(rejected, draft)),
-    };
+    let tried_settings = exercise.settings.clone();
+    let build = build_solution(grader, course, package, exercise).await?;
 
     let options = RunOptions {
         is_reference: true,
         ..grader.options.clone()
     };
     let results = build.run_checks(&Scope::All, &options).await?;
-    let tried_settings = draft.settings.clone();
-    draft.settings.allow_findings(&results);
+    exercise.settings.allow_findings(&results);
     let RunResults::Graded { checks, .. } = results else {
-        return Err(reject_solution(results, draft));
+        return Err(AdoptError::for_rejected_solution(results));
     };
 
-    // A test may have failed for want of what the policy has just allowed.
-    if count_passes(&checks) < checks.len() && draft.settings != tried_settings {
+    // A test may have failed only because it lacked a setting that was just changed.
+    if count_passes(&checks) < checks.len() && exercise.settings != tried_settings {
         return Ok(None);
     }
 
-    let solution = Solution {
+    let solution = BuiltSolution {
         grader,
         course,
         package,
@@ -182,59 +144,78 @@ async fn judge_solution(
         build: &build,
         checks: &checks,
     };
-    if draft
-        .failures
-        .examine(&solution, &mut draft.settings)
-        .await?
-    {
+    let failures = &mut exercise.failures;
+    let passes_all = failures.examine(&solution, &mut exercise.settings).await?;
+    if passes_all {
         return Ok(Some(checks));
     }
 
-    let skipped = &draft.failures.skipped;
+    let skipped = &failures.skipped;
     if checks.iter().all(|check| skipped.contains_key(&check.id)) {
-        let mut lines = draft.failures.describe();
-        for path in &package.suite.withheld {
-            let line = format!(
-                "tests use `{path}`, which the solution is compiled from; give the starter a file of that name"
-            );
-            lines.insert(0, line);
-        }
-        let reason = format!("the solution passes no test:\n{}", lines.join("\n"));
-        // Skipping has changed the settings, but they are not worth another round.
-        draft.settings = tried_settings;
-        return Err(AdoptError::Input(reason));
+        // Skipping may have changed the settings. Restoring them makes this failure final.
+        exercise.settings = tried_settings;
+        let causes = describe_why_no_test_passes(package, exercise);
+        return Err(TrialError::NoTestPasses { causes }.into());
     }
     Ok(None)
 }
 
-/// Returns the error for a solution that was refused or does not compile, and allows in `draft`
-/// what the policy objected to.
-fn reject_solution(results: RunResults, draft: &mut Draft) -> AdoptError {
-    draft.settings.allow_findings(&results);
-    describe_rejection(results)
-}
+/// Compiles the solution and its tests. Raises each limit that the compiler reaches, and allows the
+/// code that the policy refuses, for the next trial.
+async fn build_solution(
+    grader: &Grader,
+    course: &Course,
+    package: &Package,
+    exercise: &mut NewExercise,
+) -> Result<Build, AdoptError> {
+    let sources = reference::sources(course, package);
+    let stage = BuildStage::new(grader, package);
+    let built = stage.build(sources, BuildMode::Clean(&Scope::All)).await;
 
-/// Returns the error for a solution whose tests were not run.
-pub(super) fn describe_rejection(results: RunResults) -> AdoptError {
-    if let RunResults::Unfinished { reason } = results {
-        return AdoptError::Host(reason.text);
+    let reached_limits = stage.reached_compiler_limits();
+    exercise.settings.raise_compiler_limits(&reached_limits);
+
+    match built? {
+        Ok(build) => Ok(build),
+        Err(rejected) => {
+            exercise.settings.allow_findings(&rejected);
+            Err(AdoptError::for_rejected_solution(rejected))
+        }
     }
-    let problems = grade::reference_problems(results).join("\n");
-    AdoptError::Input(format!("the solution fails:\n{problems}"))
 }
 
-/// Returns the number of checks that the starter passed, or `None` if it does not compile. Fails if
-/// it was refused. Either way, allows in `draft` what the policy objected to.
-fn judge_starter(results: RunResults, draft: &mut Draft) -> Result<Option<usize>, AdoptError> {
-    draft.settings.allow_findings(&results);
+/// Returns a line for each private file that the tests need, and then for each skipped test.
+fn describe_why_no_test_passes(package: &Package, exercise: &NewExercise) -> Vec<String> {
+    let mut lines = Vec::new();
+    for path in package.suite.withheld.iter().rev() {
+        lines.push(format!(
+            "tests use `{path}`, which the solution is compiled from; give the starter a file of that name"
+        ));
+    }
+    lines.extend(exercise.failures.describe());
+    lines
+}
+
+/// Grades the starter. Returns the number of checks that the starter passes, or `None` if it does
+/// not compile. Allows the starter's code that the policy objects to, and fails if the policy has
+/// refused the starter.
+async fn grade_starter(
+    grader: &Grader,
+    course: &Course,
+    package: &Package,
+    exercise: &mut NewExercise,
+) -> Result<Option<usize>, AdoptError> {
+    let sources = reference::starter(course, package);
+    let results = grader.check(package, sources, &Scope::All).await?;
+    exercise.settings.allow_findings(&results);
+
     match results {
         RunResults::Graded { checks, .. } => Ok(Some(count_passes(&checks))),
         RunResults::BuildFailed { .. } => Ok(None),
-        refused => {
-            let problems = grade::reference_problems(refused).join("\n");
-            Err(AdoptError::Input(format!(
-                "the starter cannot be graded:\n{problems}"
-            )))
+        RunResults::Unfinished { reason } => Err(HostError::Unsupported { reason }.into()),
+        RunResults::Refused { .. } | RunResults::Missing => {
+            let problems = grade::reference_problems(results);
+            Err(TrialError::StarterRejected { problems }.into())
         }
     }
 }
@@ -243,143 +224,17 @@ fn count_passes(checks: &[CheckRecord]) -> usize {
     checks.iter().filter(|check| check.verdict.earns()).count()
 }
 
-/// Counts the tests of `package`, which is `draft` as a part of `course`.
-///
-/// `starter_passes`, the number of checks that the starter passed, is only copied into the result.
-fn count_tests(
-    course: &Course,
-    package: &Package,
-    draft: &Draft,
-    starter_passes: Option<usize>,
-) -> Counts {
-    let suite = &package.suite;
-    let programs = &suite.listing.programs;
-
-    let mut tests = 0;
-    let mut unit_tests = 0;
-    for test in &suite.tests {
-        // Neither a case nor the check that an exercise compiles is a cargo test.
-        let Some(program) = test.program else {
-            continue;
-        };
-        tests += 1;
-        // Unit tests are those that are compiled into the library or into a binary.
-        if matches!(programs[program].kind, TargetKind::Lib | TargetKind::Bin) {
-            unit_tests += 1;
-        }
-    }
-
-    // The listing has every test that the compiler found. Those that are neither graded nor skipped
-    // have `#[ignore]`.
-    let listed: usize = programs.iter().map(|program| program.tests.len()).sum();
-    let skipped = suite.skipped.iter().filter(|test| test.program.is_some());
-    let cases = suite.graded_cases().count();
-    Counts {
-        tests: tests + cases,
-        cases,
-        secret_cases: suite.graded_cases().filter(|case| case.is_secret).count(),
-        ignored: listed - tests - skipped.count(),
-        unit_tests,
-        starter_passes,
-        groups: suite.groups().into_iter().collect(),
-        unlisted: suite.describe_unlisted(course, &draft.name.id),
-        files: leaks::describe_files(course, package),
-        slowest: None,
-    }
-}
-
-/// Explains why the starter of `draft` passes every check.
-fn cause_of_full_marks(counts: &Counts, draft: &Draft) -> &'static str {
-    if !draft.failures.skipped.is_empty() {
-        "it passes all the tests that the solution passes"
-    } else if counts.ignored == 0 && draft.differences.changes_tests {
-        "it passes the solution's tests, which replace its own; work inside tests cannot be graded"
+/// Returns the likely reason why the starter of `exercise` passes every check.
+fn cause_of_full_marks(counts: &Counts, exercise: &NewExercise) -> FullMarksCause {
+    if !exercise.failures.skipped.is_empty() {
+        FullMarksCause::SkippedTests
+    } else if counts.ignored == 0 && exercise.notes.differences.changes_tests {
+        FullMarksCause::WorkInsideTests
     } else if counts.tests == 0 {
-        "it compiles, and there are no tests"
+        FullMarksCause::NoTests
     } else if counts.ignored == 0 {
-        "it passes all the tests"
+        FullMarksCause::AlreadySolved
     } else {
-        "it passes all the tests without `#[ignore]`; try `--include-ignored`"
+        FullMarksCause::IgnoredTests
     }
-}
-
-/// Fails if this host cannot run the exercise.
-fn finished(results: RunResults) -> Result<RunResults, AdoptError> {
-    match results {
-        RunResults::Unfinished { reason } => Err(AdoptError::Host(reason.text)),
-        results => Ok(results),
-    }
-}
-
-/// Turns the problems of an invalid exercise into a reason for leaving it out.
-pub(super) fn invalid(Invalid(problems): Invalid) -> AdoptError {
-    let lines: Vec<String> = problems
-        .iter()
-        .map(|problem| format!("{}; {}", problem.message, problem.remedy))
-        .collect();
-    AdoptError::Input(lines.join("\n"))
-}
-
-/// Turns an error that the exercise's own files caused into a reason for leaving it out.
-fn blame(error: AdoptError) -> AdoptError {
-    if let AdoptError::Run(cause) = &error
-        && let Some(log) = log_of_crate_fault(cause)
-    {
-        let errors = skip_progress(&log).trim();
-        return AdoptError::Input(format!("{NOT_BUILT}:\n{errors}"));
-    }
-    error
-}
-
-/// Returns the log of a failed build, if the exercise's own files are at fault.
-fn log_of_crate_fault(error: &RunError) -> Option<String> {
-    match error {
-        RunError::Reference { problems, .. } => Some(problems.join("\n")),
-        RunError::Prepare(PrepareError::Build(BuildError::Checks { text, .. })) => {
-            Some(text.clone())
-        }
-        RunError::Kit(kit) | RunError::Prepare(PrepareError::Kit(kit)) => match kit {
-            KitError::Exercise { log, .. } | KitError::Build { log, .. }
-                if is_fault_of_crate(log) =>
-            {
-                Some(log.clone())
-            }
-            _ => None,
-        },
-        _ => None,
-    }
-}
-
-/// Returns `log` from its first error on, without cargo's progress before that.
-fn skip_progress(log: &str) -> &str {
-    if log.starts_with("error") {
-        return log;
-    }
-    match log.find("\nerror") {
-        Some(start) => &log[start..],
-        None => log,
-    }
-}
-
-/// Returns whether cargo failed for a reason that another attempt, or another host, would not
-/// remove. A git repository counts too, since it may be gone while the registry can be reached.
-fn is_fault_of_crate(log: &str) -> bool {
-    let is_git_fault = log.contains("/git/db/") && !log.contains("registry `");
-    let is_crate_fault = CRATE_FAULTS.iter().any(|sign| log.contains(sign));
-    let is_host_fault = HOST_FAULTS.iter().any(|sign| log.contains(sign));
-    (is_git_fault || is_crate_fault) && !is_host_fault
-}
-
-/// Returns the first [`MAX_LINES`] lines of `reason` that are not blank, and `...` if there are
-/// more.
-fn shorten(reason: &str) -> String {
-    let mut lines: Vec<&str> = reason
-        .lines()
-        .filter(|line| !line.trim().is_empty())
-        .collect();
-    if lines.len() > MAX_LINES {
-        lines.truncate(MAX_LINES);
-        lines.push("...");
-    }
-    lines.join("\n")
 }

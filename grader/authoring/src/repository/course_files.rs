@@ -10,8 +10,7 @@ use std::path::Path;
 use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
-use super::Writer;
-use super::starter::Files;
+use super::{Files, Writer};
 use crate::written::{self, digest};
 use moulinette_course::module_tree::other_module_file;
 use moulinette_model::ids::ExerciseId;

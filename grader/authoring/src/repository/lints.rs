@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use toml_edit::{DocumentMut, InlineTable, Item, Table};
 
-use super::starter::Files;
+use super::Files;
 use moulinette_course::catalog::Package;
 use moulinette_course::{Course, lints};
 use moulinette_model::lint::{Lint, Tool};

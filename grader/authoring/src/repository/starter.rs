@@ -1,9 +1,8 @@
 //! The files that a student starts an exercise with.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::{RepositoryError, lints, workspace};
+use super::{Files, RepositoryError, lints, workspace};
 use crate::statement;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::portable_manifest::PortableManifest;
@@ -12,9 +11,6 @@ use moulinette_course::translation::Translation;
 use moulinette_course::{Course, cargo_config};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
-
-/// The contents of files, by path in the repository.
-pub(super) type Files = BTreeMap<String, Vec<u8>>;
 
 /// Returns the starter crate, statement, public tests and path crates, in the current language.
 pub(super) fn files(

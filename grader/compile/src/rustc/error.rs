@@ -58,6 +58,8 @@ pub enum BuildError {
         text: String,
         /// The same errors, trimmed for the student.
         errors: Vec<CompileError>,
+        /// The policy's findings, if the cause is that the policy refuses the course's own code.
+        refusals: Vec<Finding>,
     },
     /// A lint names something that does not exist, or the settings of its tool are invalid.
     #[error("the course is broken: the lints of {exercise} cannot run, so no mark is given\n  {}", problems.join("\n  "))]

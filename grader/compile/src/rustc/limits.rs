@@ -36,13 +36,20 @@ impl Builder<'_> {
         outcome.termination == OUT_OF_DISK && disk::usage(&self.out()) >= self.limits.disk
     }
 
-    /// Stores `outcome` in [`Self::exhausted`] if the call reached a limit.
+    /// If a compiler call has reached a limit, adds that limit to [`Self::reached_limits`], and
+    /// stores the call's `outcome` in [`Self::exhausted`].
     pub(super) fn record_exhaustion(&self, outcome: &Outcome) {
         let has_reached_limit = matches!(
             outcome.termination,
             Termination::TimedOut(_) | Termination::Exhausted(_)
         );
-        if has_reached_limit && let Some(exhausted) = self.exhausted {
+        if !has_reached_limit {
+            return;
+        }
+
+        let mut reached_limits = self.reached_limits.lock().expect("no holder panics");
+        reached_limits.push(outcome.termination);
+        if let Some(exhausted) = self.exhausted {
             exhausted.get_or_init(|| outcome.clone());
         }
     }

@@ -160,6 +160,7 @@ impl Builder<'_> {
             exercise: self.exercise.clone(),
             text: text.to_owned(),
             errors,
+            refusals: Vec::new(),
         }
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! Grading, watching, replaying and verifying all build through [`BuildStage`].
 
+use sandbox::Termination;
 use tokio::sync::OnceCell;
 
 use super::Grader;
@@ -131,6 +132,15 @@ impl<'a> BuildStage<'a> {
             Ok(context)
         };
         self.context.get_or_try_init(prepare).await
+    }
+
+    /// Returns the limits that have ended a compiler call of this stage so far.
+    pub fn reached_compiler_limits(&self) -> Vec<Termination> {
+        let Some(context) = self.context.get() else {
+            return Vec::new();
+        };
+        let reached_limits = context.reached_compiler_limits.lock();
+        reached_limits.expect("no holder panics").clone()
     }
 }
 

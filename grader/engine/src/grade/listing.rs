@@ -61,19 +61,35 @@ pub async fn complete(
 /// Returns the text of `tests.lock` for a package from [`Package::unlisted`]. The text is cached in
 /// the kit.
 pub async fn list(grader: &Grader, package: &Package) -> Result<String, RunError> {
+    let stage = BuildStage::new(grader, package);
+    list_with_stage(grader, package, &stage).await
+}
+
+/// Like [`list`], but compiles with the caller's `stage`, which must be a stage for `package`.
+pub async fn list_with_stage(
+    grader: &Grader,
+    package: &Package,
+    stage: &BuildStage<'_>,
+) -> Result<String, RunError> {
     let env = &grader.env;
     if let Some(text) = read_kept(&env.kit, &env.course, package, env.engine_digest) {
         return Ok(text);
     }
 
-    let stage = BuildStage::new(grader, package);
     let context = stage.context().await?;
     let text = match list_tests_and_files(context).await {
         Err(RunError::Prepare(PrepareError::Build(BuildError::Checks {
-            exercise, text, ..
+            exercise,
+            text,
+            refusals,
+            ..
         }))) => {
             let problems = vec![text];
-            return Err(RunError::Reference { exercise, problems });
+            return Err(RunError::Reference {
+                exercise,
+                problems,
+                refusals,
+            });
         }
         listing => listing?.to_toml(),
     };

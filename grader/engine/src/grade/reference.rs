@@ -70,7 +70,11 @@ impl Grader {
         };
         if !problems.is_empty() {
             let exercise = package.exercise.id.clone();
-            return Err(RunError::Reference { exercise, problems });
+            return Err(RunError::Reference {
+                exercise,
+                problems,
+                refusals: Vec::new(),
+            });
         }
 
         if let Err(error) = permissions::write(stamp, "") {

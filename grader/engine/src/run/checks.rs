@@ -101,6 +101,7 @@ pub fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord {
         counterexample: None,
         findings: Vec::new(),
         resource: None,
+        was_refused_a_thread: false,
         measurement: None,
         repetitions: Vec::new(),
         wall_ms: 0.0,

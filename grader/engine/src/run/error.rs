@@ -9,7 +9,7 @@ use moulinette_course::checks;
 use moulinette_host::workdir::WorkdirError;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::verdict::Verdict;
+use moulinette_model::verdict::{Finding, Verdict};
 use sandbox::{SandboxError, Termination};
 
 /// A fault of the host, the course or the grader. A submission's faults are verdicts instead.
@@ -38,6 +38,8 @@ pub enum RunError {
         exercise: ExerciseId,
         /// Each test that did not pass, or the reason why none could run.
         problems: Vec<String>,
+        /// The policy's findings, if the policy refused the reference while its tests were listed.
+        refusals: Vec<Finding>,
     },
     /// A check or a budget of a `checks.rs` goes wrong on the reference.
     #[error("{file}: `{name}` has a mistake, so no mark is given\n  {reason}")]

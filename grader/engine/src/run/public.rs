@@ -51,7 +51,7 @@ const WALL_FACTOR: u32 = 12;
 const WITHHELD: &str = "this test is secret, so its message is not shown";
 
 /// Part of the message of a test that did not pass after it was refused a thread.
-pub const THREAD_REFUSED: &str = "a thread could not be started";
+const THREAD_REFUSED: &str = "a thread could not be started";
 
 /// Runs the public checks of one submission, in folders of its own.
 pub(super) struct Testing<'a> {
@@ -256,6 +256,7 @@ impl Testing<'_> {
     /// Withholds the details of a secret test.
     fn classify(&self, test: &Test, mut record: CheckRecord, execution: &Execution) -> CheckRun {
         if record.verdict != Verdict::Passed && execution.was_refused_a_thread() {
+            record.was_refused_a_thread = true;
             self.explain_refused_thread(&mut record, execution);
         }
 

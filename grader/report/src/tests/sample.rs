@@ -173,6 +173,7 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
         counterexample: None,
         findings: Vec::new(),
         resource: None,
+        was_refused_a_thread: false,
         measurement: None,
         repetitions: Vec::new(),
         wall_ms: 12.3456,

@@ -5,7 +5,7 @@ use moulinette_host::permissions::write;
 
 /// Reads the crate `course/lab`, with these files for `course` and for itself. The folder above
 /// both has the user's own configuration.
-fn read_with(outer: &str, inner: &str) -> Found {
+fn read_with(outer: &str, inner: &str) -> AdoptedConfig {
     let place = tempfile::tempdir().unwrap();
     let home = place.path().canonicalize().unwrap();
     let personal = "build.rustflags = ['--cfg', 'personal']\nenv.PERSONAL = '1'";

@@ -1,26 +1,28 @@
-//! Compares the checks of an exercise before and after an update, and tries its rubric on them.
+//! Compares the checks of an exercise before and after an update, and validates the exercise's
+//! rubric against the new checks.
 
-use super::merge::rubric_path;
+use super::paths::rubric_path;
 use moulinette_course::catalog::{self, Catalog, Invalid};
 use moulinette_course::diagnostic::Diagnostic;
 use moulinette_course::{Course, config, skeleton};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::ExerciseId;
 
-/// Returns a line for the new tests, one for those that are gone, and one for each problem that
-/// the instructor must now correct.
+/// Compares the exercise `id` in the `old` and the `new` course. Returns a line that lists the new
+/// tests, a line that lists the removed tests, and a line for each problem that the instructor must
+/// now correct.
 pub(super) fn compare(old: &Course, new: &Course, id: &ExerciseId) -> Vec<String> {
     let new_checks = match read_checks(new, id) {
         Ok(checks) => checks,
         Err(Invalid(problems)) => return problems.iter().map(describe).collect(),
     };
     let mut lines = Vec::new();
-    let mut problems = try_rubric(new, id, &new_checks);
+    let mut problems = rubric_problems(new, id, &new_checks);
 
     // The old checks are unknown if the reference was edited after they were listed.
     if let Ok(old_checks) = read_checks(old, id) {
-        let added = without(&new_checks, &old_checks);
-        let gone = without(&old_checks, &new_checks);
+        let added = missing_from(&new_checks, &old_checks);
+        let gone = missing_from(&old_checks, &new_checks);
         for (heading, checks) in [("new tests", &added), ("tests that are gone", &gone)] {
             let ids: Vec<String> = checks.iter().map(|check| check.id.to_string()).collect();
             if !ids.is_empty() {
@@ -28,10 +30,11 @@ pub(super) fn compare(old: &Course, new: &Course, id: &ExerciseId) -> Vec<String
             }
         }
 
-        // A selector that matches nothing hides the checks that no criterion selects. After a test
-        // was renamed there are both, so the rubric is tried with the old name added too.
+        // Renaming a test causes two problems: the rubric names a test that is gone, and no
+        // criterion has the new test. Validation stops at the first problem, so it is repeated
+        // with the old tests added, to reveal the second.
         if !problems.is_empty() {
-            problems.extend(try_rubric(new, id, &[new_checks, gone].concat()));
+            problems.extend(rubric_problems(new, id, &[new_checks, gone].concat()));
         }
     }
 
@@ -43,7 +46,7 @@ pub(super) fn compare(old: &Course, new: &Course, id: &ExerciseId) -> Vec<String
     lines
 }
 
-/// Returns the checks of an exercise, whether or not its rubric fits them.
+/// Returns the checks of an exercise, even if the exercise's rubric does not fit them.
 fn read_checks(course: &Course, id: &ExerciseId) -> Result<Vec<CheckInfo>, Invalid> {
     let mut course = course.clone();
     course.insert(rubric_path(id), skeleton::rubric(id));
@@ -53,8 +56,9 @@ fn read_checks(course: &Course, id: &ExerciseId) -> Result<Vec<CheckInfo>, Inval
     Ok(packages.flat_map(|package| package.checks).collect())
 }
 
-/// Returns the problems that the course's rubric has with these `checks`.
-fn try_rubric(course: &Course, id: &ExerciseId, checks: &[CheckInfo]) -> Vec<Diagnostic> {
+/// Returns the problems that the rubric of the exercise `id` would have if the exercise had these
+/// `checks`.
+fn rubric_problems(course: &Course, id: &ExerciseId, checks: &[CheckInfo]) -> Vec<Diagnostic> {
     let rules = match catalog::read_rules(course) {
         Ok(rules) => rules,
         Err(Invalid(problems)) => return problems,
@@ -66,8 +70,8 @@ fn try_rubric(course: &Course, id: &ExerciseId, checks: &[CheckInfo]) -> Vec<Dia
     rubric.err().unwrap_or_default()
 }
 
-/// Returns the `checks` whose IDs the `others` lack.
-fn without(checks: &[CheckInfo], others: &[CheckInfo]) -> Vec<CheckInfo> {
+/// Returns the `checks` whose IDs do not occur among the `others`.
+fn missing_from(checks: &[CheckInfo], others: &[CheckInfo]) -> Vec<CheckInfo> {
     let is_missing = |check: &&CheckInfo| others.iter().all(|other| other.id != check.id);
     checks.iter().filter(is_missing).cloned().collect()
 }

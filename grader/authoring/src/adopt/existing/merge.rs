@@ -1,56 +1,67 @@
-//! Merges the files of a draft with the course's version of that exercise.
+//! Merges the files of a new exercise with the course's version of that exercise.
 //!
-//! Each file has up to three versions: the one that was adopted last, of which the record has a
-//! digest, the course's, and the one that is adopted now. If only one of the last two has changed,
-//! it wins. If both have, a statement or a rubric is kept, and any other file is replaced after a
-//! backup. exercise.toml is merged key by key.
+//! Each file has up to three versions:
+//!
+//! - the *recorded* version, which the last adoption wrote, and of which only a digest is known;
+//! - the *old* version, which the course has now, and which the instructor may have edited;
+//! - the *adopted* version, which this adoption has made from the crates.
+//!
+//! If only the old or only the adopted version differs from the recorded version, the version that
+//! differs wins. If both differ, a statement or a rubric keeps its old version, and any other file
+//! gets the adopted version after a backup. exercise.toml is merged key by key.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::paths::{rubric_path, settings_path, statement_path};
 use super::record::Record;
 use super::{AdoptError, Files, settings};
 use crate::written::digest;
 use moulinette_course::listing::Listing;
 use moulinette_model::ids::ExerciseId;
 
-/// An exercise in three states.
+/// The inputs and the result of merging one exercise. Files are listed by path in the course.
 pub(super) struct Merged {
     /// The files that the course has now.
     pub old: Files,
-    /// The files of the draft.
+    /// The files that this adoption has made from the crates.
     pub adopted: Files,
-    /// The files that the course is to have.
+    /// The result: the files that the course is to have.
     pub files: Files,
-    /// The outcome for each path at which `old` and `adopted` differ, apart from the settings and
-    /// the list of tests.
+    /// The decision for each file that differs between `old` and `adopted`, except exercise.toml
+    /// and the listing.
     pub outcomes: BTreeMap<String, Outcome>,
 }
 
-/// The fate of a file that differs between the course and the draft.
+/// The decision about a file that differs between the course and the new exercise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Outcome {
-    /// The course's file was not edited. It is added, changed or removed.
+    /// The adopted version wins, and no edit of the instructor is lost.
     Updated,
-    /// The course's file was edited, or may have been. It is changed or removed after a backup.
+    /// The adopted version wins. The instructor may have edited the old version, so it is backed
+    /// up.
     Replaced,
-    /// Only the instructor has added, changed or removed the file.
+    /// The old version stays, because only the instructor has added, changed or removed the file.
     Kept,
-    /// The instructor's statement or rubric stays, although the draft's has changed.
+    /// The instructor's statement or rubric stays, although the adopted version has changed too.
     KeptOutdated,
 }
 
 impl Merged {
-    /// Returns the paths at which the course changes.
-    pub fn changed_paths(&self) -> impl Iterator<Item = &String> {
-        let changed = self
-            .outcomes
-            .iter()
-            .filter(|(_, outcome)| matches!(outcome, Outcome::Updated | Outcome::Replaced));
-        changed.map(|(path, _)| path)
+    /// Returns the paths of the files that the merge adds, changes or removes in the course, except
+    /// exercise.toml and the listing.
+    pub fn changed_paths(&self) -> Vec<&String> {
+        let mut paths = Vec::new();
+        for (path, outcome) in &self.outcomes {
+            if matches!(outcome, Outcome::Updated | Outcome::Replaced) {
+                paths.push(path);
+            }
+        }
+        paths
     }
 
-    /// Returns the paths of the files in crates that are the instructor's and not the draft's.
-    pub fn own_paths(&self) -> Vec<String> {
+    /// Returns the paths of the files in the template, the reference and the helpers for which the
+    /// instructor's edit wins over the adopted version.
+    pub fn kept_crate_files(&self) -> Vec<String> {
         let mut paths = Vec::new();
         for (path, outcome) in &self.outcomes {
             let is_in_crate = !path.starts_with("exercises/") && !path.starts_with("rubrics/");
@@ -62,39 +73,45 @@ impl Merged {
     }
 }
 
-/// Merges the `adopted` files of the exercise `id` with the `old` ones of the course.
+/// Merges the `adopted` files of the exercise `id` with the `old` files that the course has for it.
 pub(super) fn merge(
     id: &ExerciseId,
     record: &Record,
     old: Files,
     adopted: Files,
 ) -> Result<Merged, AdoptError> {
+    // The result starts as the adopted version, and takes over the old files that win.
     let mut files = adopted.clone();
     let mut outcomes = BTreeMap::new();
 
     let paths: BTreeSet<&String> = old.keys().chain(adopted.keys()).collect();
     for path in paths {
+        // `verify` rewrites the listing, so a change in that file is no edit of the instructor.
+        if old.get(path) == adopted.get(path) || *path == Listing::path(id) {
+            continue;
+        }
         let versions = Versions {
             recorded: record.files.get(path).cloned(),
             old: old.get(path).map(|bytes| digest(bytes)),
             adopted: adopted.get(path).map(|bytes| digest(bytes)),
         };
-        // `verify` rewrites the list of tests, so a change there is no edit.
-        if old.get(path) == adopted.get(path) || *path == Listing::path(id) {
-            continue;
-        }
 
+        // An edited exercise.toml is merged key by key.
         if *path == settings_path(id) {
-            if let (Some(own), Some(new)) = (old.get(path), adopted.get(path))
-                && versions.old != versions.recorded
+            let is_edited = versions.old != versions.recorded;
+            if is_edited
+                && let Some(old_bytes) = old.get(path)
+                && let Some(adopted_bytes) = adopted.get(path)
             {
-                let merged = settings::merge(record.settings.get(id), own, new)?;
+                let merged = settings::merge(record.settings.get(id), old_bytes, adopted_bytes)?;
                 files.insert(path.clone(), merged);
             }
             continue;
         }
 
-        let outcome = if *path == statement_path(id) || *path == rubric_path(id) {
+        // Any other file is taken as a whole from one side.
+        let is_meant_to_be_edited = *path == statement_path(id) || *path == rubric_path(id);
+        let outcome = if is_meant_to_be_edited {
             versions.prefer_old()
         } else {
             versions.prefer_adopted()
@@ -116,7 +133,7 @@ pub(super) fn merge(
     })
 }
 
-/// The digests of one file. `None` stands for no file.
+/// The digests of the three versions of one file. `None` means that a version lacks the file.
 struct Versions {
     recorded: Option<String>,
     old: Option<String>,
@@ -124,7 +141,8 @@ struct Versions {
 }
 
 impl Versions {
-    /// Decides on a file that is copied from a crate.
+    /// Decides about a file that is copied from a crate. If both the course and the crate have
+    /// changed the file, the adopted version wins.
     fn prefer_adopted(&self) -> Outcome {
         if self.old == self.recorded {
             Outcome::Updated
@@ -137,7 +155,9 @@ impl Versions {
         }
     }
 
-    /// Decides on a file that every exercise needs, and that instructors are meant to edit.
+    /// Decides about the statement or the rubric. If both the instructor and the adoption have
+    /// changed the file, the instructor's version stays. A deleted file is restored, because every
+    /// exercise needs it.
     fn prefer_old(&self) -> Outcome {
         if self.old == self.recorded || self.old.is_none() {
             Outcome::Updated
@@ -147,30 +167,6 @@ impl Versions {
             Outcome::KeptOutdated
         }
     }
-}
-
-/// Returns the folder, such as `reference/ID` or `crates/NAME`, that has `path`. A rubric has none.
-pub(super) fn folder_of(path: &str) -> Option<&str> {
-    let (second_slash, _) = path.match_indices('/').nth(1)?;
-    Some(&path[..second_slash])
-}
-
-/// Returns the folders of `files`.
-pub(super) fn folders(files: &Files) -> BTreeSet<String> {
-    let folders = files.keys().filter_map(|path| folder_of(path));
-    folders.map(str::to_owned).collect()
-}
-
-pub(super) fn settings_path(id: &ExerciseId) -> String {
-    format!("exercises/{id}/exercise.toml")
-}
-
-pub(super) fn statement_path(id: &ExerciseId) -> String {
-    format!("exercises/{id}/statement.md")
-}
-
-pub(super) fn rubric_path(id: &ExerciseId) -> String {
-    format!("rubrics/{id}.toml")
 }
 
 #[cfg(test)]

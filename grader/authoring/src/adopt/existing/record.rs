@@ -1,4 +1,6 @@
-//! The file `adopted.lock`, which says what each adoption made of the instructor's crates.
+//! The file `adopted.lock`, which records the files that earlier adoptions wrote.
+//!
+//! A file of the course that differs from its record has been edited by the instructor.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -6,8 +8,9 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 use toml::Table;
 
-use super::merge::{self, Merged};
-use super::{AdoptError, read_file, settings};
+use super::{paths, read_file, settings};
+use crate::adopt::error::ExistingError;
+use crate::adopt::{AdoptError, Files};
 use crate::written;
 use moulinette_model::ids::ExerciseId;
 
@@ -23,58 +26,57 @@ const HEADER: &str =
 pub(super) struct Record {
     /// The digest of each file, by path in the course.
     pub files: BTreeMap<String, String>,
-    /// The contents of each exercise.toml.
+    /// The contents of each exercise's exercise.toml, which is merged key by key.
     pub settings: BTreeMap<ExerciseId, Table>,
 }
 
 impl Record {
-    /// Reads the record of the course at `root`. A course of version 1.0.0 has none.
+    /// Reads the record of the course at `root`. A course without the file has an empty record.
     pub fn read(root: &Path) -> Result<Self, AdoptError> {
         let bytes = read_file(root, RECORD)?.unwrap_or_default();
-        let mut record: Self = toml::from_slice(&bytes).map_err(|error| {
-            let path = root.join(RECORD);
-            AdoptError::Input(format!(
-                "`{}` is damaged; restore or delete it\n{error}",
-                path.display()
-            ))
-        })?;
+        let mut record: Self =
+            toml::from_slice(&bytes).map_err(|error| ExistingError::DamagedRecord {
+                path: root.join(RECORD),
+                error: Box::new(error),
+            })?;
 
-        // A folder that was deleted as a whole is adopted afresh.
+        // Forget the files of a folder that was deleted as a whole, so that it is adopted afresh.
         record.files.retain(|path, _| {
-            let place = merge::folder_of(path).unwrap_or(path);
+            let place = paths::folder_of(path).unwrap_or(path);
             written::is_inside(path) && root.join(place).exists()
         });
         Ok(record)
     }
 
-    /// Returns the recorded paths in `folders`, which are such as `reference/ID`.
+    /// Returns the recorded paths that are inside one of the `folders`, such as `reference/ID`.
     pub fn paths_in<'a>(
         &'a self,
         folders: &'a BTreeSet<String>,
     ) -> impl Iterator<Item = &'a String> {
         let is_in_folders =
-            |path: &&String| merge::folder_of(path).is_some_and(|folder| folders.contains(folder));
+            |path: &&String| paths::folder_of(path).is_some_and(|folder| folders.contains(folder));
         self.files.keys().filter(is_in_folders)
     }
 
-    /// Replaces the entries of an exercise and of its path crates.
-    pub fn insert(&mut self, id: &ExerciseId, merged: &Merged) -> Result<(), AdoptError> {
-        let folders = merge::folders(&merged.adopted);
+    /// Records the `adopted` files of the exercise `id` and of its helpers, in place of their
+    /// earlier versions.
+    pub fn insert(&mut self, id: &ExerciseId, adopted: &Files) -> Result<(), AdoptError> {
+        let folders = paths::folders(adopted);
         let outdated: Vec<String> = self.paths_in(&folders).cloned().collect();
         for path in outdated {
             self.files.remove(&path);
         }
 
-        for (path, bytes) in &merged.adopted {
+        for (path, bytes) in adopted {
             self.files.insert(path.clone(), written::digest(bytes));
-            if *path == merge::settings_path(id) {
+            if *path == paths::settings_path(id) {
                 self.settings.insert(id.clone(), settings::parse(bytes)?);
             }
         }
         Ok(())
     }
 
-    /// Returns the text of the file.
+    /// Returns the text of `adopted.lock`.
     pub fn to_toml(&self) -> String {
         HEADER.to_owned() + &toml::to_string(self).expect("a record is plain data")
     }

@@ -1,34 +1,40 @@
 //! Merges newly adopted settings into an exercise.toml that the instructor has edited.
 //!
-//! A key follows the adoption unless the instructor has changed it. A list that both have changed
-//! gets the additions and removals of both. Comments and layout stay.
+//! A key gets its newly adopted value, unless the instructor has changed that key. If both have
+//! changed a list, the list gets the additions and the removals of both. The file keeps its
+//! comments and layout.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use toml::{Table, Value};
 use toml_edit::{DocumentMut, Item, TableLike};
 
-use super::AdoptError;
+use crate::adopt::error::ExistingError;
 
-/// One key, or one table, in three versions.
+/// The three versions of a value or a table. `None` means that a version lacks it.
 struct Versions<'a, T> {
+    /// The version that the last adoption wrote.
     recorded: Option<&'a T>,
+    /// The version in the course, which the instructor may have edited.
     own: Option<&'a T>,
+    /// The version that this adoption has made.
     adopted: Option<&'a T>,
 }
 
-/// Returns the instructor's `own` file with the changes from the `recorded` settings to the
-/// `adopted` ones. Without a record, every key but `entry` counts as the instructor's.
+/// Returns the instructor's `own` exercise.toml, with the changes applied that lead from the
+/// `recorded` settings to the newly `adopted` settings.
+///
+/// Without recorded settings, every key of `own` except `entry` counts as the instructor's choice.
 pub(super) fn merge(
     recorded: Option<&Table>,
     own: &[u8],
     adopted: &[u8],
-) -> Result<Vec<u8>, AdoptError> {
+) -> Result<Vec<u8>, ExistingError> {
     let own_table = parse(own)?;
     let mut only_entry = own_table.clone();
     only_entry.retain(|key, _| key == "entry");
 
-    let mut document: DocumentMut = String::from_utf8_lossy(own).parse().map_err(invalid)?;
+    let mut document: DocumentMut = String::from_utf8_lossy(own).parse().map_err(cannot_edit)?;
     let tables = Versions {
         recorded: recorded.or(Some(&only_entry)),
         own: Some(&own_table),
@@ -38,7 +44,13 @@ pub(super) fn merge(
     Ok(document.to_string().into_bytes())
 }
 
-fn merge_table(tables: Versions<'_, Table>, output: &mut dyn TableLike) -> Result<(), AdoptError> {
+/// Applies to `output`, which is the instructor's table, the changes between the recorded and the
+/// adopted version of that table.
+fn merge_table(
+    tables: Versions<'_, Table>,
+    output: &mut dyn TableLike,
+) -> Result<(), ExistingError> {
+    // A key that no adoption has written is the instructor's, and is never touched.
     let adopted_tables = tables.recorded.into_iter().chain(tables.adopted);
     let keys: BTreeSet<&String> = adopted_tables.flat_map(Table::keys).collect();
 
@@ -48,22 +60,33 @@ fn merge_table(tables: Versions<'_, Table>, output: &mut dyn TableLike) -> Resul
             own: tables.own.and_then(|table| table.get(key)),
             adopted: tables.adopted.and_then(|table| table.get(key)),
         };
-        if values.adopted == values.recorded || values.adopted == values.own {
+        let has_nothing_to_apply =
+            values.adopted == values.recorded || values.adopted == values.own;
+        if has_nothing_to_apply {
             continue;
         }
 
-        if let Some(subtables) = values.all(Value::as_table) {
+        // A subtable is merged key by key.
+        if let Some(subtables) = values.convert(Value::as_table) {
             if !output.contains_key(key) {
                 output.insert(key, toml_edit::table());
             }
             if let Some(subtable) = output.get_mut(key).and_then(Item::as_table_like_mut) {
                 merge_table(subtables, subtable)?;
             }
-        } else if values.own == values.recorded {
+            continue;
+        }
+
+        let is_edited = values.own != values.recorded;
+        if !is_edited {
             set(output, key, values.adopted)?;
-        } else if let Some(lists) = values.all(Value::as_array)
-            // A missing `kinds` stands for all kinds, not for none.
-            && key != "kinds"
+            continue;
+        }
+
+        // Both sides have changed the value, so the instructor's value stays unless it is a list.
+        // `kinds` cannot be merged as a list, because a missing `kinds` stands for all kinds.
+        if key != "kinds"
+            && let Some(lists) = values.convert(Value::as_array)
         {
             set(output, key, Some(&Value::Array(merge_list(lists))))?;
         }
@@ -72,8 +95,9 @@ fn merge_table(tables: Versions<'_, Table>, output: &mut dyn TableLike) -> Resul
 }
 
 impl<'a> Versions<'a, Value> {
-    /// Converts each version that exists, unless one has another type.
-    fn all<T>(&self, convert: fn(&Value) -> Option<&T>) -> Option<Versions<'a, T>> {
+    /// Converts all three values to one type, such as a table or a list. A missing value stays
+    /// missing. Returns `None` if any value has another type.
+    fn convert<T>(&self, convert: fn(&Value) -> Option<&T>) -> Option<Versions<'a, T>> {
         let convert_version = |version: Option<&'a Value>| match version {
             Some(value) => convert(value).map(Some),
             None => Some(None),
@@ -86,6 +110,8 @@ impl<'a> Versions<'a, Value> {
     }
 }
 
+/// Returns the instructor's list, without the items that this adoption has removed from the
+/// recorded list, and with the items that this adoption has added.
 fn merge_list(lists: Versions<'_, Vec<Value>>) -> Vec<Value> {
     let recorded = lists.recorded.cloned().unwrap_or_default();
     let adopted = lists.adopted.cloned().unwrap_or_default();
@@ -100,14 +126,15 @@ fn merge_list(lists: Versions<'_, Vec<Value>>) -> Vec<Value> {
     merged
 }
 
-/// Sets or removes a key. A key that stays keeps its comments.
-fn set(table: &mut dyn TableLike, key: &str, value: Option<&Value>) -> Result<(), AdoptError> {
+/// Sets `key` to `value`, or removes the key if `value` is `None`. A changed key keeps its
+/// comments.
+fn set(table: &mut dyn TableLike, key: &str, value: Option<&Value>) -> Result<(), ExistingError> {
     let Some(value) = value else {
         table.remove(key);
         return Ok(());
     };
 
-    let mut new: toml_edit::Value = value.to_string().parse().map_err(invalid)?;
+    let mut new: toml_edit::Value = value.to_string().parse().map_err(cannot_edit)?;
     if let Some(old) = table.get_mut(key).and_then(Item::as_value_mut) {
         *new.decor_mut() = old.decor().clone();
         *old = new;
@@ -117,8 +144,9 @@ fn set(table: &mut dyn TableLike, key: &str, value: Option<&Value>) -> Result<()
     Ok(())
 }
 
-/// Removes the settings that name hidden checks, need a judge or declare lints.
-pub(super) fn without_hidden_checks(bytes: &[u8]) -> Result<Vec<u8>, AdoptError> {
+/// Returns an exercise.toml without the tables that name hidden checks, need a judge or declare
+/// lints.
+pub(super) fn without_hidden_checks(bytes: &[u8]) -> Result<Vec<u8>, ExistingError> {
     let mut table = parse(bytes)?;
     for key in ["budget", "invariant", "core", "lint"] {
         table.remove(key);
@@ -126,12 +154,13 @@ pub(super) fn without_hidden_checks(bytes: &[u8]) -> Result<Vec<u8>, AdoptError>
     Ok(table.to_string().into_bytes())
 }
 
-/// Returns the keys, such as `limits.threads`, in which two files differ, with their values in the
-/// second.
+/// Returns the keys, such as `limits.threads`, in which two versions of an exercise.toml differ.
+/// Each key comes with its value in the `second` version, or with `None` if that version lacks the
+/// key.
 pub(super) fn differences(
     first: &[u8],
     second: &[u8],
-) -> Result<BTreeMap<String, Option<Value>>, AdoptError> {
+) -> Result<BTreeMap<String, Option<Value>>, ExistingError> {
     let first = flatten(parse(first)?);
     let second = flatten(parse(second)?);
 
@@ -159,12 +188,12 @@ fn flatten(table: Table) -> BTreeMap<String, Value> {
     values
 }
 
-pub(super) fn parse(bytes: &[u8]) -> Result<Table, AdoptError> {
-    toml::from_slice(bytes).map_err(invalid)
+pub(super) fn parse(bytes: &[u8]) -> Result<Table, ExistingError> {
+    toml::from_slice(bytes).map_err(|error| ExistingError::ParseSettings(Box::new(error)))
 }
 
-fn invalid(error: impl std::error::Error) -> AdoptError {
-    AdoptError::Input(format!("exercise.toml is invalid: {error}"))
+fn cannot_edit(error: toml_edit::TomlError) -> ExistingError {
+    ExistingError::EditSettings(Box::new(error))
 }
 
 #[cfg(test)]

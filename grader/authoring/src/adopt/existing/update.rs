@@ -1,16 +1,19 @@
-//! Writes adopted exercises into a course, and says what changed in those that it had already.
+//! Writes adopted exercises into a course, and reports the changes to the course's existing
+//! exercises.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::merge::{self, Merged, Outcome};
-use super::{AdoptError, Draft, Existing, Files, RECORD, checks, settings};
+use super::merge::{Merged, Outcome};
+use super::{AdoptError, Existing, Files, NewExercise, RECORD, checks, paths, settings};
+use crate::adopt::error::ExistingError;
 use crate::written;
 use moulinette_course::Course;
 use moulinette_course::embedded::Blob;
 use moulinette_model::ids::ExerciseId;
 
-/// The folder of a course that has a numbered folder of backups for each update that needed one.
+/// The course's folder for backups. Each update that replaces an edited file gets a numbered
+/// subfolder.
 const BACKUPS: &str = "replaced";
 
 /// The changes that an adoption makes to a course.
@@ -22,17 +25,18 @@ pub struct Update {
 }
 
 impl Update {
+    /// Merges the `new_exercises` with the `existing` course, in memory. Writes nothing.
     pub(in crate::adopt) fn new<'a>(
         mut existing: Existing,
-        drafts: impl Iterator<Item = &'a Draft>,
+        new_exercises: impl Iterator<Item = &'a NewExercise>,
     ) -> Result<Self, AdoptError> {
         let mut exercises = BTreeMap::new();
-        for draft in drafts {
-            exercises.insert(draft.name.id.clone(), existing.merge(draft)?);
+        for exercise in new_exercises {
+            exercises.insert(exercise.name.id.clone(), existing.merge(exercise)?);
         }
-        // Exercises share path crates, so all are merged before the record changes.
+        // Exercises share helpers, so all exercises are merged before the record changes.
         for (id, merged) in &exercises {
-            existing.record.insert(id, merged)?;
+            existing.record.insert(id, &merged.adopted)?;
         }
 
         let shared = match existing.course {
@@ -46,8 +50,10 @@ impl Update {
         })
     }
 
-    /// Changes the course at `root`. Returns a report on the exercises that it had already, which
-    /// is empty or ends with a line break.
+    /// Writes the changes into the course at `root`.
+    ///
+    /// Returns a report on the changes to an existing course, which ends with a line break. For a
+    /// new course, the report is empty.
     pub fn apply(&self, root: &Path, runtimes: Blob) -> Result<String, AdoptError> {
         let backups = free_backup_folder(root);
         self.write(root, &backups)?;
@@ -55,39 +61,56 @@ impl Update {
         let Some((_, old_course)) = &self.existing.course else {
             return Ok(String::new());
         };
-        let new_course =
-            Course::read(root, runtimes).map_err(|error| AdoptError::Input(error.to_string()))?;
+        let new_course = Course::read(root, runtimes).map_err(ExistingError::Unreadable)?;
 
         let mut report = String::new();
-        for (id, merged) in &self.exercises {
-            let is_known = self.existing.exercises.contains_key(id);
-            let changed_settings = describe_changed_settings(id, merged)?;
-            let has_changed = merged.changed_paths().count() + changed_settings.len() > 0;
-
-            let mut lines = describe_files(id, merged, &backups, is_known);
-            lines.extend(changed_settings);
-            lines.extend(describe_kept_settings(id, merged)?);
-            if is_known {
-                lines.extend(checks::compare(old_course, &new_course, id));
-            }
-            if has_changed && new_course.has_judge(id) {
-                lines.push("kept its hidden checks and budgets; `verify` tries them".to_owned());
-            }
-
-            match (is_known, has_changed) {
-                (true, true) => report += &format!("updated {id}\n"),
-                (true, false) => report += &format!("{id} is unchanged\n"),
-                (false, _) if lines.is_empty() => {}
-                (false, _) => report += &format!("added {id}\n"),
-            }
-            for line in lines {
-                report += &format!("  {line}\n");
-            }
+        for id in self.exercises.keys() {
+            report += &self.describe_exercise(id, old_course, &new_course, &backups)?;
         }
         Ok(report)
     }
 
-    /// Writes the backups first and the record last, so that an interrupted update loses nothing
+    /// Returns the report on the exercise `id`: a heading, and an indented line for each change.
+    /// An added exercise usually has nothing to report, and then gets an empty text.
+    fn describe_exercise(
+        &self,
+        id: &ExerciseId,
+        old_course: &Course,
+        new_course: &Course,
+        backups: &str,
+    ) -> Result<String, AdoptError> {
+        let merged = &self.exercises[id];
+        let is_known = self.existing.exercises.contains_key(id);
+        let changed_settings = describe_changed_settings(id, merged)?;
+        let has_changed = !merged.changed_paths().is_empty() || !changed_settings.is_empty();
+
+        let mut lines = describe_files(id, merged, backups, is_known);
+        lines.extend(changed_settings);
+        lines.extend(describe_kept_settings(id, merged)?);
+        if is_known {
+            lines.extend(checks::compare(old_course, new_course, id));
+        }
+        if has_changed && new_course.has_judge(id) {
+            lines.push("kept its hidden checks and budgets; `verify` tries them".to_owned());
+        }
+
+        let mut report = if is_known && has_changed {
+            format!("updated {id}\n")
+        } else if is_known {
+            format!("{id} is unchanged\n")
+        } else if lines.is_empty() {
+            String::new()
+        } else {
+            format!("added {id}\n")
+        };
+        for line in lines {
+            report += &format!("  {line}\n");
+        }
+        Ok(report)
+    }
+
+    /// Writes the merged files below `root`, and the backups into its subfolder `backups`. The
+    /// backups are written first and the record last, so that an interrupted update loses nothing
     /// and can be repeated.
     fn write(&self, root: &Path, backups: &str) -> Result<(), AdoptError> {
         let mut changed = self.shared.clone();
@@ -117,7 +140,7 @@ impl Update {
     }
 }
 
-/// Returns the first of `replaced/1`, `replaced/2` and so on that the course lacks.
+/// Returns the first of the folders `replaced/1`, `replaced/2` and so on that does not exist yet.
 fn free_backup_folder(root: &Path) -> String {
     let mut number = 1;
     while root.join(format!("{BACKUPS}/{number}")).exists() {
@@ -126,8 +149,9 @@ fn free_backup_folder(root: &Path) -> String {
     format!("{BACKUPS}/{number}")
 }
 
-/// Returns a line for each file that differed between the course and the draft. The added files of
-/// an exercise that is not `known` to the course are not worth one.
+/// Returns a line for each file that differed between the course and the new exercise, which says
+/// what happened to the file. `is_known` tells whether the course had the exercise before. If it
+/// did not, the added files are not listed.
 fn describe_files(id: &ExerciseId, merged: &Merged, backups: &str, is_known: bool) -> Vec<String> {
     let mut lines = Vec::new();
     for (path, outcome) in &merged.outcomes {
@@ -138,8 +162,8 @@ fn describe_files(id: &ExerciseId, merged: &Merged, backups: &str, is_known: boo
             (true, true) => "changed",
             (true, false) => "removed",
         };
-        // Hidden checks and translations are never adopted.
-        let is_authored = !is_adopted && path.starts_with(&format!("exercises/{id}/"));
+        // Hidden checks and translations are never adopted, so keeping them is no news.
+        let is_written_by_hand = !is_adopted && path.starts_with(&format!("exercises/{id}/"));
 
         lines.push(match outcome {
             Outcome::Updated if !existed && !is_known => continue,
@@ -147,7 +171,7 @@ fn describe_files(id: &ExerciseId, merged: &Merged, backups: &str, is_known: boo
             Outcome::Replaced => format!(
                 "{verb} `{path}`; you may have edited it, so its old text is in `{backups}/{path}`"
             ),
-            Outcome::Kept if is_authored => continue,
+            Outcome::Kept if is_written_by_hand => continue,
             Outcome::Kept if !existed => format!("left out `{path}`, which you deleted"),
             Outcome::Kept if !is_adopted => format!("kept `{path}`, which only the course has"),
             Outcome::Kept => format!("kept your `{path}`"),
@@ -161,7 +185,7 @@ fn describe_files(id: &ExerciseId, merged: &Merged, backups: &str, is_known: boo
 
 /// Returns a line for each key of exercise.toml that the update changes.
 fn describe_changed_settings(id: &ExerciseId, merged: &Merged) -> Result<Vec<String>, AdoptError> {
-    let path = merge::settings_path(id);
+    let path = paths::settings_path(id);
     let (Some(old), Some(new)) = (merged.old.get(&path), merged.files.get(&path)) else {
         return Ok(Vec::new());
     };
@@ -176,11 +200,15 @@ fn describe_changed_settings(id: &ExerciseId, merged: &Merged) -> Result<Vec<Str
     Ok(lines)
 }
 
-/// Returns a line with the keys of exercise.toml that are the instructor's, if there are any.
+/// Returns a line that lists the keys of exercise.toml in which the instructor's value has won over
+/// the adopted value. Returns `None` if there are no such keys.
 fn describe_kept_settings(id: &ExerciseId, merged: &Merged) -> Result<Option<String>, AdoptError> {
-    let path = merge::settings_path(id);
+    let path = paths::settings_path(id);
     let differences = settings::differences(&merged.adopted[&path], &merged.files[&path])?;
 
     let keys: Vec<String> = differences.into_keys().collect();
-    Ok((!keys.is_empty()).then(|| format!("kept your settings `{}`", keys.join("`, `"))))
+    if keys.is_empty() {
+        return Ok(None);
+    }
+    Ok(Some(format!("kept your settings `{}`", keys.join("`, `"))))
 }

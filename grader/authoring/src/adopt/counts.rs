@@ -1,0 +1,74 @@
+//! Counts the tests of an exercise whose solution has passed them, for the summary.
+
+use crate::leaks;
+use moulinette_course::Course;
+use moulinette_course::catalog::Package;
+use moulinette_course::listing::TargetKind;
+use moulinette_model::ids::CheckId;
+
+/// The numbers of an exercise's tests, and the other results of its trial that the summary shows.
+#[derive(Debug, Clone)]
+pub(super) struct Counts {
+    /// The number of graded tests, including the cases.
+    pub tests: usize,
+    /// The number of graded cases.
+    pub cases: usize,
+    /// The number of graded cases that are secret.
+    pub secret_cases: usize,
+    /// The number of tests that are not graded because they have `#[ignore]`.
+    pub ignored: usize,
+    /// The number of graded tests in `src/`.
+    pub unit_tests: usize,
+    /// The number of checks that the starter passes, or `None` if the starter does not compile.
+    pub starter_passes: Option<usize>,
+    /// A warning that names the test functions in the sources that the compiler did not list.
+    pub unlisted_warning: Option<String>,
+    /// The lines that say which files of the solution's folder students get.
+    pub file_decisions: Vec<String>,
+    /// The test files and test modules, by which assignments could divide the tests.
+    pub groups: Vec<String>,
+    /// The slowest test, if the limit on CPU time was raised because of it.
+    pub slowest: Option<CheckId>,
+}
+
+impl Counts {
+    /// Counts the tests of `package`, an exercise of `course`. `starter_passes` is only copied into
+    /// the result.
+    pub fn of(course: &Course, package: &Package, starter_passes: Option<usize>) -> Self {
+        let suite = &package.suite;
+        let programs = &suite.listing.programs;
+
+        let mut cargo_tests = 0;
+        let mut unit_tests = 0;
+        for test in &suite.tests {
+            // Neither a case nor the check that an exercise compiles is in a test program.
+            let Some(program) = test.program else {
+                continue;
+            };
+            cargo_tests += 1;
+            if matches!(programs[program].kind, TargetKind::Lib | TargetKind::Bin) {
+                unit_tests += 1;
+            }
+        }
+
+        // The listing has every test that the compiler found. A listed test that is neither graded
+        // nor skipped has `#[ignore]`.
+        let listed: usize = programs.iter().map(|program| program.tests.len()).sum();
+        let skipped = suite.skipped.iter().filter(|test| test.program.is_some());
+        let ignored = listed - cargo_tests - skipped.count();
+
+        let cases = suite.graded_cases().count();
+        Self {
+            tests: cargo_tests + cases,
+            cases,
+            secret_cases: suite.graded_cases().filter(|case| case.is_secret).count(),
+            ignored,
+            unit_tests,
+            starter_passes,
+            unlisted_warning: suite.describe_unlisted(course, &package.exercise.id),
+            file_decisions: leaks::describe_files(course, package),
+            groups: suite.groups().into_iter().collect(),
+            slowest: None,
+        }
+    }
+}

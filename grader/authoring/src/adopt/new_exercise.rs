@@ -1,0 +1,250 @@
+//! Turns a starter and a solution into the files of an exercise.
+//!
+//! The files stay in memory until the exercise has passed its trial. The copy of the starter is
+//! called the *template*, and the copy of the solution the *reference*, like their folders in a
+//! course.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use toml::Value;
+
+use super::crate_copy::{CrateCopy, is_test_file};
+use super::crates::Pair;
+use super::differences::{self, Differences};
+use super::error::TrialError;
+use super::failures::Failures;
+use super::helper_crates::Helpers;
+use super::ids::Name;
+use super::settings::Settings;
+use super::starter_tests::StarterTests;
+use super::{
+    AdoptError, Files, Inputs, cargo_config, cases, empty_starter, lint_settings, rename,
+    standalone_manifest,
+};
+use moulinette_course::skeleton;
+
+mod copier;
+mod description;
+mod graded_tests;
+mod notes;
+
+use copier::Copier;
+use description::Description;
+pub(super) use notes::Notes;
+
+/// The number of lines of an error that the summary quotes.
+const MAX_QUOTED_LINES: usize = 8;
+
+/// An exercise that joins the course if it passes its trial.
+pub(super) struct NewExercise {
+    pub name: Name,
+    /// The name by which the instructor knows the exercise: the starter's folder or package.
+    pub label: String,
+    /// The permissions and limits for exercise.toml. A trial widens them as the solution requires.
+    pub settings: Settings,
+    /// The tests that the solution has failed in the trials so far.
+    pub failures: Failures,
+    /// The files that are copied from the instructor's crates, by path in the course.
+    pub copies: Files,
+    /// The names of the exercise's helpers in the course's `crates/` folder.
+    pub helpers: BTreeSet<String>,
+    /// The files that were taken out of the template's `tests/`. A trial may put some back.
+    pub starter_tests: StarterTests,
+    /// The facts about the crates that the summary may have to warn about.
+    pub notes: Notes,
+    description: Description,
+}
+
+impl NewExercise {
+    /// Reads the crates of `pair` and their helpers, and edits them into the template and the
+    /// reference of an exercise called `name`.
+    pub fn new(
+        pair: &Pair,
+        name: Name,
+        inputs: &Inputs<'_>,
+        helpers: &mut Helpers,
+    ) -> Result<Self, AdoptError> {
+        // 1. Read both crates.
+        let mut reference = CrateCopy::read(&pair.solution)?;
+        let mut template = if pair.has_starter {
+            CrateCopy::read(&pair.starter)?
+        } else {
+            empty_starter::of(&reference)
+        };
+        let solution_files = reference.files.clone();
+
+        // 2. Give the reference the tests to grade. Those tests may import the solution by its own
+        // name, so the reference takes the starter's names afterwards.
+        let tests = graded_tests::install(pair, inputs, &mut template, &mut reference)?;
+        rename::to_starter(&mut reference, pair);
+
+        // 3. Settle the dependencies of both crates.
+        remove_private_dependencies(&mut template, pair, helpers);
+        let withheld_dependencies = remove_private_dependencies(&mut reference, pair, helpers);
+        standalone_manifest::add_dev_dependencies(&mut template.manifest, &reference.manifest);
+        reference.add_lockfile_of(&pair.solution)?;
+        if let Some(tests_crate) = tests.separate_crate {
+            reference.add_lockfile_of(tests_crate)?;
+        }
+
+        // 4. Compare the tests of both crates, and then take out the files that the course keeps
+        // elsewhere: the cases, and the template's copies of the graded tests.
+        let differences = Differences::find(&pair.solution, &template.files, &reference.files);
+        let case_files = cases::take_if_program(&pair.solution, &mut template, &mut reference);
+        let starter_tests =
+            StarterTests::take(&mut template.files, &reference.files, &solution_files);
+        let ungraded_test_files = template.test_files();
+
+        // 5. Choose the settings for the first trial.
+        let test_code = differences::test_code(&pair.solution, &reference.files);
+        let cargo = cargo_config::read(pair, &test_code)?;
+        let mut settings = Settings::new(&pair.solution, inputs.include_ignored);
+        settings.kinds = tests.kinds;
+        settings.cargo = cargo.config;
+        let description = Description::of(pair)?;
+
+        // 6. Put every file at its path in the course.
+        let id = &name.id;
+        let lint_files = lint_settings::read(pair, &template.files)?;
+        let mut copier = Copier::new(helpers);
+        copier.add_files(&moulinette_course::cases::folder(id), case_files);
+        copier.add_files(&format!("exercises/{id}"), lint_files);
+        copier.add_crate(&format!("templates/{id}"), template)?;
+        copier.add_crate(&format!("reference/{id}"), reference)?;
+
+        let notes = Notes {
+            differences,
+            ungraded_test_files,
+            replaced_tests: tests.replaced,
+            drops_doctests: tests.drops_doctests,
+            config_warnings: cargo.warnings,
+            unsolved_helpers: copier.unsolved_helpers,
+            withheld_dependencies,
+        };
+        Ok(Self {
+            name,
+            label: pair.starter.label().to_owned(),
+            settings,
+            failures: Failures::default(),
+            copies: copier.files,
+            helpers: copier.helper_names,
+            starter_tests,
+            notes,
+            description,
+        })
+    }
+
+    /// Returns all files of the exercise, by path in the course: the copied files, and the
+    /// generated settings, statement and rubric.
+    pub fn files(&self) -> Files {
+        let id = &self.name.id;
+        let mut files = self.copies.clone();
+
+        let settings = self.exercise_toml();
+        files.insert(format!("exercises/{id}/exercise.toml"), settings.into());
+
+        let statement = self.description.statement(self.starter_readme());
+        files.insert(format!("exercises/{id}/statement.md"), statement.into());
+
+        files.insert(format!("rubrics/{id}.toml"), self.rubric().into());
+        files
+    }
+
+    fn exercise_toml(&self) -> String {
+        let mut keys = vec![
+            ("id", self.name.id.as_str()),
+            ("title", &self.description.title),
+            ("summary", &self.description.summary),
+            ("entry", &self.description.entry),
+        ];
+        if let Some(folder) = &self.name.folder {
+            keys.push(("folder", folder));
+        }
+
+        let mut text = "# `moulinette schema exercise` describes every key.\n".to_owned();
+        for (key, value) in keys {
+            text += &format!("{key} = {}\n", Value::from(value));
+        }
+        text + &self.settings.to_toml() + &self.failures.to_toml()
+    }
+
+    fn rubric(&self) -> String {
+        let mut rubric = skeleton::rubric(&self.name.id);
+        if self.settings.waives_policy {
+            rubric += "\n# The solution itself would lose these points.\n";
+            rubric += "[penalties]\npolicy = { each = 0, cap = 0 }\n";
+        }
+        rubric
+    }
+
+    /// Returns the contents of the starter's README.md, whose name may be in any letter case.
+    fn starter_readme(&self) -> Option<&[u8]> {
+        let readme_path = format!("templates/{}/README.md", self.name.id);
+        for (path, bytes) in &self.copies {
+            if path.eq_ignore_ascii_case(&readme_path) {
+                return Some(bytes);
+            }
+        }
+        None
+    }
+
+    /// Returns the summary's text about an exercise whose trial has failed with `error`: the first
+    /// lines of the error, and the likely causes.
+    pub fn explain(&self, error: &AdoptError) -> String {
+        let mut reason = shorten(&error.to_string());
+
+        if let AdoptError::Trial(TrialError::NotBuilt { .. }) = error
+            && let Some(path) = self.find_test_file_in(&reason)
+        {
+            reason += &format!(
+                "\nonly single tests can be skipped; correct `{path}`, or remove it to keep the others"
+            );
+        }
+        self.notes.add_likely_causes(reason)
+    }
+
+    /// Returns the first Rust file in the reference's `tests/` that the compiler's `errors` name.
+    fn find_test_file_in(&self, errors: &str) -> Option<&str> {
+        let folder = format!("reference/{}/", self.name.id);
+        for course_path in self.copies.keys() {
+            if let Some(path) = course_path.strip_prefix(&folder)
+                && is_test_file(path)
+                && errors.contains(path)
+            {
+                return Some(path);
+            }
+        }
+        None
+    }
+}
+
+/// Removes from `copy` the dependencies on solutions that students must not get, and returns the
+/// names of those dependencies. The trial shows whether the exercise can do without them.
+///
+/// A dependency on the solution of `pair` stays: a crate may depend on itself.
+fn remove_private_dependencies(
+    copy: &mut CrateCopy<'_>,
+    pair: &Pair,
+    helpers: &Helpers,
+) -> Vec<String> {
+    standalone_manifest::remove_dependencies(&mut copy.manifest, |path: &Path| {
+        let is_own_solution = path
+            .canonicalize()
+            .is_ok_and(|dir| dir == pair.solution.dir);
+        helpers.is_withheld(path) && !is_own_solution
+    })
+}
+
+/// Returns the first [`MAX_QUOTED_LINES`] lines of `text` that are not blank, followed by `...` if
+/// the text has more lines.
+fn shorten(text: &str) -> String {
+    let mut lines: Vec<&str> = text.lines().collect();
+    lines.retain(|line| !line.trim().is_empty());
+
+    if lines.len() > MAX_QUOTED_LINES {
+        lines.truncate(MAX_QUOTED_LINES);
+        lines.push("...");
+    }
+    lines.join("\n")
+}

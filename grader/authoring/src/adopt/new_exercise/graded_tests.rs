@@ -1,0 +1,110 @@
+//! Chooses the tests that an exercise grades, and puts them into its reference.
+//!
+//! The tests come from one of three places: a separate crate that depends on the exercise, the
+//! folder that `--tests` names, or the solution itself.
+
+use std::path::Path;
+
+use crate::adopt::crate_copy::{CrateCopy, is_test_file};
+use crate::adopt::crates::{Crate, Pair};
+use crate::adopt::differences::{has_test_functions, rust_texts};
+use crate::adopt::{AdoptError, Files, Inputs, standalone_manifest, tests_crate, tests_folder};
+use moulinette_course::manifest::TargetList;
+
+/// Describes the tests that [`install`] has chosen. The default stands for the solution's own tests.
+#[derive(Default)]
+pub(super) struct GradedTests<'p> {
+    /// The value of `tests.kinds` in exercise.toml. It is empty if all kinds are graded.
+    pub kinds: Vec<&'static str>,
+    /// The crate that the tests come from, if that crate tests the exercise from outside.
+    pub separate_crate: Option<&'p Crate>,
+    /// Whether the separate crate has doctests, which cannot be graded.
+    pub drops_doctests: bool,
+    /// The solution's own tests that are no longer graded: file names, `unit tests` and `doctests`.
+    pub replaced: Vec<String>,
+}
+
+/// Replaces the tests of `reference` with the tests that the instructor has given for `pair`.
+/// Changes nothing if no tests were given.
+pub(super) fn install<'p>(
+    pair: &'p Pair,
+    inputs: &Inputs<'_>,
+    template: &mut CrateCopy<'p>,
+    reference: &mut CrateCopy<'p>,
+) -> Result<GradedTests<'p>, AdoptError> {
+    let mut graded = GradedTests::default();
+    if inputs.tests.is_none() && pair.tests.is_none() {
+        return Ok(graded);
+    }
+
+    let solution_files = reference.files.clone();
+    if let Some(tests) = &pair.tests
+        && tests_crate::is_separate(tests, pair)
+    {
+        tests_crate::merge(tests, pair, template, reference)?;
+        graded.kinds = vec!["integration"];
+        graded.separate_crate = Some(tests);
+        graded.drops_doctests =
+            tests.library().is_some() && tests_folder::has_examples(&rust_texts(&tests.files()?));
+    } else {
+        let tests_root = inputs.tests.unwrap_or(inputs.solutions);
+        graded.kinds = copy_from_folder(tests_root, pair, reference)?;
+    }
+
+    graded.replaced = describe_replaced(&solution_files, &reference.files, &graded.kinds);
+    Ok(graded)
+}
+
+/// Replaces the tests of `reference` with the tests that the folder `tests_root` has for `pair`.
+/// Returns the kinds of tests to grade: `integration`, and possibly `unit` and `doc`.
+fn copy_from_folder(
+    tests_root: &Path,
+    pair: &Pair,
+    reference: &mut CrateCopy<'_>,
+) -> Result<Vec<&'static str>, AdoptError> {
+    let CrateCopy {
+        files, manifest, ..
+    } = reference;
+    let mut kinds = vec!["integration"];
+
+    files.retain(|path, _| !path.starts_with("tests/"));
+    files.extend(tests_folder::read(tests_root, pair)?);
+    // The `[[test]]` targets of the manifest describe the files that were just replaced.
+    manifest.remove("test");
+
+    // If the given tests are a whole crate, take its unit tests, dev-dependencies and `[[test]]`
+    // targets too.
+    if let Some(tests_crate) = &pair.tests {
+        kinds.extend(tests_folder::take_unit_tests(tests_crate, files)?);
+
+        let tests_manifest = standalone_manifest::read(tests_crate)?;
+        standalone_manifest::add_dev_dependencies(manifest, &tests_manifest);
+        manifest.copy_targets(TargetList::Tests, &tests_manifest);
+    }
+    Ok(kinds)
+}
+
+/// Names the solution's own tests that are not graded: each test file that the reference lacks or
+/// has in another version, and the unit tests and doctests unless `graded_kinds` lists them.
+fn describe_replaced(solution: &Files, reference: &Files, graded_kinds: &[&str]) -> Vec<String> {
+    let mut replaced = Vec::new();
+    for (path, bytes) in solution {
+        if !is_test_file(path) || reference.get(path) == Some(bytes) {
+            continue;
+        }
+        let file = Files::from([(path.clone(), bytes.clone())]);
+        if has_test_functions(&file) {
+            replaced.push(format!("`{path}`"));
+        }
+    }
+
+    let mut sources = solution.clone();
+    sources.retain(|path, _| path.starts_with("src/"));
+    if !graded_kinds.contains(&"unit") && has_test_functions(&sources) {
+        replaced.push("unit tests".to_owned());
+    }
+    if !graded_kinds.contains(&"doc") && tests_folder::has_examples(&rust_texts(&sources)) {
+        replaced.push("doctests".to_owned());
+    }
+    replaced
+}
