@@ -16,7 +16,8 @@ pub struct Found {
     pub sequence: u64,
     /// The files or folders that set this attempt apart from those others.
     pub version: String,
-    /// The times of other attempts that the platform knows of, but whose files it does not export.
+    /// The times of the authors' other attempts that the platform lists, but whose files the
+    /// download lacks.
     pub unexported: Vec<Timestamp>,
     /// Remarks for the instructor.
     pub notes: Vec<Attention>,

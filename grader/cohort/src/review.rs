@@ -12,6 +12,7 @@ use moulinette_model::verdict::{CHANGED_SIGNATURE, MISPLACED_ENTRY, UNPLACED_FIL
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 mod attempt;
+mod missing_attempts;
 
 /// The list of what needs attention, most urgent first, with the students that each entry concerns.
 /// An entry without students concerns the whole class.
@@ -33,6 +34,13 @@ pub(super) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
         items.extend(card.exercises.iter().filter_map(review_signatures));
         items.extend(review_withholding(scorer.class, card));
         if let Some(number) = row.attempt {
+            let choice = scorer.choice(student);
+            items.extend(missing_attempts::review(
+                &scorer.class.state,
+                student,
+                number,
+                choice,
+            ));
             items.extend(attempt::review_choice(scorer, student, number));
             items.extend(attempt::review_time(scorer, student, number));
         }

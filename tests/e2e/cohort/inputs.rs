@@ -307,6 +307,16 @@ fn classroom50_download_is_its_own_roster_and_its_times_are_flagged() {
             "bob|Bob Example|absent||"
         ]
     );
+
+    // The clone lacks Ada's first submission, which matters only if her best attempt counts.
+    let remark = "earlier attempts are listed whose files the download lacks";
+    assert!(!listed.contains(remark), "{listed}");
+    site.write(
+        "class/adjustments.toml",
+        "[[choice]]\nstudent = 'Ada-L'\nrule = 'best'\n",
+    );
+    let listed = site.run("rescore class --apply").expect(0).stdout;
+    assert!(listed.contains(remark), "{listed}");
 }
 
 #[test]

@@ -190,19 +190,19 @@ fn check_repositories(
 /// A score is a line of `scores.csv`, which records the commit and the time of one submission.
 /// `owner` is the user or group at the end of the clone's name.
 ///
-/// The upload's time is that of the score for the commit `head`, which is checked out, or else that
-/// of the newest score.
+/// The upload gets the time of the score for `head`, the commit that is checked out. If that commit
+/// has no score, the upload gets the time of the newest score.
 fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>) -> Found {
     let newest = scores.iter().copied().find(|score| score.time.is_some());
     let head_score = scores.iter().copied().find(|score| score.is_for(head));
 
     let mut notes = Vec::new();
 
-    // Warn if the commit that is checked out has no score, or is older than the newest score.
-    if let Some(newest) = newest
-        && let Some(note) = check_head(head, head_score, newest)
-    {
-        notes.push(note);
+    let is_head_unlisted = head.is_some() && head_score.is_none();
+    if is_head_unlisted && newest.is_some() {
+        let text = "scores.csv lacks the clone's commit, which may be later than the time that is \
+                    used; collect the scores and download again, or give `submitted_at` in a roster";
+        notes.push(Attention::new(Concern::Time, text));
     }
     if scores.iter().any(|score| score.is_overridden) {
         let text = "the score is overridden in Classroom 50, which has no effect here; use adjustments.toml";
@@ -223,27 +223,13 @@ fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>
         upload.submitted_at = score.time;
         upload.late = score.is_late;
     }
-    upload
-}
 
-/// Reports a clone whose commit `head` is older than the `newest` score, or has no score at all.
-fn check_head(
-    head: Option<&str>,
-    score_of_head: Option<&Score>,
-    newest: &Score,
-) -> Option<Attention> {
-    match score_of_head {
-        Some(score) if !newest.is_for(head) && score.time != newest.time => Some(Attention::new(
-            Concern::Attempts,
-            "Classroom 50 has a later submission than the clone; download into a new folder",
-        )),
-        None if head.is_some() => Some(Attention::new(
-            Concern::Time,
-            "scores.csv lacks the clone's commit, which may be later than the time that is used; collect the scores \
-             and download again, or give `submitted_at` in a roster",
-        )),
-        _ => None,
-    }
+    // Only the working tree is graded, so the other submissions are attempts without files. Each
+    // member of a team has a score for the same submission.
+    let mut other_times: BTreeSet<_> = scores.iter().filter_map(|score| score.time).collect();
+    other_times.retain(|&time| Some(time) != upload.submitted_at);
+    upload.unexported = other_times.into_iter().collect();
+    upload
 }
 
 /// Returns the students of `scores`, sorted by username, or else the `owner` in the clone's name.

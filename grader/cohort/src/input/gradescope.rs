@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 use std::io::{self, BufRead};
 
-use jiff::Timestamp;
 use yaml_rust2::{ScanError, Yaml, YamlLoader};
 
 use super::{Author, Found};
 use crate::matching::spellings::is_placeholder;
-use crate::{Attention, Concern, time};
+use crate::time;
 
 pub(super) const METADATA: &str = "submission_metadata.yml";
 
@@ -59,6 +58,7 @@ fn parse_submission(folder: String, fields: &Yaml) -> Result<Found, MetadataErro
         return Err(MetadataError::NoTime { folder });
     };
 
+    // The export has the files of the active attempt only. The history lists the other attempts.
     let mut other_times = Vec::new();
     for item in items(&fields[":history"]) {
         if let Some(time) = time::parse_instant(&text(item))
@@ -69,12 +69,6 @@ fn parse_submission(folder: String, fields: &Yaml) -> Result<Found, MetadataErro
     }
     other_times.sort();
 
-    // The export has the files of one attempt only. Warn if the history has a later one.
-    let mut notes = Vec::new();
-    if let Some(note) = check_history(&other_times, submitted_at) {
-        notes.push(note);
-    }
-
     Ok(Found {
         name: folder,
         authors: items(&fields[":submitters"])
@@ -82,7 +76,6 @@ fn parse_submission(folder: String, fields: &Yaml) -> Result<Found, MetadataErro
             .map(parse_author)
             .collect(),
         submitted_at: Some(submitted_at),
-        notes,
         unexported: other_times,
         ..Found::default()
     })
@@ -100,19 +93,6 @@ fn parse_author(submitter: &Yaml) -> Author {
         email: text(&submitter[":email"]),
         ..Author::default()
     }
-}
-
-/// Reports attempts after the active one. An export has the files of the active attempt only.
-fn check_history(history: &[Timestamp], active: Timestamp) -> Option<Attention> {
-    let latest = *history.last()?;
-    if latest <= active {
-        return None;
-    }
-    let text = format!(
-        "Gradescope has a later attempt ({latest:.0}) than the active one, whose files alone are exported; to \
-         grade it, activate it and export again"
-    );
-    Some(Attention::new(Concern::Attempts, text))
 }
 
 /// Returns the text of Gradescope's YAML metadata without the `:results` fields, and with each

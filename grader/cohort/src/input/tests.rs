@@ -193,8 +193,8 @@ fn backups_and_identical_copies_are_no_attempts() {
 }
 
 #[test]
-fn a_later_gradescope_attempt_is_reported() {
-    for (day, expected) in [(4, vec![]), (6, vec![Concern::Attempts])] {
+fn other_gradescope_attempts_are_recorded_as_unexported() {
+    for day in [4, 6] {
         let metadata = format!(
             "---
 submission_5:
@@ -214,7 +214,6 @@ submission_5:
             ("submission_metadata.yml", metadata.as_bytes()),
             ("submission_5/ex00/src/lib.rs", b""),
         ]);
-        assert_eq!(concerns(&found[0]), expected);
         assert_eq!(
             found[0].unexported,
             [format!("2027-01-0{day}T20:00Z").parse().unwrap()]
@@ -351,7 +350,7 @@ fn classroom50_clones_get_their_owners_and_the_time_of_their_commit() {
             "cy|cy Example||*cy|12|time",
             "dee|dee Example||lost|13|",
             "eve|eve Example||-||",
-            "x-ada|x-ada Example||*x-ada|11|attempts",
+            "x-ada|x-ada Example||*x-ada|11|",
         ]
     );
     // An `id` that equals a username is not enough if the address differs.
@@ -363,6 +362,27 @@ fn classroom50_clones_get_their_owners_and_the_time_of_their_commit() {
         own.contains(&"s1|||*ada|20|".to_owned()) && own.contains(&"cy|||-||doubtful".to_owned()),
         "{own:?}"
     );
+}
+
+#[test]
+fn other_classroom50_submissions_are_recorded_as_unexported() {
+    let mut scores = SCORES.to_owned();
+    for member in ["ada", "bob"] {
+        for (day, commit) in [(30, "aaaaaa3"), (20, "aaaaaa2"), (10, "aaaaaa1")] {
+            scores += &score(member, "group-1", day, commit);
+        }
+    }
+
+    // Without a `.git` folder, the clone is taken to be at the newest submission.
+    for (file, expected_days) in [(".git/HEAD", ["10", "30"]), ("README.md", ["10", "20"])] {
+        let (_dir, input) = open(&[
+            ("scores.csv", scores.as_bytes()),
+            (&format!("ds-2027-hw-1-group-1/{file}"), b"aaaaaa2000\n"),
+        ]);
+        let times = input.uploads[0].unexported.iter();
+        let days: Vec<String> = times.map(|time| time.strftime("%d").to_string()).collect();
+        assert_eq!(days, expected_days);
+    }
 }
 
 #[test]

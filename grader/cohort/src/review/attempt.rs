@@ -48,11 +48,8 @@ pub(super) fn review_choice(
 
     let doubt = match scorer.choice(student) {
         Choice::Attempt(_) => describe_later_arrival(&counted, &others),
-        Choice::Rule(rule @ AttemptRule::Best) => {
-            describe_unexported(state, student, counted.upload)
-                .or_else(|| describe_incomplete(state, student))
-                .or_else(|| describe_team_uploads(student, rule, &counted, &others))
-        }
+        Choice::Rule(rule @ AttemptRule::Best) => describe_incomplete(state, student)
+            .or_else(|| describe_team_uploads(student, rule, &counted, &others)),
         Choice::Rule(rule @ AttemptRule::Latest) => {
             describe_returned_attempt(state, &counted, &others)
                 .or_else(|| describe_team_uploads(student, rule, &counted, &others))
@@ -71,22 +68,6 @@ fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Opt
         "attempt {} counts by your choice, although attempt {} arrived later",
         chosen.number, later.number
     ))
-}
-
-/// Warns if Gradescope lists an attempt next to `counted` whose files no download has brought.
-fn describe_unexported(state: &ClassState, student: &Student, counted: &Upload) -> Option<String> {
-    for &time in &counted.found.unexported {
-        let is_known = student
-            .attempts
-            .iter()
-            .any(|attempt| state.upload_of(attempt).found.submitted_at == Some(time));
-        if !is_known {
-            let text = "the best attempt counts, but Gradescope has attempts whose files it did not export; to grade \
-                        one, activate it and export again";
-            return Some(text.to_owned());
-        }
-    }
-    None
 }
 
 /// Describes an attempt that was stored before an exercise was added, and so may deserve more.

@@ -1,0 +1,127 @@
+//! Finds attempts that a platform lists, that the class cannot grade, and that could count.
+//!
+//! Gradescope and Classroom 50 list all attempts of a student, but a download has the files of only
+//! one attempt. Their readers record the times of the other attempts in
+//! [`Found::unexported`](crate::Found::unexported), and the same rule applies to both platforms.
+
+use jiff::Timestamp;
+
+use crate::{Attention, ClassState, Concern, Platform, Student};
+use moulinette_model::adjustment::Choice;
+use moulinette_model::attempts::AttemptRule;
+
+/// An attempt that a platform lists, and whose files no download has brought.
+struct MissingAttempt {
+    time: Timestamp,
+    platform: Platform,
+}
+
+/// Returns a remark if a missing attempt could count in place of the student's attempt `number`.
+///
+/// A later attempt is always reported, because the student probably meant it to count. An earlier
+/// attempt is reported only if `choice` takes the best attempt.
+pub(super) fn review(
+    state: &ClassState,
+    student: &Student,
+    number: usize,
+    choice: Choice,
+) -> Option<Attention> {
+    let missing = find_latest_missing(state, student)?;
+
+    // Compare the platform's own times if possible, because a roster may have corrected ours.
+    let counted = student.attempt(number);
+    let time_on_platform = state.upload_of(counted).found.submitted_at;
+    let counted_time = time_on_platform.or(counted.submitted_at);
+    let is_later = counted_time.is_none_or(|time| missing.time > time);
+
+    let problem = if is_later {
+        format!("a later attempt ({:.0}) is listed", missing.time)
+    } else if choice == Choice::Rule(AttemptRule::Best) {
+        "the best attempt counts, and earlier attempts are listed".to_owned()
+    } else {
+        return None;
+    };
+    let remedy = match missing.platform {
+        Platform::Gradescope => "activate it in Gradescope and export again",
+        _ => "check out its commit in the clone and grade the download again",
+    };
+    let text = format!("{problem} whose files the download lacks; to grade an attempt, {remedy}");
+    Some(Attention::new(Concern::Attempts, text))
+}
+
+/// Returns the latest attempt that any of the student's downloads lists, and that none has brought.
+fn find_latest_missing(state: &ClassState, student: &Student) -> Option<MissingAttempt> {
+    let mut stored_times = Vec::new();
+    let mut listed = Vec::new();
+    for attempt in &student.attempts {
+        let found = &state.upload_of(attempt).found;
+        stored_times.extend(found.submitted_at);
+        for &time in &found.unexported {
+            let platform = found.platform;
+            listed.push(MissingAttempt { time, platform });
+        }
+    }
+
+    listed.retain(|attempt| !stored_times.contains(&attempt.time));
+    listed.into_iter().max_by_key(|attempt| attempt.time)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Attempt, Found, Upload};
+
+    const BEST: Choice = Choice::Rule(AttemptRule::Best);
+    const LATEST: Choice = Choice::Rule(AttemptRule::Latest);
+
+    fn january(day: &u8) -> Timestamp {
+        format!("2027-01-{day:02}T12:00Z").parse().unwrap()
+    }
+
+    /// Returns whether a student is listed when their first upload counts. Each upload is given as
+    /// its own day and the days of the other attempts that its download lists.
+    fn is_listed(platform: Platform, uploads: &[(u8, &[u8])], choice: Choice) -> bool {
+        let mut state = ClassState::default();
+        let mut student = Student::default();
+        for (index, (day, other_days)) in uploads.iter().enumerate() {
+            let found = Found {
+                platform,
+                submitted_at: Some(january(day)),
+                unexported: other_days.iter().map(january).collect(),
+                ..Found::default()
+            };
+            state.uploads.push(Upload {
+                found,
+                ..Upload::default()
+            });
+            student.attempts.push(Attempt::of(index));
+        }
+        review(&state, &student, 1, choice).is_some()
+    }
+
+    #[test]
+    fn missing_attempt_is_reported_if_it_could_count() {
+        for platform in [Platform::Gradescope, Platform::Classroom50] {
+            assert!(is_listed(platform, &[(5, &[4])], BEST));
+            assert!(!is_listed(platform, &[(5, &[4])], LATEST));
+            assert!(!is_listed(platform, &[(5, &[4])], Choice::Attempt(1)));
+
+            for choice in [BEST, LATEST, Choice::Attempt(1)] {
+                assert!(is_listed(platform, &[(5, &[4, 6])], choice));
+                assert!(!is_listed(platform, &[(5, &[])], choice));
+            }
+        }
+    }
+
+    #[test]
+    fn missing_attempt_is_reported_whichever_download_lists_it() {
+        let uploads: [(u8, &[u8]); 2] = [(3, &[]), (5, &[2, 3])];
+        assert!(is_listed(Platform::Gradescope, &uploads, BEST));
+    }
+
+    #[test]
+    fn attempt_that_another_download_brought_is_not_missing() {
+        let uploads: [(u8, &[u8]); 2] = [(4, &[5]), (5, &[4])];
+        assert!(!is_listed(Platform::Classroom50, &uploads, BEST));
+    }
+}
