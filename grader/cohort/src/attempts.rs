@@ -1,7 +1,7 @@
-//! Gives the attempts of each student their times, and finds the latest.
+//! Gives each attempt its submission time, and finds a student's latest attempt.
 //!
-//! A roster has one time per student, which describes the download that it comes with. That time is
-//! stored with the upload, so that the next roster does not change it.
+//! A roster has one time per student, which describes the download that the roster comes with. That
+//! time is stored with the upload, so that the next roster does not change it.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,20 +10,25 @@ use jiff::Timestamp;
 
 use super::{Attempt, Attention, Concern, Platform, Student, StudentId, Upload};
 
-/// The circumstances in which a roster's times arrive.
+/// The facts about a run that decide which uploads get the times in its roster.
 pub(super) struct Arrival {
     /// The number of the download being added.
     pub download: u32,
     /// Whether the roster's time also applies to a student's newest upload when the latest download
     /// lacks it.
     pub corrects_times: bool,
-    /// The students for whom a later time means another upload, and never a correction.
+    /// The students whose time comes from Moodle's worksheet. For these students, a later time
+    /// means another upload, and never a correction.
     pub dated_by_lms: BTreeSet<StudentId>,
-    /// The indices of the known uploads in which this download has a newly assigned exercise.
+    /// The indices of the stored uploads for which this download brings files of an exercise that
+    /// was added to the class.
     pub extended: BTreeSet<usize>,
 }
 
-/// Replaces the roster's times, which matching leaves in `students`, with those of each attempt.
+/// Sets the submission time of each attempt of `students`.
+///
+/// On entry, `students` have the times of the current roster. Each such time is first stored with
+/// the upload that it describes. Each attempt then takes the time that is stored with its upload.
 pub(super) fn date(students: &mut [Student], uploads: &mut Vec<Upload>, arrival: &Arrival) {
     for student in students.iter_mut() {
         set_aside_unreadable(student, uploads);
@@ -41,7 +46,8 @@ pub(super) fn date(students: &mut [Student], uploads: &mut Vec<Upload>, arrival:
     }
 }
 
-/// Returns the numbers, from 1, of the attempts that no other follows. Several have no known order.
+/// Returns the number, from 1, of the latest attempt. Returns several numbers if it is not known
+/// which of those attempts is the latest.
 pub(super) fn latest(attempts: &[Attempt], uploads: &[Upload]) -> Vec<usize> {
     let mut numbers = Vec::new();
     for (index, attempt) in attempts.iter().enumerate() {
@@ -60,7 +66,8 @@ pub(super) fn latest(attempts: &[Attempt], uploads: &[Upload]) -> Vec<usize> {
     numbers
 }
 
-/// Orders two attempts by their times, else by the platform's numbers, else by their arrival.
+/// Orders two attempts by their submission times. If the times are equal or unknown, the platform's
+/// numbers decide, and then the order of the downloads.
 pub(super) fn order(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Ordering {
     let by_time = match (first.submitted_at, second.submitted_at) {
         (Some(first_time), Some(second_time)) => first_time.cmp(&second_time),
@@ -74,7 +81,8 @@ pub(super) fn order(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Or
     by_time.then(by_number).then(by_arrival)
 }
 
-/// Orders two uploads by the numbers that the platform gave them, if those can be compared.
+/// Orders two uploads by the numbers that the platform gave them. Returns `Equal` if the numbers
+/// cannot be compared.
 fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
     let are_numbered = first.found.sequence > 0 && second.found.sequence > 0;
 
@@ -90,21 +98,22 @@ fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
     }
 }
 
-/// Returns the time that the present roster gives for `attempt`. Valid only until [`date`] replaces
-/// it.
+/// Returns the time that the current roster gives for `attempt`. This works only until [`date`] has
+/// replaced the roster's times in `student`.
 fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
     attempt.submitted_at.or(student.submitted_at)
 }
 
-/// Returns the time that is stored with the upload of `attempt`: a roster's, or else the
-/// download's.
+/// Returns the submission time that is stored with the upload of `attempt`. A time from a roster
+/// takes precedence over the time from the download.
 fn stored_time(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> Option<Timestamp> {
     let upload = &uploads[attempt.upload];
     let from_roster = upload.roster_times.get(&student.id).copied();
     from_roster.or(upload.found.submitted_at)
 }
 
-/// Gives those who join a team the times that its uploads have for the other members.
+/// Gives a student who joins a team the submission times that the team's uploads have for the other
+/// members.
 fn share_times_with_newcomers(students: &[Student], uploads: &mut [Upload]) {
     let mut teams: BTreeMap<&str, Vec<&Student>> = BTreeMap::new();
     for student in students.iter().filter(|student| !student.team.is_empty()) {
@@ -124,7 +133,7 @@ fn share_times_with_newcomers(students: &[Student], uploads: &mut [Upload]) {
     }
 }
 
-/// Stores the roster's time with each upload of `student` that it describes.
+/// Stores the roster's time for `student` with each upload that the time describes.
 fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arrival) {
     for attempt in &student.attempts {
         if let Some(time) = roster_time(student, attempt)
@@ -190,7 +199,7 @@ fn replaces(newer: &Upload, older: &Upload) -> bool {
     }
 }
 
-/// Reports the first time of the roster that no upload of `student` has.
+/// Adds a remark to `student` if the roster gives a time that none of the student's uploads has.
 fn report_unused_time(student: &mut Student, uploads: &[Upload]) {
     for attempt in &student.attempts {
         let Some(time) = roster_time(student, attempt) else {
@@ -249,10 +258,11 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
     }
 }
 
-/// Returns whether the student has handed in the upload of `attempt` once more, as in A, B, A.
+/// Returns whether the student has handed in the upload of `attempt` once more, as in the sequence
+/// A, B, A.
 ///
-/// That is so if the latest download has A again in place of B, and the roster gives a time that is
-/// later than those stored for A and for all the attempts after it.
+/// That is so if the latest download has A again in place of B, and the roster's time is later than
+/// the stored times of A and of all attempts after A.
 fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> bool {
     let upload = &uploads[attempt.upload];
 
@@ -284,8 +294,9 @@ fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) 
         .all(|later| stored_time(student, later, uploads).is_some_and(|time| time < new_time))
 }
 
-/// Sorts the attempts by arrival, takes out those whose upload could not be read, and reports such
-/// an upload unless a later download brought a readable one.
+/// Sorts the student's attempts by arrival, and removes the attempts whose upload could not be
+/// read. Adds a remark on each unreadable upload, unless a later download brought a readable
+/// upload.
 fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
     // `attempt.upload` is an index into `uploads`, which are in order of arrival.
     student.attempts.sort_by_key(|attempt| attempt.upload);

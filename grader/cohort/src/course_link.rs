@@ -1,6 +1,7 @@
 //! Remembers where the course of a class is, so that `--course` is needed only once.
 //!
-//! The place is no part of a state: it changes no mark, and restoring a state must not restore it.
+//! The course's path is not stored in `class.json`. The path changes no mark, and restoring an
+//! earlier state must not restore an outdated path.
 
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -14,7 +15,7 @@ use super::storage::{self, Format, Remedy};
 
 const FILE: &str = ".course.json";
 
-/// The places that a class and its course had in the last run that changed the class.
+/// The paths that a class and its course had in the last run that changed the class.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CourseLink {
     format: Format,
@@ -22,12 +23,13 @@ pub struct CourseLink {
     course: PathBuf,
     /// The canonical path of the class directory.
     class: PathBuf,
-    /// The inode number of the class directory, which a copy does not share.
+    /// The inode number of the class directory. A copy of the directory has another number.
     inode: u64,
 }
 
 impl CourseLink {
-    /// Reads the link of the class in `dir`. A class of the built-in course has none.
+    /// Reads the link of the class in `dir`. Returns `None` if the class has no link, as with the
+    /// built-in course.
     pub fn read(dir: &Path) -> Result<Option<Self>, CohortError> {
         let path = dir.join(FILE);
         if !path.is_file() {
@@ -55,8 +57,10 @@ impl CourseLink {
         storage::write(&dir.join(FILE), &json)
     }
 
-    /// Returns the course of the class that is now in `dir`: the one that was moved or copied along
-    /// with it, or else the one at the old place.
+    /// Returns the folder of the course, for the class that is now in `dir`.
+    ///
+    /// The course may have been moved or copied along with the class, so it is first sought at the
+    /// same path relative to the class, and then at its old absolute path.
     pub fn find_course(&self, dir: &Path) -> Result<PathBuf, CohortError> {
         let moved_along = dir.join(relative_path(&self.class, &self.course));
         for candidate in [&moved_along, &self.course] {
@@ -78,7 +82,8 @@ impl CourseLink {
     }
 }
 
-/// Returns the path that leads from the folder `from` to `to`. Both are canonical.
+/// Returns the relative path that leads from the folder `from` to `to`. Both arguments must be
+/// canonical paths.
 fn relative_path(from: &Path, to: &Path) -> PathBuf {
     let mut path = PathBuf::new();
     for ancestor in from.ancestors() {

@@ -1,7 +1,7 @@
 //! Runs [drafts](moulinette_course::drafts) on a class, and lists their results for the class page.
 //!
-//! The results are kept in a file of their own, which no mark, state or student's file is derived
-//! from. If it is lost or damaged, the drafts run again.
+//! The results are kept in a file of their own. No mark and no report depends on that file. If the
+//! file is lost or damaged, the drafts run again.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -23,37 +23,39 @@ use moulinette_submission::load::LoadOutcome;
 
 const FILE: &str = "drafts.json";
 
-/// The contents of [`FILE`].
+/// The contents of [`FILE`]: the results of the drafts, by exercise.
 type Stored = BTreeMap<ExerciseId, Results>;
 
 /// The results of the drafts of one exercise.
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct Results {
-    /// A digest of everything that the comparisons depend on.
+    /// A digest of everything that the results depend on, apart from the uploads.
     key: String,
     /// The path of `checks.rs`, as messages show it.
     file: String,
-    /// The name of each draft, with the reason why it was not run, if it was not.
+    /// The name of each draft. A draft that could not be used comes with the reason.
     drafts: Vec<(String, Option<String>)>,
-    /// By the key of the upload.
+    /// The results on each upload, by the key of the upload.
     uploads: BTreeMap<String, Comparisons>,
 }
 
-/// The drafts that an upload was compared on, by name, each with the difference that it found.
+/// The results of the drafts on one upload, by the name of the draft. The value is `None` if the
+/// upload agrees with the reference. A draft that could not be decided is left out.
 type Comparisons = BTreeMap<String, Option<Difference>>;
 
 impl Class {
-    /// Runs the drafts of the exercises in `catalog` on the uploads that have no results yet. The
-    /// course of `grader` comes from `Course::with_drafts`.
+    /// Runs the drafts of the exercises in `catalog` on the uploads that have no results yet.
+    /// `grader` must have the course that `Course::with_drafts` returns.
     ///
-    /// Returns a line for each draft that cannot be used, and for each upload that had an error.
+    /// Returns a message for each draft that cannot be used, and for each upload that had an error.
     ///
     /// # Errors
     ///
-    /// Fails only if the results cannot be stored.
+    /// Fails if the results cannot be stored, or on a signal.
     pub async fn run_drafts(&self, grader: &Grader, catalog: &Catalog) -> io::Result<Vec<String>> {
         let course = &grader.env.course;
-        let mut stored = read(self);
+        // Forget the results of exercises that no longer have drafts.
+        let mut stored = read_results(self);
         stored.retain(|id, _| course.draft_names(id).is_some());
 
         let mut problems = Vec::new();
@@ -64,12 +66,15 @@ impl Class {
 
             let results = stored.entry(id.clone()).or_default();
             results.file = course.label(&checks::path(id));
-            if let Err(error) = self.update(results, grader, package, &mut problems).await {
+            let outcome = self
+                .run_drafts_of_exercise(results, grader, package, &mut problems)
+                .await;
+            if let Err(error) = outcome {
                 problems.push(format!("the drafts of {id} were not run: {error}"));
                 results.reject_all(names, &error.to_string());
             }
 
-            // The signal may have made checks fail.
+            // Store nothing after a signal, because the signal may have made drafts fail.
             if signals::received().is_some() {
                 return Err(io::ErrorKind::Interrupted.into());
             }
@@ -83,8 +88,11 @@ impl Class {
         storage::remove(&self.dir.join(FILE))
     }
 
-    /// Brings the `results` of the drafts of `package` up to date, and adds to `problems`.
-    async fn update(
+    /// Runs the drafts of one exercise on each upload that is not in `results` yet, and adds the
+    /// outcomes to `results`. Adds a message to `problems` for each draft or upload that fails.
+    ///
+    /// Fails if the drafts do not compile, and on faults of the host.
+    async fn run_drafts_of_exercise(
         &self,
         results: &mut Results,
         grader: &Grader,
@@ -94,6 +102,7 @@ impl Class {
         let package = package.drafts(&grader.env.course)?;
         let id = &package.exercise.id;
 
+        // A draft is usable only if the reference passes it.
         let mut usable = Vec::new();
         results.drafts.clear();
         for draft in grader.run_drafts_on_reference(&package).await? {
@@ -105,6 +114,7 @@ impl Class {
             results.drafts.push((name, draft.problem));
         }
 
+        // Discard the stored results if the drafts or the settings of the class have changed.
         let inputs = (&self.state.settings, &package.key, &usable);
         let key = storage::digest(&serde_json::to_vec(&inputs)?);
         if results.key != key {
@@ -112,19 +122,26 @@ impl Class {
             results.uploads.clear();
         }
 
-        let mut pending = self.uploads();
-        pending.retain(|upload| !usable.is_empty() && !results.uploads.contains_key(&upload.key));
+        if usable.is_empty() {
+            return Ok(());
+        }
 
-        let (package, usable) = (&package, &usable);
-        let mut runs =
-            stream::iter(pending)
-                .map(|upload| async move {
-                    (upload, self.compare(upload, grader, package, usable).await)
-                })
-                .buffer_unordered(grader.env.scheduler.jobs() + 1);
-        while let Some((upload, compared)) = runs.next().await {
-            match compared {
-                Ok(comparisons) => results.uploads.extend([(upload.key.clone(), comparisons)]),
+        // Run the drafts on the remaining uploads, several at a time.
+        let mut remaining = self.uploads();
+        remaining.retain(|upload| !results.uploads.contains_key(&upload.key));
+        let mut comparisons = Vec::new();
+        for upload in remaining {
+            let comparison = self.compare(upload, grader, &package, &usable);
+            comparisons.push(async move { (upload, comparison.await) });
+        }
+        let uploads_at_once = grader.env.scheduler.jobs() + 1;
+        let mut runs = stream::iter(comparisons).buffer_unordered(uploads_at_once);
+
+        while let Some((upload, outcome)) = runs.next().await {
+            match outcome {
+                Ok(comparisons) => {
+                    results.uploads.insert(upload.key.clone(), comparisons);
+                }
                 Err(error) => {
                     let name = &upload.name;
                     problems.push(format!("the drafts of {id} failed on `{name}`: {error}"));
@@ -134,7 +151,8 @@ impl Class {
         Ok(())
     }
 
-    /// Runs the drafts `ids` of `package` on one upload.
+    /// Runs the drafts `ids` of `package` on one upload, and returns where the upload differs from
+    /// the reference. The result is empty if the upload lacks the exercise or does not compile.
     async fn compare(
         &self,
         upload: &Upload,
@@ -158,11 +176,12 @@ impl Class {
 
         for check in checks {
             let name = check.id.name().to_owned();
-            match check.verdict {
-                Verdict::NotCompiled | Verdict::NotRun | Verdict::Inconclusive => {}
-                Verdict::Passed => comparisons.extend([(name, None)]),
-                _ => comparisons.extend([(name, Some(difference(check)))]),
-            }
+            let difference = match check.verdict {
+                Verdict::NotCompiled | Verdict::NotRun | Verdict::Inconclusive => continue,
+                Verdict::Passed => None,
+                _ => Some(first_difference(check)),
+            };
+            comparisons.insert(name, difference);
         }
         Ok(comparisons)
     }
@@ -180,16 +199,20 @@ impl Results {
     }
 }
 
-/// Returns the script of a failed check, up to the first call whose answer differs.
-fn difference(check: CheckRecord) -> Difference {
+/// Describes a failed draft by the calls of its counterexample, up to the first call whose answer
+/// differs from the reference's answer.
+fn first_difference(check: CheckRecord) -> Difference {
     let mut difference = Difference {
         calls: Vec::new(),
         expected: String::new(),
         actual: check.detail,
     };
 
-    let steps = check.counterexample.into_iter().flat_map(|it| it.steps);
-    for step in steps {
+    let Some(counterexample) = check.counterexample else {
+        return difference;
+    };
+
+    for step in counterexample.steps {
         difference.calls.push(step.call);
         if let Some(expected) = step.expected {
             difference.expected = expected;
@@ -200,15 +223,19 @@ fn difference(check: CheckRecord) -> Difference {
     difference
 }
 
-fn read(class: &Class) -> Stored {
-    let bytes = storage::read(&class.dir.join(FILE)).ok().flatten();
-    serde_json::from_slice(&bytes.unwrap_or_default()).unwrap_or_default()
+/// Reads the stored results of the drafts. A missing or damaged file counts as empty.
+fn read_results(class: &Class) -> Stored {
+    let Ok(Some(bytes)) = storage::read(&class.dir.join(FILE)) else {
+        return Stored::new();
+    };
+    serde_json::from_slice(&bytes).unwrap_or_default()
 }
 
-/// Returns the drafts of the last run of `cohort`, with their results on the attempts that count.
+/// Returns the drafts for the class page. Each draft counts the students who agree with the
+/// reference, and lists the students who differ. Only the attempt that counts is considered.
 pub(super) fn list(class: &Class, catalog: &Catalog, rows: &[Row<'_>]) -> Vec<Draft> {
     let mut listed = Vec::new();
-    for (id, results) in read(class) {
+    for (id, results) in read_results(class) {
         if !catalog.packages.contains_key(&id) {
             continue;
         }
@@ -230,15 +257,16 @@ pub(super) fn list(class: &Class, catalog: &Catalog, rows: &[Row<'_>]) -> Vec<Dr
     listed
 }
 
-/// Counts the student of `row` in `draft`, if they have an attempt that counts.
+/// Adds the student of `row` to `draft`, as agreeing with the reference, differing from it, or not
+/// compared. A student without an attempt that counts is left out.
 fn add_student(draft: &mut Draft, results: &Results, class: &Class, row: &Row<'_>) {
     let Some(number) = row.attempt else {
         return;
     };
-    let upload = class.state.upload_of(&row.student.attempts[number - 1]);
+    let upload = class.state.upload_of(row.student.attempt(number));
 
     let comparisons = results.uploads.get(&upload.key);
-    match comparisons.and_then(|all| all.get(&draft.name)) {
+    match comparisons.and_then(|by_draft| by_draft.get(&draft.name)) {
         None => draft.uncompared += 1,
         Some(None) => draft.agreeing += 1,
         Some(Some(difference)) => draft.dissenters.push(Dissenter {

@@ -7,7 +7,8 @@ use super::roster::Line;
 use super::{ClassState, CohortError, Roster, Student, StudentId, matching};
 
 impl ClassState {
-    /// Takes students out of the grades, and puts removed ones back. Their uploads are kept.
+    /// Takes the students with the IDs in `remove` out of the grades, and puts the students in
+    /// `reinstate` back. The uploads of a removed student are kept.
     pub fn enrol(&mut self, remove: &[String], reinstate: &[String]) -> Result<(), CohortError> {
         for id in remove {
             self.remove_student(id)?;
@@ -58,7 +59,8 @@ impl ClassState {
         })
     }
 
-    /// Replaces all students with newly matched ones. Those who were removed stay removed.
+    /// Replaces all students with the newly `matched` students. A student who was removed stays
+    /// removed.
     pub(super) fn replace_students(&mut self, matched: Vec<Student>) {
         let removed_ids: BTreeSet<StudentId> =
             self.removed.drain(..).map(|student| student.id).collect();
@@ -73,7 +75,8 @@ impl ClassState {
         }
     }
 
-    /// Returns the roster without the lines that only earlier ones had.
+    /// Returns the roster as it was last given, without the students whom only an earlier roster
+    /// lists.
     pub fn latest_roster(&self) -> Option<Roster> {
         let mut roster = self.roster.clone()?;
         roster
@@ -82,8 +85,8 @@ impl ClassState {
         Some(roster)
     }
 
-    /// Replaces the roster, but keeps the lines of students whom the new one lacks, unless it lists
-    /// them under a new ID.
+    /// Replaces the roster. A student whom the new roster lacks keeps their old line, unless the
+    /// new roster lists that student under a new ID.
     pub(super) fn add_roster(&mut self, mut roster: Roster) {
         let earlier_lines = match self.roster.take() {
             Some(earlier) => earlier.lines,
@@ -121,8 +124,8 @@ impl ClassState {
         self.roster = Some(roster);
     }
 
-    /// Returns whether `newcomer` is the student `old` under a new ID: they have the same email
-    /// address or LMS number, or the newcomer gets all the uploads that were that student's alone.
+    /// Returns whether `newcomer` is the student `old` under a new ID. That is so if both have the
+    /// same email address or LMS number, or if the newcomer gets all uploads of `old`.
     fn is_new_identity(&self, newcomer: &Student, old: &Student) -> bool {
         let has_same_email = is_same_identifier(&old.email, &newcomer.email);
         let has_same_lms_id = old.lms_platform == newcomer.lms_platform
@@ -130,8 +133,8 @@ impl ClassState {
         has_same_email || has_same_lms_id || self.inherits_uploads(newcomer, &old.id)
     }
 
-    /// Returns whether the student `old_id` has uploads, shares none of them, and `newcomer` gets
-    /// them all.
+    /// Returns whether `newcomer` gets all uploads of the student `old_id`. Returns `false` if that
+    /// student has no upload, or shares an upload with a teammate.
     fn inherits_uploads(&self, newcomer: &Student, old_id: &StudentId) -> bool {
         let Some(old) = self.everyone().find(|student| student.id == *old_id) else {
             return false;
@@ -148,7 +151,7 @@ impl ClassState {
         !old.attempts.is_empty()
     }
 
-    /// Files the times that rosters gave for the student `from` under the ID `to`.
+    /// Moves the submission times that rosters gave for the student `from` to the ID `to`.
     fn move_roster_times(&mut self, from: &StudentId, to: &StudentId) {
         for upload in &mut self.uploads {
             if let Some(time) = upload.roster_times.remove(from) {
@@ -169,7 +172,8 @@ fn has_upload(student: &Student, upload: usize) -> bool {
         .any(|attempt| attempt.upload == upload)
 }
 
-/// An empty identifier is unknown, and so equals no other.
+/// Compares two identifiers without regard to case. An empty identifier is unknown, and equals
+/// nothing.
 fn is_same_identifier(a: &str, b: &str) -> bool {
     !a.is_empty() && a.eq_ignore_ascii_case(b)
 }

@@ -1,7 +1,10 @@
 //! Files that carry marks and feedback back into Moodle and Canvas.
 //!
-//! Both platforms identify rows and columns by their own numbers, so the instructor's downloaded
-//! sheet is filled in rather than a new one written.
+//! Both platforms identify rows and columns by their own numbers. An export therefore fills in a
+//! sheet that the instructor has downloaded, and does not write a new sheet.
+//!
+//! In this module, a *mark* is our result and a *grade* is the number in the LMS. A *row* is a
+//! student in our `grades.csv`, and a *line* is a student in the sheet of the LMS.
 
 mod canvas;
 mod disputes;
@@ -13,7 +16,9 @@ mod recipients;
 #[cfg(test)]
 pub(super) mod tests;
 
-use super::{Attention, Row};
+use std::path::Path;
+
+use super::{Attention, CohortError, Row};
 
 pub use super::ledger::write_export as write;
 pub use canvas::{Gradebook, GradebookError};
@@ -41,7 +46,8 @@ pub enum Withheld {
     Overwrite,
 }
 
-/// The sheets that a run fills in, for finding conflicts before its outputs are written.
+/// The sheets of the LMS that a run will fill in. They are compared with the marks before the
+/// outputs are written, so that the outputs can list the conflicts.
 #[derive(Debug, Clone)]
 pub struct Review {
     /// Moodle's worksheet, if one is given.
@@ -53,7 +59,8 @@ pub struct Review {
 }
 
 impl Review {
-    /// Returns a remark for each of `rows`, by index, whose mark the LMS keeps out.
+    /// Returns a remark for each student whose mark conflicts with the LMS and is not exported.
+    /// Each remark comes with the index of the student in `rows`.
     pub(super) fn remarks(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
         let mut remarks = Vec::new();
         if let Some(worksheet) = &self.worksheet {
@@ -66,6 +73,31 @@ impl Review {
     }
 }
 
+/// Reads the disputes that earlier exports of the class in `dir` have recorded.
+///
+/// If `review` has a new sheet from an LMS, the old disputes with that LMS are left out, because
+/// the new sheet shows the current grades.
+pub(super) fn read_disputes(
+    dir: &Path,
+    review: Option<&Review>,
+) -> Result<Vec<Dispute>, CohortError> {
+    let mut files = Vec::new();
+    if review.is_none_or(|review| review.worksheet.is_none()) {
+        files.push(WORKSHEET);
+    }
+    if review.is_none_or(|review| review.gradebook.is_none()) {
+        files.push(GRADEBOOK);
+    }
+
+    let mut disputes = Vec::new();
+    for file in files {
+        if let Some(history) = History::read(dir, file)? {
+            disputes.extend(history.into_disputes());
+        }
+    }
+    Ok(disputes)
+}
+
 /// A sheet that is ready to upload.
 #[derive(Debug)]
 pub struct Filled {
@@ -73,11 +105,11 @@ pub struct Filled {
     pub csv: Vec<u8>,
     /// The number of grades entered.
     pub grades: usize,
-    /// The number of marks that the LMS has already.
+    /// The number of marks that are not entered, because the LMS already has that grade.
     pub unchanged: usize,
-    /// The history with this export, to be saved before the file.
+    /// The history of exports, including this export. Save the history before writing `csv`.
     pub history: History,
-    /// Students that need the instructor's attention.
+    /// A line of text for each student who needs the instructor's attention.
     pub warnings: Vec<String>,
     /// Instructions for the import.
     pub advice: Vec<&'static str>,

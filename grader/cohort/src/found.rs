@@ -5,41 +5,44 @@ use serde::{Deserialize, Serialize};
 
 use crate::Attention;
 
-/// An upload that has not been read yet.
+/// The description of an upload that its download gives. The files are not read yet.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Found {
-    /// The layout of its download.
+    /// The platform that the download is from.
     pub platform: Platform,
-    /// Orders the attempts in one upload, or is 0 if they have no order. For Canvas it follows from
-    /// file IDs, and also orders attempts of different uploads and downloads.
+    /// A number that orders the attempts within one upload, or 0 if they have no known order. For
+    /// Canvas, the number follows from file IDs, and also orders attempts of different uploads and
+    /// downloads.
     pub sequence: u64,
-    /// The files or folders that set this attempt apart from those others.
+    /// The names of the files or folders that tell this attempt from the other attempts in the same
+    /// upload. Empty if the upload has only one attempt.
     pub version: String,
     /// The times of the authors' other attempts that the platform lists, but whose files the
     /// download lacks.
     pub unexported: Vec<Timestamp>,
     /// Remarks for the instructor.
     pub notes: Vec<Attention>,
-    /// Its name in the input.
+    /// The name of the upload in the download.
     pub name: String,
-    /// Never empty.
+    /// The students or the team who handed in the upload. Never empty.
     pub authors: Vec<Author>,
     /// The submission time, if the download gives one.
     pub submitted_at: Option<Timestamp>,
     /// Whether the LMS flags the upload as late.
     pub late: bool,
-    /// A digest of all its code, graded or not, when it was first read. Empty if that is not known.
+    /// A digest of all code in the upload, including exercises that are not graded, from when the
+    /// upload was first read. Empty if the digest is not known.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub fingerprint: String,
-    /// The entries of the input that it consists of.
+    /// The files and folders of the download that make up the upload.
     #[serde(skip)]
     pub(crate) parts: Vec<Part>,
 }
 
 impl Found {
-    /// Returns whether this is an entry of Moodle's blind marking, and `other` that of the same
-    /// participant once their name is revealed, or the other way round.
+    /// Returns whether both uploads are by the same Moodle participant, and only one of them hides
+    /// the name. This happens when a teacher reveals the identities after blind marking.
     pub(crate) fn is_revealed_as(&self, other: &Self) -> bool {
         let ([own], [theirs]) = (&self.authors[..], &other.authors[..]) else {
             return false;
@@ -55,15 +58,16 @@ impl Found {
     }
 }
 
-/// An entry of the input.
+/// A file or folder at the top level of a download.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Part {
+    /// The name of the file or folder in the download.
     pub entry: String,
-    /// The name that it was uploaded under. A folder has none.
+    /// The name under which the student uploaded the file. Empty for a folder.
     pub file: String,
     /// Canvas's number of the file, which grows with time.
     pub file_id: Option<u64>,
-    /// Whether Canvas flags it as late.
+    /// Whether Canvas flags the file as late.
     pub late: bool,
 }
 
@@ -73,7 +77,7 @@ pub(crate) struct Part {
 pub struct Author {
     /// The name of the person, the team or the folder.
     pub name: String,
-    /// The platform's number.
+    /// The number that the platform gives the author.
     pub lms_id: String,
     /// The email address.
     pub email: String,
@@ -83,12 +87,14 @@ pub struct Author {
 }
 
 impl Author {
-    /// With blind marking, Moodle calls everybody `Participant`.
+    /// Returns whether Moodle's blind marking hides the name. Moodle then calls everybody
+    /// `Participant`.
     pub(crate) fn is_anonymous(&self) -> bool {
         self.name == "Participant"
     }
 
-    /// Compares by address if both have one, because students can edit their names and numbers.
+    /// Returns whether `other` is the same author. Email addresses decide if both authors have one,
+    /// because students can edit their names and numbers.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         if self.email.is_empty() || other.email.is_empty() {
             return self.name == other.name && self.lms_id == other.lms_id;

@@ -51,12 +51,14 @@ pub fn safe_cell(text: &str) -> String {
     cell
 }
 
-/// Returns an empty table. Excel needs its byte order mark to read UTF-8.
+/// Returns a writer for a CSV file. The file starts with a byte order mark, which Excel needs to
+/// read UTF-8.
 pub(super) fn writer() -> csv::Writer<Vec<u8>> {
     csv::Writer::from_writer(Vec::from("\u{feff}"))
 }
 
-/// Returns the cells `attention` and `notes`.
+/// Returns two cells for the student: `attention`, with the kinds of attention, and `notes`, with
+/// their texts.
 pub(super) fn attention_cells(row: &Row<'_>) -> [String; 2] {
     let mut concerns = Vec::new();
     let mut notes = Vec::new();
@@ -70,7 +72,8 @@ pub(super) fn attention_cells(row: &Row<'_>) -> [String; 2] {
 
 /// Returns the contents of `grades.csv`, with a column for each of `exercises` and times in `zone`.
 ///
-/// While hand marks are awaited, a last column has the automatic parts. The others never move.
+/// While hand marks are awaited, the column `automatic_part` is added. It comes last, so that the
+/// other columns keep their positions.
 pub(super) fn render(
     rows: &[Row<'_>],
     exercises: &[ExerciseId],

@@ -45,17 +45,18 @@ pub enum DownloadError {
 /// The uploads of a class.
 pub struct Input {
     pub(super) platform: Platform,
-    /// Sorted by name.
+    /// The uploads, sorted by name.
     pub(super) uploads: Vec<Found>,
-    /// Entries that are no uploads.
+    /// The names of the files and folders that belong to no upload.
     pub(super) ignored: Vec<String>,
-    /// Classroom 50's `scores.csv`, which lists the whole class.
+    /// The text of Classroom 50's `scores.csv`, which lists the whole class.
     scores: Option<String>,
     tree: Tree,
 }
 
 impl Author {
-    /// Returns a student with this identity and no ID yet.
+    /// Returns a student with the name, address and number of this author. The student has no ID
+    /// yet.
     pub(super) fn to_student(&self, platform: Platform) -> Student {
         // Gradescope's number is the university's, which other lists may have too.
         let is_student_number = platform == Platform::Gradescope && !self.lms_id.is_empty();
@@ -115,12 +116,13 @@ impl From<LoadError> for UploadError {
 }
 
 impl Input {
-    /// Returns the layout of the input.
+    /// Returns the platform that the download is from.
     pub fn platform(&self) -> Platform {
         self.platform
     }
 
-    /// Returns the students whom the download itself lists, including those without an upload.
+    /// Returns the roster that comes with the download, which also lists students without an
+    /// upload. Only Classroom 50 has such a roster.
     pub fn roster(&self) -> Result<Option<Roster>, CohortError> {
         let Some(scores) = &self.scores else {
             return Ok(None);
@@ -131,11 +133,14 @@ impl Input {
         Ok(Some(roster))
     }
 
-    /// Loads the attempts in one upload, oldest first. There is at least one.
+    /// Loads the attempts in one upload, oldest first. There is at least one attempt.
+    ///
+    /// `exercises` are the exercises to read. `known` lists all exercises of the course.
     ///
     /// # Errors
     ///
-    /// Fails only if the host does. Other errors are returned with the upload that they concern.
+    /// Fails only if the disk is full. Any other error is returned with the attempt that it
+    /// concerns.
     pub(super) fn load(
         &self,
         found: &Found,
@@ -156,7 +161,8 @@ impl Input {
         Ok(loaded)
     }
 
-    /// Extracts the parts of an upload, sets its fingerprint, and reads each version of the work.
+    /// Extracts the files of an upload, stores their fingerprint in `found`, and reads each version
+    /// of the work that the files hold.
     fn read_versions(
         &self,
         found: &mut Found,
@@ -175,7 +181,8 @@ impl Input {
         Ok(versions)
     }
 
-    /// Returns a number that grows with the time of uploading, for each file that has one.
+    /// Returns the order in which the files of an upload were handed in: for each file name, a
+    /// number that is larger for later files. Files whose order is unknown are left out.
     fn file_order(&self, found: &Found) -> BTreeMap<String, u64> {
         if found.platform == Platform::Moodle {
             return self.tree.upload_times(&found.parts);

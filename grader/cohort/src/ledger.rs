@@ -10,11 +10,14 @@ use serde::{Deserialize, Serialize};
 
 use super::storage::{self, Durability, Format};
 
+/// The ledger of the outputs that every run writes.
 const LEDGER: &str = ".outputs.json";
-/// The ledger of the files that only some runs write, and that the others leave alone.
+/// The ledger of the exports. Only some runs write an export, and the other runs leave the export
+/// alone.
 const EXPORTS: &str = ".exports.json";
 
-/// The digests of the outputs, by relative path. A file without a digest was being replaced.
+/// A list of the files that moulinette wrote: the digest of each file, by its relative path. A file
+/// has no digest while it is being replaced.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Ledger {
     format: Format,
@@ -28,12 +31,14 @@ pub(super) struct Writer {
     existing: BTreeMap<String, String>,
     written: Mutex<Ledger>,
     durability: Durability,
-    /// The files that the instructor had written or edited, each with the path of its copy.
+    /// The files that the instructor had written or edited, as pairs of the file's path and the
+    /// path of its copy.
     pub kept: Vec<(String, String)>,
 }
 
 impl Ledger {
-    /// Reads the ledger of the class in `dir`. Without a readable one, no file counts as ours.
+    /// Reads the ledger of the class in `dir`. If the ledger is missing or damaged, no file counts
+    /// as written by moulinette.
     pub fn read(dir: &Path) -> Self {
         Self::read_file(&dir.join(LEDGER))
     }
@@ -45,7 +50,7 @@ impl Ledger {
         serde_json::from_slice(&bytes).unwrap_or_default()
     }
 
-    /// Returns whether moulinette wrote the file, which now has this digest.
+    /// Returns whether `file`, whose contents now have this `digest`, is as moulinette wrote it.
     pub(crate) fn is_ours(&self, file: &str, digest: &str) -> bool {
         match self.files.get(file) {
             Some(Some(written)) => written == digest,
@@ -60,8 +65,8 @@ impl Ledger {
     }
 }
 
-/// Replaces an export in `dir`. If the instructor had written or edited that file, keeps a copy and
-/// returns a message that names it.
+/// Replaces the export `file` in `dir`. If the instructor had written or edited that file, keeps a
+/// copy and returns a message that says where the copy is.
 pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<String>> {
     let mut ledger = Ledger::read_file(&dir.join(EXPORTS));
 
@@ -82,7 +87,8 @@ pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<S
     Ok(message)
 }
 
-/// Returns the contents of an export in `dir`, if it is as moulinette wrote it.
+/// Returns the contents of the export `file` in `dir`, or `None` if the file is missing or was
+/// edited.
 pub(super) fn read_export(dir: &Path, file: &str) -> io::Result<Option<Vec<u8>>> {
     let ledger = Ledger::read_file(&dir.join(EXPORTS));
     let bytes = storage::read(&dir.join(file))?;
@@ -149,8 +155,8 @@ impl Writer {
         })
     }
 
-    /// Stops waiting for each file to reach the disk. After a power cut, the next run takes a
-    /// damaged file for an edited one, and so replaces it too.
+    /// Returns a writer that does not wait for each file to reach the disk. If a power cut damages
+    /// a file, the next run takes the file for an edited output, and replaces it.
     pub(crate) fn without_sync(self) -> Self {
         Self {
             durability: Durability::Unsynced,
@@ -170,7 +176,8 @@ impl Writer {
         Ok(())
     }
 
-    /// Removes the earlier outputs that were not written again, and those that a kill cut short.
+    /// Removes the outputs of earlier runs that were not written again, and the temporary files
+    /// that a killed run left behind. Then saves the ledger.
     pub fn finish(self) -> io::Result<()> {
         let written = self
             .written

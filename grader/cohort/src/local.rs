@@ -15,18 +15,19 @@ use moulinette_engine::grade::{Grader, Request};
 use moulinette_host::signals;
 use moulinette_model::run_results::RunResults;
 
-/// Some exercises only sleep or wait for an identical one, so more are started than there are job
-/// slots.
+/// The number of extra exercises that are started for each job slot. Some exercises only sleep, or
+/// wait for an identical exercise of another student, and would leave a CPU idle.
 const SPARE_EXERCISES_PER_JOB: usize = 8;
 
-/// The usefulness of stored results. Results are never replaced by less useful ones.
+/// How complete the stored results of an upload are, from worst to best. Results are never replaced
+/// by less complete results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Completion {
     /// The stored results cannot be read.
     Damaged,
     /// Nothing is stored.
     Missing,
-    /// There is a reason instead of a mark.
+    /// The host or the grader failed, so the upload has no mark.
     Failed,
     /// There is a mark, but a check was inconclusive.
     Provisional,
@@ -60,8 +61,8 @@ impl FromStr for Partition {
 }
 
 impl Partition {
-    /// Returns whether `upload` is in this part. That depends only on the upload's digest, so a
-    /// late upload moves no other to a different part.
+    /// Returns whether `upload` is in this part. The part depends only on the upload's digest, so
+    /// adding a late upload moves no other upload to a different part.
     pub fn contains(self, upload: &Upload) -> bool {
         let prefix = upload.key.get(..8).unwrap_or_default();
         let hash = u32::from_str_radix(prefix, 16).unwrap_or(0);
@@ -90,7 +91,8 @@ impl Record {
 }
 
 impl Class {
-    /// Returns the uploads of all attempts, whether or not they count. Identical ones appear once.
+    /// Returns the uploads of all attempts, whether or not the attempts count. Uploads with
+    /// identical contents appear once.
     pub fn uploads(&self) -> Vec<&Upload> {
         let mut uploads = Vec::new();
         let mut seen_keys = BTreeSet::new();
@@ -106,7 +108,7 @@ impl Class {
         uploads
     }
 
-    /// Reads the results of `upload` and classifies them.
+    /// Reads the stored results of `upload`, and returns how complete they are.
     pub fn completion(&self, upload: &Upload) -> Completion {
         match self.record(upload) {
             Ok(Some(record)) => record.completion(),
@@ -115,41 +117,58 @@ impl Class {
         }
     }
 
-    /// Makes all attempts of the students with these `ids` need grading again. Their present
-    /// results stay, for the history.
+    /// Makes the next grading run all attempts of the students with these `ids` again. The old
+    /// results are not deleted, because earlier states of the class still use them.
     pub fn discard_results(&mut self, ids: &[String]) -> Result<(), CohortError> {
-        let state = &self.state;
-        let mut uploads = Vec::new();
-        for id in ids {
-            let student = &state.students[state.position(id, "--regrade")?];
-            if student.attempts.is_empty() {
-                let id = student.id.clone();
-                return Err(ClassError::NothingToRegrade { id }.into());
-            }
-            for attempt in &student.attempts {
-                uploads.push(state.upload_of(attempt).clone());
-            }
-        }
-
-        // The name of an upload's results includes its count in `regrades`, so raising the count
-        // makes the results missing without deleting them. Raise it until both of these hold:
-        // - No results are stored under the name.
-        // - The upload has a count (`is_regraded`), which makes grading bypass the cache.
-        for upload in uploads {
-            while self.completion(&upload) != Completion::Missing || !self.is_regraded(&upload) {
-                let regrade_count = self.state.regrades.entry(upload.key.clone()).or_default();
-                *regrade_count += 1;
-            }
+        for upload in self.uploads_to_regrade(ids)? {
+            self.start_new_grading(&upload);
         }
         Ok(())
     }
 
-    /// Returns whether the results of `upload` were discarded, so that it must bypass the cache.
+    /// Returns the uploads of the students with these `ids`. Fails if a student is unknown or has
+    /// no upload.
+    fn uploads_to_regrade(&self, ids: &[String]) -> Result<Vec<Upload>, ClassError> {
+        let mut uploads = Vec::new();
+        for id in ids {
+            let position = self.state.position(id, "--regrade")?;
+            let student = &self.state.students[position];
+            if student.attempts.is_empty() {
+                let id = student.id.clone();
+                return Err(ClassError::NothingToRegrade { id });
+            }
+
+            for attempt in &student.attempts {
+                uploads.push(self.state.upload_of(attempt).clone());
+            }
+        }
+        Ok(uploads)
+    }
+
+    /// Gives `upload` a grading number under which no results are stored yet.
+    ///
+    /// The gradings of an upload are numbered, and the number is part of the name of the results'
+    /// file. With an unused number, the upload counts as not graded.
+    fn start_new_grading(&mut self, upload: &Upload) {
+        // The first grading has the number 0 and may use the cache, so a regrade starts at 1.
+        let mut number = self.state.regrades.get(&upload.key).copied().unwrap_or(1);
+        loop {
+            self.state.regrades.insert(upload.key.clone(), number);
+            if self.completion(upload) == Completion::Missing {
+                return;
+            }
+            number += 1;
+        }
+    }
+
+    /// Returns whether the instructor has asked to grade `upload` again. Its grading must then
+    /// bypass the cache.
     pub fn is_regraded(&self, upload: &Upload) -> bool {
         self.state.regrades.contains_key(&upload.key)
     }
 
-    /// Stores `record`, unless final or more complete results exist. Keeps a copy of damaged ones.
+    /// Stores `record` as the results of `upload`, unless the stored results are final or more
+    /// complete. If the stored results are damaged, keeps a copy of them first.
     pub(super) fn improve(&self, upload: &Upload, record: &Record) -> io::Result<()> {
         let stored = self.completion(upload);
         if stored == Completion::Damaged {
@@ -161,11 +180,13 @@ impl Class {
         Ok(())
     }
 
-    /// Grades `uploads`, stores each result at once, and reports the number finished to `progress`.
+    /// Grades `uploads`, and stores the results of each upload as soon as it is finished. Calls
+    /// `progress` with the number of finished uploads.
     ///
     /// # Errors
     ///
-    /// Fails only if a result cannot be stored. Other failures are recorded for their upload.
+    /// Fails if results cannot be stored, or on a signal. Any other failure is recorded as the
+    /// result of its upload.
     pub async fn grade(
         &self,
         uploads: &[&Upload],

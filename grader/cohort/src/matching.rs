@@ -29,7 +29,7 @@ use unlisted::UnlistedAuthors;
 /// The value of the `upload` column that says that no upload is the student's.
 const NO_UPLOAD: &str = "none";
 
-/// One author of an upload, with the lines of the roster that they fit.
+/// One author of an upload, with the lines of the roster that fit the author.
 struct Authorship<'a> {
     /// The index of the upload.
     upload: usize,
@@ -37,9 +37,10 @@ struct Authorship<'a> {
     decision: Decision,
 }
 
-/// Returns the students of the roster and the authors of all other uploads, sorted by ID.
+/// Returns the students of the class, sorted by ID, each with their uploads as attempts. These are
+/// the students of the roster, and the authors of all uploads that no student of the roster gets.
 ///
-/// `uploads` are in order of arrival. Appending to them changes nobody's ID.
+/// `uploads` are in order of arrival. Appending an upload changes nobody's ID.
 pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Student> {
     let lines: &[Line] = match roster {
         Some(roster) => &roster.lines,
@@ -153,16 +154,18 @@ fn match_authors<'a>(uploads: &'a [Upload], candidates: &[Candidate<'_>]) -> Vec
     authorships
 }
 
-/// A student has no line that is certainly theirs.
+/// The failure to find a student's line in another list of the class.
 pub(super) struct NoCertainLine {
     pub doubt: Doubt,
-    /// The indices of the lines that might be theirs.
+    /// The indices of the lines that might be the student's.
     pub possible_lines: Vec<usize>,
 }
 
 /// Finds the indices of each student's lines in another list of the class, such as an LMS's sheet.
+/// The result has an element for each of `students`.
 ///
-/// A student has several lines only if they stand for a team's upload.
+/// A student has several lines only if the student stands for a whole team, as happens without a
+/// roster.
 pub(super) fn find_lines(
     students: &[&Student],
     lines: &[Line],
@@ -182,8 +185,8 @@ pub(super) fn find_lines(
     matches
 }
 
-/// A student who is known only as the sole author of an upload is matched as that author, since
-/// the name may be a team's.
+/// Returns the identity by which `student` is sought in another list. A student who is known only
+/// from an upload is matched as the upload's author, because that name may be a team's.
 fn claim_of(student: &Student) -> Claim<'_> {
     if !student.on_roster
         && let Some(upload) = &student.upload

@@ -49,7 +49,7 @@ pub(crate) const DEFAULT_GROUP: &[&str] = &["Default group", "Groupe par défaut
 
 /// A unit in which Moodle writes delays.
 struct Unit {
-    /// Its names, without a final `s` or `.`.
+    /// The names of the unit, without a final `s` or `.`.
     names: &'static [&'static str],
     seconds: i64,
 }
@@ -83,7 +83,7 @@ const UNITS: [Unit; 5] = [
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Stage {
-    /// The worksheet has no status, or one in other words.
+    /// The worksheet has no status, or a status whose wording is not known.
     #[default]
     Unknown,
     Missing,
@@ -93,7 +93,7 @@ pub enum Stage {
     Reopened,
 }
 
-/// The facts in one line of a worksheet.
+/// The state of one student's submission, as a worksheet shows it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Status {
@@ -104,7 +104,8 @@ pub struct Status {
     pub due: Option<Timestamp>,
     /// The end of an extension.
     pub extension: Option<Timestamp>,
-    /// The least and the greatest delay that Moodle's rounded text stands for, if the work is late.
+    /// If the work is late, the least and the greatest delay that Moodle's rounded text can stand
+    /// for.
     pub late: Option<(SignedDuration, SignedDuration)>,
 }
 
@@ -121,8 +122,8 @@ pub struct UnreadableStatus {
 impl Status {
     /// Parses a `Status` cell, such as `Submitted for grading - 2 days 3 hours late -  - `.
     ///
-    /// Its first part gives the stage. Other parts are skipped unless they give an extension,
-    /// whose end is in `zone`, or a delay.
+    /// The first part of the cell gives the stage. The other parts are skipped unless they give a
+    /// delay or an extension. The end of an extension is read in `zone`.
     pub fn parse(text: &str, zone: &TimeZone) -> Result<Self, UnreadableStatus> {
         let mut status = Self::default();
         for (index, part) in text.split(" -").enumerate() {

@@ -62,7 +62,7 @@ pub(super) fn publish<'a>(
     )?;
 
     let mut conflicts = export.map(|it| it.remarks(&rows)).unwrap_or_default();
-    for dispute in export::Dispute::recall(&class.dir, export)? {
+    for dispute in export::read_disputes(&class.dir, export)? {
         conflicts.extend(dispute.review(&rows));
     }
     conflicts.sort();

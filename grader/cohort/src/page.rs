@@ -47,8 +47,8 @@ fn list_attempt(scorer: &Scorer<'_>, attempt: &Attempt) -> class::Attempt {
     }
 }
 
-/// Returns the text of `index.html`. If there is no similarity report, also writes a page in its
-/// place.
+/// Returns the HTML of the class page. The page links to the similarity report, so this also writes
+/// a placeholder if there is no such report yet.
 pub(super) fn render(
     class: &Class,
     mut page: ClassPage,

@@ -72,7 +72,8 @@ fn on_roster(state: &ClassState) -> impl Iterator<Item = &Student> {
     state.everyone().filter(|student| student.on_roster)
 }
 
-/// Returns whether the email addresses or the names agree, or `None` if neither is known for both.
+/// Returns whether two students have the same email address or the same name. Returns `None` if
+/// neither the addresses nor the names can be compared, because one of each is empty.
 pub(super) fn is_same_person(a: &Student, b: &Student) -> Option<bool> {
     match (
         compare_known(&a.email, &b.email),

@@ -21,7 +21,7 @@ pub enum SheetError {
     Csv(#[from] csv::Error),
 }
 
-/// The cells that a line may have beyond the last heading.
+/// The cells that a line is allowed to have beyond the last heading.
 #[derive(Clone, Copy)]
 enum ExtraCells {
     Any,
@@ -59,7 +59,8 @@ impl Sheet {
         Self::read(text, ExtraCells::Blank)
     }
 
-    /// Like [`Sheet::parse`], but lists the lines with too many cells instead of failing.
+    /// Like [`Sheet::parse`], but a line with too many cells is no error. Such lines are listed in
+    /// `cut_lines`.
     pub(crate) fn parse_leniently(bytes: &[u8]) -> Result<Self, SheetError> {
         let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
         Self::read(text, ExtraCells::Any)
@@ -81,9 +82,9 @@ impl Sheet {
     }
 
     /// Splits `text` into a header and lines. Each line gets as many cells as the header: a short
-    /// one is padded with empty cells, and a long one is cut.
+    /// line is padded with empty cells, and a long line is cut.
     ///
-    /// Fails if a cell would be cut whose text `extra_cells` does not allow.
+    /// Fails if a line has a cell beyond the last heading that `extra_cells` does not allow.
     fn read(text: &str, extra_cells: ExtraCells) -> Result<Self, SheetError> {
         let delimiter = detect_delimiter(text);
         // The reader's line numbers are off by one after `\r\n`.
@@ -157,7 +158,7 @@ impl Sheet {
         }
     }
 
-    /// Writes the table in its original dialect.
+    /// Returns the table as CSV, with the delimiter and the byte order mark of the original file.
     pub fn render(&self) -> io::Result<Vec<u8>> {
         let mut bytes = Vec::new();
         if self.has_bom {

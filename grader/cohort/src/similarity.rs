@@ -67,7 +67,8 @@ struct Compared {
 }
 
 impl Compared {
-    /// Returns the authors of each document that has several and is more than the starter code.
+    /// Returns each group of authors who handed in identical sources. Sources that are little more
+    /// than the starter code are left out.
     fn identical(&self) -> Vec<&[Author]> {
         let mut groups = Vec::new();
         for (number, authors) in self.corpus.authors.iter().enumerate() {

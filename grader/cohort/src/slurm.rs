@@ -17,16 +17,16 @@ use moulinette_host::signals;
 /// The keys of the uploads that each task of the current array grades.
 const TASKS: &str = "slurm/tasks.json";
 const SCRIPT: &str = "slurm/task.sh";
-/// The command arrives as arguments, so nothing needs quoting.
+/// The script that each task runs. The command arrives as arguments, so nothing needs quoting.
 const SCRIPT_TEXT: &str =
     "#!/bin/sh\nexec \"$@\" --task \"$SLURM_ARRAY_TASK_ID\" --jobs \"${SLURM_CPUS_PER_TASK:-1}\"\n";
 
-/// Resubmission stops after this many arrays in a row without a new mark.
+/// The number of job arrays in a row that may bring no new mark before grading gives up.
 const MAX_FRUITLESS_ARRAYS: u32 = 2;
 /// The time for which the controller may be unreachable, as during a restart.
 const MAX_OUTAGE: Duration = Duration::from_secs(300);
 
-/// The way in which arrays are submitted.
+/// The settings for grading with Slurm's job arrays.
 pub struct Slurm<'a> {
     /// The program and arguments of a task, to which `--task` and `--jobs` are appended.
     pub command: Vec<OsString>,
@@ -68,7 +68,7 @@ struct Job<'a> {
     uploads: &'a [&'a Upload],
     /// The class directory as an absolute path, for the compute nodes.
     dir: PathBuf,
-    /// The name of all its arrays.
+    /// The job name that all arrays for this class share.
     name: String,
 }
 
@@ -215,7 +215,7 @@ impl Job<'_> {
 }
 
 impl Class {
-    /// Returns the uploads of one task of the current array.
+    /// Returns the uploads that one task of the current job array has to grade.
     pub fn task_uploads(&self, task: usize) -> io::Result<Vec<&Upload>> {
         let json = fs::read(self.dir.join(TASKS))?;
         let keys_by_task: Vec<Vec<String>> = serde_json::from_slice(&json)?;

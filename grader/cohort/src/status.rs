@@ -32,14 +32,11 @@ pub enum Status {
 }
 
 impl Status {
-    /// Returns whether a run ends with an error because of `student`, who has this status.
+    /// Returns whether `student`, who has this status, has handed in work that got no mark because
+    /// of an unsolved problem. Such a *gap* makes a run end with an error.
     pub(super) fn is_gap_for(self, student: &Student) -> bool {
         let is_unresolved = matches!(self, Self::Pending | Self::Failed | Self::Conflict);
-        let has_failed_upload = student
-            .attention
-            .iter()
-            .any(|item| item.concern == Concern::Failed);
-        is_unresolved || has_failed_upload
+        is_unresolved || student.has_concern(Concern::Failed)
     }
 
     /// Returns whether a student with this status has a mark.

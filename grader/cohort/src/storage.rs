@@ -22,7 +22,8 @@ const SHARED_FOLDER: u32 = 0o2070;
 /// The mode of the files in such a folder.
 const SHARED_FILE: u32 = 0o660;
 
-/// The version of the class directory's format. Each stored file has it, and readers refuse others.
+/// The version of the class directory's format. Each stored file names its version, and a file with
+/// another version is refused.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Format {
     /// Version 2.
@@ -45,7 +46,8 @@ pub(super) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     replace(path, bytes, Durability::Synced)
 }
 
-/// Like [`write()`], but need not wait for the disk.
+/// Replaces a file atomically, creating its folders. `durability` says whether to wait for the
+/// disk.
 pub(super) fn replace(path: &Path, bytes: &[u8], durability: Durability) -> io::Result<()> {
     write_and_rename(path, bytes, durability).map_err(|error| {
         let message = format!("cannot write `{}`: {error}", path.display());
@@ -86,8 +88,8 @@ pub(super) fn remove(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Copies the file `relative` of the class in `dir` to a free place below `kept/`, which it
-/// returns.
+/// Copies a file of the class in `dir` into a numbered folder below `kept/`, without overwriting an
+/// earlier copy. Returns the path of the copy. Both paths are relative to `dir`.
 pub(super) fn keep_copy(dir: &Path, relative: &str) -> io::Result<String> {
     let bytes = fs::read(dir.join(relative))?;
     let mut number = 1;
@@ -102,7 +104,7 @@ pub(super) fn keep_copy(dir: &Path, relative: &str) -> io::Result<String> {
     }
 }
 
-/// Reads a file. Only a file that does not exist gives `None`.
+/// Reads a file. Returns `None` if the file does not exist.
 pub(super) fn read(path: &Path) -> io::Result<Option<Vec<u8>>> {
     match fs::read(path) {
         Ok(bytes) => Ok(Some(bytes)),
@@ -137,7 +139,8 @@ pub(super) fn read_json<T: DeserializeOwned>(
     }
 }
 
-/// Names the format of a file that is well-formed JSON, but was not written in our [`Format`].
+/// Returns the name of the file's format, if the file is well-formed JSON and does not have our
+/// [`Format`].
 fn foreign_format(bytes: &[u8]) -> Option<String> {
     #[derive(Deserialize)]
     struct Header {
@@ -157,8 +160,8 @@ pub(super) fn digest(bytes: &[u8]) -> String {
     blake3::hash(bytes).to_hex()[..32].to_owned()
 }
 
-/// Creates `folder` and its missing ancestors, one at a time, so that each new name is made
-/// durable.
+/// Creates `folder` and its missing ancestors, and syncs each new name to disk. A new folder inside
+/// a shared folder is shared too.
 pub(super) fn create_folder(folder: &Path) -> io::Result<()> {
     if folder.is_dir() {
         return Ok(());
@@ -184,7 +187,7 @@ pub(super) fn create_folder(folder: &Path) -> io::Result<()> {
     sync_folder(parent)
 }
 
-/// Lets the group of `folder` read and write its `file`, if they share that folder.
+/// Lets the group read and write `file`, if the file's `folder` is shared with the group.
 pub(super) fn share_file(file: &File, folder: &Path) -> io::Result<()> {
     if !is_shared(folder) {
         return Ok(());
@@ -192,13 +195,15 @@ pub(super) fn share_file(file: &File, folder: &Path) -> io::Result<()> {
     ignore_refusal(file.set_permissions(Permissions::from_mode(SHARED_FILE)))
 }
 
-/// A umask alone never sets all these bits, so a class is private unless somebody shares it.
+/// Returns whether somebody has shared `folder` with its group. A umask alone never sets all bits
+/// of [`SHARED_FOLDER`], so a class is private by default.
 fn is_shared(folder: &Path) -> bool {
     let metadata = folder.metadata();
     metadata.is_ok_and(|it| it.mode() & SHARED_FOLDER == SHARED_FOLDER)
 }
 
-/// Only its owner can change the mode of a file, and some network file systems let nobody.
+/// Ignores a refusal to change the mode of a file. Only the owner may change the mode, and some
+/// network file systems allow nobody.
 fn ignore_refusal(result: io::Result<()>) -> io::Result<()> {
     use io::ErrorKind::{PermissionDenied, Unsupported};
 
@@ -208,7 +213,8 @@ fn ignore_refusal(result: io::Result<()>) -> io::Result<()> {
     }
 }
 
-/// Makes new names durable. Some network file systems cannot sync a folder.
+/// Waits until the names in `folder` are on disk. Does nothing on a network file system that cannot
+/// sync a folder.
 fn sync_folder(folder: &Path) -> io::Result<()> {
     use io::ErrorKind::{InvalidInput, Unsupported};
 

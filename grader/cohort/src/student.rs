@@ -6,7 +6,7 @@ use jiff::{Span, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::work::{self, Work};
-use super::{Attention, Found, Platform};
+use super::{Attention, Concern, Found, Platform};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
 
@@ -100,6 +100,11 @@ impl Student {
         } else {
             format!("{} ({})", self.name, self.id)
         }
+    }
+
+    /// Returns whether matching found a problem of this kind for the student.
+    pub(crate) fn has_concern(&self, concern: Concern) -> bool {
+        self.attention.iter().any(|item| item.concern == concern)
     }
 
     /// Returns the path of the instructor's scorecard, relative to the class directory.

@@ -48,7 +48,8 @@ pub(super) fn parse_instant(text: &str) -> Option<Timestamp> {
     format!("{time}{offset}").parse().ok()
 }
 
-/// Parses a time with an offset, or one in `zone`. A date alone means the end of that day.
+/// Parses a time from a roster. A time without an offset is read in `zone`, and a date alone means
+/// the end of that day.
 pub(super) fn parse(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     if let Some(instant) = parse_instant(text) {
         return Some(instant);

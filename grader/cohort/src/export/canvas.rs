@@ -49,9 +49,11 @@ pub struct Gradebook {
 }
 
 impl Gradebook {
-    /// Reads an exported gradebook. `assignment` is a title or ID, needed if there are several.
+    /// Reads a gradebook that Canvas has exported. `assignment` is the title or the ID of the
+    /// assignment to fill in, and is needed only if the gradebook has several assignments.
     pub fn parse(bytes: &[u8], assignment: Option<&str>) -> Result<Self, GradebookError> {
         let mut sheet = Sheet::parse(bytes)?;
+        // The columns that identify a student end with `Section`. The assignments follow.
         let section_column = last_identity_column(&sheet).ok_or(GradebookError::MissingColumn)?;
         let grade_column =
             section_column + find_assignment(&sheet.header[section_column..], assignment)?;
@@ -61,10 +63,11 @@ impl Gradebook {
             Some(maximum) if maximum > 0.0 => maximum,
             _ => return Err(GradebookError::NoPointsPossible),
         };
-        // The last separator starts the decimals, as in `1.000,00`.
+        // Grades are written like the maximum. Its last separator starts the decimals, as in `1.000,00`.
         let has_decimal_comma = points.rfind(',') > points.rfind('.');
         let decimal_separator = if has_decimal_comma { "," } else { "." };
 
+        // Drop the other assignments, so that the import cannot change their grades.
         let mut kept_columns: Vec<usize> = (0..=section_column).collect();
         kept_columns.push(grade_column);
         sheet.select(&kept_columns);
@@ -75,13 +78,17 @@ impl Gradebook {
         })
     }
 
-    /// Loads the grades that earlier runs exported to `file` in `dir`. Only those are replaced.
+    /// Loads the history of earlier exports to `file` in `dir`. An export replaces only grades that
+    /// are in this history.
     pub fn recall(&mut self, dir: &Path, file: &str) -> Result<(), CohortError> {
         // Canvas's last export also repeats the grades that teachers gave, so it proves nothing.
         self.table.recall(dir, file, |_| None)
     }
 
-    /// Enters the marks, scaled to the points possible.
+    /// Returns a copy of the gradebook with the marks of `rows`, scaled to the assignment's points
+    /// possible.
+    ///
+    /// `allowed` lists the kinds of marks that are exported although they are normally withheld.
     pub fn fill(&self, rows: &[Row<'_>], allowed: &[Withheld]) -> io::Result<Filled> {
         let recipients = self.recipients(rows, allowed);
         let mut sheet = self.table.sheet.clone();
@@ -96,7 +103,8 @@ impl Gradebook {
         recipients.finish(&self.table, sheet, Vec::new(), |row| self.grade_of(row))
     }
 
-    /// Matches students with lines. Excused students stay excused, and teachers' grades stay.
+    /// Decides which of `rows` gives each line its mark. A line gets no mark if Canvas shows the
+    /// student as excused, or has a teacher's grade.
     pub(super) fn recipients<'a>(
         &self,
         rows: &'a [Row<'a>],
@@ -115,6 +123,7 @@ impl Gradebook {
         recipients
     }
 
+    /// Converts the mark of `row` to a grade out of the assignment's points possible.
     fn grade_of(&self, row: &Row<'_>) -> Points {
         recipients::scale(row, row.mark.unwrap_or_default(), self.maximum)
     }
@@ -138,7 +147,8 @@ fn points_possible(sheet: &Sheet, column: usize) -> &str {
     ""
 }
 
-/// Returns the index of the only assignment that is `wanted`, or of the only one if none is named.
+/// Returns the index in `header` of the assignment that is `wanted`. Without `wanted`, the
+/// gradebook must have exactly one assignment.
 ///
 /// The heading `Lab (5)` can be named as `Lab (5)`, `Lab` or `5`.
 fn find_assignment(header: &[String], wanted: Option<&str>) -> Result<usize, GradebookError> {

@@ -1,11 +1,11 @@
-//! The grades that teachers gave in the LMS, which stay listed until the mark or the grade changes.
-
-use std::path::Path;
+//! Grades that a teacher gave in the LMS, and that differ from our marks.
+//!
+//! Such a grade is never overwritten silently. The student is listed for attention until the mark
+//! or the grade changes.
 
 use serde::{Deserialize, Serialize};
 
-use super::{GRADEBOOK, History, Review, WORKSHEET};
-use crate::{Attention, CohortError, Concern, Row, StudentId};
+use crate::{Attention, Concern, Row, StudentId};
 use moulinette_model::exact::Exact;
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
@@ -14,37 +14,27 @@ use moulinette_model::scale::Scale;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Dispute {
     pub student: StudentId,
+    /// The grade in the LMS, from 0 to `maximum`.
     pub grade: f64,
     /// The LMS's grade for full points.
     pub maximum: f64,
 }
 
 impl Dispute {
-    /// Reads the disputes of the class in `dir`, apart from those with an LMS whose sheet `review`
-    /// has.
-    pub fn recall(dir: &Path, review: Option<&Review>) -> Result<Vec<Self>, CohortError> {
-        let has_worksheet = review.is_some_and(|review| review.worksheet.is_some());
-        let has_gradebook = review.is_some_and(|review| review.gradebook.is_some());
-
-        let mut disputes = Vec::new();
-        for (file, is_given) in [(WORKSHEET, has_worksheet), (GRADEBOOK, has_gradebook)] {
-            if !is_given && let Some(history) = History::read(dir, file)? {
-                disputes.extend(history.into_disputes());
-            }
-        }
-        Ok(disputes)
-    }
-
-    /// Returns whether `mark`, which is on `scale` like `pass_mark`, gives another grade.
+    /// Returns whether exporting `mark` would give another grade than the LMS has. `mark` and
+    /// `pass_mark` are on `scale`.
     pub fn contradicts(&self, mark: Points, scale: Scale, pass_mark: Points) -> bool {
-        // Moodle gets no grade above its maximum, but Canvas does.
         let maximum = Exact::decimal(self.maximum);
-        [mark, mark.min(scale.maximum())]
-            .into_iter()
-            .all(|mark| scale.convert(mark, pass_mark, &maximum).number() != self.grade)
+        let to_grade = |mark| scale.convert(mark, pass_mark, &maximum).number();
+
+        // A mark can exceed the scale. Canvas accepts such a grade, but Moodle gets its maximum.
+        let grade_in_canvas = to_grade(mark);
+        let grade_in_moodle = to_grade(mark.min(scale.maximum()));
+        self.grade != grade_in_canvas && self.grade != grade_in_moodle
     }
 
-    /// Returns the index of the student among `rows` and a remark, if their mark still differs.
+    /// Returns a remark if the student's mark in `rows` still differs from the grade in the LMS.
+    /// The remark comes with the index of the student in `rows`.
     pub fn review(&self, rows: &[Row<'_>]) -> Option<(usize, Attention)> {
         let index = rows.iter().position(|row| row.student.id == self.student)?;
         let row = &rows[index];

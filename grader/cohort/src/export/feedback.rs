@@ -16,7 +16,8 @@ use crate::matching::spellings;
 use crate::moodle::GROUP;
 use crate::{Row, Student};
 
-/// Returns the HTML report on a student's work, addressed to all the students who will get it.
+/// A function that renders the HTML report on a student's work. Its second argument lists the
+/// students who will get the report.
 pub type Report<'a> = dyn Fn(&Student, &[&Student]) -> io::Result<String> + 'a;
 
 /// A file of the zip.
@@ -47,7 +48,7 @@ enum GroupError {
 }
 
 /// Writes a zip to `out` with the report of each student or group whose mark is exported to
-/// `worksheet`. Returns warnings about those that are left out.
+/// `worksheet`. Returns a warning for each group that is left out.
 ///
 /// `report` renders a student's report, addressed to all who will get it. `allowed` lists the kinds
 /// of marks that are exported although they are normally withheld, such as provisional ones.
@@ -95,7 +96,8 @@ impl Delivery<'_> {
     }
 }
 
-/// Decides who gets which file, and returns warnings about the groups that get none.
+/// Decides which students get which file of the zip. Also returns a warning for each group that
+/// gets no file.
 pub(super) fn plan<'a>(
     rows: &'a [Row<'a>],
     worksheet: &Worksheet,

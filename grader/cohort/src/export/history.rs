@@ -1,4 +1,9 @@
-//! Remembers the grades that were exported, to tell them from those that a teacher gave in the LMS.
+//! Remembers the grades that were exported, to tell them from grades that a teacher gave in the
+//! LMS.
+//!
+//! An export may replace our own earlier grade, but not a teacher's grade. A sheet does not say who
+//! gave a grade, so the history keeps, for each student, the grades that we sent and the last grade
+//! that a sheet showed.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -15,53 +20,56 @@ use crate::{CohortError, sheet};
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct History {
     format: Format,
-    /// By [`Shown::key`].
-    lines: BTreeMap<String, Record>,
+    /// The history of each student, by [`LmsGrade::key`].
+    lines: BTreeMap<String, LineHistory>,
 }
 
 /// A student's grade as a downloaded sheet shows it.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Shown {
+pub(super) struct LmsGrade {
     /// The LMS's number of the student in this assignment.
     #[serde(skip)]
     pub key: String,
-    /// The text of the cell.
+    /// The text in the grade's cell. It is no number if the student has no grade.
     pub grade: String,
-    /// The last changes to the grade and to the work. Only Moodle gives them.
+    /// The time of the last change to the grade. Only Moodle gives it.
     pub graded_at: Option<Timestamp>,
+    /// The time of the last change to the work. Only Moodle gives it.
     pub submitted_at: Option<Timestamp>,
     /// Whether the last change to the work was that Moodle opened a new attempt.
     pub is_reopened: bool,
-    /// The group whose work it is, or empty.
+    /// The name of the student's group, or empty.
     pub group: String,
 }
 
+/// The exports for one student.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-struct Record {
-    /// The newest line that a sheet has shown.
-    seen: Option<Shown>,
-    /// Whether its grade came from us.
+struct LineHistory {
+    /// The student's grade in the newest sheet that was given so far.
+    seen: Option<LmsGrade>,
+    /// Whether the grade in `seen` came from an export.
     is_ours: bool,
     /// The grades that were exported and have not been seen in the LMS yet, oldest first.
     sent: Vec<f64>,
-    /// Present while its grade keeps ours out.
+    /// The teacher's grade, for as long as it prevents the export of our mark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     dispute: Option<Dispute>,
 }
 
-/// The relation of a sheet's grade to the earlier exports.
+/// Whether an export may replace a student's grade in a sheet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Standing {
-    /// There is none, or it came from us.
+    /// The student has no grade, or the grade came from an export.
     Replaceable,
-    /// Somebody else gave it.
+    /// A teacher gave the grade in the LMS.
     Foreign,
-    /// A sheet that was given before showed a later one.
+    /// The sheet is older than a sheet that was given before, so the current grade is unknown.
     Outdated,
 }
 
-impl Shown {
+impl LmsGrade {
+    /// Returns the grade as a number, or `None` if the student has no grade.
     pub fn number(&self) -> Option<f64> {
         sheet::number(&self.grade)
     }
@@ -70,7 +78,8 @@ impl Shown {
         self.number() == Some(grade)
     }
 
-    /// Returns whether the LMS would show `grade` like this. It may be set to fewer decimals.
+    /// Returns whether this may be the exported `grade`, rounded by the LMS. An LMS can be set to
+    /// show one decimal or none.
     fn may_stand_for(&self, grade: f64) -> bool {
         let tolerance = match self.grade.rsplit_once(['.', ',']) {
             None => 0.5,
@@ -81,8 +90,10 @@ impl Shown {
             .is_some_and(|shown| (shown - grade).abs() <= tolerance + 1e-9)
     }
 
-    /// Returns whether `other` comes from a later download. A new attempt has no grade yet.
+    /// Returns whether `other` certainly comes from a later download of the sheet.
     fn is_older_than(&self, other: &Self) -> bool {
+        // Reopening an attempt clears the time of the grade. So an earlier time of the grade
+        // proves an older sheet only if the work is not newer.
         let precedes_grade =
             self.graded_at < other.graded_at && self.submitted_at <= other.submitted_at;
 
@@ -95,13 +106,13 @@ impl Shown {
 }
 
 impl History {
-    /// Reads the history of the export `file` in `dir`, or returns `None` if there is none.
+    /// Reads the history of exports to `file` in `dir`. Returns `None` if there is no history.
     pub(super) fn read(dir: &Path, file: &str) -> Result<Option<Self>, CohortError> {
         let path = dir.join(Self::name(file));
         Ok(storage::read_json(&path, Remedy::ForgetExports)?)
     }
 
-    /// Stores this as the history of the export `file` in `dir`.
+    /// Stores this history beside the exported `file` in `dir`.
     pub fn save(&self, dir: &Path, file: &str) -> io::Result<()> {
         storage::write(&dir.join(Self::name(file)), &serde_json::to_vec(self)?)
     }
@@ -110,7 +121,8 @@ impl History {
         format!(".{file}.json")
     }
 
-    pub(super) fn standing(&self, shown: &Shown) -> Standing {
+    /// Decides whether an export may replace the grade `shown`.
+    pub(super) fn standing(&self, shown: &LmsGrade) -> Standing {
         let record = self.lines.get(&shown.key);
         let seen = record.and_then(|record| record.seen.as_ref());
         if seen.is_some_and(|seen| shown.is_older_than(seen)) {
@@ -125,13 +137,15 @@ impl History {
         }
     }
 
-    /// Returns the last grade that was exported for a line, unless the LMS has shown it since.
-    pub(super) fn unconfirmed(&self, shown: &Shown) -> Option<f64> {
+    /// Returns the last grade that was exported for the student of `shown`, unless a sheet has
+    /// shown that grade since.
+    pub(super) fn unconfirmed(&self, shown: &LmsGrade) -> Option<f64> {
         self.lines.get(&shown.key)?.sent.last().copied()
     }
 
-    /// Records a line of a sheet. `grade` is our grade for it, if it may be exported.
-    pub(super) fn observe(&mut self, shown: &Shown, grade: Option<f64>) {
+    /// Records the grade `shown` in a new sheet, and the export of our `grade` for that student.
+    /// `grade` is `None` if the student's mark is not exported.
+    pub(super) fn observe(&mut self, shown: &LmsGrade, grade: Option<f64>) {
         if self.standing(shown) == Standing::Outdated {
             return;
         }
@@ -141,18 +155,25 @@ impl History {
         let agrees = grade.is_some_and(|grade| shown.equals(grade));
         record.is_ours = agrees || record.accounts_for(shown);
         record.seen = Some(shown.clone());
-        record
-            .dispute
-            .take_if(|dispute| grade.is_some() || !shown.equals(dispute.grade));
 
-        // If a grade that is older than an imported one comes back, a teacher has chosen it.
-        if let Some(imported) = record
+        // A dispute ends when our mark is exported, or when the teacher changes the grade.
+        if let Some(dispute) = &record.dispute
+            && (grade.is_some() || !shown.equals(dispute.grade))
+        {
+            record.dispute = None;
+        }
+
+        // Once the LMS shows an exported grade, forget that export and all earlier exports. If one
+        // of those grades appears again, a teacher has chosen it.
+        let imported = record
             .sent
             .iter()
-            .rposition(|&sent| shown.may_stand_for(sent))
-        {
-            record.sent.drain(..=imported);
+            .rposition(|&sent| shown.may_stand_for(sent));
+        if let Some(index) = imported {
+            record.sent.drain(..=index);
         }
+
+        // Remember the new export until a sheet shows it.
         if let Some(grade) = grade
             && !agrees
         {
@@ -160,8 +181,8 @@ impl History {
         }
     }
 
-    /// Records that the grade in `shown` keeps ours out.
-    pub(super) fn add_dispute(&mut self, shown: &Shown, dispute: Dispute) {
+    /// Records that the teacher's grade `shown` has prevented the export of our mark.
+    pub(super) fn add_dispute(&mut self, shown: &LmsGrade, dispute: Dispute) {
         self.lines.entry(shown.key.clone()).or_default().dispute = Some(dispute);
     }
 
@@ -169,14 +190,15 @@ impl History {
         self.lines.into_values().filter_map(|record| record.dispute)
     }
 
-    /// Returns the grade that an earlier sheet had for the same work, if `shown` has none.
-    pub(super) fn cleared(&self, shown: &Shown) -> Option<f64> {
+    /// Returns the grade that a teacher has cleared in the LMS: an earlier sheet had that grade for
+    /// the same work, and `shown` has no grade.
+    pub(super) fn cleared(&self, shown: &LmsGrade) -> Option<f64> {
         let seen = self.lines.get(&shown.key)?.seen.as_ref()?;
         let is_cleared = shown.number().is_none() && seen.submitted_at == shown.submitted_at;
-        seen.number().filter(|_| is_cleared)
+        if is_cleared { seen.number() } else { None }
     }
 
-    /// Records that `grade` is exported for the line `key`.
+    /// Records that `grade` is exported for the student whose number in the LMS is `key`.
     pub(super) fn add(&mut self, key: &str, grade: f64) {
         let sent = &mut self.lines.entry(key.to_owned()).or_default().sent;
         if sent.last() != Some(&grade) {
@@ -185,9 +207,10 @@ impl History {
     }
 }
 
-impl Record {
-    /// Returns whether the grade in `shown` came from us.
-    fn accounts_for(&self, shown: &Shown) -> bool {
+impl LineHistory {
+    /// Returns whether the grade `shown` came from an export: either it was sent recently, or it is
+    /// our unchanged grade from the previous sheet.
+    fn accounts_for(&self, shown: &LmsGrade) -> bool {
         if self.sent.iter().any(|&sent| shown.may_stand_for(sent)) {
             return true;
         }

@@ -18,8 +18,9 @@ use crate::sheet::{self, Sheet, SheetError};
 use crate::{Author, CohortError, Platform, Row, Student};
 use moulinette_model::points::Points;
 
-/// The columns that are sent back. Moodle would replace the teacher's comments with their export,
-/// which lacks links and layout, and plugins may import further columns.
+/// The columns that are sent back to Moodle. The other columns are dropped: importing them would
+/// replace the teacher's comments with a copy that lacks links and layout, and plugins may import
+/// further columns.
 const KEPT: [&[&str]; 10] = [
     IDENTIFIER,
     NAME,
@@ -67,7 +68,7 @@ pub struct Worksheet {
     maximum: f64,
 }
 
-/// The properties of the entered grades that call for advice on the import.
+/// The facts about the entered grades on which the advice for the import depends.
 #[derive(Default)]
 struct Entered {
     replaces_grades: bool,
@@ -94,14 +95,15 @@ impl Worksheet {
         })
     }
 
-    /// Loads the grades that earlier runs exported to `file` in `dir`. Only those are replaced.
+    /// Loads the history of earlier exports to `file` in `dir`. An export replaces only grades that
+    /// are in this history.
     pub fn recall(&mut self, dir: &Path, file: &str) -> Result<(), CohortError> {
         let parse = |bytes: &[u8]| Some(Self::parse(bytes).ok()?.table);
         self.table.recall(dir, file, parse)
     }
 
-    /// Returns a copy of the worksheet with those marks of `rows` that differ from its grades,
-    /// scaled to Moodle's maximum grade.
+    /// Returns a copy of the worksheet with the marks of `rows`, scaled to Moodle's maximum grade.
+    /// Only marks that differ from the worksheet's grades are entered.
     ///
     /// `allowed` lists the kinds of marks that are exported although they are normally withheld.
     ///
@@ -118,12 +120,13 @@ impl Worksheet {
         let mut sheet = table.sheet.clone();
         let mut warnings = Vec::new();
 
-        // `entered` records facts about the grades, on which the advice for the import depends.
         let mut entered = Entered::default();
         for (line, recipient) in recipients.rows.iter().enumerate() {
             let sheet_index = table.positions[line];
             let cell = &mut sheet.lines[sheet_index][self.grade_column];
             cell.clear();
+
+            // The cell stays empty if the line gets no mark, or if Moodle has this grade already.
             let Ok(row) = recipient else { continue };
             let Some(mark) = row.mark else { continue };
             let shown = &table.shown[line];
@@ -156,12 +159,14 @@ impl Worksheet {
         Ok(filled)
     }
 
-    /// Converts the mark of `row` to a grade. Moodle skips one that is above its maximum.
+    /// Converts the mark of `row` to a grade. The grade is capped at Moodle's maximum, because
+    /// Moodle would skip a higher grade.
     fn grade_of(&self, row: &Row<'_>) -> Points {
         let mark = row.mark.unwrap_or_default().min(row.scale.maximum());
         recipients::scale(row, mark, self.maximum)
     }
 
+    /// Refuses the marks of students whose grade Moodle does not allow to change.
     fn refuse_locked_lines(&self, recipients: &mut Recipients<'_>) {
         for (line, recipient) in recipients.rows.iter_mut().enumerate() {
             if matches!(self.cell(line, EDITABLE), "No" | "Non") {
@@ -170,8 +175,8 @@ impl Worksheet {
         }
     }
 
-    /// Names the students whose mark is not for the submission that the worksheet shows, because
-    /// it was downloaded later than their upload. Its times are in `zone`.
+    /// Returns a warning for each student who was graded on older data than the worksheet shows,
+    /// such as an earlier submission. The worksheet's times are in `zone`.
     pub fn check_times(
         &self,
         rows: &[Row<'_>],
@@ -219,7 +224,8 @@ impl Worksheet {
         advice
     }
 
-    /// Matches students with lines, and refuses the marks that would do damage in Moodle.
+    /// Decides which of `rows` gives each line its mark. A line gets no mark if the upload is
+    /// another group's, if the attempt was reopened, or if Moodle has a teacher's grade.
     pub(super) fn recipients<'a>(
         &self,
         rows: &'a [Row<'a>],
@@ -237,8 +243,11 @@ impl Worksheet {
         recipients
     }
 
-    /// Refuses to grade an attempt that is empty. If attempts reopen until a student passes, Moodle
-    /// would count it as failed, and open the next. A group's attempt is that of all its members.
+    /// Refuses the marks of students whose attempt was reopened and is still empty, and the marks
+    /// of the other members of their groups.
+    ///
+    /// If attempts reopen until a student passes, Moodle would count the empty attempt as failed,
+    /// and open the next attempt for the whole group.
     fn refuse_reopened_lines(&self, recipients: &mut Recipients<'_>) {
         let mut reopened_groups = BTreeSet::new();
         for (line, shown) in self.table.shown.iter().enumerate() {
@@ -248,6 +257,7 @@ impl Worksheet {
             }
         }
 
+        // Students without a group do not share an attempt.
         reopened_groups.remove("");
         for (line, recipient) in recipients.rows.iter_mut().enumerate() {
             if let Ok(row) = recipient
@@ -280,12 +290,13 @@ impl Worksheet {
         self.table.sheet.column(GROUP).is_some()
     }
 
-    /// Returns whether `author` is the group of any line.
+    /// Returns whether `author` is a group that some student of the worksheet belongs to.
     fn is_group(&self, author: &Author) -> bool {
         (0..self.table.lines.len()).any(|line| self.is_member(line, author))
     }
 
-    /// Returns whether a download would call the group of a line by the name of `author`.
+    /// Returns whether the student on this line is in the group `author`. The names are compared as
+    /// a Moodle download writes them.
     pub(super) fn is_member(&self, line: usize, author: &Author) -> bool {
         spellings::moodle_group(self.cell(line, GROUP)).contains(&author.name)
     }
@@ -313,8 +324,8 @@ fn drop_other_columns(sheet: &mut Sheet) {
     sheet.select(&columns);
 }
 
-/// Describes what the worksheet's `line` shows that the grading of `student` did not know of: a
-/// later submission, or a delay of work that was graded without a time.
+/// Describes how the worksheet's `line` contradicts the grading of `student`: Moodle has a later
+/// submission, or shows a delay of work that was graded without a time.
 fn compare_times(line: &Line, student: &Student, zone: &TimeZone) -> Option<&'static str> {
     // The table was read in UTC, so this is the time as it is written, which is local to `zone`.
     let shown_time = TimeZone::UTC.to_datetime(line.moodle.as_ref()?.submitted_at?);
@@ -333,7 +344,8 @@ fn compare_times(line: &Line, student: &Student, zone: &TimeZone) -> Option<&'st
     }
 }
 
-/// Returns the owner in the name of the counted upload, if that is from Moodle.
+/// Returns the student or group that Moodle's download names as the author of the row's upload.
+/// Returns `None` if the upload that counts is not from Moodle.
 pub(super) fn moodle_author<'a>(row: &Row<'a>) -> Option<&'a Author> {
     let found = &row.student.upload.as_ref()?.found;
     if found.platform != Platform::Moodle {

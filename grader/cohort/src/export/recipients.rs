@@ -1,11 +1,13 @@
-//! Decides which mark each line of an LMS's sheet gets, by the rule that matches uploads.
+//! Decides which mark each line of an LMS's sheet gets, or why the line gets no mark.
+//!
+//! Students are matched with lines by the same rule that matches uploads with the roster.
 
 use std::io;
 use std::path::Path;
 
 use jiff::tz::TimeZone;
 
-use super::history::{History, Shown, Standing};
+use super::history::{History, LmsGrade, Standing};
 use super::{Dispute, Filled, Withheld};
 use crate::matching::{self, NoCertainLine};
 use crate::moodle::{GRADED_AT, GROUP, SUBMITTED_AT, Stage};
@@ -20,22 +22,23 @@ use moulinette_model::points::Points;
 /// The most lines that one warning suggests for a student.
 const MAX_SUGGESTED: usize = 5;
 
-/// A downloaded sheet, with the students that it lists.
+/// A sheet that was downloaded from an LMS, with the students that it lists.
 #[derive(Debug, Clone)]
 pub(super) struct Table {
     pub sheet: Sheet,
+    /// The students of the sheet. Headings and staff are left out.
     pub lines: Vec<Line>,
-    /// The index in the sheet of each of `lines`.
+    /// For each of `lines`, its index in `sheet.lines`.
     pub positions: Vec<usize>,
-    /// The grade that each of `lines` has in the LMS.
-    pub shown: Vec<Shown>,
+    /// For each of `lines`, the grade that the LMS has.
+    pub shown: Vec<LmsGrade>,
     /// The earlier exports.
     pub history: History,
 }
 
-/// The outcome for each of a [`Table`]'s lines.
+/// The marks that the lines of a [`Table`] get.
 pub(super) struct Recipients<'a> {
-    /// The student whose mark the line gets, or the reason why it gets none.
+    /// For each line, the row whose mark the line gets, or the reason why it gets no mark.
     pub rows: Vec<Result<&'a Row<'a>, Refusal>>,
     /// Warnings about marks that have no line.
     pub warnings: Vec<String>,
@@ -81,6 +84,7 @@ pub(super) enum Refusal {
     OtherGroup { group: String },
 }
 
+/// Says why marks of this kind are withheld, and what the instructor can do about it.
 fn explain(kind: Withheld) -> &'static str {
     match kind {
         Withheld::Provisional => "the mark is provisional; grade again",
@@ -94,7 +98,7 @@ fn explain(kind: Withheld) -> &'static str {
 }
 
 impl Table {
-    /// Reads the students of `sheet` as those of a roster, with their grades in `grade_column`.
+    /// Parses the students of `sheet` like a roster, and reads their grades from `grade_column`.
     pub fn new(sheet: Sheet, grade_column: usize) -> Result<Self, RosterError> {
         // In UTC, the times keep the values that the sheet shows.
         let (positions, lines): (Vec<usize>, Vec<Line>) =
@@ -107,7 +111,7 @@ impl Table {
             let cells = &sheet.lines[position];
             let time = |titles| time::parse(sheet.cell(cells, titles), &TimeZone::UTC);
             let stage = line.moodle.as_ref().map(|status| status.stage);
-            shown.push(Shown {
+            shown.push(LmsGrade {
                 key: line.student.lms_id.clone(),
                 grade: cells[grade_column].trim().to_owned(),
                 graded_at: time(GRADED_AT),
@@ -125,8 +129,10 @@ impl Table {
         })
     }
 
-    /// Loads the history of the export `file` in `dir`. Version 1.0.0 kept none, so without one
-    /// the grades of that file count as exported. `parse` reads it.
+    /// Loads the history of earlier exports to `file` in `dir`.
+    ///
+    /// If there is no history, the grades in the last exported `file` count as exported. `parse`
+    /// reads that file, and returns `None` if the file proves nothing.
     pub fn recall(
         &mut self,
         dir: &Path,
@@ -135,20 +141,27 @@ impl Table {
     ) -> Result<(), CohortError> {
         if let Some(history) = History::read(dir, file)? {
             self.history = history;
-        } else if let Some(bytes) = ledger::read_export(dir, file)?
-            && let Some(last_export) = parse(&bytes)
-        {
-            for shown in &last_export.shown {
-                if let Some(grade) = shown.number() {
-                    self.history.add(&shown.key, grade);
-                }
+            return Ok(());
+        }
+
+        let Some(bytes) = ledger::read_export(dir, file)? else {
+            return Ok(());
+        };
+        let Some(last_export) = parse(&bytes) else {
+            return Ok(());
+        };
+        for shown in &last_export.shown {
+            if let Some(grade) = shown.number() {
+                self.history.add(&shown.key, grade);
             }
         }
         Ok(())
     }
 
-    /// Refuses each mark that would replace a grade which did not come from us. `grade_of` converts
-    /// a mark to a grade out of `maximum`.
+    /// Refuses each mark that would replace a teacher's grade, or whose line is outdated. Does
+    /// nothing if `allowed` permits overwriting.
+    ///
+    /// `grade_of` converts a student's mark to a grade out of `maximum`.
     pub fn protect_grades(
         &self,
         recipients: &mut Recipients<'_>,
@@ -179,8 +192,8 @@ impl Table {
         }
     }
 
-    /// Decides, for each line of the sheet, which of `rows` gives it its mark, or why none does.
-    /// Also warns of marks that fit no line.
+    /// Decides, for each line of the sheet, which of `rows` gives the line its mark, or why no row
+    /// does. Also warns of marks that fit no line.
     ///
     /// `allowed` lists the kinds of marks that are exported although they are normally withheld.
     pub(crate) fn recipients<'a>(
@@ -194,6 +207,7 @@ impl Table {
         let students: Vec<&Student> = student_rows.iter().map(|row| row.student).collect();
         let matches = matching::find_lines(&students, &self.lines);
 
+        // Collect the students who match each line, and warn of marks that no line takes.
         let mut rows_by_line = vec![Vec::new(); self.lines.len()];
         let mut warnings = Vec::new();
         for (row, matched) in student_rows.into_iter().zip(matches) {
@@ -215,6 +229,7 @@ impl Table {
             }
         }
 
+        // A line gets a mark only if exactly one student matches it.
         let mut chosen_rows = Vec::new();
         for (line, matching_rows) in self.lines.iter().zip(&rows_by_line) {
             chosen_rows.push(choose_row(line, matching_rows, allowed));
@@ -225,11 +240,32 @@ impl Table {
         }
     }
 
-    /// Names a line for the instructor.
+    /// Returns the name and ID of the student on the line with this index.
     pub fn name(&self, line: usize) -> String {
         self.lines[line].student.label()
     }
 
+    /// Returns the warnings about entering the mark of `row` on the line with this index.
+    fn warn_of_entered_grade(&self, line: usize, row: &Row<'_>) -> Vec<String> {
+        let name = self.name(line);
+
+        let mut warnings = Vec::new();
+        if let Some(cleared) = self.history.cleared(&self.shown[line]) {
+            warnings.push(format!(
+                "{name}: the grade {cleared:.2} was cleared in the LMS; importing this file enters \
+                 one again"
+            ));
+        }
+        if row.status != Status::Graded {
+            warnings.push(format!(
+                "{name}: grade entered, but {}: {}",
+                row.status, row.reason
+            ));
+        }
+        warnings
+    }
+
+    /// Returns the warning for a student who has a mark, but no line in the sheet.
     fn describe_missing_line(&self, student: &Student, failure: &NoCertainLine) -> String {
         let possible_lines = failure.possible_lines.iter().take(MAX_SUGGESTED);
         let names: Vec<String> = possible_lines.map(|&line| self.name(line)).collect();
@@ -251,10 +287,10 @@ fn describe_unowned_upload(author: &Student) -> String {
     format!("`{name}` is left out until the roster says whose it is")
 }
 
-/// Returns the only row that matches `line`, if it has a mark that may be exported.
+/// Returns the only row that matches `line`, if that row has a mark that may be exported.
 ///
-/// Provisional marks, marks of drafts and marks of work that is late only by the course's due date
-/// are withheld, unless their kind is in `allowed`.
+/// Three kinds of marks are withheld unless they are in `allowed`: provisional marks, marks of
+/// unsubmitted uploads, and marks of work that is late only by the course's due date.
 fn choose_row<'a>(
     line: &Line,
     matching_rows: &[&'a Row<'a>],
@@ -285,7 +321,7 @@ fn choose_row<'a>(
     Ok(row)
 }
 
-/// Returns whether the mark of `row`, which is meant for `line`, is of this questionable kind.
+/// Returns whether the mark of `row`, which is meant for `line`, is of the withheld `kind`.
 fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
     let stage = match &line.moodle {
         Some(status) => status.stage,
@@ -294,12 +330,8 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
     match kind {
         Withheld::Provisional => row.status == Status::Provisional,
         Withheld::Drafts => {
-            let was_graded_as_draft = row
-                .student
-                .attention
-                .iter()
-                .any(|item| item.concern == Concern::Draft);
-            stage == Stage::Draft || was_graded_as_draft
+            // The worksheet that the class was graded with may differ from this worksheet.
+            stage == Stage::Draft || row.student.has_concern(Concern::Draft)
         }
         Withheld::Late => {
             let is_on_time_in_moodle =
@@ -312,10 +344,12 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
 }
 
 impl Recipients<'_> {
-    /// Returns a remark for each of `rows`, by index, whose mark the LMS keeps out.
+    /// Returns a remark for each student whose mark is refused because of a grade or a reopened
+    /// attempt in the LMS. Each remark comes with the index of the student in `rows`.
     pub fn conflicts(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
         let mut remarks = Vec::new();
-        for refusal in self.rows.iter().filter_map(|row| row.as_ref().err()) {
+        for recipient in &self.rows {
+            let Err(refusal) = recipient else { continue };
             let student = match refusal {
                 Refusal::ForeignGrade { dispute, .. } => &dispute.student,
                 Refusal::OutdatedSheet { student } | Refusal::GroupReopened { student } => student,
@@ -335,11 +369,13 @@ impl Recipients<'_> {
         remarks
     }
 
-    /// Renders `sheet` as CSV. It is a copy of the table's sheet, in which the caller has entered
-    /// the marks, as `grade_of` converts them.
+    /// Completes an export: renders `sheet` as CSV, counts the grades, and extends the history.
     ///
-    /// The result has the caller's `warnings` first. Then comes one for each line that got no mark,
-    /// or a mark whose status is not `graded`. Warnings about marks that fit no line come last.
+    /// `sheet` is a copy of the table's sheet in which the caller has entered the grades.
+    /// `grade_of` converts a student's mark to the grade that was entered.
+    ///
+    /// The result has the caller's `warnings` first, then the warnings about single lines, and
+    /// last the warnings about marks that fit no line.
     pub fn finish(
         self,
         table: &Table,
@@ -350,40 +386,42 @@ impl Recipients<'_> {
         let mut history = table.history.clone();
         let mut grades = 0;
         let mut unchanged = 0;
+
         for (line, recipient) in self.rows.iter().enumerate() {
             let name = table.name(line);
             let shown = &table.shown[line];
-            let grade = recipient.as_ref().ok().map(|row| grade_of(row).number());
-            history.observe(shown, grade);
-            if let Err(Refusal::ForeignGrade { dispute, .. }) = recipient {
-                history.add_dispute(shown, dispute.clone());
+
+            // A refused line keeps the grade that it has in the LMS.
+            let row = match recipient {
+                Ok(row) => row,
+                Err(refusal) => {
+                    history.observe(shown, None);
+                    if let Refusal::ForeignGrade { dispute, .. } = refusal {
+                        history.add_dispute(shown, dispute.clone());
+                    }
+                    warnings.push(format!("{name}: grade left as it was: {refusal}"));
+                    continue;
+                }
+            };
+
+            let grade = grade_of(row).number();
+            history.observe(shown, Some(grade));
+
+            // The LMS has this grade already, unless another export was imported after the sheet
+            // was downloaded.
+            if shown.equals(grade) {
+                unchanged += 1;
+                if let Some(other) = history.unconfirmed(shown) {
+                    warnings.push(format!(
+                        "{name}: {other:.2} was exported earlier; if you imported it after this \
+                         download, download again"
+                    ));
+                }
+                continue;
             }
 
-            match recipient {
-                Ok(_) if grade == shown.number() => {
-                    unchanged += 1;
-                    if let Some(other) = history.unconfirmed(shown) {
-                        warnings.push(format!(
-                            "{name}: {other:.2} was exported earlier; if you imported it after this download, download again"
-                        ));
-                    }
-                }
-                Ok(row) => {
-                    grades += 1;
-                    if let Some(cleared) = table.history.cleared(shown) {
-                        warnings.push(format!(
-                            "{name}: the grade {cleared:.2} was cleared in the LMS; importing this file enters one again"
-                        ));
-                    }
-                    if row.status != Status::Graded {
-                        warnings.push(format!(
-                            "{name}: grade entered, but {}: {}",
-                            row.status, row.reason
-                        ));
-                    }
-                }
-                Err(refusal) => warnings.push(format!("{name}: grade left as it was: {refusal}")),
-            }
+            grades += 1;
+            warnings.extend(table.warn_of_entered_grade(line, row));
         }
         warnings.extend(self.warnings);
 

@@ -1,7 +1,8 @@
 //! Splits an upload into attempts.
 //!
-//! Two Canvas downloads in one folder leave several files of one user, and students hand in
-//! several archives or folders at once. Some are parts of one attempt, and some replace others.
+//! One upload can have several files: two Canvas downloads may have been put in one folder, or a
+//! student may have handed in several archives at once. Some such files are parts of one attempt,
+//! and other files replace earlier files.
 
 use std::collections::BTreeMap;
 
@@ -52,7 +53,8 @@ pub(super) fn snapshots(upload: &Found) -> Vec<Found> {
     snapshots
 }
 
-/// Returns `upload` with only these `files`, as a version named after the first that is new in it.
+/// Returns a copy of `upload` that has only these `files`. The copy's version is named after
+/// `first_new`, the first file that the previous snapshot lacks.
 fn snapshot(upload: &Found, files: &BTreeMap<String, Part>, first_new: &Part) -> Found {
     let parts: Vec<Part> = files.values().cloned().collect();
     Found {
@@ -64,7 +66,8 @@ fn snapshot(upload: &Found, files: &BTreeMap<String, Part>, first_new: &Part) ->
     }
 }
 
-/// Returns the position of an attempt with these Canvas files, which is that of the latest.
+/// Returns the [`Found::sequence`] of an attempt with these Canvas files. It follows from the ID of
+/// the latest file.
 fn sequence(parts: &[Part]) -> u64 {
     let latest_file_id = parts.iter().filter_map(|part| part.file_id).max();
     latest_file_id.unwrap_or(0).saturating_mul(SEQUENCE_STEP)
@@ -123,7 +126,8 @@ fn parts_with_folders(parts: &[Part], folders: &[String]) -> Vec<Part> {
     holders
 }
 
-/// Reports versions whose order is not known, and sources that are in no version.
+/// Returns remarks for the instructor if the order of the versions is unknown, or if the upload has
+/// sources that belong to no version.
 fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
     let mut remarks = Vec::new();
     if !all.is_ordered {
@@ -148,11 +152,10 @@ fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
     remarks
 }
 
-/// Finishes the attempts of one upload, which come oldest first. Drops consecutive ones with the
-/// same sources. If several remain, makes their `sequence` numbers increase, and adds a note for
-/// the instructor to each.
+/// Numbers the `attempts` of one upload, which come oldest first.
 ///
-/// Each element is the description of an attempt, paired with the result of reading its files.
+/// An attempt with the same sources as the previous attempt is dropped. If several attempts remain,
+/// each gets a higher `sequence` than the previous attempt, and a note for the instructor.
 pub(super) fn number(attempts: &mut Vec<Loaded>) {
     // Replacing a file that is not graded makes no new attempt.
     attempts.dedup_by(|later, earlier| have_same_sources(later, earlier));

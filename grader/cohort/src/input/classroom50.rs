@@ -111,7 +111,9 @@ fn prefix_from_folder(folder: &str, clones: &BTreeSet<String>) -> Option<String>
     is_in_use.then_some(prefix)
 }
 
-/// Returns the `CLASSROOM-ASSIGNMENT-` that leaves the most known owners, or `None` for a tie.
+/// Guesses the prefix `CLASSROOM-ASSIGNMENT-` of the clones' names from the usernames in `scores`.
+/// Returns the prefix after which the most names continue with a user or a team, or `None` if
+/// several prefixes tie.
 ///
 /// Every part of a clone's name can contain dashes. The prefix of `ds-hw-x-ada` is `ds-hw-` if
 /// `scores` has the user `x-ada`, and `ds-hw-x-` if it has `ada`.
@@ -132,6 +134,7 @@ fn prefix_from_owners(clones: &BTreeSet<String>, scores: &[Score]) -> Option<Str
         }
     }
 
+    // A tie would be a guess, which could give a clone to the wrong student.
     let highest_count = owner_counts.values().copied().max()?;
     owner_counts.retain(|_, count| *count == highest_count);
     if owner_counts.len() > 1 {
@@ -147,8 +150,10 @@ fn is_team(owner: &str) -> bool {
         .is_some_and(|number| number.parse::<u32>().is_ok())
 }
 
-/// Files each score under the clone that is named after its student, or else under the repository
-/// that it links to. A team's members are known only from those links.
+/// Groups the scores by the name of their clone, in lower case.
+///
+/// A score belongs to the clone that is named after its student. If there is no such clone, the
+/// score belongs to the repository that it links to. Only these links say who is in a team.
 fn group_by_clone<'a>(
     scores: &'a [Score],
     prefix: &str,
@@ -167,7 +172,8 @@ fn group_by_clone<'a>(
     scores_by_clone
 }
 
-/// Reports that the owner of the clone `name` also has scores from another of the `clones`.
+/// Returns a remark if one of the `scores` of the clone `name` links to another of the `clones`.
+/// The student then has work in two repositories.
 fn check_repositories(
     name: &str,
     scores: &[&Score],
@@ -232,7 +238,8 @@ fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>
     upload
 }
 
-/// Returns the students of `scores`, sorted by username, or else the `owner` in the clone's name.
+/// Returns the students who have these `scores`, sorted by username. Without scores, the only
+/// author is `owner`, the user or group in the clone's name.
 fn list_authors(owner: &str, scores: &[&Score]) -> Vec<Author> {
     if scores.is_empty() {
         return vec![Author {

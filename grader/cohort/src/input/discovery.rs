@@ -33,6 +33,7 @@ pub enum LayoutError {
 }
 
 impl LayoutError {
+    /// Turns this into an error that names the download at `path`.
     fn at(self, path: &Path) -> CohortError {
         let path = path.to_owned();
         let source = Box::new(self);
@@ -48,8 +49,10 @@ struct ClassFolder {
 }
 
 impl Input {
-    /// Lists the uploads in `path`, detecting the platform unless one is given. The class
-    /// directory `output` is no upload, even if it is inside `path`.
+    /// Lists the uploads of the download at `path`. The platform is detected unless `platform` is
+    /// given.
+    ///
+    /// The class directory `output` is never taken for an upload, even if it is inside `path`.
     pub fn open(
         path: &Path,
         platform: Option<Platform>,
@@ -113,8 +116,11 @@ fn open_tree(path: &Path, output: &Path) -> Result<Tree, CohortError> {
     }
 }
 
-/// Lists the root of `tree`, which was opened from `path`. If its only entry is a folder that wraps
-/// the class, and is not the upload of a single student, that folder becomes the root first.
+/// Finds the folder that holds the uploads, makes it the root of `tree`, and lists its entries.
+/// `tree` was opened from `path`.
+///
+/// That folder is normally the root already. But a download may be wrapped in a single folder,
+/// which must be told from the upload of a class with only one student.
 fn enter_class_folder(
     tree: &mut Tree,
     path: &Path,
@@ -175,7 +181,8 @@ fn is_submission(entries: &Entries, exercises: &[ExerciseId]) -> bool {
     entries.contains_key("src") || entries.keys().any(is_exercise)
 }
 
-/// Returns the platform that explains the most entries, so that one odd name changes nothing.
+/// Returns the platform whose pattern of names fits most of the entries, so that one odd name
+/// changes nothing.
 fn detect_platform(entries: &Entries) -> Platform {
     if entries.contains_key(gradescope::METADATA) {
         return Platform::Gradescope;
@@ -198,8 +205,10 @@ fn count_parts(platform: Platform, entries: &Entries) -> usize {
         .count()
 }
 
-/// Returns, by name, the uploads that the platform describes in a file of its own, and removes the
-/// entries that this uses up from `folder`. `scores` is the text of Classroom 50's file.
+/// Returns the uploads that the platform describes in a metadata file, by name. Removes that file
+/// from `folder`, and for Classroom 50 also the clones.
+///
+/// `scores` is the text of Classroom 50's `scores.csv`.
 fn take_described_uploads(
     tree: &Tree,
     platform: Platform,
@@ -221,8 +230,8 @@ fn take_described_uploads(
     }
 }
 
-/// Adds each entry to the upload that its name stands for, which is created if need be. Returns the
-/// names of the entries that belong to none.
+/// Adds each of `entries` to the upload that the entry's name refers to, and creates that upload if
+/// need be. Returns the names of the entries that belong to no upload.
 fn add_entries(
     tree: &Tree,
     platform: Platform,

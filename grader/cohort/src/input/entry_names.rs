@@ -4,7 +4,8 @@ use super::{Author, Found, Part};
 use crate::Platform;
 use moulinette_submission::archive;
 
-/// Returns the upload that a top-level entry is part of, if any.
+/// Parses the name of a file or folder at the top level of a download. Returns an upload that
+/// consists of this entry alone, or `None` if the name does not follow the platform's pattern.
 ///
 /// Gradescope's `submission_5` is read as a plain folder, since its authors are in another file.
 pub(crate) fn parse(platform: Platform, entry: &str, is_dir: bool) -> Option<Found> {

@@ -1,6 +1,8 @@
-//! Summarises all the code in an upload, including that of exercises which are not graded.
+//! Computes the fingerprint of an upload: a digest of all its code, including exercises that the
+//! class does not grade.
 //!
-//! When such an exercise is added to the class, this shows whether the class saw its files before.
+//! When such an exercise is added to the class, the student's upload is read again. The fingerprint
+//! then shows whether the upload still has the code that it had at its recorded time.
 
 use std::collections::BTreeSet;
 use std::io::{self, Read};
@@ -13,14 +15,18 @@ use crate::storage;
 
 /// The endings of source files, and of archives that may hold some.
 const EXTENSIONS: [&str; 6] = ["rs", "toml", "zip", "tar", "gz", "tgz"];
+/// The most files and folders that are visited in one upload.
 const MAX_ENTRIES: usize = 10_000;
+/// The most bytes that are read from one upload.
 const MAX_BYTES: u64 = 64 << 20;
 
-/// Returns a digest of the contents of the source files and archives in `folder`.
+/// Returns a digest of the contents of the source files and archives in `folder`. The names and the
+/// order of the files do not matter.
 pub(super) fn compute(folder: &Path) -> String {
     let walk = WalkDir::new(folder).sort_by_file_name().into_iter();
     let entries = walk.filter_entry(|entry| !is_clutter(entry));
 
+    // The set sorts the digests, so that moving a file does not change the fingerprint.
     let mut digests = BTreeSet::new();
     let mut bytes_left = MAX_BYTES;
     for entry in entries.take(MAX_ENTRIES).flatten() {
@@ -35,6 +41,7 @@ pub(super) fn compute(folder: &Path) -> String {
     storage::digest(String::from_iter(digests).as_bytes())
 }
 
+/// Returns whether `entry` is hidden or is cargo's build folder.
 fn is_clutter(entry: &DirEntry) -> bool {
     let name = entry.file_name().to_string_lossy();
     entry.depth() > 0 && (name.starts_with('.') || name == "target")
@@ -48,6 +55,7 @@ fn may_hold_code(entry: &DirEntry) -> bool {
     entry.file_type().is_file() && is_known
 }
 
+/// Reads at most `limit` bytes from the start of a file.
 fn read(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     File::open(path)?.take(limit).read_to_end(&mut bytes)?;

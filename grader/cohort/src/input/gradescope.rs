@@ -24,7 +24,8 @@ pub enum MetadataError {
     NoTime { folder: String },
 }
 
-/// Returns the uploads that have authors, by folder name and without their parts.
+/// Parses Gradescope's metadata, which looks like the example below. Returns the uploads by the
+/// name of their folder, without their files. An upload without authors is left out.
 ///
 /// ```yaml
 /// submission_5:
@@ -136,7 +137,7 @@ fn time_in_history(line: &str) -> Option<&str> {
         .or(line.strip_prefix("    :created_at:"))
 }
 
-/// Returns the items of a list. Any other value has none.
+/// Returns the items of a YAML list, or no items if `value` is not a list.
 fn items(value: &Yaml) -> &[Yaml] {
     match value {
         Yaml::Array(items) => items,
@@ -144,7 +145,7 @@ fn items(value: &Yaml) -> &[Yaml] {
     }
 }
 
-/// Returns a string or a number as text. Any other value is empty.
+/// Returns a YAML string or number as text, or an empty text for any other value.
 fn text(value: &Yaml) -> String {
     match value {
         Yaml::String(text) | Yaml::Real(text) => text.clone(),

@@ -17,7 +17,8 @@ use super::Part;
 use moulinette_host::workdir::Workdir;
 use moulinette_submission::archive::{self, ArchiveError, Budget};
 
-/// The allowance for a tar archive, which can only be extracted as a whole.
+/// The limits for extracting a tar archive. They are for the whole class, because a tar archive
+/// cannot be extracted one upload at a time.
 const CLASS_BUDGET: Budget = Budget {
     files: 2_000_000,
     written_bytes: 16 << 30,
@@ -28,7 +29,7 @@ const CLASS_BUDGET: Budget = Budget {
 /// Hidden entries that tools create.
 const CLUTTER: [&str; 5] = [".git", ".github", ".gitignore", ".DS_Store", "__MACOSX"];
 
-/// The names in a folder, each with whether it is a folder itself.
+/// The entries of a folder. The key is a name, and the value is `true` for a subfolder.
 pub(super) type Entries = BTreeMap<String, bool>;
 
 /// The files of a class: a folder, a zip, or a temporary copy of a tar archive.
@@ -101,7 +102,7 @@ impl Tree {
         Ok(entries)
     }
 
-    /// Lists the hidden entries of the root, apart from those that tools create.
+    /// Lists the hidden entries of the root, except entries that tools create, such as `.git`.
     pub(crate) fn list_hidden(&self) -> io::Result<Entries> {
         let mut entries = self.list_all("")?;
         entries.retain(|name, _| name.starts_with('.'));
@@ -151,8 +152,9 @@ impl Tree {
         parse(&mut BufReader::new(contents))
     }
 
-    /// Returns, for each file at the top of an upload, a number that grows with its time in the
-    /// zip. A folder has the time of its latest entry.
+    /// Returns the order in which the top-level files and folders of an upload were handed in: for
+    /// each name, a number that is larger for a later time in the zip. A folder has the time of its
+    /// latest file.
     ///
     /// The times of files on disk are not used, because copying changes them.
     pub(crate) fn upload_times(&self, parts: &[Part]) -> BTreeMap<String, u64> {
@@ -173,8 +175,8 @@ impl Tree {
         times
     }
 
-    /// Returns a folder with the parts of one upload. If the folder is temporary, it is deleted
-    /// when the [`Workdir`] that comes with it is dropped.
+    /// Returns a folder on disk that holds the `parts` of one upload. If the folder is temporary, a
+    /// [`Workdir`] is returned too, and dropping the `Workdir` deletes the folder.
     pub fn stage(&self, parts: &[Part]) -> Result<(PathBuf, Option<Workdir>), ArchiveError> {
         // An upload that is one folder on disk is read in place.
         if self.zip.is_none()
@@ -198,7 +200,7 @@ impl Tree {
 }
 
 impl Zip {
-    /// Reads the names of the entries. They become relative paths with forward slashes.
+    /// Opens a zip, and lists its entries under relative paths with forward slashes.
     fn open(reader: BufReader<File>) -> Result<Self, ArchiveError> {
         let archive = ZipArchive::new(reader).map_err(archive::damaged)?;
 

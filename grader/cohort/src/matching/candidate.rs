@@ -26,9 +26,11 @@ pub(super) struct Candidate<'a> {
     pub student: &'a Student,
     /// Whether the student is in a real team, and not in a placeholder such as `N/A`.
     pub has_team: bool,
-    /// The identifiers that a folder may be named after. The name serves if there is no other.
+    /// The identifiers that a folder may be named after. A student without any identifier has their
+    /// name here.
     pub identifiers: Vec<Forms<'a>>,
-    /// The folded name, starting at each of its words.
+    /// The name without case, accents and punctuation, in each rotation of its words. The family
+    /// name may come first or last.
     rotations: Vec<String>,
     pub lower_name: String,
     pub moodle_name: String,
@@ -75,7 +77,8 @@ impl<'a> Candidate<'a> {
         }
     }
 
-    /// Returns whether `folded` is the student's folded name, starting at any of its words.
+    /// Returns whether `folded`, a name without case, accents and punctuation, is the student's
+    /// name in some rotation of its words.
     pub(crate) fn has_name_like(&self, folded: &str) -> bool {
         self.rotations.iter().any(|name| name == folded)
     }

@@ -1,4 +1,5 @@
-//! Decides from the evidence which lines of a roster a claim certainly belongs to.
+//! Decides which lines of a roster a claim certainly belongs to. A *claim* is an identity that is
+//! sought in the roster, such as the author of an upload.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +7,7 @@ use super::candidate::Candidate;
 use super::fit::{self, Claim, Evidence, Fit};
 use crate::Platform;
 
-/// The grounds of a certain match.
+/// The thing that made a match certain: an identifier, a student's name or a team's name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Basis {
     Id,
@@ -31,10 +32,11 @@ pub(crate) enum Doubt {
     Namesakes,
 }
 
-/// The owners of a claim.
+/// The result of seeking one claim in the roster.
 #[derive(Debug, Clone)]
 pub(super) struct Decision {
-    /// Indices of lines: the owners if the match is certain, and otherwise the possible ones.
+    /// The indices of the owners' lines if the match is certain, and otherwise the indices of the
+    /// possible owners' lines.
     pub lines: Vec<usize>,
     pub outcome: Result<Basis, Doubt>,
 }
@@ -48,7 +50,8 @@ impl Decision {
     }
 }
 
-/// Returns the decision on each claim.
+/// Seeks each of `claims` among `candidates`, the lines of the roster. Returns a decision for each
+/// claim.
 pub(super) fn decide_all(claims: &[Claim<'_>], candidates: &[Candidate<'_>]) -> Vec<Decision> {
     let has_groups = candidates.iter().any(|candidate| candidate.has_team)
         || claims.iter().any(is_default_group);
@@ -70,13 +73,14 @@ pub(super) fn decide_all(claims: &[Claim<'_>], candidates: &[Candidate<'_>]) -> 
     decisions
 }
 
-/// Returns whether the claim is by Moodle's default group, the only owner without a number.
+/// Returns whether the claim is by Moodle's default group, which is the only author without a
+/// number.
 fn is_default_group(claim: &Claim<'_>) -> bool {
     matches!(claim, Claim::Author(Platform::Moodle, author) if author.lms_id.is_empty())
 }
 
-/// Withdraws matches that rest on the name of a student or a team if a rival claim has the same
-/// owner, since the name then proves nothing. Matches by identifier stay.
+/// Turns matches by name into doubts if two different authors have matched the same student or
+/// team. The name then proves nothing. Matches by identifier stay certain.
 fn doubt_namesakes(claims: &[Claim<'_>], decisions: &mut [Decision]) {
     let mut claims_by_owner: BTreeMap<(bool, Vec<usize>), Vec<usize>> = BTreeMap::new();
     for (index, decision) in decisions.iter().enumerate() {
@@ -116,8 +120,10 @@ struct WeighedClaim<'a> {
 }
 
 impl WeighedClaim<'_> {
-    /// Tries an identifier, a team's name and a student's name, in this order. The first of them
-    /// that fits must settle the claim, or there is no certain owner.
+    /// Returns the student or team that the claim certainly belongs to, if there is one.
+    ///
+    /// Tries an identifier, a team's name and a student's name, in this order. If one of these fits
+    /// but is in doubt, the later ones are not tried.
     fn find_certain_owner(&self) -> Option<Decision> {
         match self.persons_with(Evidence::Id)[..] {
             [] => {}
@@ -153,8 +159,8 @@ impl WeighedClaim<'_> {
         Some(Decision::certain(Basis::Id, vec![line]))
     }
 
-    /// Accepts the `members` of the only team with the claim's name, unless that is a placeholder
-    /// or could also mean a student outside the team.
+    /// Accepts the `members` of the only team with the claim's name. Returns `None` if that name is
+    /// a placeholder such as `N/A`, or could also mean a student outside the team.
     fn match_by_team(&self, members: Vec<usize>) -> Option<Decision> {
         let member = members[0];
         let is_real_team = self.candidates[member].has_team;
@@ -177,7 +183,7 @@ impl WeighedClaim<'_> {
         Some(Decision::certain(Basis::Name, vec![line]))
     }
 
-    /// Lists the lines that fit best, with the reason why that is not enough.
+    /// Returns the lines that fit the claim best, with the reason why the match is not certain.
     fn list_possible_owners(&self) -> Decision {
         let threshold = self.threshold_for_suggestions();
         let lines = self.lines_where(|fit| fit.strongest() >= threshold);
@@ -200,8 +206,9 @@ impl WeighedClaim<'_> {
         }
     }
 
-    /// Returns the least evidence that makes a line worth suggesting: that of the best fit, or the
-    /// weaker evidence that can put an identifier or a name in doubt.
+    /// Returns the least evidence that a line needs to be suggested as a possible owner. This is
+    /// the evidence of the best fit, lowered so that it includes the lines that put the best fit in
+    /// doubt.
     fn threshold_for_suggestions(&self) -> Evidence {
         let best = self.fits.iter().map(Fit::strongest).max();
         match best.unwrap_or_default() {

@@ -11,24 +11,28 @@ use folders::{weigh_classroom50, weigh_folder};
 use lms_entries::{folded_endings, weigh_canvas, weigh_moodle};
 use persons::weigh_student;
 
-/// The reason to believe that a claim concerns a person or a team, weakest first.
+/// The strength of the evidence that a claim concerns a person or a team, weakest first.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Evidence {
     #[default]
     None,
-    /// A folder's name contains an identifier of this length. With 0, only a number is the same.
+    /// A folder's name contains an identifier or a name of this length. `Part(0)` means that only a
+    /// number is the same.
     Part(usize),
-    /// The names are equal once folded, or something else contradicts them.
+    /// The names are equal apart from case, accents and punctuation. An exact name that a number or
+    /// an address contradicts counts as similar too.
     Similar,
     /// Too weak for a match, but strong enough to put any other match in doubt.
     Rival,
-    /// The exact name, or the platform's rewriting of it, and nothing contradicts it.
+    /// The name is exactly the same, or is the platform's rewriting of the name, and nothing
+    /// contradicts the match.
     Name,
     /// An exact identifier.
     Id,
 }
 
-/// The evidence for the person on a line, and for their team.
+/// The evidence that a claim concerns the student on one line of the roster, and the evidence that
+/// it concerns the student's team.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Fit {
     pub person: Evidence,
@@ -41,7 +45,7 @@ impl Fit {
     }
 }
 
-/// Something to be matched with the lines of a roster.
+/// An identity that is sought in a roster.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum Claim<'a> {
     /// An author of an upload.

@@ -1,4 +1,5 @@
-//! Finds the uploads that are a student's own: those that the roster names or that certainly match.
+//! Finds a student's own uploads: the uploads that the roster's `upload` column names, or else the
+//! uploads that certainly match the student.
 
 use std::collections::BTreeSet;
 

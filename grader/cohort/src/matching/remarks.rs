@@ -68,8 +68,8 @@ fn list_ids(indices: &[usize], students: &[Student]) -> String {
     ids.join(", ")
 }
 
-/// Adds the student's `own` uploads to their suggestion, if they have one, because an `upload`
-/// cell must name all of a student's uploads.
+/// Adds the uploads that are certainly the student's `own` to the suggested `upload` cell, if there
+/// is a suggestion. The cell must name all of a student's uploads.
 pub(super) fn complete_suggestion(student: &mut Student, own: &UploadSet, uploads: &[Upload]) {
     if student.suggestion.is_empty() {
         return;
@@ -92,10 +92,7 @@ pub(super) fn check_moodle_status(
         Some(latest) => uploads[latest.upload].found.platform == Platform::Moodle,
         None => false,
     };
-    let has_doubtful_upload = student
-        .attention
-        .iter()
-        .any(|item| item.concern == Concern::Doubtful);
+    let has_doubtful_upload = student.has_concern(Concern::Doubtful);
     let is_absent = student.attempts.is_empty() && !has_doubtful_upload && line.upload.is_empty();
 
     let remark = match stage {
@@ -120,8 +117,8 @@ pub(super) fn check_moodle_status(
     Some(remark)
 }
 
-/// Adds the notes on the student's attempts to their attention, which ends up sorted and without
-/// repeats.
+/// Adds the notes on the student's uploads to the student's attention. Then sorts the attention and
+/// removes duplicates.
 pub(super) fn add_notes_of_uploads(student: &mut Student, uploads: &[Upload]) {
     for attempt in &student.attempts {
         let notes = &uploads[attempt.upload].found.notes;

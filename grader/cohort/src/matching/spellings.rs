@@ -19,7 +19,8 @@ pub fn fold(name: &str) -> String {
     ascii.replace(|c: char| !c.is_alphanumeric(), "")
 }
 
-/// Returns the folded name, starting at each of its words, since the family name may come first.
+/// Returns each rotation of the words of `name`, [folded](fold). The family name may come first or
+/// last.
 ///
 /// `Ada Example` gives `adaexample` and `exampleada`.
 pub(crate) fn rotations(name: &str) -> Vec<String> {

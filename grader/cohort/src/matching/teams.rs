@@ -52,7 +52,8 @@ pub(super) fn give_attempts(
     }
 }
 
-/// Returns the indices of the lines that have each value of the `team` column.
+/// Groups the indices of `lines` by the name in their `team` column. Lines without a team are left
+/// out.
 fn members_by_team(lines: &[Line]) -> BTreeMap<&str, Vec<usize>> {
     let mut teams: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     for (index, line) in lines.iter().enumerate() {

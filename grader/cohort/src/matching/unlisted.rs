@@ -56,8 +56,9 @@ impl UnlistedAuthors {
         }
     }
 
-    /// Gives the upload to its author, who is added at their first upload. `remark` says why the
-    /// roster has not taken the upload, and is `None` if there is no roster.
+    /// Gives the upload to its author as an attempt, and adds the author to the list if this is
+    /// their first upload. `remark` says why no student of the roster got the upload, and is `None`
+    /// if there is no roster.
     pub fn add(&mut self, upload: &Upload, authorship: &Authorship<'_>, remark: Option<Attention>) {
         let author = authorship.author;
 
@@ -115,8 +116,8 @@ impl UnlistedAuthors {
         student
     }
 
-    /// Returns an unused ID from the author's number, address or name, or else from the name of the
-    /// upload. One that is taken gets a number, as in `ada-2`.
+    /// Returns an unused ID, made from the author's number, address or name, or else from the name
+    /// of the upload. If that ID is taken, a number is appended, as in `ada-2`.
     fn reserve_id(&mut self, author: &Author, upload_name: &str) -> StudentId {
         let by_preference = [author.lms_id.as_str(), &author.email, &author.name];
         let base = by_preference

@@ -33,7 +33,7 @@ pub(super) enum Column {
     Unknown,
 }
 
-/// Our own headings.
+/// The headings that moulinette itself defines.
 const OWN: [(&str, Column); 10] = [
     ("id", Column::Id),
     ("name", Column::Name),
@@ -127,7 +127,7 @@ impl Columns {
         self.meanings.iter().rposition(|meaning| *meaning == column)
     }
 
-    /// Returns the cells with this meaning that have a value.
+    /// Returns the cells of `line` that are not blank, from all columns with this meaning.
     pub(crate) fn cells<'a>(&self, line: &'a [String], column: Column) -> Vec<&'a str> {
         let mut values = Vec::new();
         for (meaning, cell) in self.meanings.iter().zip(line) {
@@ -138,7 +138,8 @@ impl Columns {
         values
     }
 
-    /// Returns the last value with this meaning, so that an appended column wins over the LMS's.
+    /// Returns the last cell of `line` that has this meaning and is not blank, or an empty text. A
+    /// column that the instructor appended thus overrides the column of the LMS.
     pub fn cell<'a>(&self, line: &'a [String], column: Column) -> &'a str {
         self.cells(line, column).pop().unwrap_or_default()
     }
@@ -214,7 +215,7 @@ fn moodle_meaning(heading: &str) -> Option<Column> {
     Some(*column)
 }
 
-/// Knows the headings of `roster.csv` and of `scores.csv`.
+/// Returns the meaning of a heading in Classroom 50's `roster.csv` or `scores.csv`.
 fn classroom50_meaning(heading: &str) -> Option<Column> {
     match heading {
         "username" => Some(Column::Username),

@@ -1,7 +1,8 @@
-//! Compares the due dates and delays in a Moodle worksheet with those of the course.
+//! Compares the due dates and delays in a Moodle worksheet with the course's due dates.
 //!
-//! A worksheet's times are in the time zone of the teacher's profile, which it does not name. If
-//! they are read in another zone, Moodle's due date seems to differ from the course's.
+//! A worksheet's times are in the time zone of the teacher's profile, and the worksheet does not
+//! name that zone. If the times are read in another zone, Moodle's due date seems to differ from
+//! the course's.
 
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Span, Timestamp, Zoned};
@@ -12,9 +13,10 @@ use crate::{Attention, Concern};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
 
-/// Moodle's times lack their seconds, and `23:59` often stands for midnight.
+/// The difference up to which two times count as equal. Moodle's times lack their seconds, and
+/// `23:59` often stands for midnight.
 pub(super) const TOLERANCE: SignedDuration = SignedDuration::from_mins(1);
-/// No two time zones are further apart.
+/// The greatest difference between two time zones.
 const MAX_ZONE_DIFFERENCE: SignedDuration = SignedDuration::from_hours(26);
 
 /// The earliest and the latest time at which Moodle's due date may be.
@@ -43,10 +45,10 @@ impl Interval {
 
 impl Roster {
     /// Warns where Moodle and the course disagree on the due date, or on how late a student is.
+    /// `zone` is the time zone in which the roster was read.
     ///
-    /// Also removes Moodle's due date from each line where it equals one of the course or of the
-    /// student's section, so that only personal due dates remain. `zone` is the time zone in which
-    /// the roster was read.
+    /// Also removes Moodle's due date from each line where it equals a due date of the course or of
+    /// the student's section. Only personal due dates remain.
     pub(super) fn check_deadlines(
         &mut self,
         rules: &CourseRules,
@@ -78,11 +80,15 @@ impl Roster {
         let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
         for line in &mut self.lines {
             let section_dues = section_dues(line, rules, exercises);
-            let forgotten = forget_due_among(line, &course_dues);
-            self.course_due = self
-                .course_due
-                .max(forgotten.filter(|_| section_dues == course_dues));
-            forget_due_among(line, &section_dues);
+            let has_course_dues = section_dues == course_dues;
+
+            // A due date that the course or the section has too is not personal. Remember the
+            // latest such date of the course, to notice later if the course changes its date.
+            let removed_course_due = remove_shared_due(line, &course_dues);
+            if has_course_dues {
+                self.course_due = self.course_due.max(removed_course_due);
+            }
+            remove_shared_due(line, &section_dues);
 
             let last_due = section_dues.into_iter().max().unwrap_or(last_course_due);
             let problem = compare_delays(line, &last_due.to_zoned(rules.time_zone.clone()), grace);
@@ -107,8 +113,9 @@ impl Roster {
         }
     }
 
-    /// Returns the due date in the worksheet that is nearest to `course_due`, unless some line
-    /// agrees with the course.
+    /// Returns Moodle's due date if it conflicts with the course: no line of the worksheet has the
+    /// due date of its section. If the lines have several dates, returns the date nearest to
+    /// `course_due`.
     fn conflicting_due(
         &self,
         rules: &CourseRules,
@@ -140,16 +147,16 @@ fn section_dues(line: &Line, rules: &CourseRules, exercises: &[ExerciseId]) -> V
         .collect()
 }
 
-/// Takes Moodle's due date from `line` if it is one of `dues`, and so is no personal override.
-fn forget_due_among(line: &mut Line, dues: &[Timestamp]) -> Option<Timestamp> {
+/// Removes Moodle's due date from `line` and returns it, if that date is one of `dues`.
+fn remove_shared_due(line: &mut Line, dues: &[Timestamp]) -> Option<Timestamp> {
     let status = line.moodle.as_mut()?;
     status
         .due
         .take_if(|due| Interval::exactly(*due).contains_any(dues))
 }
 
-/// Words the warning about two due dates. It ends with `zone_remedy` if a wrong time zone could
-/// explain the difference.
+/// Returns the warning that Moodle and the course have different due dates. The warning ends with
+/// `zone_remedy` if a wrong time zone could explain the difference.
 fn describe_conflict(
     moodle_due: Timestamp,
     course_due: Timestamp,
@@ -186,9 +193,9 @@ fn implied_due(status: &Status) -> Option<Interval> {
     })
 }
 
-/// Describes how the student's delay after `course_due` differs from the one that Moodle shows.
+/// Describes how the student's delay after `course_due` differs from the delay that Moodle shows.
 ///
-/// Returns `None` if they agree, if Moodle's status is not known, or if the instructor gave a
+/// Returns `None` if the delays agree, if Moodle's status is not known, or if the instructor gave a
 /// submission time. Delays of up to `grace` count as being on time.
 fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Option<&'static str> {
     let status = line.moodle.as_ref()?;

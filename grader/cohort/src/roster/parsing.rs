@@ -31,9 +31,9 @@ pub enum LineError {
     Status(#[from] UnreadableStatus),
 }
 
-/// Returns the students of `sheet`, each with the index of their line.
+/// Returns the students of `sheet`, each with the index of their line in the sheet.
 ///
-/// Fails if a line is invalid, or if its ID is in use without regard to case.
+/// Fails if a line is invalid, or if two students have the same ID apart from case.
 pub(crate) fn parse_lines(
     sheet: &Sheet,
     zone: &TimeZone,
@@ -63,10 +63,11 @@ pub(crate) fn parse_lines(
     Ok(lines)
 }
 
-/// The index of a line in its sheet, with its student or its mistake.
+/// The index of a line in its sheet, with the student on that line or the line's mistake.
 type Parsed = (usize, Result<Line, RosterError>);
 
-/// Like [`parse_lines`], but a mistake stays with its line, and several lines may have the same ID.
+/// Like [`parse_lines`], but an invalid line gives an error for that line only, and several lines
+/// may have the same ID.
 pub(crate) fn parse_each_line(sheet: &Sheet, zone: &TimeZone) -> Result<Vec<Parsed>, RosterError> {
     let columns = Columns::of(sheet)?;
     let mut lines = Vec::new();
@@ -99,7 +100,8 @@ struct Cells<'a> {
 }
 
 impl Cells<'_> {
-    /// Returns whether the line is neither blank, nor a heading, nor that of a member of staff.
+    /// Returns whether the line describes a student. Blank lines, extra headings and members of
+    /// staff do not.
     fn describe_a_student(&self) -> bool {
         // Canvas has extra heading lines, such as "Points Possible". They have no user ID.
         let is_heading =

@@ -1,4 +1,4 @@
-//! Writes a copy of the roster in which the suggested uploads are filled in.
+//! Fills in the suggested uploads in a copy of the roster.
 
 use std::collections::BTreeMap;
 use std::io;

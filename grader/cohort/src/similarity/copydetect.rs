@@ -28,9 +28,9 @@ pub(super) struct Comparison {
 #[derive(Debug, Deserialize)]
 pub(super) struct Side {
     pub document: usize,
-    /// The share of its code, from 0 to 1, that the other document has too.
+    /// The fraction of this document's code, from 0 to 1, that the other document has too.
     pub share: f64,
-    /// The matching lines, counted from 0 through all its files.
+    /// The ranges of matching lines. Lines are counted from 0, through all files of the document.
     pub passages: Vec<Range<usize>>,
 }
 

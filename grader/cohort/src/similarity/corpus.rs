@@ -20,7 +20,8 @@ pub(super) type Document = BTreeMap<String, String>;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Author {
     Reference,
-    /// One upload, with the names of its students. A team is not compared with itself.
+    /// An upload, given by the names of its students. A team has one upload, so its members are not
+    /// compared with each other.
     Upload(String),
 }
 
@@ -69,7 +70,8 @@ impl Corpus {
         Ok(corpus)
     }
 
-    /// Adds the library among `files` as a document, or only adds `author` if the corpus has it.
+    /// Adds the library code among `files` as a document by `author`. If the corpus has an
+    /// identical document, `author` is only added to the authors of that document.
     fn add(&mut self, author: Author, files: Document) -> io::Result<()> {
         let document = library(files);
         let digest = digest(&document);

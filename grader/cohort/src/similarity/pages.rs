@@ -180,8 +180,8 @@ fn listing(corpus: &Corpus, side: &Side) -> io::Result<Markup> {
     })
 }
 
-/// Renders one file with line numbers, and marks the matching passages of `side`. Those count their
-/// lines through all files, and this file starts at `first_line`.
+/// Renders one file with line numbers, and highlights the matching passages of `side`. Passages
+/// count their lines through all files of a document, and this file starts at `first_line`.
 fn highlight(path: &str, source: &str, first_line: usize, side: &Side) -> Markup {
     html! {
         h3 { code { (text(path)) } }

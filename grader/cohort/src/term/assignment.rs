@@ -8,7 +8,7 @@ use jiff::Timestamp;
 
 use super::TermError;
 use crate::adjustments;
-use crate::export::Dispute;
+use crate::export::{self, Dispute};
 use crate::judgement::NO_UPLOAD;
 use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS, MARKS};
 use crate::marking::Logs;
@@ -68,7 +68,7 @@ impl Graded {
             rules,
             course,
             decisions,
-            disputes: Dispute::recall(dir, None)?,
+            disputes: export::read_disputes(dir, None)?,
             catalog: None,
         })
     }

@@ -18,11 +18,12 @@ use moulinette_report::class::term::TermAssignment;
 /// The marks of all students for one `[[term.external]]`.
 pub(super) struct ExternalMarks {
     pub part: TermAssignment,
-    /// An element for each person of the term.
+    /// For each person of the term, the mark or the reason why the file gives no mark.
     work: Vec<Result<Work, NoMark>>,
 }
 
-/// The reason why a file gives a student no mark. It follows the name of the file.
+/// The reason why a file gives a student no mark. Each message continues a sentence that starts
+/// with the name of the file.
 #[derive(Debug, Clone, thiserror::Error)]
 enum NoMark {
     #[error("has no row for this student; add one, with a mark, `absent` or `excused`")]
@@ -47,7 +48,8 @@ enum NoMark {
 struct MarkFile<'a> {
     path: &'a Path,
     sheet: Sheet,
-    /// For each person, the index of their line in the sheet.
+    /// For each person of the term, the index of their line in `sheet`, or the reason why they have
+    /// no line.
     positions: Vec<Result<usize, NoMark>>,
 }
 
@@ -57,10 +59,11 @@ pub(super) fn is_file(path: &Path) -> bool {
     path.is_file() || (has_extension && !path.is_dir())
 }
 
-/// Returns the external marks of `rules` that the files at `paths` have. Adds the rows that are
-/// nobody's to `notes`.
+/// Reads the external marks that `rules` declare from the CSV files at `paths`. Adds a remark to
+/// `notes` for each row that belongs to none of `people`.
 ///
-/// Fails if a file has none of these marks, or if two files or columns have the same.
+/// Fails if a file has none of the declared marks, or if the same marks are in two files or
+/// columns.
 pub(super) fn read(
     paths: &[&PathBuf],
     rules: &CourseRules,
@@ -69,13 +72,14 @@ pub(super) fn read(
 ) -> Result<Vec<ExternalMarks>, ExternalError> {
     let declared = &rules.term.external;
 
+    // Every file must contribute some marks. Otherwise a misspelt heading would go unnoticed.
     let mut files = Vec::new();
     for path in paths {
         let file = MarkFile::open(path, people, notes)?;
-        if declared
+        let has_marks = declared
             .iter()
-            .all(|it| file.column(it, declared).is_none())
-        {
+            .any(|external| file.column(external, declared).is_some());
+        if !has_marks {
             return Err(lacks_marks(path, declared));
         }
         files.push(file);
@@ -83,25 +87,39 @@ pub(super) fn read(
 
     let mut all_marks = Vec::new();
     for external in declared {
-        let mut columns = files
-            .iter()
-            .filter_map(|file| Some((file, file.column(external, declared)?)));
-        let Some((file, column)) = columns.next() else {
-            continue;
-        };
-        if let Some((other, _)) = columns.next() {
-            return Err(ExternalError::InTwoFiles {
-                first: file.path.to_owned(),
-                second: other.path.to_owned(),
-                name: external.name.clone(),
-            });
+        if let Some((file, column)) = find_column(&files, external, declared)? {
+            file.require_unique_heading(column)?;
+            all_marks.push(file.marks(external, column, rules.scale));
         }
-        file.require_unique_heading(column)?;
-        all_marks.push(file.marks(external, column, rules.scale));
     }
     Ok(all_marks)
 }
 
+/// Returns the file and the column that hold the marks for `external`, or `None` if no file has
+/// them. Fails if two files have them.
+fn find_column<'a>(
+    files: &'a [MarkFile<'a>],
+    external: &External,
+    declared: &[External],
+) -> Result<Option<(&'a MarkFile<'a>, usize)>, ExternalError> {
+    let mut found: Option<(&MarkFile<'_>, usize)> = None;
+    for file in files {
+        let Some(column) = file.column(external, declared) else {
+            continue;
+        };
+        if let Some((first, _)) = found {
+            return Err(ExternalError::InTwoFiles {
+                first: first.path.to_owned(),
+                second: file.path.to_owned(),
+                name: external.name.clone(),
+            });
+        }
+        found = Some((file, column));
+    }
+    Ok(found)
+}
+
+/// Returns the error for a file that has none of the `declared` marks.
 fn lacks_marks(path: &Path, declared: &[External]) -> ExternalError {
     let path = path.to_owned();
     if declared.is_empty() {
@@ -115,6 +133,8 @@ fn lacks_marks(path: &Path, declared: &[External]) -> ExternalError {
 }
 
 impl<'a> MarkFile<'a> {
+    /// Reads the CSV file at `path`, and finds the row of each of `people`. Adds a remark to
+    /// `notes` for each row that is invalid or belongs to nobody.
     fn open(
         path: &'a Path,
         people: &[Person],
@@ -127,6 +147,8 @@ impl<'a> MarkFile<'a> {
         };
         let sheet = Sheet::parse_leniently(&bytes).map_err(|error| invalid(error.into()))?;
 
+        // The rows identify students like the lines of a roster. `sheet_indices` has the position
+        // in the sheet of each of the valid `lines`.
         let mut sheet_indices = Vec::new();
         let mut lines = Vec::new();
         for (index, line) in roster::parse_each_line(&sheet, &TimeZone::UTC).map_err(invalid)? {
@@ -142,9 +164,10 @@ impl<'a> MarkFile<'a> {
             }
         }
 
-        let owners = match_people(people, &lines);
+        let line_by_person = match_people(people, &lines);
         for (index, line) in lines.iter().enumerate() {
-            if !owners.iter().flatten().any(|&owned| owned == index) {
+            let has_owner = line_by_person.iter().flatten().any(|&owned| owned == index);
+            if !has_owner {
                 let text = format!(
                     "the row of {} in `{}` is left out, because it fits no student of the classes with certainty",
                     line.student.label(),
@@ -154,10 +177,10 @@ impl<'a> MarkFile<'a> {
             }
         }
 
-        let positions = owners
-            .into_iter()
-            .map(|line| Ok(sheet_indices[line?]))
-            .collect();
+        let mut positions = Vec::new();
+        for line in line_by_person {
+            positions.push(line.map(|index| sheet_indices[index]));
+        }
         Ok(Self {
             path,
             sheet,
@@ -165,15 +188,24 @@ impl<'a> MarkFile<'a> {
         })
     }
 
-    /// Returns the column of `external`, which is one of the `declared` marks. It may be headed
-    /// `mark` if there are no others, or if the file is named after it.
+    /// Returns the index of the column with the marks for `external`, which is one of the
+    /// `declared` marks.
+    ///
+    /// The column is headed with the name of `external`. The heading `mark` is accepted too, if the
+    /// term has no other external marks or if the file is named after `external`.
     fn column(&self, external: &External, declared: &[External]) -> Option<usize> {
-        let is_named_after_it = self.path.file_stem() == Some(external.name.as_ref());
-        let is_unambiguous = declared.len() == 1 || is_named_after_it;
-        let general_column = self.sheet.column(&["mark"]).filter(|_| is_unambiguous);
-        self.sheet.column(&[&external.name]).or(general_column)
+        if let Some(column) = self.sheet.column(&[&external.name]) {
+            return Some(column);
+        }
+
+        let is_file_named_after_marks = self.path.file_stem() == Some(external.name.as_ref());
+        if declared.len() == 1 || is_file_named_after_marks {
+            return self.sheet.column(&["mark"]);
+        }
+        None
     }
 
+    /// Fails if a later column has the same heading as `column`.
     fn require_unique_heading(&self, column: usize) -> Result<(), ExternalError> {
         let heading = self.sheet.header[column].trim();
         let later = &self.sheet.header[column + 1..];
@@ -186,8 +218,17 @@ impl<'a> MarkFile<'a> {
         Ok(())
     }
 
+    /// Reads each person's mark for `external` from `column`, and converts it to the course's
+    /// `scale`.
     fn marks(&self, external: &External, column: usize, scale: Scale) -> ExternalMarks {
-        let parse = |position| self.parse_cell(position, column, external.out_of, scale);
+        let mut work = Vec::new();
+        for position in &self.positions {
+            work.push(match position {
+                Ok(position) => self.parse_cell(*position, column, external.out_of, scale),
+                Err(reason) => Err(reason.clone()),
+            });
+        }
+
         ExternalMarks {
             part: TermAssignment {
                 name: external.name.clone(),
@@ -197,15 +238,12 @@ impl<'a> MarkFile<'a> {
                 source: self.path.display().to_string(),
                 state: None,
             },
-            work: self
-                .positions
-                .iter()
-                .map(|position| parse(position.clone()?))
-                .collect(),
+            work,
         }
     }
 
-    /// Converts a cell with a mark out of `out_of` to the course's `scale`.
+    /// Parses the cell in `column` of the line at `position`. The cell has `absent`, `excused`, or
+    /// a mark out of `out_of`, which is converted to the course's `scale`.
     fn parse_cell(
         &self,
         position: usize,
@@ -225,6 +263,7 @@ impl<'a> MarkFile<'a> {
         if is_one_of(text, &["absent"]) {
             return Ok(Work::Missing);
         }
+        // `EX` is Canvas's word for excused.
         if is_one_of(text, &["excused", "EX"]) {
             return Ok(Work::Excused(String::new()));
         }
@@ -248,7 +287,8 @@ impl<'a> MarkFile<'a> {
     }
 }
 
-/// Returns, for each of `people`, the index of the one of `lines` that is theirs and nobody else's.
+/// Returns, for each of `people`, the index of their line in `lines`. A person gets a line only if
+/// it is their only line, and nobody else matches it.
 fn match_people(people: &[Person], lines: &[Line]) -> Vec<Result<usize, NoMark>> {
     // A row may give the `id` that the term's grades.csv shows.
     let mut students = Vec::new();
@@ -261,25 +301,29 @@ fn match_people(people: &[Person], lines: &[Line]) -> Vec<Result<usize, NoMark>>
 
     let students: Vec<&Student> = students.iter().collect();
     let matches = matching::find_lines(&students, lines);
-    let mut claims = vec![0; lines.len()];
-    for &line in matches.iter().flatten().flatten() {
-        claims[line] += 1;
+
+    // Count the people who match each line.
+    let mut match_counts = vec![0; lines.len()];
+    for matched_lines in matches.iter().flatten() {
+        for &line in matched_lines {
+            match_counts[line] += 1;
+        }
     }
 
-    let mut owners = Vec::new();
+    let mut line_by_person = Vec::new();
     for matched in &matches {
-        owners.push(match matched.as_deref() {
-            Ok(&[line]) if claims[line] == 1 => Ok(line),
+        line_by_person.push(match matched.as_deref() {
+            Ok(&[line]) if match_counts[line] == 1 => Ok(line),
             Err(failure) if failure.possible_lines.is_empty() => Err(NoMark::NoRow),
             _ => Err(NoMark::DoubtfulRow),
         });
     }
-    owners
+    line_by_person
 }
 
 impl ExternalMarks {
-    /// Returns the entry of the person with this index, and adds a remark to `attention` if their
-    /// mark is missing or pending.
+    /// Returns these marks as an entry in the statement of the person with the index `person`. Adds
+    /// a remark to `attention` if the person was absent or has no valid mark.
     pub fn entry(&self, person: usize, attention: &mut Vec<Attention>) -> TermEntry {
         let TermAssignment { name, source, .. } = &self.part;
         let work = match &self.work[person] {

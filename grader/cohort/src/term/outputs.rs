@@ -32,8 +32,8 @@ const TRAILING_HEADINGS: [&str; 5] = [
 ];
 
 impl Term {
-    /// Replaces the outputs in `dir`. Adds the files of the instructor's that were in the way to
-    /// the attention of `totals`.
+    /// Replaces the outputs of the term in `dir`. If the instructor had edited an output, keeps a
+    /// copy and adds a remark to `totals`.
     ///
     /// # Errors
     ///
@@ -125,8 +125,9 @@ fn assignment_heading(name: &str) -> String {
     }
 }
 
-/// Returns a student's cells of `grades.csv`, not yet escaped: those of [`LEADING_HEADINGS`], the
-/// mark of each assignment, the mean of each category, and those of [`TRAILING_HEADINGS`].
+/// Returns a student's cells of `grades.csv`, not yet escaped. They are, in order: the cells under
+/// [`LEADING_HEADINGS`], the mark of each assignment, the mean of each category, and the cells
+/// under [`TRAILING_HEADINGS`].
 fn grade_cells(row: &Row<'_>, statement: &Statement, categories: &[Category]) -> Vec<String> {
     let mut cells = vec![
         row.student.id.to_string(),
@@ -178,7 +179,7 @@ impl Student {
     }
 }
 
-/// Creates `dir` for this user alone, unless that would change a class.
+/// Creates `dir`, readable by this user alone. Fails if `dir` is a class directory or lies in one.
 fn create_output_dir(dir: &Path) -> Result<(), OutputDirError> {
     let absolute = path::absolute(dir)?;
     let (existing_part, new_part) =

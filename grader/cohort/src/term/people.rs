@@ -11,9 +11,9 @@ mod lookalikes;
 
 /// A student of the term.
 pub(super) struct Person {
-    /// The identity, with the things about it that need attention.
+    /// The student's identity, with remarks on doubts about that identity.
     pub student: Student,
-    /// For each class, the index among its students.
+    /// For each class, the student's index in that class, or `None` if the class lacks the student.
     pub places: Vec<Option<usize>>,
     /// Whether a class that lacks this student may have them under another identity.
     pub is_doubtful: bool,
@@ -27,11 +27,14 @@ struct Record<'a> {
     place: Option<usize>,
 }
 
-/// One person's record in each class that has one.
+/// One person's records, with an element for each class. The element is `None` if the class lacks
+/// the person.
 type Records<'a> = Vec<Option<Record<'a>>>;
 
-/// Returns the students of `classes`, sorted by ID. One who was removed from the last class that
-/// has them has left the course, and gets an entry in `notes` instead.
+/// Returns the students of all `classes`, sorted by ID.
+///
+/// A student who was removed from their last class has left the course. Such a student is left out,
+/// and gets a remark in `notes`.
 pub(super) fn join(classes: &[&ClassState], notes: &mut Vec<Attention>) -> Vec<Person> {
     let mut enrolled = Vec::new();
 
@@ -82,8 +85,8 @@ pub(super) fn join(classes: &[&ClassState], notes: &mut Vec<Attention>) -> Vec<P
     people
 }
 
-/// Returns `wanted`, or else a numbered form such as `ada-2`, and adds it to the IDs in use, which
-/// are in lower case.
+/// Returns the ID `wanted`, or a numbered form such as `ada-2` if that ID is taken. Adds the result
+/// to `used_ids`, in lower case.
 fn reserve_id(wanted: &StudentId, used_ids: &mut BTreeSet<String>) -> StudentId {
     let mut id = wanted.clone();
     let mut number = 1;
@@ -94,9 +97,10 @@ fn reserve_id(wanted: &StudentId, used_ids: &mut BTreeSet<String>) -> StudentId 
     id
 }
 
-/// Returns the identity that one person's records give. Each of the name, address and section comes
-/// from the most reliable record that has it, and the rest from the most reliable of all, the
-/// primary record.
+/// Combines one person's records into a single identity.
+///
+/// The name, the address and the section each come from the most reliable record that has a value.
+/// Everything else comes from the most reliable record of all, the primary record.
 fn merge(records: &Records<'_>) -> Student {
     let sources = by_reliability(records);
     let primary = sources[0];
@@ -130,15 +134,18 @@ fn merge(records: &Records<'_>) -> Student {
         student.upload.clone_from(&primary.upload);
     }
 
-    if sources.iter().copied().any(has_draft) {
+    if sources
+        .iter()
+        .any(|source| source.has_concern(Concern::Draft))
+    {
         let text = "some work is a draft in Moodle, so the total is exported only with `--export-anyway drafts`";
         student.attention.push(Attention::new(Concern::Draft, text));
     }
     student
 }
 
-/// Orders a person's records: those with an ID other than a Moodle number first, then those from a
-/// roster, and then those of later classes.
+/// Sorts a person's records, most reliable first. An ID that is not a Moodle number counts most,
+/// then being on a roster, and then being in a later class.
 fn by_reliability<'a>(records: &Records<'a>) -> Vec<&'a Student> {
     let latest_first = records.iter().rev().flatten();
     let mut students: Vec<&Student> = latest_first.map(|record| record.student).collect();
@@ -157,19 +164,12 @@ fn first_value(students: &[&Student], field: fn(&Student) -> &String) -> String 
     String::new()
 }
 
-fn has_draft(student: &Student) -> bool {
-    student
-        .attention
-        .iter()
-        .any(|item| item.concern == Concern::Draft)
-}
-
 /// Returns whether the student's ID is a Moodle participant number.
 fn is_numbered(student: &Student) -> bool {
     student.lms_platform == Platform::Moodle && student.id.as_str() == student.lms_id
 }
 
-/// Returns whether both have an email address, and these differ.
+/// Returns whether both students have an email address, and the addresses differ.
 fn have_other_emails(a: &Student, b: &Student) -> bool {
     !a.email.is_empty() && !b.email.is_empty() && !a.email.eq_ignore_ascii_case(&b.email)
 }

@@ -1,4 +1,4 @@
-//! Finds the `course.toml` of a term, and compares it with those of the classes.
+//! Finds the `course.toml` of a term, and compares it with the `course.toml` of each class.
 
 use super::TermError;
 use super::assignment::Graded;
@@ -16,12 +16,12 @@ const FILE: &str = "course.toml";
 /// The path of [`FILE`] in a course.
 const PATH: &str = "rubrics/course.toml";
 
-/// Returns the rules of the term, with remarks on them. `edited` is the course with the files of
-/// `--rubrics` applied.
+/// Returns the rules of the term, and remarks on classes whose marks do not follow these rules.
+/// `edited` is the course with the files of `--rubrics` applied.
 ///
-/// The rules of each class come from the first `course.toml` that exists of these: the one from
-/// `--rubrics`, the class's own, and the course's. Fails unless the classes agree on the settings
-/// that the total depends on.
+/// The rules for each class come from the first `course.toml` that exists: the file from
+/// `--rubrics`, the class's own file, or the course's file. Fails unless all classes then agree on
+/// the settings that the total depends on.
 pub(super) fn resolve(
     assignments: &[Graded],
     edited: &Course,
@@ -42,6 +42,7 @@ pub(super) fn resolve(
         let course_toml_label = course.label(PATH);
         require_class_fits_rules(graded, &rules, &course_toml_label)?;
 
+        // A class keeps its recorded marks, so report each edit that those marks do not reflect.
         let changes = find_unapplied_changes(graded, &course);
         let remedy = describe_remedy(graded, &changes, &rules);
         notes.extend(report_unapplied_changes(graded, &changes, &remedy));
@@ -49,6 +50,7 @@ pub(super) fn resolve(
         rules_by_class.push(rules);
     }
 
+    // Settle on one set of rules, and check that they have a place for each class.
     let rules = require_agreement(rules_by_class, assignments)?;
     for graded in assignments {
         require_category(graded, &rules)?;
@@ -76,7 +78,8 @@ fn require_new_assignment(graded: &Graded, earlier: &[Graded]) -> Result<(), Ter
     })
 }
 
-/// Fails if the marks of a class cannot enter a total with these `rules`, which come from `file`.
+/// Fails if the `rules` of the term lack the assignment of the class, or have another scale. `file`
+/// is the path of the rules, for messages.
 fn require_class_fits_rules(
     graded: &Graded,
     rules: &CourseRules,
@@ -106,7 +109,7 @@ fn require_class_fits_rules(
     Ok(())
 }
 
-/// Fails if the term has categories, and the assignment of a class is in none.
+/// Fails if the term has categories, and the assignment of the class has no category.
 fn require_category(graded: &Graded, rules: &CourseRules) -> Result<(), TermError> {
     let name = &graded.name;
     if rules.term.categories.is_empty() || rules.assignment_category(name).is_some() {
@@ -117,8 +120,8 @@ fn require_category(graded: &Graded, rules: &CourseRules) -> Result<(), TermErro
     })
 }
 
-/// Returns the settings in the rubrics of `course` that differ from those with which the class was
-/// scored.
+/// Compares the rubrics that the class was scored with to the rubrics of `course`, and returns the
+/// settings that differ.
 fn find_unapplied_changes(graded: &Graded, course: &Course) -> Vec<Change> {
     let state = &graded.class.state;
 
@@ -130,7 +133,8 @@ fn find_unapplied_changes(graded: &Graded, course: &Course) -> Vec<Change> {
     changes
 }
 
-/// Says how to apply these `changes`, which lead to `rules`, to the class.
+/// Returns the advice on how to bring the class's marks up to date. `changes` are the settings that
+/// the marks do not reflect, and `rules` are the rules with those changes.
 fn describe_remedy(graded: &Graded, changes: &[Change], rules: &CourseRules) -> String {
     let state = &graded.class.state;
     let assigned = state.assigned_exercises(rules);
@@ -152,8 +156,10 @@ fn describe_remedy(graded: &Graded, changes: &[Change], rules: &CourseRules) -> 
     format!("run `{}`", advise!("rescore {} --apply", dir))
 }
 
+/// Returns a remark for each of `changes`, which ends with `remedy`. These remarks make the totals
+/// pending.
 fn report_unapplied_changes(graded: &Graded, changes: &[Change], remedy: &str) -> Vec<Attention> {
-    // `report_other_exercises` has the remedy for this setting.
+    // A change of the assignment's exercises is left to `report_other_exercises`.
     let exercises_key = format!("assignment.{}.exercises", graded.name);
 
     let mut notes = Vec::new();
@@ -166,7 +172,7 @@ fn report_unapplied_changes(graded: &Graded, changes: &[Change], remedy: &str) -
     notes
 }
 
-/// Reports a class that was graded on other exercises than its assignment has now.
+/// Returns a remark if the class was graded on other exercises than its assignment has in `rules`.
 fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) -> Option<Attention> {
     let assignment = rules.assignment(graded.class.state.assignment.as_ref()?)?;
     let mut assigned = assignment.exercises.clone();
@@ -182,7 +188,7 @@ fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) ->
         names.join(", ")
     );
 
-    // The instructor may have chosen some of the exercises with `-e`.
+    // If the instructor chose these exercises with `--exercise`, the marks are still final.
     let mut expected = graded.class.state.assigned_exercises(rules);
     expected.sort();
     if expected == marked {
@@ -193,8 +199,8 @@ fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) ->
     Some(graded.note(Concern::Pending, &text))
 }
 
-/// Returns the rules of the last class, provided that those of the others give the same totals.
-/// `rules_by_class` has an element for each of `assignments`.
+/// Returns the rules of the last class. Fails if the rules of another class would give different
+/// totals. `rules_by_class` has an element for each of `assignments`.
 fn require_agreement(
     mut rules_by_class: Vec<CourseRules>,
     assignments: &[Graded],
@@ -216,7 +222,7 @@ fn require_agreement(
     Ok(last_rules)
 }
 
-/// Names a setting of the total that differs.
+/// Returns the name of the first setting that differs between `a` and `b` and affects the total.
 fn first_difference(
     a: &CourseRules,
     b: &CourseRules,
@@ -226,7 +232,7 @@ fn first_difference(
         .iter()
         .any(|graded| a.assignment_weight(&graded.name) != b.assignment_weight(&graded.name));
 
-    let roles_differ = assignments.iter().any(|graded| {
+    let categories_or_limits_differ = assignments.iter().any(|graded| {
         let name = &graded.name;
         a.assignment_category(name) != b.assignment_category(name)
             || a.free_day_limit(name) != b.free_day_limit(name)
@@ -242,14 +248,15 @@ fn first_difference(
         Some("letters")
     } else if weights_differ {
         Some("weights of assignments")
-    } else if roles_differ {
+    } else if categories_or_limits_differ {
         Some("categories or limits of free late days")
     } else {
         None
     }
 }
 
-/// Reports settings that do not have the effect that they seem to have on these `parts`.
+/// Returns remarks on settings that do not have the intended effect, such as an assignment for
+/// which no class was given. `parts` are the assignments and external marks that make up the total.
 pub(super) fn review(rules: &CourseRules, parts: &[TermAssignment]) -> Vec<Attention> {
     let is_given = |name: &str| parts.iter().any(|part| part.name == name);
     let mut notes = Vec::new();
@@ -285,8 +292,8 @@ pub(super) fn review(rules: &CourseRules, parts: &[TermAssignment]) -> Vec<Atten
     notes
 }
 
-/// Reports a category that has no marks, or whose drops are questionable. `weights` are those of
-/// its marks.
+/// Returns a remark if the category has no marks, if it drops marks of unequal weights, or if it
+/// would drop all its marks. `weights` has the weight of each mark in the category.
 fn review_category(category: &Category, weights: &[Weight]) -> Option<Attention> {
     if weights.is_empty() {
         let text = format!(

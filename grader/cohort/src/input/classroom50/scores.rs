@@ -17,7 +17,7 @@ pub enum ScoresError {
     Time { line: u64, text: String },
 }
 
-/// A line of `scores.csv`.
+/// A line of `scores.csv`: one submission of one student.
 pub(super) struct Score {
     pub author: Author,
     /// The graded repository in lower case, or empty if the student has no submission.
@@ -30,7 +30,8 @@ pub(super) struct Score {
 }
 
 impl Score {
-    /// Returns whether this is known to be the score of the commit with this full ID.
+    /// Returns whether this is the score of `commit`, a full commit ID. Returns `false` if either
+    /// commit is unknown.
     pub(crate) fn is_for(&self, commit: Option<&str>) -> bool {
         !self.commit.is_empty() && commit.is_some_and(|id| id.starts_with(&self.commit))
     }

@@ -10,8 +10,10 @@ use crate::{Author, Platform};
 /// The weakest evidence above none: a number is the same, but no name agrees.
 const ONLY_A_NUMBER: Evidence = Evidence::Part(0);
 
-/// Returns the folded name, and then what follows each of its dashes, because Moodle before 4.1
-/// writes `Group-Full Name` for each member. `Red-Ada Lee` gives `redadalee` and `adalee`.
+/// Returns the whole name and the text after each of its dashes, all without case, accents and
+/// punctuation. `Red-Ada Lee` gives `redadalee` and `adalee`.
+///
+/// Moodle before 4.1 writes `Group-Full Name` for each member of a group.
 pub(super) fn folded_endings(name: &str) -> Vec<String> {
     let mut endings = vec![fold(name)];
     for (dash, _) in name.match_indices('-') {

@@ -7,7 +7,8 @@ use crate::matching::candidate::Candidate;
 use crate::matching::spellings::fold;
 use crate::{Platform, Student};
 
-/// Weighs a person of another list against each candidate. Such a claim is never a team's.
+/// Returns how well `other`, a student of another list, fits each of `candidates`. A student never
+/// fits as a team.
 pub(super) fn weigh_student(other: &Student, candidates: &[Candidate<'_>]) -> Vec<Fit> {
     let folded_name = fold(&other.name);
     let is_name_on_roster = candidates

@@ -139,7 +139,7 @@ impl Graded {
         if let Some(reason) = self.decisions.excused.get(student.id.as_str()) {
             return Ok(Work::Excused(reason.clone()));
         }
-        if has_concern(student, Concern::Failed) {
+        if student.has_concern(Concern::Failed) {
             return Err(NotFinal::UnreadableUpload { page });
         }
 
@@ -152,10 +152,10 @@ impl Graded {
         // Absence counts as 0, so it is not final while an upload may be this student's, or while
         // the LMS reports a submission that was not found.
         if status == Status::Absent {
-            if has_concern(student, Concern::Doubtful) {
+            if student.has_concern(Concern::Doubtful) {
                 return Err(NotFinal::DoubtfulUpload { page });
             }
-            if has_concern(student, Concern::Conflict) {
+            if student.has_concern(Concern::Conflict) {
                 return Err(NotFinal::MissingUpload { page });
             }
             let stage = state
@@ -200,8 +200,4 @@ impl Graded {
             adjustments,
         })
     }
-}
-
-fn has_concern(student: &Student, concern: Concern) -> bool {
-    student.attention.iter().any(|item| item.concern == concern)
 }

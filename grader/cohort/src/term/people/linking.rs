@@ -1,4 +1,4 @@
-//! Links the records that different classes certainly have of the same person.
+//! Finds the records in different classes that certainly belong to the same person.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +6,7 @@ use super::{Record, Records, have_other_emails, is_numbered};
 use crate::renumbering::is_same_person;
 use crate::{ClassState, Platform, Student};
 
-/// A thing that identifies a student.
+/// A field by which a student can be recognised in another class.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Key {
     Email,
@@ -21,7 +21,7 @@ const KEYS: [Key; 3] = [Key::Email, Key::Id, Key::Name];
 type KeyValue = (Key, String);
 
 impl Key {
-    /// Returns the student's value of this key, if they have one.
+    /// Returns the student's value of this key, or `None` if the student has no usable value.
     fn value_of(self, student: &Student) -> Option<KeyValue> {
         let value = match self {
             Self::Email if student.email.contains('@') => student.email.to_lowercase(),
@@ -32,7 +32,8 @@ impl Key {
         Some((self, value))
     }
 
-    /// Returns whether two records with the same value of this key are one person's.
+    /// Returns whether two records are the same person, given that they have the same value of this
+    /// key.
     fn proves(self, a: &Student, b: &Student) -> bool {
         match self {
             Self::Email => true,
@@ -50,7 +51,8 @@ impl Key {
     }
 }
 
-/// A folder's name and Canvas's form of a name differ from that in a roster.
+/// Returns whether the student's name is a full name that can be compared with a roster. A folder's
+/// name and Canvas's form of a name are not.
 pub(super) fn has_real_name(student: &Student) -> bool {
     student.on_roster
         || matches!(
@@ -112,7 +114,8 @@ fn records_of(class: &ClassState) -> Vec<Record<'_>> {
     records
 }
 
-/// Returns the values that two students of one class share. These identify nobody.
+/// Returns the addresses, IDs and names that two students of one class share. Such a value
+/// identifies nobody.
 fn ambiguous_values(classes: &[&ClassState]) -> BTreeSet<KeyValue> {
     let mut ambiguous = BTreeSet::new();
     for class in classes {
@@ -137,8 +140,8 @@ struct Linker<'a> {
 }
 
 impl<'a> Linker<'a> {
-    /// Adds each of the `records` of `class` to the person whom `key` shows it to be, and returns
-    /// the other records.
+    /// Links each of `records` to the known person who has the same value of `key`. Returns the
+    /// records that could not be linked. `class` is the index of the records' class.
     fn link_by(&mut self, key: Key, class: usize, records: Vec<Record<'a>>) -> Vec<Record<'a>> {
         let mut unlinked = Vec::new();
         for record in records {
@@ -150,8 +153,8 @@ impl<'a> Linker<'a> {
         unlinked
     }
 
-    /// Returns the person with the student's value of `key`, if they have no record in `class` yet
-    /// and all their records agree with `student`.
+    /// Returns the index of the person who has the same value of `key` as `student`. Returns `None`
+    /// if that person already has a record in `class`, or has a record that contradicts `student`.
     fn find_person(&self, key: Key, class: usize, student: &Student) -> Option<usize> {
         let person = *self.person_by_value.get(&key.value_of(student)?)?;
         let records = &self.people[person];
@@ -165,7 +168,8 @@ impl<'a> Linker<'a> {
         all_agree.then_some(person)
     }
 
-    /// Lets later classes find people by the values that they have in `class`.
+    /// Indexes the people of `class` by their addresses, IDs and names, so that the records of
+    /// later classes can be linked to them.
     fn learn_values(&mut self, class: usize) {
         for (person, records) in self.people.iter().enumerate() {
             let Some(record) = records[class] else {

@@ -14,10 +14,11 @@ enum Likeness {
     Name(String),
 }
 
-/// Returns, for each of `people`, a remark if they resemble another with whom they share no class,
-/// or cannot be compared with them.
+/// Returns, for each of `people`, a remark if the person may also be in the list under another
+/// identity.
 ///
-/// A similar name is no resemblance if the email addresses differ.
+/// Two people may be the same if they share no class, and either have a similar ID or name, or have
+/// nothing that could be compared. A similar name does not count if the email addresses differ.
 pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
     let mut remarks = vec![None; people.len()];
 
@@ -56,10 +57,11 @@ pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
     remarks
 }
 
-/// The kinds of identity that are known of a person.
+/// The kinds of identity that the records of a person give.
 struct Known {
     email: bool,
     name: bool,
+    /// Whether the person has an ID other than a Moodle participant number.
     lasting_id: bool,
 }
 
@@ -73,6 +75,7 @@ impl Known {
         }
     }
 
+    /// Returns whether two people have a kind of identity in common, by which they can be compared.
     fn overlaps(&self, other: &Self) -> bool {
         (self.email && other.email)
             || (self.name && other.name)
@@ -80,8 +83,10 @@ impl Known {
     }
 }
 
-/// Returns the indices of the `people` whom nothing tells apart from somebody of another class.
+/// Returns the indices of the `people` who cannot be told apart from some person of another class,
+/// because the two have no kind of identity in common.
 fn find_incomparable(people: &[Records<'_>]) -> Vec<usize> {
+    // A person who is in every class cannot have a second identity.
     let mut incomplete = Vec::new();
     for (person, records) in people.iter().enumerate() {
         if records.iter().any(Option::is_none) {
@@ -101,7 +106,9 @@ fn find_incomparable(people: &[Records<'_>]) -> Vec<usize> {
     found
 }
 
-/// Groups the people whom some class lacks. A group has each one's index and last such record.
+/// Groups people who have a similar ID or name. People who are in every class are left out.
+///
+/// Each group maps a person's index in `people` to the person's latest record with that ID or name.
 fn group_by_likeness<'a>(
     people: &[Records<'a>],
 ) -> BTreeMap<Likeness, BTreeMap<usize, &'a Student>> {
@@ -123,7 +130,8 @@ fn group_by_likeness<'a>(
     groups
 }
 
-/// Returns the student's folded ID, unless it is a participant number, and their folded name.
+/// Returns the student's ID and name without case, accents and punctuation. A Moodle participant
+/// number is left out, because it differs in each class.
 fn likenesses(student: &Student) -> Vec<Likeness> {
     let mut likenesses = Vec::new();
     if !is_numbered(student) {
