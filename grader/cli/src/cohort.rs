@@ -195,10 +195,10 @@ fn set_up_class(
 
     // If an upload was matched to a student only by a guess, write a copy of the roster with the
     // guess filled in, for the instructor to confirm.
-    if let Some(path) = cohort::write_suggestions(update, files).map_err(CohortError::Host)? {
+    if let Some(path) = update.write_suggestions(files).map_err(CohortError::Host)? {
         let path = path.display();
         let advice =
-            format!("to confirm doubtful uploads, check `{path}` and give it as `--roster`");
+            format!("to confirm the suggested owners, check `{path}` and give it as `--roster`");
         update.note(Concern::Doubtful, advice);
     }
     if let Some(setting) = changed_setting {

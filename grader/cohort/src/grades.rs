@@ -4,7 +4,7 @@ use std::io;
 
 use jiff::tz::TimeZone;
 
-use super::{Row, Status, Upload};
+use super::{Row, Status, Upload, safe_cell};
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
@@ -29,27 +29,6 @@ const COLUMNS_AFTER_EXERCISES: [&str; 7] = [
     "attention",
     "notes",
 ];
-
-/// The characters with which a formula starts, and their full-width forms.
-const FORMULA_STARTS: &str = "=+-@＝＋－＠";
-
-/// Returns `text` on one line, in a form that no spreadsheet evaluates as a formula.
-pub fn safe_cell(text: &str) -> String {
-    let mut cell = String::new();
-    let mut at_start = true;
-    for c in text.replace(char::is_control, " ").chars() {
-        if at_start && FORMULA_STARTS.contains(c) {
-            cell.push('\'');
-        }
-        cell.push(c);
-
-        // Depending on its locale, a spreadsheet starts a new cell at either separator.
-        let is_separator = c == ';' || c == ',';
-        let is_padding = c.is_whitespace() || c == '"';
-        at_start = is_separator || (at_start && is_padding);
-    }
-    cell
-}
 
 /// Returns a writer for a CSV file. The file starts with a byte order mark, which Excel needs to
 /// read UTF-8.

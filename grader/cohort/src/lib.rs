@@ -12,7 +12,7 @@
 //!
 //! | Step | Entry point | Modules |
 //! |---|---|---|
-//! | Read the download and the roster | [`Input`], [`Roster`] | `input`, `roster` |
+//! | Read the download and the roster | [`Input`], [`Roster`] | `input`, `roster`, `roster_files` |
 //! | Decide whose uploads are whose | [`ClassState::take_in`] | `download`, `matching`, `attempts` |
 //! | Take over the instructor's files | [`Update::prepare`] | `rubrics`, `adjustments`, `hand_marks`, [`marking`], `judgement`, `changes` |
 //! | Grade the new uploads | [`Class::grade`], [`Slurm`] | `local`, `slurm` |
@@ -59,6 +59,7 @@ mod page;
 mod renumbering;
 mod review;
 mod roster;
+mod roster_files;
 mod rubrics;
 mod sheet;
 pub mod similarity;
@@ -81,13 +82,14 @@ pub use course_link::CourseLink;
 pub use download::{Download, random_seed};
 pub use entry::Row;
 pub use found::{Author, Found, Platform};
-pub use grades::safe_cell;
 pub use input::Input;
 pub use local::{Completion, InvalidPartition, Partition};
 pub use outputs::Published;
 pub use page::SIMILARITY_FOLDER;
 pub use review::AttentionList;
-pub use roster::{Roster, RosterFiles, write_suggestions};
+pub use roster::Roster;
+pub use roster_files::RosterFiles;
+pub use sheet::safe_cell;
 pub use slurm::Slurm;
 pub use state::{ClassState, Outcome, Revision, Settings};
 pub use status::Status;
@@ -109,7 +111,7 @@ pub enum CohortError {
     Download(#[from] input::DownloadError),
     /// The roster or the Moodle worksheet cannot be read.
     #[error(transparent)]
-    Roster(#[from] roster::RosterFileError),
+    Roster(#[from] roster_files::RosterFileError),
     /// The input of a run does not fit the class.
     #[error(transparent)]
     Update(#[from] update::UpdateError),

@@ -1,20 +1,18 @@
-//! Reads a roster: our own CSV columns, a Moodle worksheet, a Canvas gradebook or a Classroom 50
-//! list.
-
-use std::io;
-use std::path::{Path, PathBuf};
+//! Parses a roster: a CSV file with our own columns, a Moodle worksheet, a Canvas gradebook or a
+//! Classroom 50 list.
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
+use super::Student;
 use super::moodle::{GROUP, Stage, Status};
 use super::sheet::{Sheet, SheetError};
-use super::{Student, StudentId};
+use moulinette_model::dates;
+use moulinette_model::rules::CourseRules;
 
 mod columns;
 mod deadlines;
-mod files;
 mod parsing;
 pub(super) mod suggestions;
 #[cfg(test)]
@@ -22,29 +20,9 @@ mod tests;
 
 pub(super) use columns::canvas_assignment;
 use columns::{Column, Columns};
-pub use files::RosterFiles;
+use deadlines::TOLERANCE;
 use parsing::LineError;
 pub(super) use parsing::{parse_each_line, parse_lines};
-pub use suggestions::write_suggestions;
-
-/// The reason why the roster or the worksheet of a run cannot be used.
-#[derive(Debug, thiserror::Error)]
-pub enum RosterFileError {
-    #[error(transparent)]
-    Unreadable(io::Error),
-    #[error("invalid roster `{path}`: {source}")]
-    Invalid { path: PathBuf, source: RosterError },
-    #[error(
-        "`{path}` has a time without a UTC offset for `{student}`, and the course has no time \
-         zone; set `time_zone` at the top of `rubrics/course.toml`, or give `--time-zone`, with a \
-         name such as `Europe/Paris`"
-    )]
-    TimeWithoutZone { path: PathBuf, student: StudentId },
-    #[error("`--time-zone` applies to the times in a file; give `--roster` too")]
-    ZoneWithoutFile,
-    #[error("unknown time zone `{name}`; give `--time-zone` an IANA name such as `Europe/Paris`")]
-    UnknownZone { name: String },
-}
 
 /// The reason why a file is no roster, with its remedy.
 #[derive(Debug, thiserror::Error)]
@@ -62,21 +40,25 @@ pub enum RosterError {
 /// The enrolled students.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Roster {
+    /// The students, in the order of the file.
     pub(super) lines: Vec<Line>,
     /// Problems that concern the whole roster, such as unknown columns.
     pub warnings: Vec<String>,
-    /// The zone in which its times were read, if that is not the course's.
-    time_zone: Option<String>,
-    /// The course's zone when it was read, if any of its times depend on that.
+    /// The name of the zone in which the roster's times were read, if `--time-zone` gave one.
+    pub(super) time_zone: Option<String>,
+    /// The name of the course's zone when the roster was read, if a time in the roster depends on
+    /// that zone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    course_zone: Option<String>,
-    /// The latest of Moodle's due dates that was taken for the course's, and not as a personal one.
+    pub(super) course_zone: Option<String>,
+    /// The latest due date in a Moodle worksheet that equalled a due date of the course, and was
+    /// therefore not kept as a personal due date.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     course_due: Option<Timestamp>,
-    /// Whether its teams are the groups of a Moodle worksheet, and not a column of the instructor's.
+    /// Whether the teams are the groups of a Moodle worksheet, and not from the instructor's `team`
+    /// column.
     #[serde(default)]
-    has_moodle_groups: bool,
-    /// Whether a download brought it, so that the next one replaces it.
+    pub(super) has_moodle_groups: bool,
+    /// Whether the roster came with a download. The roster of the next download then replaces it.
     #[serde(default)]
     pub is_from_download: bool,
 }
@@ -91,19 +73,48 @@ pub(super) struct Line {
     pub upload: String,
     /// The student's line in a Moodle worksheet.
     pub moodle: Option<Status>,
-    /// If a worksheet has completed `student`, the instructor's own cells.
+    /// The student as the instructor wrote them, if a worksheet has since filled in parts of
+    /// `student`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub written: Option<Box<Student>>,
 }
 
 impl Roster {
-    /// Reads a CSV file. Times without an offset are in `zone`.
-    fn read(path: &Path, zone: &TimeZone) -> Result<Self, RosterFileError> {
-        let bytes = fs_err::read(path).map_err(RosterFileError::Unreadable)?;
-        Self::parse(&bytes, zone).map_err(|source| RosterFileError::Invalid {
-            path: path.to_owned(),
-            source,
-        })
+    /// Returns the zone in which the roster's times were read, if `--time-zone` gave one.
+    pub fn time_zone(&self) -> Option<TimeZone> {
+        dates::find_zone(self.time_zone.as_deref()?)
+    }
+
+    /// Returns the name of the zone in which the roster's times were read. Returns `None` if no
+    /// zone was given and all times have an offset.
+    pub(crate) fn zone_name(&self) -> Option<&str> {
+        self.time_zone.as_deref().or(self.course_zone.as_deref())
+    }
+
+    /// Returns the name of a setting of the course that has changed since the roster was read, if
+    /// the roster would now be read differently. `due` is a student's current due date.
+    pub(crate) fn outdated_by(&self, rules: &CourseRules, due: Timestamp) -> Option<&'static str> {
+        // Times without an offset were read in the zone that the course had then.
+        if self.time_zone.is_none()
+            && let Some(zone_when_read) = &self.course_zone
+            && zone_when_read != name_zone(&rules.time_zone)
+        {
+            return Some("time zone");
+        }
+
+        // Moodle's due date was dropped because the course had the same date. If the course's date
+        // is now earlier, Moodle's date would count as an extension.
+        if let Some(dropped_due) = self.course_due
+            && dropped_due.duration_since(due) > TOLERANCE
+        {
+            return Some("due date");
+        }
+        None
+    }
+
+    /// Returns whether a Moodle worksheet has served as this roster, or has completed it.
+    pub(crate) fn has_worksheet(&self) -> bool {
+        self.lines.iter().any(|line| line.moodle.is_some())
     }
 
     /// Returns the stage of the student's latest attempt, if a Moodle worksheet gave it.
@@ -126,6 +137,7 @@ impl Roster {
             return Err(RosterError::NoStudents);
         }
 
+        // Warn of columns and statuses that are not understood, since they may matter for marks.
         let columns = Columns::of(&sheet)?;
         let mut warnings = Vec::new();
         if let Some(warning) = columns.warn_of_unknown(&sheet) {
@@ -133,7 +145,7 @@ impl Roster {
         }
         if let Some(text) = first_unknown_status(&sheet, &columns, zone) {
             warnings.push(format!(
-                "the status `{text}` is unknown, so drafts and extensions may go unnoticed; check them in Moodle"
+                "the status `{text}` is unknown, so unsubmitted uploads and extensions may go unnoticed; check them in Moodle"
             ));
         }
 
@@ -147,6 +159,11 @@ impl Roster {
             is_from_download: false,
         })
     }
+}
+
+/// Returns the IANA name of `zone`, or `UTC` if the zone has no name.
+pub(super) fn name_zone(zone: &TimeZone) -> &str {
+    zone.iana_name().unwrap_or("UTC")
 }
 
 /// Returns the first `Status` cell of a Moodle worksheet whose wording names no known stage.

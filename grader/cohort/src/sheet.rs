@@ -44,9 +44,9 @@ impl ExtraCells {
 pub(super) struct Sheet {
     pub header: Vec<String>,
     pub lines: Vec<Vec<String>>,
-    /// The position of each of `lines` in the file, from 1.
+    /// For each of `lines`, its line number in the file, from 1.
     pub line_numbers: Vec<u64>,
-    /// The indices of the lines that lost text beyond the last heading.
+    /// The indices of the lines that had text beyond the last heading. That text is dropped.
     pub cut_lines: Vec<usize>,
     pub delimiter: u8,
     has_bom: bool,
@@ -206,4 +206,25 @@ pub(super) fn number(text: &str) -> Option<f64> {
     let (whole, decimals) = text.trim().rsplit_once(['.', ',']).unwrap_or((text, ""));
     let whole = whole.replace(|c: char| c.is_whitespace() || ".,".contains(c), "");
     format!("{whole}.{decimals}").parse().ok()
+}
+
+/// The characters with which a formula starts, and their full-width forms.
+const FORMULA_STARTS: &str = "=+-@＝＋－＠";
+
+/// Returns `text` on one line, in a form that no spreadsheet evaluates as a formula.
+pub fn safe_cell(text: &str) -> String {
+    let mut cell = String::new();
+    let mut at_start = true;
+    for c in text.replace(char::is_control, " ").chars() {
+        if at_start && FORMULA_STARTS.contains(c) {
+            cell.push('\'');
+        }
+        cell.push(c);
+
+        // Depending on its locale, a spreadsheet starts a new cell at either separator.
+        let is_separator = c == ';' || c == ',';
+        let is_padding = c.is_whitespace() || c == '"';
+        at_start = is_separator || (at_start && is_padding);
+    }
+    cell
 }

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use super::change::Change;
@@ -14,6 +15,7 @@ use super::storage::Format;
 use super::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grader;
+use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_report::diff::Marks;
@@ -138,6 +140,13 @@ pub struct Settings {
 }
 
 impl ClassState {
+    /// Returns the `time_zone` of the class's `course.toml`, or else UTC.
+    pub fn time_zone(&self) -> TimeZone {
+        let settings: toml::Table = self.rubrics.text("course.toml").parse().unwrap_or_default();
+        let name = settings.get("time_zone").and_then(toml::Value::as_str);
+        name.and_then(dates::find_zone).unwrap_or(TimeZone::UTC)
+    }
+
     /// Returns the students, and then the removed ones.
     pub(super) fn everyone(&self) -> impl Iterator<Item = &Student> {
         self.students.iter().chain(&self.removed)

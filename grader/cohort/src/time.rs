@@ -1,11 +1,8 @@
-//! Parses the times found in rosters and LMS exports, and finds the zone to show them in.
+//! Parses the times found in rosters and LMS exports.
 
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
-
-use super::ClassState;
-use moulinette_model::dates;
 
 const FRENCH_MONTHS: [&str; 12] = [
     "janvier",
@@ -29,15 +26,6 @@ const MOODLE_FORMATS: [&str; 4] = [
     "%d %B %Y %H:%M",
     "%d %m %Y %H:%M",
 ];
-
-impl ClassState {
-    /// Returns the `time_zone` of the class's `course.toml`, or else UTC.
-    pub fn time_zone(&self) -> TimeZone {
-        let settings: toml::Table = self.rubrics.text("course.toml").parse().unwrap_or_default();
-        let name = settings.get("time_zone").and_then(toml::Value::as_str);
-        name.and_then(dates::find_zone).unwrap_or(TimeZone::UTC)
-    }
-}
 
 /// Parses RFC 3339, allowing a space before the offset, as in `2027-01-05 12:00:00 -08:00`.
 pub(super) fn parse_instant(text: &str) -> Option<Timestamp> {

@@ -19,6 +19,7 @@ mod judgements;
 mod merge;
 mod prepare;
 mod restore;
+mod suggestions;
 
 pub(super) use error::UpdateError;
 

@@ -309,7 +309,7 @@ fn classroom50_download_is_its_own_roster_and_its_times_are_flagged() {
     );
 
     // The clone lacks Ada's first submission, which matters only if her best attempt counts.
-    let remark = "earlier attempts are listed whose files the download lacks";
+    let remark = "the download lacks the files of an earlier attempt";
     assert!(!listed.contains(remark), "{listed}");
     site.write(
         "class/adjustments.toml",

@@ -24,7 +24,7 @@ pub type Report<'a> = dyn Fn(&Student, &[&Student]) -> io::Result<String> + 'a;
 pub(super) struct Delivery<'a> {
     /// The name of the participant or the group, for people who open the zip.
     pub name: String,
-    /// The number by which Moodle finds them.
+    /// The number of the participant or the group in Moodle.
     pub number: String,
     /// The students who will get the file.
     pub students: Vec<&'a Student>,

@@ -35,9 +35,10 @@ pub(super) fn review(
     let is_later = counted_time.is_none_or(|time| missing.time > time);
 
     let problem = if is_later {
-        format!("a later attempt ({:.0}) is listed", missing.time)
+        let time = missing.time;
+        format!("the download lacks the files of a later attempt ({time:.0})")
     } else if choice == Choice::Rule(AttemptRule::Best) {
-        "the best attempt counts, and earlier attempts are listed".to_owned()
+        "the best attempt counts, but the download lacks the files of an earlier attempt".to_owned()
     } else {
         return None;
     };
@@ -45,7 +46,7 @@ pub(super) fn review(
         Platform::Gradescope => "activate it in Gradescope and export again",
         _ => "check out its commit in the clone and grade the download again",
     };
-    let text = format!("{problem} whose files the download lacks; to grade an attempt, {remedy}");
+    let text = format!("{problem}; to grade that attempt, {remedy}");
     Some(Attention::new(Concern::Attempts, text))
 }
 

@@ -49,7 +49,7 @@ impl Roster {
     ///
     /// Also removes Moodle's due date from each line where it equals a due date of the course or of
     /// the student's section. Only personal due dates remain.
-    pub(super) fn check_deadlines(
+    pub(crate) fn check_deadlines(
         &mut self,
         rules: &CourseRules,
         exercises: &[ExerciseId],

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 
 use super::*;
 use crate::matching::{self, tests::upload};
-use crate::{Concern, Platform};
+use crate::{CohortError, Concern, Platform, RosterFiles};
 use moulinette_model::rules::CourseRules;
 
 const ENGLISH: &str = "\u{feff}Identifier,\"Full name\",\"Email address\",Status,\"Allow submissions from\",\
