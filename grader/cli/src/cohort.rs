@@ -199,7 +199,7 @@ fn set_up_class(
         let path = path.display();
         let advice =
             format!("to confirm the suggested owners, check `{path}` and give it as `--roster`");
-        update.note(Concern::Doubtful, advice);
+        update.note(Concern::Unmatched, advice);
     }
     if let Some(setting) = changed_setting {
         let warning = format!("{setting} changed, so the class is graded again");

@@ -15,19 +15,20 @@ pub enum Concern {
     Pending,
     /// Uploads, identities, settings or the LMS contradict each other.
     Conflict,
-    /// An upload may be this student's, which the roster must confirm.
-    Doubtful,
-    /// An upload belongs to nobody on the roster.
+    /// An upload could not be matched to a student with certainty. The roster must say whose it is.
+    #[serde(alias = "doubtful")]
     Unmatched,
-    /// The LMS holds the upload as a draft.
-    Draft,
+    /// The student has uploaded files to Moodle, but has not submitted them.
+    #[serde(rename = "draft")]
+    Unsubmitted,
     /// Hand marks are missing.
     Awaiting,
     /// A check was inconclusive.
     Provisional,
     /// An exercise breaks the policy, and was not compiled.
     Refused,
-    /// A type of the student's own decides the comparisons of tests.
+    /// A public item gives the tests a type that the student wrote, and such a type can pass any
+    /// comparison.
     Signature,
     /// An upload contains no exercise.
     Empty,
@@ -43,7 +44,8 @@ pub enum Concern {
     Roster,
     /// A report leaves out the hidden checks, because the work is not due yet.
     Withheld,
-    /// A part of the input had no effect, or an edited output has a new place.
+    /// A part of the input had no effect, or an output that the instructor edited was moved to
+    /// `kept/`.
     Ignored,
     /// A student has no upload.
     Absent,
@@ -59,9 +61,9 @@ impl Concern {
 /// One entry of the list of things that need attention.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Attention {
-    /// Its kind.
+    /// The kind of problem.
     pub concern: Concern,
-    /// One line that says what happened and what to do. It need not name the student.
+    /// One line that says what happened and what to do. The line need not name the student.
     pub text: String,
 }
 
@@ -72,5 +74,16 @@ impl Attention {
             concern,
             text: text.into(),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn kinds_that_version_1_1_stored_are_readable() {
+        let kinds: Vec<Concern> = serde_json::from_str(r#"["doubtful", "draft"]"#).unwrap();
+        assert_eq!(kinds, [Concern::Unmatched, Concern::Unsubmitted]);
     }
 }

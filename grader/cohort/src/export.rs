@@ -38,8 +38,8 @@ pub const GRADEBOOK: &str = "canvas-gradebook.csv";
 pub enum Withheld {
     /// Provisional marks, at their lower bound
     Provisional,
-    /// Marks of drafts that were not submitted in Moodle
-    Drafts,
+    /// Marks of files that were uploaded to Moodle, but not submitted
+    Unsubmitted,
     /// Marks of work that is late by the course's due date, but on time in Moodle
     Late,
     /// Marks that would replace a grade which was given in the LMS

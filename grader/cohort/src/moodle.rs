@@ -86,8 +86,12 @@ pub enum Stage {
     /// The worksheet has no status, or a status whose wording is not known.
     #[default]
     Unknown,
+    /// The student has uploaded nothing.
     Missing,
-    Draft,
+    /// The student has uploaded files, but has not submitted them. Moodle shows `Draft`.
+    #[serde(rename = "draft")]
+    Unsubmitted,
+    /// The student has submitted the files for grading.
     Submitted,
     /// The teacher allowed a new attempt, which is still empty.
     Reopened,
@@ -149,7 +153,7 @@ fn parse_stage(words: &str) -> Stage {
     if starts_with_any(words, &["submitted", "remis"]) {
         Stage::Submitted
     } else if starts_with_any(words, &["draft", "brouillon"]) {
-        Stage::Draft
+        Stage::Unsubmitted
     } else if starts_with_any(words, &["reopened", "rouvert", "réouvert"]) {
         Stage::Reopened
     } else if starts_with_any(words, &["no submission", "pas de travail", "aucun travail"]) {
@@ -218,8 +222,8 @@ mod tests {
         for (text, stage) in [
             ("Submitted for grading - Graded -  - ", Stage::Submitted),
             ("Remis pour évaluation -  -", Stage::Submitted),
-            ("Draft (not submitted) -  - ", Stage::Draft),
-            ("Brouillon (non remis) -  - ", Stage::Draft),
+            ("Draft (not submitted) -  - ", Stage::Unsubmitted),
+            ("Brouillon (non remis) -  - ", Stage::Unsubmitted),
             ("Reopened -  - ", Stage::Reopened),
             ("Rouvert -  - ", Stage::Reopened),
             (

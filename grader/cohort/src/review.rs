@@ -206,7 +206,7 @@ fn review_team(state: &ClassState, student: &Student) -> Option<Attention> {
 
 /// Reports a status other than graded or excused, with its reason.
 fn review_status(row: &Row<'_>) -> Option<Attention> {
-    let may_have_upload = row.student.has_concern(Concern::Doubtful);
+    let may_have_upload = row.student.has_concern(Concern::Unmatched);
     let concern = match row.status {
         Status::Graded | Status::Excused => return None,
         Status::Absent if may_have_upload => return None,

@@ -88,7 +88,7 @@ pub(super) enum Refusal {
 fn explain(kind: Withheld) -> &'static str {
     match kind {
         Withheld::Provisional => "the mark is provisional; grade again",
-        Withheld::Drafts => "it is a draft that was not submitted; ask the student",
+        Withheld::Unsubmitted => "the upload was not submitted; ask the student",
         Withheld::Late => {
             "the mark has a late deduction, but Moodle shows the work as on time; check the due date, the \
              extensions and `--time-zone`"
@@ -313,7 +313,7 @@ fn choose_row<'a>(
         });
     }
 
-    for kind in [Withheld::Provisional, Withheld::Drafts, Withheld::Late] {
+    for kind in [Withheld::Provisional, Withheld::Unsubmitted, Withheld::Late] {
         if is_of_kind(kind, line, row) && !allowed.contains(&kind) {
             return Err(Refusal::Withheld { kind });
         }
@@ -329,13 +329,13 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
     };
     match kind {
         Withheld::Provisional => row.status == Status::Provisional,
-        Withheld::Drafts => {
+        Withheld::Unsubmitted => {
             // The worksheet that the class was graded with may differ from this worksheet.
-            stage == Stage::Draft || row.student.has_concern(Concern::Draft)
+            stage == Stage::Unsubmitted || row.student.has_concern(Concern::Unsubmitted)
         }
         Withheld::Late => {
             let is_on_time_in_moodle =
-                matches!(stage, Stage::Submitted | Stage::Draft) && !line.is_late_in_moodle();
+                matches!(stage, Stage::Submitted | Stage::Unsubmitted) && !line.is_late_in_moodle();
             is_on_time_in_moodle && row.days_late > 0
         }
         // This depends on the grade that the LMS has; see `Table::protect_grades`.

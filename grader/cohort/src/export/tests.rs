@@ -137,7 +137,7 @@ Participant 4,Di,Submitted for grading - 1 day late -  - ,,100,-
     assert_eq!(column(&filled, "Grade"), ["", "", "", "50.00"]);
     assert!(filled.advice[0].contains("comes on top"));
     assert_eq!(files(&rows, &worksheet).len(), 1);
-    for (at, kind) in [Withheld::Provisional, Withheld::Drafts, Withheld::Late]
+    for (at, kind) in [Withheld::Provisional, Withheld::Unsubmitted, Withheld::Late]
         .into_iter()
         .enumerate()
     {

@@ -359,7 +359,7 @@ fn classroom50_clones_get_their_owners_and_the_time_of_their_commit() {
         Some("id,email\ns1,ADA@example.org\ncy,other@example.org"),
     );
     assert!(
-        own.contains(&"s1|||*ada|20|".to_owned()) && own.contains(&"cy|||-||doubtful".to_owned()),
+        own.contains(&"s1|||*ada|20|".to_owned()) && own.contains(&"cy|||-||unmatched".to_owned()),
         "{own:?}"
     );
 }

@@ -43,7 +43,7 @@ pub(super) fn suggest_owners(
     let text = format!(
         "`{name}` may be the work of {ids}, but {reason}; to confirm, name it in the roster's `upload` column"
     );
-    let remark = Attention::new(Concern::Doubtful, text);
+    let remark = Attention::new(Concern::Unmatched, text);
 
     // `Inexact` is the doubt for exactly one student or team that fits approximately.
     let has_single_owner = decision.outcome == Err(Doubt::Inexact);
@@ -80,7 +80,7 @@ pub(super) fn complete_suggestion(student: &mut Student, own: &UploadSet, upload
 }
 
 /// Compares the student's status in a Moodle worksheet with their uploads. Returns a remark if they
-/// disagree, or if the work is a draft or was reopened.
+/// disagree, or if the upload is unsubmitted or was reopened.
 pub(super) fn check_moodle_status(
     line: &Line,
     student: &Student,
@@ -92,13 +92,13 @@ pub(super) fn check_moodle_status(
         Some(latest) => uploads[latest.upload].found.platform == Platform::Moodle,
         None => false,
     };
-    let has_doubtful_upload = student.has_concern(Concern::Doubtful);
+    let has_doubtful_upload = student.has_concern(Concern::Unmatched);
     let is_absent = student.attempts.is_empty() && !has_doubtful_upload && line.upload.is_empty();
 
     let remark = match stage {
-        Stage::Draft if is_from_moodle || student.attempts.is_empty() => Attention::new(
-            Concern::Draft,
-            "a draft that was not submitted in Moodle; its mark is exported only with `--export-anyway drafts`",
+        Stage::Unsubmitted if is_from_moodle || student.attempts.is_empty() => Attention::new(
+            Concern::Unsubmitted,
+            "uploaded to Moodle, but not submitted; the mark is exported only with `--export-anyway unsubmitted`",
         ),
         Stage::Reopened => Attention::new(
             Concern::Attempts,

@@ -61,7 +61,7 @@ fn outcome(platform: Platform, text: &str, entries: &[&str]) -> String {
         if student
             .attention
             .iter()
-            .any(|item| item.concern == Concern::Doubtful)
+            .any(|item| item.concern == Concern::Unmatched)
         {
             description += "?";
         }

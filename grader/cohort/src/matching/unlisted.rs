@@ -111,7 +111,7 @@ impl UnlistedAuthors {
             );
             student
                 .attention
-                .push(Attention::new(Concern::Doubtful, text));
+                .push(Attention::new(Concern::Unmatched, text));
         }
         student
     }

@@ -39,7 +39,7 @@ enum Event {
     Reveal,
     Nothing,
     PartialDownload,
-    Draft,
+    Unsubmitted,
     Reopen,
 }
 
@@ -174,7 +174,7 @@ impl Sequence {
             Reveal,
             Nothing,
             PartialDownload,
-            Draft,
+            Unsubmitted,
             Reopen,
         ];
         let source = self.lms.source;
@@ -190,7 +190,7 @@ impl Sequence {
             ChangeRule => !is_calm || !self.changes_exercises,
             Reveal => source == Source::Anonymous,
             PartialDownload => !is_calm,
-            Draft | Reopen => !is_calm && source.has_worksheet(),
+            Unsubmitted | Reopen => !is_calm && source.has_worksheet(),
         };
         if is_possible { event } else { Upload }
     }
@@ -239,9 +239,9 @@ impl Sequence {
                 self.lms.hand_in(uploader, &mut self.dice);
                 return self.lms.download(Some(group), is_heads);
             }
-            Event::Draft => {
+            Event::Unsubmitted => {
                 self.lms.hand_in(group, &mut self.dice);
-                self.lms.set_stage(group, Stage::Draft);
+                self.lms.set_stage(group, Stage::Unsubmitted);
             }
             Event::Reopen => self.lms.set_stage(group, Stage::Reopened),
         }

@@ -97,7 +97,7 @@ fn folders_that_differ_only_in_case_are_reported() {
     fixture.succeed(&cohort(&[("ada", GOOD)], ""));
     fixture.succeed(&cohort(&[("Ada", POOR)], ""));
     assert!(
-        fixture.summary()[0].starts_with("Ada-2 40.00 1 doubtful"),
+        fixture.summary()[0].starts_with("Ada-2 40.00 1 unmatched"),
         "{:?}",
         fixture.summary()
     );

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 
 use super::*;
 use crate::matching::{self, tests::upload};
-use crate::{CohortError, Concern, Platform, RosterFiles};
+use crate::{Concern, Platform, RosterFiles};
 use moulinette_model::rules::CourseRules;
 
 const ENGLISH: &str = "\u{feff}Identifier,\"Full name\",\"Email address\",Status,\"Allow submissions from\",\
@@ -69,7 +69,7 @@ fn concerns(student: &Student) -> Vec<Concern> {
 }
 
 #[test]
-fn extensions_overrides_and_drafts_are_read_in_both_languages() {
+fn extensions_overrides_and_unsubmitted_uploads_are_read_in_both_languages() {
     let due = "Friday, 5 March 2027, 6:00 PM";
     let early = "Friday, 5 March 2027, 9:00 AM";
     let after = "Monday, 8 March 2027, 9:00 AM";
@@ -137,7 +137,7 @@ fn extensions_overrides_and_drafts_are_read_in_both_languages() {
             (time("08T08:00"), time("09T17:00"), vec![]),
             (time("08T08:00"), time("10T17:00"), vec![]),
             (time("08T08:00"), None, vec![]),
-            (time("05T08:00"), None, vec![Concern::Draft]),
+            (time("05T08:00"), None, vec![Concern::Unsubmitted]),
             (None, None, vec![Concern::Attempts]),
             (None, None, vec![]),
         ];
@@ -283,7 +283,7 @@ fn a_repeated_column_is_refused() {
 #[test]
 fn roster_is_outdated_by_another_zone_or_an_earlier_due_date() {
     let rules = CourseRules {
-        time_zone: moulinette_model::dates::find_zone("Asia/Tokyo").unwrap(),
+        time_zone: dates::find_zone("Asia/Tokyo").unwrap(),
         ..CourseRules::default()
     };
     let due = time("05T17:00").unwrap();

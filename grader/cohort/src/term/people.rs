@@ -136,10 +136,12 @@ fn merge(records: &Records<'_>) -> Student {
 
     if sources
         .iter()
-        .any(|source| source.has_concern(Concern::Draft))
+        .any(|source| source.has_concern(Concern::Unsubmitted))
     {
-        let text = "some work is a draft in Moodle, so the total is exported only with `--export-anyway drafts`";
-        student.attention.push(Attention::new(Concern::Draft, text));
+        let text = "some work was not submitted in Moodle, so the total is exported only with `--export-anyway unsubmitted`";
+        student
+            .attention
+            .push(Attention::new(Concern::Unsubmitted, text));
     }
     student
 }

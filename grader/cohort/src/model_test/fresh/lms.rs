@@ -31,7 +31,7 @@ pub enum Source {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stage {
     Submitted,
-    Draft,
+    Unsubmitted,
     Reopened,
 }
 
@@ -335,7 +335,7 @@ impl Group {
         };
         let stage = match self.stage {
             Stage::Submitted => "Submitted for grading",
-            Stage::Draft => "Draft (not submitted)",
+            Stage::Unsubmitted => "Draft (not submitted)",
             Stage::Reopened => "Reopened",
         };
 

@@ -88,7 +88,7 @@ impl Graded {
         let outcome = self.class.state.marks.get(&student.id)?;
         let doubts = [
             Concern::Conflict,
-            Concern::Doubtful,
+            Concern::Unmatched,
             Concern::Signature,
             Concern::Empty,
             Concern::Attempts,
@@ -152,7 +152,7 @@ impl Graded {
         // Absence counts as 0, so it is not final while an upload may be this student's, or while
         // the LMS reports a submission that was not found.
         if status == Status::Absent {
-            if student.has_concern(Concern::Doubtful) {
+            if student.has_concern(Concern::Unmatched) {
                 return Err(NotFinal::DoubtfulUpload { page });
             }
             if student.has_concern(Concern::Conflict) {
