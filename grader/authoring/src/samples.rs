@@ -23,7 +23,8 @@ pub const PATCH: &str = "sample.patch";
 /// The file that holds a sample's expected verdicts. It is not inherited from the base.
 pub const EXPECTED: &str = "expected.toml";
 
-/// A failure to read or export a sample. A missing one is named as in `exNN/NAME`, and the others by their folder.
+/// A failure to read or export a sample. `Missing` names the sample as `exNN/NAME`, and the other
+/// variants name the sample's folder.
 #[derive(Debug, thiserror::Error)]
 pub enum SampleError {
     /// There is no such sample or base.
@@ -66,13 +67,15 @@ pub fn files(course: &Course, sample: &str) -> Result<Files, SampleError> {
     expand(course, sample, &[])
 }
 
-/// Like [`files`], for a solution of `exercise` that is stored in a `folder` outside the course.
+/// Returns the files of a solution of `exercise` that is stored in a `folder` outside the course.
+/// If the folder holds a patch, the patch is applied to its base.
 pub fn files_in(course: &Course, exercise: &str, folder: &Path) -> Result<Files, SampleError> {
     let stored = read_crate(folder)?;
     apply_own_patch(course, exercise, folder.display().to_string(), stored, &[])
 }
 
-/// Returns the files that a patch with `Base: NAME` starts from, given `exNN/NAME`.
+/// Returns the files that a patch starts from if its first line is `Base: NAME`. `base` is
+/// `exNN/NAME`.
 pub fn base_files(course: &Course, base: &str) -> Result<Files, SampleError> {
     expand_base(course, base, &[])
 }
@@ -103,8 +106,10 @@ fn is_patched(path: &str) -> bool {
     path != EXPECTED && path != "Cargo.lock"
 }
 
-/// Does the work of [`files`]. `dependents` are the samples that are being expanded and need this
-/// one.
+/// Returns the files of the sample `exNN/NAME`, with its patch applied.
+///
+/// `dependents` are the samples that are being expanded and have this sample as their base,
+/// directly or not. They serve to detect a cycle of bases.
 fn expand(course: &Course, sample: &str, dependents: &[&str]) -> Result<Files, SampleError> {
     let folder = format!("{FOLDER}/{sample}");
     if dependents.contains(&sample) {
@@ -155,7 +160,8 @@ fn apply_own_patch(
     Ok(files)
 }
 
-/// Does the work of [`base_files`]. `dependents` are as in [`expand`].
+/// Returns the files of the base `exNN/NAME`, which is the reference, a starter or another sample.
+/// `dependents` serve to detect a cycle of bases, as in [`expand`].
 fn expand_base(course: &Course, base: &str, dependents: &[&str]) -> Result<Files, SampleError> {
     let Some((exercise, name)) = base.split_once('/') else {
         return Err(SampleError::Missing(base.to_owned()));

@@ -73,7 +73,8 @@ fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
     lines
 }
 
-/// Returns a section with all requirements, unless `source` places any itself.
+/// Returns the lines of a section that lists all requirements. Returns no lines if the statement
+/// `source` has its own placeholder for requirements.
 fn unplaced_requirements(source: &str, package: &Package) -> Vec<String> {
     let requirements = &package.exercise.requirements;
     if requirements.is_empty() || places_requirements(source, requirements) {
@@ -88,9 +89,9 @@ fn unplaced_requirements(source: &str, package: &Package) -> Vec<String> {
     lines
 }
 
-/// Returns notes for students on how the graded tests differ from those of a plain `cargo test`:
-/// an assignment may count only some, some have `#[ignore]`, and students do not get secret ones.
-/// A last note names the tests that it runs, but that are not graded.
+/// Returns notes for students on how the graded tests differ from a plain `cargo test`. The notes
+/// cover the tests that each assignment counts, tests with `#[ignore]`, cases, secret tests and
+/// skipped tests.
 fn test_notes(package: &Package) -> Vec<String> {
     let suite = &package.suite;
     let mut has_ignored = false;
@@ -128,7 +129,8 @@ fn test_notes(package: &Package) -> Vec<String> {
     notes
 }
 
-/// Lists the rule of each lint that counts.
+/// Returns a note for students that lists the rule of each lint that is not voided. Returns `None`
+/// if there is no such lint.
 fn lints_note(package: &Package) -> Option<String> {
     let mut items = Vec::new();
     for lint in package.lints() {
@@ -144,7 +146,8 @@ fn lints_note(package: &Package) -> Option<String> {
     Some(format!("{}\n\n{}", tr!("lint-rules"), items.join("\n")))
 }
 
-/// Lists the skipped tests that students have, each with its reason.
+/// Returns a note that lists the skipped tests which students have in their crate, each with the
+/// reason for skipping it. Returns `None` if there is no such test.
 fn skipped_tests_note(package: &Package) -> Option<String> {
     let mut items = Vec::new();
     for test in &package.suite.skipped {

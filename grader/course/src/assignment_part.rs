@@ -9,8 +9,8 @@ use moulinette_model::ids::CheckId;
 /// The checks of an exercise that one assignment counts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Part {
-    /// The entries of the assignment's `tests` for this exercise, as written in course.toml. Empty if
-    /// the assignment counts the whole exercise.
+    /// The entries of the assignment's `tests` for this exercise, as written in course.toml. Empty
+    /// if the assignment counts the whole exercise.
     pub tests: Vec<String>,
     /// The checks that these entries select.
     pub checks: BTreeSet<CheckId>,

@@ -40,7 +40,8 @@ pub(crate) fn is_in_package(path: &str) -> bool {
     components.all(|part| matches!(part, Component::Normal(_) | Component::CurDir))
 }
 
-/// Returns the text of a `.cargo/config.toml` that makes cargo use the flags and variables of `config`.
+/// Returns the text of a `.cargo/config.toml` that makes cargo use the flags and variables of
+/// `config`.
 ///
 /// `package` is the path from the folder that holds `.cargo` to the exercise's package. The path is
 /// empty if both are the same folder.
@@ -65,8 +66,8 @@ pub fn render(config: &CargoConfig, package: &str) -> String {
     file.to_string()
 }
 
-/// Returns the entry of cargo's `[env]` for `variable`. The entry overrides the user's own environment,
-/// so that tests see the same value as in grading.
+/// Returns the entry of cargo's `[env]` for `variable`. The entry overrides the user's own
+/// environment, so that tests see the same value as in grading.
 fn env_entry(variable: &Variable, package: &str) -> Value {
     let mut entry = toml::toml! { force = true };
     let value = match variable {

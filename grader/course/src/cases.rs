@@ -1,7 +1,8 @@
 //! The cases of an exercise: runs of a program, each with its input and its expected results.
 //!
 //! A case is a group of files in `exercises/ID/cases`, which are named as for the crate trycmd. See
-//! `docs/programs.md`. If a case leaves out an expected result, the reference supplies an [`Answer`].
+//! `docs/programs.md`. If a case leaves out an expected result, the reference supplies an
+//! [`Answer`].
 
 use std::collections::BTreeMap;
 
@@ -58,8 +59,8 @@ pub enum Status {
     Code(u8),
 }
 
-/// The reference's results on a case that does not state its expected output or exit status. Answers
-/// are stored in `tests.lock`.
+/// The reference's results on a case that does not state its expected output or exit status.
+/// Answers are stored in `tests.lock`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answer {
     /// The exit status.
@@ -86,8 +87,8 @@ impl Case {
         self.file(Role::Input).map_or(&[], |(_, bytes)| bytes)
     }
 
-    /// Returns the expected standard output. Returns `None` if the case has no file for the output and
-    /// the reference's answer has not been added.
+    /// Returns the expected standard output. Returns `None` if the case has no file for the output
+    /// and the reference's answer has not been added.
     pub fn output(&self) -> Option<&[u8]> {
         self.file(Role::Output).map(|(_, bytes)| bytes)
     }
@@ -114,8 +115,8 @@ impl Case {
         words.join(" ")
     }
 
-    /// Fills in the expected status and output from the reference's `answer`, where the case does not
-    /// state them.
+    /// Fills in the expected status and output from the reference's `answer`, where the case does
+    /// not state them.
     pub(crate) fn complete(&mut self, answer: &Answer) {
         self.status.get_or_insert(Status::Code(answer.status));
         if self.output().is_none()
@@ -184,8 +185,8 @@ pub fn folder(id: &ExerciseId) -> String {
     format!("exercises/{id}/{FOLDER}")
 }
 
-/// Reads the cases of the exercise `id`, and returns them by the ID of their check. `programs` are the
-/// names of the reference's programs.
+/// Reads the cases of the exercise `id`, and returns them by the ID of their check. `programs` are
+/// the names of the reference's programs.
 pub(crate) fn read(
     course: &Course,
     id: &ExerciseId,
@@ -215,7 +216,8 @@ pub(crate) fn read(
     Ok(cases)
 }
 
-/// Groups the files in `folder` into cases by their name. The settings of the cases are not read yet.
+/// Groups the files in `folder` into cases by their name. The settings of the cases are not read
+/// yet.
 ///
 /// Fails if a file belongs to no case, or if a case has two files with the same role.
 fn group_files(course: &Course, folder: &str) -> Result<Vec<Case>, Diagnostic> {

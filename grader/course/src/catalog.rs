@@ -38,8 +38,8 @@ pub struct Catalog {
 pub struct Invalid(pub Vec<Diagnostic>);
 
 impl Catalog {
-    /// Reads the course's rules and the `wanted` exercises, or all exercises if `wanted` is empty. If
-    /// course.toml has `extensions = false`, the checks of extension requirements are removed.
+    /// Reads the course's rules and the `wanted` exercises, or all exercises if `wanted` is empty.
+    /// If course.toml has `extensions = false`, the checks of extension requirements are removed.
     ///
     /// # Errors
     ///
@@ -107,8 +107,8 @@ impl Catalog {
     }
 }
 
-/// Returns the exercise ID that the folder `name` in `exercises/` stands for. Fails unless the name is
-/// exactly that ID.
+/// Returns the exercise ID that the folder `name` in `exercises/` stands for. Fails unless the name
+/// is exactly that ID.
 fn parse_folder_name(course: &Course, name: &str) -> Result<ExerciseId, Diagnostic> {
     let message = match name.parse::<ExerciseId>() {
         Ok(id) if id.as_str() == name => return Ok(id),
@@ -149,8 +149,8 @@ fn read_packages(
     results.into_iter().flatten().collect()
 }
 
-/// Reports each exercise whose setting `folder` equals that of another exercise. The grader could not
-/// tell which of the two exercises the work in that folder belongs to.
+/// Reports each exercise whose setting `folder` equals that of another exercise. The grader could
+/// not tell which of the two exercises the work in that folder belongs to.
 fn report_shared_folders(
     course: &Course,
     packages: &BTreeMap<ExerciseId, Package>,

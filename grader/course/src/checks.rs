@@ -13,9 +13,11 @@
 //!
 //! 1. `parse` sorts the items of the file into checks, budgets and helpers.
 //! 2. `shape` works out the structure of each argument and result, from the starter's
-//!    `declarations`. `convert` uses that structure to send values between the judge and the runner.
-//! 3. `protocol`, `driver`, `judge` and `workload` each write one file, as [`code::Code`]. That type
-//!    remembers where each piece came from, so that [`CompilerError`] can point at the author's line.
+//!    `declarations`. `convert` uses that structure to send values between the judge and the
+//!    runner.
+//! 3. `protocol`, `driver`, `judge` and `workload` each write one file, as [`code::Code`]. That
+//!    type remembers where each piece came from, so that [`CompilerError`] can point at the
+//!    author's line.
 
 use std::ops::Range;
 
@@ -63,7 +65,8 @@ pub struct Expansion {
     pub(crate) checks: Vec<(String, Header)>,
     /// The settings of each budget, in the same form as a `[[budget]]` of exercise.toml.
     budgets: Vec<Budget>,
-    /// Each requirement that a check or a budget names, with the byte range of that function's name.
+    /// Each requirement that a check or a budget names, with the byte range of that function's
+    /// name.
     requirements: Vec<(String, Range<usize>)>,
     /// The generated files, by their name in `exercises/ID/`.
     files: Vec<(&'static str, Code)>,
@@ -121,7 +124,8 @@ pub(crate) fn add_budgets(course: &Course, exercise: &mut Exercise) -> Result<()
 }
 
 impl Expansion {
-    /// Parses `text` and generates the files. The course's `files` supply the types of exercise `id`.
+    /// Parses `text` and generates the files. The course's `files` supply the types of exercise
+    /// `id`.
     fn new(files: &Tree, id: &ExerciseId, text: &str) -> Result<Self, Mistake> {
         let items = parse::items(text)?;
         let declarations = Declarations::read(files, id, &items);
@@ -146,8 +150,8 @@ impl Expansion {
             expansion.budgets.push(budget.settings.clone());
         }
 
-        // Generate only the files that are needed. An exercise with only budgets here may still have
-        // a hand-written judge.
+        // Generate only the files that are needed. An exercise with only budgets here may still
+        // have a hand-written judge.
         if !file.checks.is_empty() {
             let protocol_crate = format!("{}_protocol", id.crate_name());
             expansion.files.extend([

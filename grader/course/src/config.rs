@@ -26,7 +26,8 @@ pub use rubric::{RubricFile, rubric};
 pub(crate) use rubric::{SKIPPED_REMEDY, rubric_with_skipped, selects};
 pub use source::suggest;
 
-/// Returns the schemas of the files whose keys are easily confused, each with its name in messages.
+/// Returns the name and the schema of each kind of settings file. If a key is in the wrong file,
+/// the error uses these schemas to name the right file.
 fn file_schemas() -> [(&'static str, serde_json::Value); 3] {
     [
         ("course.toml", keys::schema::<CourseFile>()),

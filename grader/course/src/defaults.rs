@@ -131,8 +131,8 @@ fn add_judge_files(files: &mut Tree, id: &ExerciseId, settings: &Table) {
     }
     add_if_missing(files, format!("{folder}/main.rs"), main);
 
-    // An exercise with only budgets gets default files. If the author wrote some of these files, the
-    // catalog reports the other files as missing.
+    // An exercise with only budgets gets default files. If the author wrote some of these files,
+    // the catalog reports the other files as missing.
     if !has_hidden_file(files, id) {
         for (name, template) in HIDDEN {
             add_if_missing(files, format!("{folder}/{name}"), fill(template, id));

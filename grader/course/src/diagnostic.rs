@@ -49,7 +49,8 @@ impl Diagnostic {
         self.location.as_ref().map_or(0, |location| location.line)
     }
 
-    /// Returns the problem as text, with its source line and its remedy. `renderer` sets the colours.
+    /// Returns the problem as text, with its source line and its remedy. `renderer` sets the
+    /// colours.
     pub fn render(&self, renderer: &Renderer) -> String {
         let title = Level::ERROR.primary_title(&self.message);
         let report = match &self.location {

@@ -1,9 +1,9 @@
 //! Keeps drafts apart from the checks that count.
 //!
 //! A *draft* is a `#[check]` in `checks.rs` that names no requirement. The other checks are
-//! *accepted*. Drafts are taken out when a course is read, so no mark, report or handout can depend on
-//! a draft, even if the draft does not compile.
-//! [`Course::with_drafts`] returns a second course, whose hidden checks are the drafts.
+//! *accepted*. Drafts are taken out when a course is read, so no mark, report or handout can depend
+//! on a draft, even if the draft does not compile. [`Course::with_drafts`] returns a second course,
+//! whose hidden checks are the drafts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,8 +32,8 @@ const JUDGE_SOURCES: [&str; 9] = [
     "workload.rs",
 ];
 
-/// The doc comment that drafts get in their own course, because a judge only runs checks that name a
-/// requirement.
+/// The doc comment that drafts get in their own course, because a judge only runs checks that name
+/// a requirement.
 const PLACEHOLDER_HEADER: &str = "#[doc = \"R1: a draft.\"] ";
 
 /// A `checks.rs` that was separated into its accepted checks and its drafts.
@@ -88,8 +88,8 @@ pub(super) fn put_back(files: &mut Tree, drafts: &BTreeMap<ExerciseId, Drafts>) 
 }
 
 impl Course {
-    /// Returns the names of an exercise's drafts, or `None` if the exercise has no drafts. The list is
-    /// empty if a syntax error hides the names.
+    /// Returns the names of an exercise's drafts, or `None` if the exercise has no drafts. The list
+    /// is empty if a syntax error hides the names.
     pub fn draft_names(&self, id: &ExerciseId) -> Option<&[String]> {
         Some(&self.drafts.get(id)?.names)
     }
@@ -175,8 +175,8 @@ fn split_unbalanced(text: &str) -> Option<Split> {
 
 /// Returns `text` with empty lines in place of each draft that has a stray bracket or quote.
 fn without_unbalanced_drafts(text: &str) -> String {
-    // Without tokens, only the layout shows where an item ends. A new item starts after a blank line,
-    // unless the next line is indented.
+    // Without tokens, only the layout shows where an item ends. A new item starts after a blank
+    // line, unless the next line is indented.
     let mut item_texts: Vec<String> = Vec::new();
     for paragraph in text.split_inclusive("\n\n") {
         match item_texts.last_mut() {
@@ -194,8 +194,8 @@ fn without_unbalanced_drafts(text: &str) -> String {
     item_texts.concat()
 }
 
-/// Removes the empty lines at the end of `text`. Appending a draft to a file then leaves the accepted
-/// text unchanged, so that cached results stay valid.
+/// Removes the empty lines at the end of `text`. Appending a draft to a file then leaves the
+/// accepted text unchanged, so that cached results stay valid.
 fn without_trailing_lines(text: &str) -> String {
     format!("{}\n", text.trim_end())
 }

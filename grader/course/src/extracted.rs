@@ -38,7 +38,7 @@ pub struct TestItem {
     pub module: String,
     /// The name that the item defines. Empty for `use` and `impl`, and `*` for a macro call.
     pub name: String,
-    /// The reference's file.
+    /// The file of the reference that holds the item.
     pub file: String,
     /// The first line in that file, from 1.
     pub line: usize,
@@ -71,10 +71,11 @@ pub struct Example {
     pub rustdoc_name: String,
     /// The Rust edition.
     pub edition: String,
-    /// The behaviour that passes.
+    /// The behaviour that the example must show in order to pass.
     pub expects: Expectation,
-    /// The byte offsets in `code` at which a `compile_fail` example is meant to name a missing or private
-    /// item, because it does so with the reference.
+    /// For a `compile_fail` example, the byte offsets in `code` at which the compiler finds a
+    /// missing or private item even with the reference. Such an error is the purpose of the
+    /// example.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unresolved: BTreeSet<usize>,
     /// A whole program, with `fn main`.

@@ -4,15 +4,17 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-/// The result of an observation of the reference. Paths are relative to its folder.
+/// The files of a reference that its tests use, as seen by compiling and running the tests once.
+/// Paths are relative to the reference's folder.
 ///
-/// Only files that [await a decision](crate::suite::Suite::undecided) are listed. One that is not
+/// Only [undecided](crate::suite::Suite::undecided) files are listed. An undecided file that is not
 /// listed stays private.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FileUse {
-    /// The exercise's key, if a test failed in the observation. That test may read more files once a
-    /// setting lets it finish, so the observation is repeated when the key changes.
+    /// The exercise's key at the time of the observation, if a test failed then. The failed test
+    /// may read more files once a new setting lets it finish, so the observation is repeated when
+    /// the key changes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failed_with: Option<String>,
     /// The files that the compiler reads for the code of a public test.
@@ -24,20 +26,22 @@ pub struct FileUse {
     /// The files that only secret tests include or read.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub secret: BTreeSet<String>,
-    /// Those of the files above that the solution's library or programs are compiled from too.
+    /// The files in `included`, `read` or `secret` that are also compiled into the solution's
+    /// library or programs.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub compiled: BTreeSet<String>,
-    /// The files that the solution opens of its own accord when it runs.
+    /// The files that the solution opens when it runs, although no test passed it their path.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub solution: BTreeSet<String>,
-    /// Whether the build script writes any file or sets any variable.
+    /// Whether the reference's build script writes any file or sets any variable.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_script_outputs: bool,
-    /// The outputs of that script that the starter or a public test includes, by path in
-    /// `OUT_DIR`.
+    /// The files that the build script writes and that the starter or a public test includes. Paths
+    /// are relative to `OUT_DIR`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub generated: BTreeSet<String>,
-    /// The variables of that script that the starter or a public test is compiled with.
+    /// The environment variables that the build script sets and that the starter or a public test
+    /// reads at compile time.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub variables: BTreeSet<String>,
 }
@@ -54,7 +58,7 @@ impl FileUse {
         public.chain(&self.secret).cloned().collect()
     }
 
-    /// Removes `paths` from the files of the tests.
+    /// Removes `paths` from the lists `included`, `read` and `secret`.
     pub(crate) fn remove_from_tests(&mut self, paths: &BTreeSet<String>) {
         for files in [&mut self.included, &mut self.read, &mut self.secret] {
             files.retain(|path| !paths.contains(path));
@@ -62,8 +66,8 @@ impl FileUse {
     }
 }
 
-/// Returns whether a test crate keeps the file at `path`, under a name that no code spells out: a
-/// snapshot of insta, or the saved cases of proptest.
+/// Returns whether the file at `path` is managed by a testing library: a snapshot of insta, or the
+/// saved failures of proptest. Tests use such a file although their code never names it.
 pub fn is_kept_by_test_crate(path: &str) -> bool {
     path.ends_with(".snap") || path.contains("proptest-regressions")
 }

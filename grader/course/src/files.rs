@@ -190,8 +190,8 @@ impl Course {
         Ok(self)
     }
 
-    /// Replaces the file `name` of `rubrics/` with `text`, which was read from the path `source`. Does
-    /// nothing if that file has been replaced already.
+    /// Replaces the file `name` of `rubrics/` with `text`, which was read from the path `source`.
+    /// Does nothing if that file has been replaced already.
     pub fn offer_rubric(&mut self, name: &str, text: &str, source: PathBuf) {
         if self.has_replaced_rubric(name) {
             return;

@@ -62,8 +62,8 @@ pub struct PublishedExercise {
     pub omitted_tests: usize,
     /// Whether the official mark counts hidden checks or budgets.
     pub is_judged: bool,
-    /// The part of the exercise that each published assignment counts. Empty if all assignments count
-    /// the whole exercise.
+    /// The part of the exercise that each published assignment counts. Empty if all assignments
+    /// count the whole exercise.
     #[serde(default, skip_serializing_if = "Parts::is_empty")]
     pub parts: Parts,
     /// The public items whose type differs between the starter and the reference.

@@ -12,8 +12,8 @@
 //!    its settings, checks and rubric. The rest of the grader works from those.
 //!
 //! The catalog is built by [`config`], which parses the TOML files, [`suite`], which finds the
-//! public checks from a [`listing`] and the [`cases`], and [`discovery`], which finds the hidden ones.
-//! [`checks`] expands an exercise's `checks.rs` into the files of a judge.
+//! public checks from a [`listing`] and the [`cases`], and [`discovery`], which finds the hidden
+//! ones. [`checks`] expands an exercise's `checks.rs` into the files of a judge.
 //!
 //! All crates of the grader read a `Cargo.toml` through [`manifest`], and find the files of modules
 //! through [`module_tree`].

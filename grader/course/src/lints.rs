@@ -13,8 +13,8 @@ use moulinette_model::language::Language;
 use moulinette_model::lint::{Lint, Tool};
 use moulinette_model::locale;
 
-/// The settings files of clippy and rustfmt that the root of a course may have. Each tool accepts its
-/// file with or without a leading dot.
+/// The settings files of clippy and rustfmt that the root of a course may have. Each tool accepts
+/// its file with or without a leading dot.
 pub(crate) const ROOT_FILES: [&str; 4] = [
     "clippy.toml",
     ".clippy.toml",
@@ -29,8 +29,8 @@ pub const DISALLOWING_LINTS: [&str; 3] = [
     "disallowed_macros",
 ];
 
-/// Returns all lints of an exercise: the lints `of_course`, followed by the exercise's `own` lints. An
-/// own lint replaces a lint of the course that has the same ID.
+/// Returns all lints of an exercise: the lints `of_course`, followed by the exercise's `own` lints.
+/// An own lint replaces a lint of the course that has the same ID.
 pub(crate) fn combine(of_course: &[Lint], own: &[Lint]) -> Vec<Lint> {
     let mut lints = of_course.to_vec();
     lints.retain(|lint| own.iter().all(|other| other.id != lint.id));
@@ -45,8 +45,8 @@ pub(crate) fn to_check(lint: &Lint) -> CheckInfo {
     CheckInfo::new(lint.check_id(), requirements, summary)
 }
 
-/// Returns the tools, such as clippy, that any lint of the course needs. Invalid files are skipped, so
-/// this also works on a course whose catalog cannot be read.
+/// Returns the tools, such as clippy, that any lint of the course needs. Invalid files are skipped,
+/// so this also works on a course whose catalog cannot be read.
 pub fn needed_tools(course: &Course) -> BTreeSet<Tool> {
     #[derive(Deserialize)]
     struct File {
@@ -114,8 +114,8 @@ pub(crate) fn validate_settings(
     Ok(())
 }
 
-/// Returns the text of a clippy.toml that extends the course's `settings`, so that clippy reports every
-/// use of the forbidden `paths`.
+/// Returns the text of a clippy.toml that extends the course's `settings`, so that clippy reports
+/// every use of the forbidden `paths`.
 ///
 /// A path does not tell which kind of item it names, so each path goes into the lists of all three
 /// [`DISALLOWING_LINTS`].
@@ -139,7 +139,8 @@ pub fn disallow(settings: &str, paths: &[String]) -> String {
     table.to_string()
 }
 
-/// Replaces a leading `crate::` in a forbidden `path` with `crate_name`, since clippy needs the name.
+/// Replaces a leading `crate::` in a forbidden `path` with `crate_name`, since clippy needs the
+/// name.
 pub fn absolute_path(path: &str, crate_name: &str) -> String {
     match path.strip_prefix("crate::") {
         Some(rest) => format!("{crate_name}::{rest}"),
@@ -147,7 +148,8 @@ pub fn absolute_path(path: &str, crate_name: &str) -> String {
     }
 }
 
-/// Normalises the name of a clippy lint or group: `clippy::needless-return` becomes `needless_return`.
+/// Normalises the name of a clippy lint or group: `clippy::needless-return` becomes
+/// `needless_return`.
 pub fn clippy_name(written: &str) -> String {
     written.trim_start_matches("clippy::").replace('-', "_")
 }

@@ -14,21 +14,23 @@ use moulinette_model::ids::{CheckId, ExerciseId};
 const HEADER: &str =
     "# The tests that the compiler lists. `moulinette verify` updates this file.\n";
 
-/// The tests of one exercise.
+/// The tests of one exercise, as the compiler listed them in the reference.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Listing {
     /// The digest of the files that the tests were listed from.
     pub digest: String,
-    /// The standard macros that the reference defines anew, so that tests must call the student's.
+    /// The macros of the standard library, such as `vec!`, that the reference defines itself. Tests
+    /// must call the student's version of these macros.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub tested_macros: BTreeSet<String>,
     /// The files of the reference that the tests use.
     #[serde(default, skip_serializing_if = "FileUse::is_empty")]
     pub files: FileUse,
-    /// The test programs. One that has test code but no test still has to compile.
+    /// The test programs. A program that has test code but no test is listed too, because it still
+    /// has to compile.
     #[serde(default, rename = "program", skip_serializing_if = "Vec::is_empty")]
     pub programs: Vec<Listed>,
-    /// The results of the reference on the cases that leave some out.
+    /// The reference's results on the cases that do not state their expected output or status.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub answers: BTreeMap<CheckId, Answer>,
 }
@@ -51,13 +53,13 @@ pub enum TargetKind {
 /// The tests of one test program.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Listed {
-    /// The kind of the cargo target that it is built from.
+    /// The kind of the cargo target that the test program is built from.
     pub kind: TargetKind,
-    /// The name of that target.
+    /// The name of the cargo target.
     pub target: String,
-    /// The paths of all its tests, as `--list` prints them.
+    /// The paths of all tests in the program, as `--list` prints them.
     pub tests: Vec<String>,
-    /// Those that have `#[ignore]`.
+    /// The paths of the tests that have `#[ignore]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ignored: Vec<String>,
     /// The code of the tests of a library or program.
@@ -66,7 +68,7 @@ pub struct Listed {
     /// The code of doctests. An ignored example that does not compile is here, but not in `tests`.
     #[serde(default, rename = "example", skip_serializing_if = "Vec::is_empty")]
     pub examples: Vec<Example>,
-    /// Whether it also had tests of other assignments, whose helpers may remain.
+    /// Whether tests of other assignments were cut out of the program. Their helpers may remain.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_partial: bool,
 }
@@ -77,8 +79,11 @@ impl Listing {
         format!("exercises/{exercise}/tests.lock")
     }
 
-    /// Returns the exercise's listing, unless it is missing, invalid, not for this `digest`, or
-    /// from a failed observation with other settings.
+    /// Returns the exercise's stored listing, if it is up to date. `digest` is the current digest
+    /// of the files that tests are listed from.
+    ///
+    /// Returns `None` if `tests.lock` is missing, is invalid or has another digest. Also returns
+    /// `None` if a test failed during the observation of files, and the exercise has changed since.
     pub fn read(course: &Course, exercise: &ExerciseId, digest: &str) -> Option<Self> {
         let listing: Self = toml::from_slice(course.bytes(&Self::path(exercise))?).ok()?;
         let failed_with = listing.files.failed_with.as_ref();
@@ -87,7 +92,7 @@ impl Listing {
         (listing.digest == digest && is_observation_current).then_some(listing)
     }
 
-    /// Returns the text of the file.
+    /// Returns the text of `tests.lock` for this listing.
     pub fn to_toml(&self) -> String {
         HEADER.to_owned() + &toml::to_string_pretty(self).expect("a listing is plain data")
     }

@@ -38,7 +38,8 @@ impl Course {
             }
         }
 
-        // The settings of clippy and rustfmt, and crates that are used by path, lie outside the parts.
+        // The settings of clippy and rustfmt, and crates that are used by path, lie outside the
+        // parts.
         for name in lints::ROOT_FILES {
             let path = root.join(name);
             if path.is_file() {

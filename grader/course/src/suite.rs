@@ -46,32 +46,37 @@ pub struct Suite {
     pub crate_name: String,
     /// The features that are enabled by default.
     pub features: Vec<String>,
-    /// The crates that only the reference depends on. Adding them to the manifest is part of the task.
+    /// The crates that the reference depends on, but the starter does not. Students must add these
+    /// crates to their manifest themselves.
     pub must_declare: Vec<String>,
     /// The library if there is one, then the programs, then the integration tests.
     pub targets: Vec<Target>,
-    /// The integration tests and data files, by path in the crate. None is part of the solution.
+    /// The integration tests and their data files, by path in the crate. These files are no part of
+    /// the solution.
     #[serde(skip)]
     pub files: BTreeMap<String, Vec<u8>>,
     /// The paths in `files` that students must not see.
     pub secret: BTreeSet<String>,
-    /// The files of the reference that only an observation can show to belong to the tests. Until the
-    /// tests are listed, `files` has them all.
+    /// The files of the reference that students get only if the tests are observed to use them.
+    /// Until the tests are listed, `files` has all these files.
     #[serde(skip)]
     pub undecided: BTreeSet<String>,
-    /// The files besides the code in `src/` that the solution changes, and that tests may use. They
-    /// are the student's work, so tests see the submission's copy, or else the starter's.
+    /// The files, other than the code in `src/`, that differ between the starter and the solution
+    /// and that tests may use. Students are meant to edit these files, so tests see the
+    /// submission's copy. If the submission has none, tests see the starter's copy.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub work: BTreeSet<String>,
-    /// The files that tests use but do not get, because the solution is compiled from them and the
-    /// starter lacks them.
+    /// The files that tests use but do not get. Such a file is compiled into the solution and is
+    /// missing from the starter, so publishing it would reveal a part of the solution.
     #[serde(skip)]
     pub withheld: BTreeSet<String>,
-    /// The setting `generated`. A build script can read any file of the reference, so its outputs
-    /// are private unless an observation shows that students need them.
+    /// Whether the exercise sets `generated`, so that the reference's build script is run. The
+    /// script can read any file of the reference, so its outputs are private unless an observation
+    /// shows that students need them.
     #[serde(skip)]
     pub has_build_script: bool,
-    /// The files with tests of other assignments. `files` has a shorter version of each, or none.
+    /// The paths of the files from which the tests of other assignments were removed. `files` has a
+    /// shortened version of such a file, or lacks the file if no test in it remains.
     #[serde(skip)]
     pub cut: BTreeSet<String>,
     /// The setting `tests.optional_fields`.
@@ -79,10 +84,11 @@ pub struct Suite {
     /// The table `[cargo]` of the exercise.
     #[serde(default, skip_serializing_if = "CargoConfig::is_empty")]
     pub cargo: CargoConfig,
-    /// The cases, by check. Only those among `tests` are graded.
+    /// The cases, by the ID of their check. A case is graded only if `tests` has its check.
     #[serde(skip)]
     pub cases: BTreeMap<CheckId, Arc<Case>>,
-    /// Whether the whole exercise has cases. A handout may lack them all.
+    /// Whether the exercise has any case. This stays true in a handout that lacks all cases,
+    /// because they are secret.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_cases: bool,
     /// The tests that the compiler found.
@@ -94,20 +100,20 @@ pub struct Suite {
     pub skipped: Vec<Test>,
 }
 
-/// A crate of the reference's package.
+/// A cargo target of the reference: its library, a program or an integration test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Target {
-    /// Its kind. Never [`TargetKind::Doc`].
+    /// The kind of the target. Never [`TargetKind::Doc`].
     pub kind: TargetKind,
-    /// Its name, which may contain `-`.
+    /// The name of the target, which may contain `-`.
     pub name: String,
-    /// The path of its root file in the package.
+    /// The path of the target's root file in the package.
     pub path: String,
-    /// Its edition, such as `2021`.
+    /// The Rust edition, such as `2021`.
     pub edition: String,
-    /// Whether its `#[test]` functions are graded.
+    /// Whether the target's `#[test]` functions are graded.
     pub has_tests: bool,
-    /// Whether its doctests are graded.
+    /// Whether the target's doctests are graded.
     pub has_doctests: bool,
 }
 
@@ -116,26 +122,27 @@ pub struct Target {
 pub struct Test {
     /// The ID of the check.
     pub id: CheckId,
-    /// The index of its program in the listing. `None` for a case, and for `spec/compiles`, the only
-    /// check of an exercise without tests.
+    /// The index of the test's program in [`Listing::programs`]. `None` for a case, and for
+    /// `spec/compiles`, which is the only check of an exercise without tests.
     pub program: Option<usize>,
-    /// Its path in that program.
+    /// The path of the test in its program, such as `tests::pops`.
     pub name: String,
-    /// The 1-based line of its function, or 0 if a macro generates it.
+    /// The 1-based line of the test's function, or 0 if a macro generates the test.
     pub line: u32,
-    /// Whether its source and its failure messages are withheld from students.
+    /// Whether the test's source and its failure messages are withheld from students.
     pub is_secret: bool,
 }
 
 impl Target {
-    /// Returns the name that the compiler knows it by.
+    /// Returns the target's name as a crate, with `_` in place of `-`.
     pub fn crate_name(&self) -> String {
         self.name.replace('-', "_")
     }
 }
 
 impl Suite {
-    /// Reads the targets and files of an exercise. The listing has its digest and no tests yet.
+    /// Reads the targets, files and cases of an exercise, but not its `tests.lock`. The suite's
+    /// listing has only the digest that an up-to-date `tests.lock` must have.
     pub(super) fn unlisted(course: &Course, exercise: &Exercise) -> Result<Self, Diagnostic> {
         let crates = files::Crates::read(course, exercise)?;
 
@@ -151,9 +158,9 @@ impl Suite {
         Ok(suite)
     }
 
-    /// Reads the tests of an exercise, and returns them with their checks.
+    /// Reads the tests of an exercise. Returns the suite, and the check of each graded test.
     ///
-    /// A handout's index lists its checks, so none are returned for it.
+    /// For a handout, the list of checks is empty, because the handout's index has them.
     pub(super) fn read(
         course: &Course,
         exercise: &Exercise,
@@ -163,6 +170,7 @@ impl Suite {
             return Ok((Self::published(course, id)?, Vec::new()));
         }
 
+        // Reading a course compiles nothing, so the list of tests comes from `tests.lock`.
         let mut suite = Self::unlisted(course, exercise)?;
         let Some(listing) = Listing::read(course, id, &suite.listing.digest) else {
             return Err(Diagnostic::about(
@@ -185,6 +193,7 @@ impl Suite {
         suite.complete_cases();
         suite.require_secret_cases_withheld(course, id)?;
 
+        // Every listed test and every case becomes a check, unless exercise.toml skips it.
         let mut graded = checks::list(course, exercise, &suite)?;
         suite.add_case_tests(&mut graded);
         suite.skipped = skip::remove(course, exercise, &mut graded)?;
@@ -194,7 +203,9 @@ impl Suite {
         Ok((suite, checks))
     }
 
-    /// Takes the files that are a part of the solution out of the listing, although tests use them.
+    /// Finds the files that tests use but that belong to the solution, and stores them in `work`
+    /// and `withheld`. Removes these files from the listing, so that the reference's copies are not
+    /// published.
     fn withhold_solution(&mut self, crates: &files::Crates<'_>) {
         self.work = crates.work(&self.targets, &self.listing.files);
         self.withheld = crates.withheld(&self.listing.files);
@@ -207,12 +218,14 @@ impl Suite {
         }
     }
 
-    /// Returns whether only an observation can show which files of the reference students get.
+    /// Returns whether the reference's tests must be run and observed, to learn which of its files
+    /// students get.
     pub fn needs_observation(&self) -> bool {
         !self.undecided.is_empty() || self.has_build_script
     }
 
-    /// Adds all tests of `listing` to an unlisted suite, graded or not, and returns their checks.
+    /// Adds every test of `listing` to an unlisted suite, including ignored and skipped tests.
+    /// Returns the checks of these tests.
     pub(super) fn add_every_test(
         &mut self,
         course: &Course,
@@ -231,7 +244,7 @@ impl Suite {
         checks
     }
 
-    /// Removes the secret tests and files. Only their paths remain.
+    /// Removes the secret tests, cases and files. The paths of the secret files stay in `secret`.
     pub fn remove_secrets(&mut self) {
         for index in 0..self.listing.programs.len() {
             if self.is_secret(&self.listing.programs[index]) {
@@ -247,7 +260,8 @@ impl Suite {
         self.files.retain(|path, _| !self.secret.contains(path));
     }
 
-    /// Returns the files that a handout needs for these tests, by path in its course.
+    /// Returns the files that a handout needs to run these tests: the contents of each file, with
+    /// its path in the handout's course.
     pub fn publish(&self, id: &ExerciseId) -> Vec<(String, Vec<u8>)> {
         let mut published = Vec::new();
         for (path, bytes) in &self.files {
@@ -267,6 +281,7 @@ impl Suite {
                 .retain(|example| self.grades_example(example));
         }
 
+        // The answer to a secret or skipped case must not be published.
         let answers = &mut reduced.listing.answers;
         answers.retain(|check, _| self.test(check).is_some());
 
@@ -275,19 +290,20 @@ impl Suite {
         published
     }
 
-    /// Returns whether a doctest is a check.
+    /// Returns whether the doctest `example` is one of the graded tests.
     pub fn grades_example(&self, example: &Example) -> bool {
         self.tests.iter().any(|test| test.id.name() == example.name)
     }
 
-    /// Returns the doctests that are checks.
+    /// Returns the doctests that are graded.
     pub fn graded_examples(&self) -> impl Iterator<Item = &Example> {
         let programs = self.listing.programs.iter();
         let examples = programs.flat_map(|listed| &listed.examples);
         examples.filter(|example| self.grades_example(example))
     }
 
-    /// Reads from a handout what [`Self::publish`] wrote.
+    /// Reads the suite of the exercise `id` from a handout, in the form that [`Self::publish`]
+    /// returns.
     fn published(course: &Course, id: &ExerciseId) -> Result<Self, Diagnostic> {
         let index_path = format!("exercises/{id}/suite.json");
         let index = course.bytes(&index_path).unwrap_or_default();
@@ -307,8 +323,9 @@ impl Suite {
         Ok(suite)
     }
 
-    /// Returns a remark on the test functions of the starter and the reference that the compiler
-    /// did not list, if there are any.
+    /// Returns a remark that names the test functions which are in the source of the starter or the
+    /// reference, but which the compiler did not list. Returns `None` if there are no such
+    /// functions.
     pub fn describe_unlisted(&self, course: &Course, id: &ExerciseId) -> Option<String> {
         let mut unlisted = BTreeSet::new();
         // The starter is in the folder `templates`.
@@ -396,12 +413,14 @@ impl Suite {
         self.tests.iter().find(|test| test.id == *id)
     }
 
-    /// Returns whether only the compiler may read a file. A submission runs inside a secret test.
+    /// Returns whether the file at `path` is the Rust source of a secret test. Only the compiler
+    /// may read such a file: a submission runs inside the test, and could otherwise print it.
     pub fn is_secret_source(&self, path: &str) -> bool {
         path.ends_with(".rs") && self.secret.contains(path)
     }
 
-    /// Returns the files that a secret test, or else any other, is compiled and run with.
+    /// Returns the path and the contents of each file that a test is compiled and run with. A test
+    /// that `is_secret` gets all files, and any other test gets only the public files.
     pub fn files_for(&self, is_secret: bool) -> impl Iterator<Item = (&str, &[u8])> {
         self.files
             .iter()

@@ -22,6 +22,7 @@ pub mod comments;
 /// The translated comments of one starter in one language.
 #[derive(Debug)]
 pub struct Translation {
+    /// The text of the translation's TOML file.
     source: String,
     /// The texts by path in the starter, then by key.
     files: BTreeMap<String, BTreeMap<String, Spanned<String>>>,
@@ -41,7 +42,8 @@ pub fn path(exercise: &str, language: Language) -> String {
 }
 
 impl Translation {
-    /// Reads the translation of an exercise's starter. A missing one translates nothing.
+    /// Reads the translation of an exercise's starter into `language`. If the course has no such
+    /// file, the translation is empty.
     pub fn read(
         course: &Course,
         exercise: &str,
@@ -63,7 +65,8 @@ impl Translation {
         (!text.trim().is_empty()).then_some(text)
     }
 
-    /// Returns the starter's file, the key and the line, from 1, of each entry.
+    /// Returns three values for each translated comment: the path of the starter's file, the
+    /// comment's key, and the 1-based line of the entry in the translation's file.
     pub fn entries(&self) -> impl Iterator<Item = (&str, &str, usize)> {
         let mut entries = Vec::new();
         for (path, texts) in &self.files {

@@ -21,7 +21,8 @@ struct Change {
 /// Changed lines with enough context to match in only one place.
 struct Hunk<'a> {
     lines: Vec<Line<'a>>,
-    /// The end of its match, in lines after the previous hunk.
+    /// The position where the hunk's match ends, as a number of lines after the end of the previous
+    /// hunk.
     end: usize,
 }
 

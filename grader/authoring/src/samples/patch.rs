@@ -43,7 +43,8 @@ pub struct PatchError {
     fault: Fault,
 }
 
-/// The mistake in a line of a patch. A text is the path of a file.
+/// The mistake in a line of a patch. A variant with a `String` holds the path of the file
+/// concerned.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 enum Fault {
     #[error("expected `Delete: FILE` or an empty line")]

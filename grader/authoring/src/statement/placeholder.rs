@@ -7,7 +7,7 @@ use moulinette_model::locale::tr;
 pub(super) enum Line<'a> {
     /// No placeholder.
     Text,
-    /// `{{requirements}}`, with those that it selects.
+    /// `{{requirements}}`, with the requirements that the placeholder selects.
     Requirements(&'a [Requirement]),
     /// `{{points}}`, with the title of the row that states the cap.
     Points(String),
@@ -39,7 +39,8 @@ impl<'a> Line<'a> {
     }
 }
 
-/// Returns whether a statement has a placeholder for any of the requirements `all`.
+/// Returns whether the statement `source` has a placeholder for requirements. `all` are the
+/// requirements of the exercise.
 pub(super) fn places_requirements(source: &str, all: &[Requirement]) -> bool {
     source
         .lines()

@@ -37,7 +37,7 @@ pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
         }
     }
 
-    // Rendering then appends them all.
+    // A statement without a placeholder for requirements gets all requirements at its end.
     if !places_requirements(source, requirements) {
         shown.extend(requirements.iter().map(placeholder_of));
     }

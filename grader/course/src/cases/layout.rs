@@ -1,7 +1,8 @@
 //! Tells from a file's path which case the file belongs to, and what role it has there.
 
 /// The names of the folders whose cases students never get. Programming contests use `secret`. An
-/// instructor who writes `hidden` or `private` means the same, and must not publish cases by mistake.
+/// instructor who writes `hidden` or `private` means the same, and must not publish cases by
+/// mistake.
 const SECRET_FOLDERS: [&str; 3] = ["secret", "hidden", "private"];
 
 /// The purpose of a file within its case.
@@ -17,8 +18,8 @@ pub enum Role<'a> {
     Data(&'a str),
 }
 
-/// Returns the name of the case that a file belongs to, and the file's role. `path` is relative to the
-/// folder of cases. Returns `None` if the file belongs to no case.
+/// Returns the name of the case that a file belongs to, and the file's role. `path` is relative to
+/// the folder of cases. Returns `None` if the file belongs to no case.
 pub fn classify(path: &str) -> Option<(&str, Role<'_>)> {
     if let Some((name, inner)) = path.split_once(".in/") {
         return Some((name, Role::Data(inner)));

@@ -32,8 +32,8 @@ enum Args {
     Line(String),
 }
 
-/// Parses the `NAME.toml` of `case`, and stores the settings in `case`. A case without that file gets
-/// the defaults.
+/// Parses the `NAME.toml` of `case`, and stores the settings in `case`. A case without that file
+/// gets the defaults.
 ///
 /// `label` is the path of the file in messages. The case must run one of the `programs`.
 pub(super) fn apply(case: &mut Case, label: &str, programs: &[&str]) -> Result<(), Diagnostic> {

@@ -96,8 +96,8 @@ impl Package {
             return Ok(());
         }
 
-        // If all tests of an assignment are secret, a handout has none of its checks. The handout can
-        // then only tell students whether their code compiles.
+        // If all tests of an assignment are secret, a handout has none of its checks. The handout
+        // can then only tell students whether their code compiles.
         let is_all_secret = self.is_published && dropped.len() == self.checks.len();
 
         self.suite.cut_tests(&dropped);

@@ -48,8 +48,8 @@ pub struct Package {
     pub rubric: Rubric,
     /// A digest of the rubric's text.
     pub rubric_digest: String,
-    /// The part of the exercise that each assignment counts. An assignment is missing if some of its
-    /// checks were removed. Empty if all assignments count the whole exercise.
+    /// The part of the exercise that each assignment counts. An assignment is missing if some of
+    /// its checks were removed. Empty if all assignments count the whole exercise.
     pub parts: Parts,
     /// Whether the package was read from a handout.
     pub(super) is_published: bool,
@@ -73,8 +73,8 @@ impl Package {
         })
     }
 
-    /// Reads only the files that are needed to compile an exercise's tests and list them. The returned
-    /// package has no checks, and its rubric is a placeholder.
+    /// Reads only the files that are needed to compile an exercise's tests and list them. The
+    /// returned package has no checks, and its rubric is a placeholder.
     pub fn unlisted(course: &Course, id: &ExerciseId) -> Result<Self, Invalid> {
         let crates = workspace_crates(course).map_err(Invalid)?;
         let mut exercise = read_settings(course, id, &crates).map_err(Invalid)?;
@@ -213,8 +213,8 @@ impl Package {
         Ok(())
     }
 
-    /// Removes the `dropped` checks, and the settings of any budget among them. The caller must scale
-    /// the rubric.
+    /// Removes the `dropped` checks, and the settings of any budget among them. The caller must
+    /// scale the rubric.
     pub(super) fn drop_checks(&mut self, dropped: &[CheckId]) {
         self.checks.retain(|check| !dropped.contains(&check.id));
 
@@ -277,8 +277,8 @@ fn add_facts_of_suite(exercise: &mut Exercise, suite: &Suite) {
     exercise.tests.own_files = used.solution.union(&suite.work).cloned().collect();
 }
 
-/// Reads the rubric that distributes points over the `checks` of `exercise`. Also returns a digest of
-/// the rubric's text.
+/// Reads the rubric that distributes points over the `checks` of `exercise`. Also returns a digest
+/// of the rubric's text.
 fn read_rubric(
     course: &Course,
     exercise: &Exercise,
@@ -306,7 +306,8 @@ fn read_workload(course: &Course, exercise: &Exercise) -> Result<Option<String>,
     required_text(course, &path).map(Some)
 }
 
-/// Returns the files of `templates/ID`, with the course's manifest if the starter may inherit from it.
+/// Returns the files of `templates/ID`, with the course's manifest if the starter may inherit from
+/// it.
 fn read_starter(course: &Course, id: &ExerciseId) -> Starter {
     let folder = format!("templates/{id}/");
     let mut files = BTreeMap::new();

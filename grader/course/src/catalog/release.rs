@@ -37,8 +37,8 @@ impl Catalog {
         Ok(Some(note))
     }
 
-    /// Removes the checks that are not released at `time`. Returns a note that names the assignments
-    /// of the removed checks, if there are any.
+    /// Removes the checks that are not released at `time`. Returns a note that names the
+    /// assignments of the removed checks, if there are any.
     pub fn retain_released_tests(&mut self, time: Timestamp) -> Result<Option<Message>, PartError> {
         let mut released = Vec::new();
         let mut unreleased = Vec::new();

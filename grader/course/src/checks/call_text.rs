@@ -125,7 +125,8 @@ struct Word {
     text: String,
     /// The bytes of the token in `checks.rs`.
     place: Range<usize>,
-    /// Whether the token is directly inside braces, where a name may be a field, as in `Point { x }`.
+    /// Whether the token is directly inside braces, where a name may be a field, as in `Point { x
+    /// }`.
     is_in_braces: bool,
 }
 

@@ -30,8 +30,8 @@ const REFERENCE_PANICS: [(&str, bool); 2] = [("error", false), ("skip", true)];
 
 /// A hidden check of a `checks.rs`.
 ///
-/// Each script of the check starts with the step `first`. If that step constructs an object, a random
-/// sequence of `operations` on the object follows.
+/// Each script of the check starts with the step `first`. If that step constructs an object, a
+/// random sequence of `operations` on the object follows.
 pub(super) struct Check {
     /// The requirements and the summary from the doc comment.
     pub header: Header,
@@ -58,7 +58,8 @@ pub(super) struct Step {
     pub shapes: Vec<Shape>,
     /// The shape of the return type.
     pub result: Shape,
-    /// The generators of the arguments. An [enumerable](Shape::is_enumerable) argument may have none.
+    /// The generators of the arguments. An [enumerable](Shape::is_enumerable) argument may have
+    /// none.
     pub inputs: Vec<Pair>,
 }
 
@@ -193,8 +194,8 @@ impl StepReader<'_> {
 
     /// Returns the step that calls `method` on the object of the check `check_id`.
     ///
-    /// Two checks that call the same method get separate steps, because each check's option `errors`
-    /// decides the type of the step's response.
+    /// Two checks that call the same method get separate steps, because each check's option
+    /// `errors` decides the type of the step's response.
     fn read_operation(&self, check_id: &str, method: &TraitItemFn) -> Result<Step, Mistake> {
         let function = Function::new(&method.sig, method.default.as_ref())?;
         let mut settings = match find_attribute(&method.attrs, "inputs") {

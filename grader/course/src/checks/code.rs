@@ -21,8 +21,8 @@ struct Piece {
     generated: Range<usize>,
     /// The bytes in `checks.rs`.
     original: Range<usize>,
-    /// The advice to give if the piece does not compile. `None` if the piece is an exact copy of the
-    /// author's text.
+    /// The advice to give if the piece does not compile. `None` if the piece is an exact copy of
+    /// the author's text.
     advice: Option<String>,
 }
 
@@ -45,8 +45,8 @@ impl Code {
 
     /// Appends the author's text of `syntax`, changed so that it compiles outside its own function.
     ///
-    /// Lifetime parameters become `'_`. If `syntax` is from a method of the type `owner`, then `self`
-    /// becomes `this`, and `Self` becomes `owner`.
+    /// Lifetime parameters become `'_`. If `syntax` is from a method of the type `owner`, then
+    /// `self` becomes `this`, and `Self` becomes `owner`.
     pub fn copy_detached(&mut self, source: &str, syntax: &impl ToTokens, owner: Option<&str>) {
         let mut patches = Vec::new();
         detach(syntax.to_token_stream(), owner, &mut patches);
@@ -108,8 +108,9 @@ impl Code {
 }
 
 impl Piece {
-    /// Maps a `position` in the generated text to `checks.rs`. A position outside the piece counts as
-    /// the nearest end of the piece. Returns `None` unless the piece is a copy of the author's text.
+    /// Maps a `position` in the generated text to `checks.rs`. A position outside the piece counts
+    /// as the nearest end of the piece. Returns `None` unless the piece is a copy of the author's
+    /// text.
     fn translate(&self, position: usize) -> Option<usize> {
         let is_copy = self.advice.is_none();
         let nearest = position.clamp(self.generated.start, self.generated.end);
@@ -119,8 +120,8 @@ impl Piece {
 }
 
 /// Adds to `patches`, in source order, the replacements that [`Code::copy_detached`] makes in
-/// `tokens`: `'a` becomes `'_`, and in a method of `owner`, `self` becomes `this` and `Self` becomes
-/// `owner`.
+/// `tokens`: `'a` becomes `'_`, and in a method of `owner`, `self` becomes `this` and `Self`
+/// becomes `owner`.
 fn detach(tokens: TokenStream, owner: Option<&str>, patches: &mut Vec<Patch>) {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
     for (index, token) in tokens.iter().enumerate() {
@@ -148,8 +149,8 @@ fn detach(tokens: TokenStream, owner: Option<&str>, patches: &mut Vec<Patch>) {
     }
 }
 
-/// Returns whether `tokens` end with `&'`, `<'` or `+ '`, so that the next identifier is a lifetime.
-/// The label of a loop also follows a `'`, but never these other characters.
+/// Returns whether `tokens` end with `&'`, `<'` or `+ '`, so that the next identifier is a
+/// lifetime. The label of a loop also follows a `'`, but never these other characters.
 fn ends_with_start_of_lifetime(tokens: &[TokenTree]) -> bool {
     let [.., before, quote] = tokens else {
         return false;

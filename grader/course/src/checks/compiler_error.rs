@@ -83,8 +83,8 @@ impl CompilerError {
 }
 
 impl Highlight {
-    /// Returns the bytes of `checks.rs` that the highlighted code was generated from, and the advice
-    /// for an error there. Returns `None` if the code has no origin in `checks.rs`.
+    /// Returns the bytes of `checks.rs` that the highlighted code was generated from, and the
+    /// advice for an error there. Returns `None` if the code has no origin in `checks.rs`.
     fn origin<'a>(
         &self,
         expansion: &'a Expansion,

@@ -1,8 +1,8 @@
 //! Writes the Rust expressions that convert values to the protocol's types and back.
 //!
-//! The judge and the runner exchange only *wire types*: standard types, and the protocol's copies of
-//! the exercise's enums and structs. To *encode* a value is to convert it to its wire type, and to
-//! *decode* is the reverse.
+//! The judge and the runner exchange only *wire types*: standard types, and the protocol's copies
+//! of the exercise's enums and structs. To *encode* a value is to convert it to its wire type, and
+//! to *decode* is the reverse.
 
 use super::shape::{Data, List, Shape, Variant};
 
@@ -136,7 +136,8 @@ impl Converter<'_> {
     /// leaks the target, so that the reference stays valid for the rest of the script.
     pub fn decode(self, shape: &Shape, value: &str) -> String {
         let decode = |shape: &Shape, value: &str| self.decode(shape, value);
-        // Writes code that maps each element, bound to `pattern`, to `item`, and collects the results.
+        // Writes code that maps each element, bound to `pattern`, to `item`, and collects the
+        // results.
         let collect = |pattern: &str, item: String, collection: &str| {
             format!("{value}.into_iter().map(|{pattern}| {item}).collect::<{collection}>()")
         };
@@ -258,8 +259,9 @@ fn convert_result(
     format!("match {value} {{ Ok(item) => Ok({ok}), Err(error) => Err({error}) }}")
 }
 
-/// Returns the arms of a `match` that turns each variant of the type `from` into the same variant of
-/// the type `to`. Both types have the variants of `data`, and `convert` is applied to each field.
+/// Returns the arms of a `match` that turns each variant of the type `from` into the same variant
+/// of the type `to`. Both types have the variants of `data`, and `convert` is applied to each
+/// field.
 fn convert_variants(
     data: &Data,
     from: &str,

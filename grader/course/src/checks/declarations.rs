@@ -10,7 +10,7 @@ use crate::manifest::Manifest;
 use crate::module_tree::Module;
 use moulinette_model::ids::ExerciseId;
 
-/// The declarations of `checks.rs` itself, of the starter and of the reference.
+/// The types that are declared in `checks.rs` itself, in the starter and in the reference.
 pub(super) struct Declarations {
     own: ByName,
     starter: ByName,
@@ -19,62 +19,80 @@ pub(super) struct Declarations {
 
 type ByName = BTreeMap<String, Vec<Declaration>>;
 
-/// An enum, a struct or an alias.
+/// The declaration of an enum, a struct or a type alias.
 pub(super) struct Declaration {
-    /// The path by which `checks.rs` can name it.
+    /// The path by which `checks.rs` can name the type, such as `lists::Error`.
     pub path: String,
     pub item: Item,
 }
 
 impl Declarations {
-    /// Reads the exercise's crates. `items` are those of `checks.rs`.
+    /// Collects the types of the exercise `id` from the course's `files`. `items` are the top-level
+    /// items of the exercise's `checks.rs`.
     pub fn read(files: &Tree, id: &ExerciseId, items: &[Item]) -> Self {
-        let settings = read_table(files, &format!("exercises/{id}/exercise.toml"));
-        let entry = settings.get("entry").and_then(toml::Value::as_str);
-        let manifest_bytes = files.get(&format!("reference/{id}/Cargo.toml"));
-        let library = manifest_bytes
-            .and_then(|bytes| Manifest::parse_or_empty(bytes).library_name())
-            .unwrap_or_else(|| id.as_str().replace('-', "_"));
-
-        let read_crate = |folder: &str| {
-            let root = format!("{folder}/{id}/{}", entry.unwrap_or("src/lib.rs"));
-            let mut reader = Reader {
-                files,
-                found: ByName::new(),
-            };
-            if let Some(module) = Module::root(&root, &|path| reader.parse(path)) {
-                reader.read_module(&module, &format!("{library}::"));
-            }
-            reader.found
-        };
-
         let mut own = ByName::new();
         for item in items {
             if let Some((name, _)) = declared_type(item) {
                 add(&mut own, name, "", item.clone());
             }
         }
+
+        let settings = read_table(files, &format!("exercises/{id}/exercise.toml"));
+        let entry = settings.get("entry").and_then(toml::Value::as_str);
+        let entry = entry.unwrap_or("src/lib.rs");
+        let library = library_name(files, id);
+
         Self {
             own,
-            starter: read_crate("templates"),
-            reference: read_crate("reference"),
+            starter: read_crate(files, &format!("templates/{id}/{entry}"), &library),
+            reference: read_crate(files, &format!("reference/{id}/{entry}"), &library),
         }
     }
 
-    /// Returns the declarations called `name`. Students are given the starter's, so that of the
-    /// reference counts only if they are to write the type or its variants.
+    /// Returns the declarations of the type `name`. There are several if modules reuse the name.
+    ///
+    /// `checks.rs` is searched first, then the starter, and then the reference. The starter comes
+    /// before the reference because students get the starter's types.
     pub fn find(&self, name: &str) -> &[Declaration] {
-        let is_complete = |found: &&Vec<Declaration>| !matches!(&found[0].item, Item::Enum(item) if item.variants.is_empty());
-        let found = self.own.get(name);
-        let found = found.or_else(|| self.starter.get(name).filter(is_complete));
-        let found = found.or_else(|| self.reference.get(name));
-        found.map_or(&[], Vec::as_slice)
+        if let Some(own) = self.own.get(name) {
+            return own;
+        }
+
+        // An enum without variants leaves its variants to the student, so use the reference's enum.
+        if let Some(in_starter) = self.starter.get(name)
+            && !matches!(&in_starter[0].item, Item::Enum(item) if item.variants.is_empty())
+        {
+            return in_starter;
+        }
+
+        self.reference.get(name).map_or(&[], Vec::as_slice)
     }
 
     /// Returns whether `checks.rs` itself declares `name`.
     pub fn is_own(&self, name: &str) -> bool {
         self.own.contains_key(name)
     }
+}
+
+/// Returns the name by which `checks.rs` imports the exercise's library.
+fn library_name(files: &Tree, id: &ExerciseId) -> String {
+    let manifest_bytes = files.get(&format!("reference/{id}/Cargo.toml"));
+    manifest_bytes
+        .and_then(|bytes| Manifest::parse_or_empty(bytes).library_name())
+        .unwrap_or_else(|| id.as_str().replace('-', "_"))
+}
+
+/// Returns the public types of the crate whose root file is `root`. Their paths start with
+/// `library`.
+fn read_crate(files: &Tree, root: &str, library: &str) -> ByName {
+    let mut reader = Reader {
+        files,
+        found: ByName::new(),
+    };
+    if let Some(module) = Module::root(root, &|path| reader.parse(path)) {
+        reader.read_module(&module, &format!("{library}::"));
+    }
+    reader.found
 }
 
 /// Collects the public declarations of one crate.
@@ -118,6 +136,7 @@ fn add(found: &mut ByName, name: String, prefix: &str, item: Item) {
         .push(Declaration { path, item });
 }
 
+/// Returns the name and the visibility of `item`, if it is an enum, a struct or a type alias.
 fn declared_type(item: &Item) -> Option<(String, &Visibility)> {
     match item {
         Item::Enum(item) => Some((item.ident.to_string(), &item.vis)),
@@ -127,6 +146,7 @@ fn declared_type(item: &Item) -> Option<(String, &Visibility)> {
     }
 }
 
+/// Parses a TOML file of the course. A missing or invalid file counts as empty.
 fn read_table(files: &Tree, path: &str) -> Table {
     let parsed = files
         .get(path)

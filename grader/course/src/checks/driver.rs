@@ -184,11 +184,11 @@ impl StepWriter<'_> {
     }
 }
 
-/// Returns the statement that stores the object in the `result` of `step` in the driver. The text is
-/// empty if the step returns no new object.
+/// Returns the statement that stores the object in the `result` of `step` in the driver. The text
+/// is empty if the step returns no new object.
 ///
-/// Fails if the object is inside another type. Only a constructor may wrap the object, in an `Option`
-/// or a `Result`.
+/// Fails if the object is inside another type. Only a constructor may wrap the object, in an
+/// `Option` or a `Result`.
 fn statement_to_keep_object(step: &Step) -> Result<&'static str, Mistake> {
     let is_object = |shape: &Shape| matches!(shape, Shape::Object);
     let is_constructor = step.receiver.is_none();

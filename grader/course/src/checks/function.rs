@@ -15,7 +15,8 @@ pub(super) struct Function {
     pub arguments: Vec<Argument>,
     /// The return type. `None` if the signature has none.
     pub output: Option<Type>,
-    /// The body. An operation may have none, and then calls the submission's method of the same name.
+    /// The body. An operation may have none, and then calls the submission's method of the same
+    /// name.
     pub body: Option<Block>,
 }
 

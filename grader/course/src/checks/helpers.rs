@@ -1,7 +1,9 @@
-//! Chooses the helper items of `checks.rs` that go into the public files: the driver and the workload.
+//! Chooses the helper items of `checks.rs` that go into the public files: the driver and the
+//! workload.
 //!
-//! A public file gets only the items that its code names, directly or not. Generators and acceptance
-//! functions thus stay in the judge. If a use is overlooked, the driver fails to compile.
+//! A public file gets only the items that its code names, directly or not. Generators and
+//! acceptance functions thus stay in the judge. If a use is overlooked, the driver fails to
+//! compile.
 
 use std::collections::BTreeSet;
 
@@ -58,7 +60,8 @@ impl Uses {
 
     /// Adds each identifier in `tokens` that may name a helper, other than the variables `locals`.
     ///
-    /// This works on tokens rather than syntax, because names also occur in the arguments of macros.
+    /// This works on tokens rather than syntax, because names also occur in the arguments of
+    /// macros.
     fn add_tokens(&mut self, tokens: TokenStream, locals: &Locals) {
         let tokens: Vec<TokenTree> = tokens.into_iter().collect();
         for (index, token) in tokens.iter().enumerate() {
@@ -73,7 +76,8 @@ impl Uses {
         }
     }
 
-    /// Adds the constants that `literal` would name as a format string, such as `MAX` in `"{MAX:3}"`.
+    /// Adds the constants that `literal` would name as a format string, such as `MAX` in
+    /// `"{MAX:3}"`.
     fn add_format_constants(&mut self, literal: &str) {
         for placeholder in literal.split('{').skip(1) {
             let name = placeholder.split(['}', ':']).next().unwrap_or_default();
@@ -88,7 +92,8 @@ impl Uses {
     ///
     /// # Errors
     ///
-    /// Fails if a used helper is the `accept` function of a check, since students would then get it.
+    /// Fails if a used helper is the `accept` function of a check, since students would then get
+    /// it.
     pub fn copy_helpers(mut self, file: &File<'_>, code: &mut Code) -> Result<(), Mistake> {
         // A used helper may use further helpers, so repeat until no new helper is found.
         let mut used = BTreeSet::new();
@@ -110,7 +115,8 @@ impl Uses {
         Ok(())
     }
 
-    /// Returns the index of a helper of `file` that is needed, and is not among the `found` indices.
+    /// Returns the index of a helper of `file` that is needed, and is not among the `found`
+    /// indices.
     fn find_new_helper(&self, file: &File<'_>, found: &BTreeSet<usize>) -> Option<usize> {
         let mut indices = 0..file.helpers.len();
         indices.find(|index| !found.contains(index) && self.needs(file.helpers[*index], file))
@@ -123,8 +129,8 @@ impl Uses {
             return name_of_item(helper).is_some_and(is_used);
         };
 
-        // No code names an `impl` block. The block is needed if its type and its trait are used. Only
-        // a type or a trait that `checks.rs` itself declares counts for this.
+        // No code names an `impl` block. The block is needed if its type and its trait are used.
+        // Only a type or a trait that `checks.rs` itself declares counts for this.
         let mut names = Vec::new();
         names.extend(last_segment(&block.self_ty).map(|segment| &segment.ident));
         if let Some((trait_path, _)) = &block.trait_ {

@@ -24,8 +24,8 @@ use judge::calls::prelude::*;
 const ACCEPT_ADVICE: &str = "`accept` takes the check's arguments and then its result, in which an error is `()` \
     unless `errors` is set; it returns a `bool` or a `Result<(), String>`";
 
-/// Returns the code of `judge.rs`: all helpers, and a `main` that lists the checks. `protocol` is the
-/// name of the protocol's crate.
+/// Returns the code of `judge.rs`: all helpers, and a `main` that lists the checks. `protocol` is
+/// the name of the protocol's crate.
 pub(super) fn write(file: &File<'_>, protocol: &str) -> Code {
     let prefix = format!("{protocol}::");
 
@@ -121,8 +121,8 @@ impl CheckWriter<'_> {
     /// generate((Just(()), GENERATOR, ..), |((), argument_0, ..)| steps::NAME(argument_0, ..))
     /// ```
     fn write_step_generator(&mut self, step: &Step) {
-        // `patterns` gets the closure's pattern for each generator in the tuple. An empty tuple is no
-        // strategy, so the tuple starts with a dummy.
+        // `patterns` gets the closure's pattern for each generator in the tuple. An empty tuple is
+        // no strategy, so the tuple starts with a dummy.
         let mut patterns = vec!["()".to_owned()];
         self.code
             .push("judge::calls::generate((judge::calls::prelude::Just(()), ");
@@ -160,8 +160,8 @@ impl CheckWriter<'_> {
             .push(&format!("), |{pattern}| {prefix}steps::{id}{arguments})"));
     }
 
-    /// Writes the author's generator `input`, followed by the conversion of its values to wire types.
-    /// The generator yields the arguments of `step` that have these `indices`.
+    /// Writes the author's generator `input`, followed by the conversion of its values to wire
+    /// types. The generator yields the arguments of `step` that have these `indices`.
     fn write_input(&mut self, step: &Step, input: &Pair, indices: &[usize]) {
         let mut shapes = Vec::new();
         let mut types = Vec::new();
@@ -201,8 +201,8 @@ impl CheckWriter<'_> {
         values.join(", ")
     }
 
-    /// Writes a property that calls the author's `accept` with the arguments and the result of `step`,
-    /// which is the only step of the script.
+    /// Writes a property that calls the author's `accept` with the arguments and the result of
+    /// `step`, which is the only step of the script.
     fn write_acceptance(&mut self, step: &Step, accept: &Expr) {
         let prefix = self.converter.prefix;
         let id = &step.id;

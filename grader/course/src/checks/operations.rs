@@ -1,7 +1,8 @@
 //! Collects the methods of the `impl` blocks that have `#[operations]`.
 //!
-//! An *operation* is a method that a check may call in random sequences. A check that returns a type
-//! with operations is the *constructor* of such a sequence, and the returned value is its *object*.
+//! An *operation* is a method that a check may call in random sequences. A check that returns a
+//! type with operations is the *constructor* of such a sequence, and the returned value is its
+//! *object*.
 
 use quote::ToTokens;
 use syn::{Expr, ImplItem, ItemImpl, TraitItemFn, Type};

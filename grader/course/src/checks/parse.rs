@@ -34,7 +34,8 @@ pub(super) fn items(text: &str) -> Result<Vec<Item>, Mistake> {
 }
 
 impl<'a> File<'a> {
-    /// Sorts the `items` that were parsed from `source`, and reads the checks and budgets among them.
+    /// Sorts the `items` that were parsed from `source`, and reads the checks and budgets among
+    /// them.
     pub fn new(
         source: &'a str,
         items: &'a [Item],
@@ -134,8 +135,8 @@ fn is_declaration(member: &syn::ImplItem) -> bool {
 
 /// Returns whether `function` has the attribute `#[check]` or `#[budget]`.
 ///
-/// Fails if the function has several of these attributes, or if it has none although its doc comment
-/// names a requirement.
+/// Fails if the function has several of these attributes, or if it has none although its doc
+/// comment names a requirement.
 fn is_check_or_budget(function: &ItemFn) -> Result<bool, Mistake> {
     let name = &function.sig.ident;
     let paths = function.attrs.iter().map(Attribute::path);

@@ -15,7 +15,8 @@ use super::Mistake;
 #[derive(Default)]
 pub(super) struct Settings {
     pairs: Vec<Pair>,
-    /// The names that the reader has asked for, in backticks. An error lists them as the valid names.
+    /// The names that the reader has asked for, in backticks. An error lists them as the valid
+    /// names.
     known: Vec<String>,
 }
 
@@ -97,8 +98,8 @@ impl Settings {
             .transpose()
     }
 
-    /// Removes the option `name`, whose value must be one of the words in `choices`, and returns the
-    /// meaning of that word. If the option is not set, returns the meaning of the first word.
+    /// Removes the option `name`, whose value must be one of the words in `choices`, and returns
+    /// the meaning of that word. If the option is not set, returns the meaning of the first word.
     pub fn take_choice<T: Copy>(
         &mut self,
         name: &str,

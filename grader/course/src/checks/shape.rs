@@ -88,8 +88,8 @@ pub(super) enum Errors {
 impl Shape {
     /// Returns the shape of the type `ty` in `checks.rs`. Fails if its values cannot be sent.
     ///
-    /// `errors` says how much of an `Err` is kept. `object` is the type of the check's object, if the
-    /// check has operations.
+    /// `errors` says how much of an `Err` is kept. `object` is the type of the check's object, if
+    /// the check has operations.
     pub fn of(
         ty: &Type,
         declarations: &Declarations,
@@ -108,8 +108,8 @@ impl Shape {
         }
     }
 
-    /// Returns whether the type is a `bool` or an enum without fields. An argument of such a type needs
-    /// no generator, because the grader can list all its values.
+    /// Returns whether the type is a `bool` or an enum without fields. An argument of such a type
+    /// needs no generator, because the grader can list all its values.
     pub fn is_enumerable(&self) -> bool {
         match self.referent() {
             Self::Bool => true,

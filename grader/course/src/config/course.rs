@@ -213,7 +213,8 @@ fn to_rules(
     Some(rules)
 }
 
-/// Checks the thresholds and the cap.
+/// Requires the pass mark, the threshold of the best letter and `critical_cap` to be valid
+/// percentages.
 fn validate_numbers(file: &CourseFile, critical_cap: Points, source: &mut Source<'_>) {
     source.require_range("pass_mark", file.pass_mark, Points::ZERO..=Points::FULL);
     require_percentage("pass_mark", file.pass_mark, file.scale, source);
@@ -269,7 +270,11 @@ pub fn check_assignments(path: &str, text: &str, known: &[String]) -> Result<(),
     })
 }
 
-/// Returns a problem at the `key` of the course's `course.toml`, such as `assignment.0.name`.
+/// Returns a diagnostic that points at `key` in the course's `course.toml`. `key` is a dotted path,
+/// such as `assignment.0.name`.
+///
+/// This serves problems that are found after the file was parsed, so it parses the file again to
+/// find the line.
 pub(crate) fn report_in_course(
     course: &Course,
     key: &str,

@@ -104,6 +104,7 @@ fn validate_limits(exercise: &Exercise, source: &mut Source<'_>) {
     );
 }
 
+/// Validates the table `[cargo]`: its options for `--cfg`, and its environment variables.
 fn validate_cargo(config: &CargoConfig, source: &mut Source<'_>) {
     for (index, option) in config.cfg.iter().enumerate() {
         if !cargo_config::is_option(option) {

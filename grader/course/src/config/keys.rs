@@ -10,7 +10,7 @@ use toml::de::DeValue;
 
 use super::file_schemas;
 
-/// Returns the schema of `F`, without references.
+/// Returns the JSON schema of `F`, with every subschema written out in place of a reference.
 pub fn schema<F: JsonSchema>() -> Value {
     let settings = SchemaSettings::default().with(|settings| settings.inline_subschemas = true);
     settings
@@ -19,8 +19,8 @@ pub fn schema<F: JsonSchema>() -> Value {
         .to_value()
 }
 
-/// Says where the key at byte `offset` belongs, if that is another table or another file.
-/// `own_schema` is that of the `document`.
+/// If the key at the byte `offset` of `document` belongs in another table or another file, returns
+/// advice that names the right place. `own_schema` is the schema of `document`.
 pub(crate) fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) -> Option<String> {
     let key = undeclared_key(document, own_schema, offset)?;
 
@@ -39,7 +39,8 @@ pub(crate) fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) 
     None
 }
 
-/// Returns the key of the entry at byte `offset`, unless its table declares it.
+/// Searches the TOML `value` for the entry at the byte `offset`. Returns the entry's key if
+/// `schema` does not allow that key in the entry's table.
 fn undeclared_key<'d>(value: &'d DeValue<'_>, schema: &Value, offset: usize) -> Option<&'d str> {
     if let DeValue::Array(items) = value {
         return items
@@ -60,8 +61,8 @@ fn undeclared_key<'d>(value: &'d DeValue<'_>, schema: &Value, offset: usize) -> 
     None
 }
 
-/// Describes the tables at or below `path` that declare `key`, as in "in `[late]`". `schema` is
-/// that of the value at `path`.
+/// Returns a description, such as "in `[late]`", of each table that allows `key`. The search starts
+/// at the table `path`, whose schema is `schema`.
 fn places(schema: &Value, path: &str, key: &str) -> Vec<String> {
     let (table, place) = match schema.get("items") {
         Some(item) => (item, format!("in `[[{path}]]`")),

@@ -1,13 +1,15 @@
 //! Validates the tables `[[lint]]` of exercise.toml and course.toml.
 //!
-//! Only the tools can tell whether a name exists. They are asked when the reference is checked.
+//! Only clippy can tell whether a named lint or a forbidden path exists. That is verified later,
+//! when the lints run on the reference.
 
 use super::source::Source;
 use moulinette_model::exercise::Requirement;
 use moulinette_model::ids::CheckId;
 use moulinette_model::lint::{LOOP_KEYWORDS, Lint};
 
-/// Validates the `lints` of a file that has these `requirements`.
+/// Validates the `lints` of one file. A lint may name only one of the `requirements` of the same
+/// file.
 pub(super) fn validate(lints: &[Lint], requirements: &[Requirement], source: &mut Source<'_>) {
     source.require_unique("lint.*.id", lints.iter().map(|lint| &lint.id));
 
@@ -34,7 +36,8 @@ pub(super) fn validate(lints: &[Lint], requirements: &[Requirement], source: &mu
     }
 }
 
-/// Requires exactly one rule, and only the other keys that apply to it.
+/// Requires a lint to have exactly one of `clippy`, `rustfmt` and `forbid`. Also rejects `except`
+/// and `may_suppress` where they would have no effect.
 fn validate_keys(lint: &Lint, path: &str, source: &mut Source<'_>) {
     let rules = [
         !lint.clippy.is_empty(),
@@ -54,13 +57,17 @@ fn validate_keys(lint: &Lint, path: &str, source: &mut Source<'_>) {
         source.report(&format!("{path}.except"), message, "remove it");
     }
 
+    // An entry of `forbid` that is not a path is a keyword, such as `while`.
     let has_keywords = lint.forbidden_paths().count() < lint.forbid.len();
     if lint.may_suppress && has_keywords {
-        let message = "no attribute can allow a forbidden keyword";
-        source.report(&format!("{path}.may_suppress"), message, "remove it");
+        let message = "`may_suppress` does not work for forbidden keywords, such as `while`";
+        let remedy = "remove `may_suppress`, or forbid the keywords in a lint of their own";
+        source.report(&format!("{path}.may_suppress"), message, remedy);
     }
 }
 
+/// Requires the lists of a lint to have no duplicates, and its forbidden paths and its function
+/// names to be well-formed.
 fn validate_names(lint: &Lint, path: &str, source: &mut Source<'_>) {
     source.require_unique(&format!("{path}.clippy.*"), &lint.clippy);
     source.require_unique(&format!("{path}.except.*"), &lint.except);
@@ -87,6 +94,7 @@ fn validate_names(lint: &Lint, path: &str, source: &mut Source<'_>) {
     }
 }
 
+/// Returns whether `text` consists of identifiers that are separated by `::`.
 fn is_path(text: &str) -> bool {
     text.split("::").all(|segment| {
         let is_word = segment.chars().all(|c| c.is_alphanumeric() || c == '_');

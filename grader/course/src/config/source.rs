@@ -27,7 +27,7 @@ pub struct Source<'a> {
     file: &'a str,
     text: &'a str,
     root: Spanned<DeValue<'a>>,
-    /// Only problems need it.
+    /// The JSON schema of the file. It is computed only when a problem needs it for a remedy.
     schema: LazyCell<serde_json::Value>,
     problems: Vec<Diagnostic>,
 }
@@ -162,7 +162,7 @@ impl Source<'_> {
         }
     }
 
-    /// Like [`Source::require_line`], for each version of `text`.
+    /// Requires `text` and each of its translations to be a single line that is not blank.
     pub(crate) fn require_text(&mut self, path: &str, text: &Text) {
         self.require_line(&format!("{path}.{}", Language::English), text.base());
         for (language, translation) in text.translations() {

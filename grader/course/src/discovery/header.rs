@@ -11,7 +11,8 @@ pub struct Header {
     pub summary: String,
 }
 
-/// The reason why a doc comment is not a header. The message is meant to follow the function's name.
+/// The reason why a doc comment is not a header. The message is meant to follow the function's
+/// name.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum HeaderError {
     #[error("names no requirement: start its documentation with `/// R1: what it checks`")]
@@ -25,14 +26,14 @@ pub(crate) enum HeaderError {
 }
 
 impl Header {
-    /// Parses a doc comment that need not name a requirement. Without a requirement, the whole first
-    /// paragraph is the summary.
+    /// Parses a doc comment that need not name a requirement. Without a requirement, the whole
+    /// first paragraph is the summary.
     pub(super) fn optional(attributes: &[Attribute]) -> Self {
         Self::of_text(&first_paragraph(attributes))
     }
 
-    /// Parses the first `paragraph` of a comment, given as one line. Without a requirement, the whole
-    /// paragraph is the summary.
+    /// Parses the first `paragraph` of a comment, given as one line. Without a requirement, the
+    /// whole paragraph is the summary.
     pub(crate) fn of_text(paragraph: &str) -> Self {
         Self::parse(paragraph).unwrap_or_else(|_| Self {
             requirements: Vec::new(),

@@ -15,7 +15,8 @@ pub(super) enum Role {
     Accepted,
     /// A `#[check]` whose doc comment names no requirement.
     Draft,
-    /// Any other function, or a block with `#[operations]`. It goes with the checks that mention it.
+    /// Any other function, or a block with `#[operations]`. It goes with the checks that mention
+    /// it.
     Helper,
     /// An import, a type or a constant. The accepted checks and the drafts both keep it.
     Shared,
@@ -32,15 +33,15 @@ pub(super) struct Item {
     pub bytes: Range<usize>,
 }
 
-/// Splits the `tokens` of a file into items. An item ends with a semicolon or with a block in braces.
-/// Inner attributes, such as `//!` comments, belong to no item.
+/// Splits the `tokens` of a file into items. An item ends with a semicolon or with a block in
+/// braces. Inner attributes, such as `//!` comments, belong to no item.
 pub(super) fn read(tokens: TokenStream) -> Vec<Item> {
     let mut items = Vec::new();
     // The tokens of the item that is being collected.
     let mut current = Vec::new();
     for token in tokens {
-        // An attribute after the start of an item means that the item is unfinished. End it here, so
-        // that an unfinished draft does not swallow the next check.
+        // An attribute after the start of an item means that the item is unfinished. End it here,
+        // so that an unfinished draft does not swallow the next check.
         let has_started = current.iter().any(|it| matches!(it, TokenTree::Ident(_)));
         if is_punctuation(&token, '#') && has_started {
             items.push(Item::read(&current));

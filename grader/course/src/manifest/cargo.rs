@@ -63,7 +63,8 @@ impl CargoManifest {
     }
 
     /// Fills in the values that the package inherits from the manifest of its `workspace`, which is
-    /// two folders above the package. Adds the targets that cargo finds among the package's `files`.
+    /// two folders above the package. Adds the targets that cargo finds among the package's
+    /// `files`.
     ///
     /// # Errors
     ///

@@ -12,7 +12,8 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
 impl Suite {
-    /// Reads the cases. The suite must have its targets and its files.
+    /// Reads the cases of the exercise `id` into the suite. The suite must have its targets
+    /// already, since each case names a program.
     pub(super) fn read_cases(
         &mut self,
         course: &Course,
@@ -26,7 +27,8 @@ impl Suite {
         Ok(())
     }
 
-    /// Gives the cases the results that the listing has for them.
+    /// Fills in the expected results that cases leave out, from the reference's answers in the
+    /// listing.
     pub(super) fn complete_cases(&mut self) {
         for (id, answer) in &self.listing.answers {
             if let Some(case) = self.cases.get_mut(id) {
@@ -35,7 +37,8 @@ impl Suite {
         }
     }
 
-    /// Fails if the starter, or the data of a public test, has a copy of a secret case.
+    /// Fails if students would get a copy of a secret case's file, in the starter or as the data of
+    /// a public test. A copy is a non-empty file with the same name and the same contents.
     pub(super) fn require_secret_cases_withheld(
         &self,
         course: &Course,
@@ -44,15 +47,16 @@ impl Suite {
         let secret_cases = self.cases.values().filter(|case| case.is_secret);
         for (path, bytes) in secret_cases.flat_map(|case| &case.files) {
             let name = Path::new(path).file_name();
-            let mut published = self.files_for(false);
-            let copy = published.find(|(other, given)| {
-                given == bytes && !bytes.is_empty() && Path::new(other).file_name() == name
+            let mut public_files = self.files_for(false);
+            let copy = public_files.find(|(public_path, public_bytes)| {
+                let has_same_name = Path::new(public_path).file_name() == name;
+                has_same_name && public_bytes == bytes && !bytes.is_empty()
             });
 
             if let Some((other, _)) = copy {
                 return Err(Diagnostic::about(
                     course.label(&format!("{}/{path}", cases::folder(id))),
-                    format!("the file is secret, but students get the same as `{other}`"),
+                    format!("the file is secret, but students get a copy of it as `{other}`"),
                     "remove that copy from the starter or the tests, or make the case public",
                 ));
             }
@@ -60,11 +64,13 @@ impl Suite {
         Ok(())
     }
 
-    /// Adds a test for each case to `graded`. They take the place of `spec/compiles`.
+    /// Appends a test and a check for each case to `graded`. If there are cases, removes the
+    /// placeholder check `spec/compiles`.
     pub(super) fn add_case_tests(&self, graded: &mut Vec<(Test, CheckInfo)>) {
         if self.cases.is_empty() {
             return;
         }
+        // Before cases are added, `spec/compiles` is the only test without a program.
         graded.retain(|(test, _)| test.program.is_some());
 
         let has_other_programs = self.programs().count() > 1;
@@ -88,7 +94,7 @@ impl Suite {
         tests.filter_map(|test| self.cases.get(&test.id).map(Arc::as_ref))
     }
 
-    /// Returns the files of the graded cases that students get, by path in their crate.
+    /// Returns the files of the graded public cases, each with its path in a student's crate.
     pub fn public_case_files(&self) -> impl Iterator<Item = (String, &[u8])> {
         let public_cases = self.graded_cases().filter(|case| !case.is_secret);
         public_cases
@@ -96,7 +102,8 @@ impl Suite {
             .map(|(path, bytes)| (format!("{}/{path}", cases::FOLDER), bytes.as_slice()))
     }
 
-    /// Adds to a digest everything that the reference's answers depend on, if a case needs one.
+    /// Adds to `hasher` everything that the reference's answers to the cases depend on. Adds
+    /// nothing if every case states its own expected results.
     pub(super) fn hash_answer_inputs(
         &self,
         course: &Course,
@@ -116,6 +123,7 @@ impl Suite {
         } = exercise;
         hash_file(hasher, "", format!("{allows:?} {network:?}").as_bytes());
 
+        // The answers also depend on the cases, on the code of the reference, and on its data.
         let own_folders = [cases::folder(id), format!("reference/{id}")];
         let mut folders: Vec<&str> = course.path_crates().collect();
         folders.extend(own_folders.iter().map(String::as_str));

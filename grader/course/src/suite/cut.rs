@@ -1,9 +1,10 @@
-//! Removes tests from a suite together with their code, which is then neither compiled nor published.
+//! Removes tests from a suite together with their code, which is then neither compiled nor
+//! published.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 
-use super::outline::{Declaration, Outline, Store, is_below};
+use super::outline::{Declaration, Outline, Source, Store, is_below};
 use super::{Suite, Test};
 use crate::listing::{Listed, TargetKind};
 use crate::source_edit::{Patch, instead, patch};
@@ -12,35 +13,33 @@ use moulinette_model::ids::CheckId;
 #[cfg(test)]
 mod tests;
 
+/// The number of modules that each file of the suite is the source of, by the file's path.
+type ModuleCounts<'a> = BTreeMap<&'a str, usize>;
+
 impl Suite {
-    /// Removes the `dropped` tests, and the programs and modules that have no others.
+    /// Removes the `dropped` tests from the suite, and cuts their code out of its files. A test
+    /// program or a module is removed whole if none of its graded tests remain.
     ///
-    /// Line numbers are preserved. Code stays if other tests may need it: a module with public
-    /// items, a file that several programs have, and a macro call.
+    /// Line numbers are preserved. Code stays if the remaining tests may need it: a module with
+    /// public items, a file that several programs share, and a macro call.
     pub(crate) fn cut_tests(&mut self, dropped: &[CheckId]) {
-        let programs = &self.listing.programs;
-        let outlines: Vec<Outline> = programs.iter().map(|it| Outline::read(self, it)).collect();
+        let mut outlines = Vec::new();
+        for listed in &self.listing.programs {
+            outlines.push(Outline::read(self, listed));
+        }
+
         let removed: Vec<Test> = self
             .tests
             .extract_if(.., |test| dropped.contains(&test.id))
             .collect();
 
-        // An edit of a file that two modules share would change both.
-        let mut uses = BTreeMap::<&str, usize>::new();
-        for (index, outline) in outlines.iter().enumerate() {
-            if !names_in(&self.tests, index).is_empty() {
-                for file in files(outline) {
-                    *uses.entry(file).or_default() += 1;
-                }
-            }
-        }
-
+        let module_counts = self.count_modules(&outlines);
         for (index, outline) in outlines.iter().enumerate() {
             let cut = Cut {
                 outline,
                 kept: names_in(&self.tests, index),
                 removed: names_in(&removed, index),
-                uses: &uses,
+                module_counts: &module_counts,
             };
             if cut.kept.is_empty() {
                 self.remove_program(index);
@@ -50,53 +49,61 @@ impl Suite {
         }
         self.remove_unused_files(&outlines);
 
+        // The statement lists the skipped tests, so forget a skipped test whose code is gone.
         let programs = &self.listing.programs;
-        self.skipped.retain(|test| {
-            let listed = test.program.map(|index| &programs[index].tests);
-            listed.is_some_and(|tests| tests.contains(&test.name))
+        self.skipped.retain(|test| match test.program {
+            Some(index) => programs[index].tests.contains(&test.name),
+            None => false,
         });
     }
 
+    /// Counts how often each file is used as a module, in all programs that still have a graded
+    /// test. `outlines` has the outline of each program of the listing.
+    fn count_modules<'a>(&self, outlines: &'a [Outline]) -> ModuleCounts<'a> {
+        let mut counts = ModuleCounts::new();
+        for (index, outline) in outlines.iter().enumerate() {
+            let has_tests = self.tests.iter().any(|test| test.program == Some(index));
+            if has_tests {
+                for file in suite_files(outline) {
+                    *counts.entry(file).or_default() += 1;
+                }
+            }
+        }
+        counts
+    }
+
+    /// Removes the test program at `index` of the listing. If it is an integration test, its target
+    /// is removed too.
     fn remove_program(&mut self, index: usize) {
-        // An entry without a target takes its place, because tests refer to programs by index.
+        // An empty entry takes its place, because tests refer to programs by index.
         let listed = mem::take(&mut self.listing.programs[index]);
         self.targets
             .retain(|target| target.kind != TargetKind::Test || !is_built_from(&listed, target));
     }
 
-    /// Cuts the declarations that hold only other tests out of the sources of a program.
+    /// Cuts the functions and modules that `cut` removes out of the test program at `index`, and
+    /// updates the program's entry in the listing.
     fn shorten_program(&mut self, index: usize, cut: &Cut<'_>) {
-        let listed = &mut self.listing.programs[index];
         let mut declarations = Vec::from_iter(&cut.outline.declarations);
-        declarations.retain(|declaration| cut.removes(declaration, listed));
+        declarations.retain(|declaration| cut.removes(declaration, &self.listing.programs[index]));
 
-        for (number, source) in cut.outline.sources.iter().enumerate() {
-            let mut own = declarations.clone();
-            own.retain(|declaration| declaration.source == number);
-            if own.is_empty() {
-                continue;
-            }
-
-            let units = &mut listed.unit_tests;
-            match source.store {
-                Store::UnitItem(at) => units.items[at].text = without(&units.items[at].text, &own),
-                Store::UnitModule => {
-                    let text = without(&units.modules[&source.file], &own);
-                    units.modules.insert(source.file.clone(), text);
-                }
-                Store::File => {
-                    let text = without(&String::from_utf8_lossy(&self.files[&source.file]), &own);
-                    self.files.insert(source.file.clone(), text.into_bytes());
-                    self.cut.insert(source.file.clone());
-                }
+        // Remove the code, one source at a time.
+        for (source_index, source) in cut.outline.sources.iter().enumerate() {
+            let mut in_source = declarations.clone();
+            in_source.retain(|declaration| declaration.source == source_index);
+            if !in_source.is_empty() {
+                self.cut_out(index, source, &in_source);
             }
         }
-        let units = &mut listed.unit_tests;
-        units.items.retain(|item| !item.text.trim().is_empty());
+        let listed = &mut self.listing.programs[index];
+        let unit_items = &mut listed.unit_tests.items;
+        unit_items.retain(|item| !item.text.trim().is_empty());
 
-        let is_doc = listed.kind == TargetKind::Doc;
+        // List only the tests that the program still has. Doctests have no declarations, since
+        // their program is generated from the list of examples.
+        let is_doctest_program = listed.kind == TargetKind::Doc;
         let remains = |test: &String| {
-            if is_doc {
+            if is_doctest_program {
                 return cut.kept.contains(test);
             }
             !declarations.iter().any(|it| is_below(test, &it.path))
@@ -107,12 +114,34 @@ impl Suite {
         listed.is_partial |= !cut.removed.is_empty();
     }
 
-    /// Removes the files that the programs had `before`, and that none of them leads to now.
+    /// Replaces the `declarations` in one `source` of the test program at `index` with empty lines.
+    fn cut_out(&mut self, index: usize, source: &Source, declarations: &[&Declaration]) {
+        let file = &source.file;
+        let unit_tests = &mut self.listing.programs[index].unit_tests;
+        match source.store {
+            Store::UnitItem(item_index) => {
+                let item = &mut unit_tests.items[item_index];
+                item.text = without(&item.text, declarations);
+            }
+            Store::UnitModule => {
+                let text = without(&unit_tests.modules[file], declarations);
+                unit_tests.modules.insert(file.clone(), text);
+            }
+            Store::File => {
+                let text = without(&String::from_utf8_lossy(&self.files[file]), declarations);
+                self.files.insert(file.clone(), text.into_bytes());
+                self.cut.insert(file.clone());
+            }
+        }
+    }
+
+    /// Removes each source file that was a module of a test program before the cut, and is a module
+    /// of none now. `before` has the outlines of the programs from before the cut.
     fn remove_unused_files(&mut self, before: &[Outline]) {
-        let mut unused: BTreeSet<&str> = before.iter().flat_map(files).collect();
+        let mut unused: BTreeSet<&str> = before.iter().flat_map(suite_files).collect();
         for index in 0..self.listing.programs.len() {
             let outline = Outline::read(self, &self.listing.programs[index]);
-            for file in files(&outline) {
+            for file in suite_files(&outline) {
                 unused.remove(file);
             }
             remove_unused_unit_files(&mut self.listing.programs[index], &outline);
@@ -125,28 +154,31 @@ impl Suite {
     }
 }
 
-/// The tests that leave one program.
+/// The removal of some tests from one test program.
 struct Cut<'a> {
+    /// The program's modules and functions before the removal.
     outline: &'a Outline,
-    /// The paths of the graded tests that stay.
+    /// The paths of the program's graded tests that remain.
     kept: Vec<String>,
-    /// The paths of the graded tests that go.
+    /// The paths of the program's graded tests that are removed.
     removed: Vec<String>,
-    /// The number of modules in all remaining programs that each file is.
-    uses: &'a BTreeMap<&'a str, usize>,
+    module_counts: &'a ModuleCounts<'a>,
 }
 
 impl Cut<'_> {
-    /// Returns whether `declaration`, of the program `listed`, is cut out.
+    /// Returns whether the function or module `declaration` is cut out of the program `listed`.
     fn removes(&self, declaration: &Declaration, listed: &Listed) -> bool {
         let holds_any = |tests: &[String]| tests.iter().any(|it| is_below(it, &declaration.path));
+
+        // An edit of a file that two modules share would change both modules.
         let source = &self.outline.sources[declaration.source];
-        let is_shared = source.store == Store::File && self.uses[source.file.as_str()] > 1;
+        let is_shared = source.store == Store::File && self.module_counts[source.file.as_str()] > 1;
         if is_shared || declaration.has_exports || holds_any(&self.kept) {
             return false;
         }
 
-        // A test that is not graded, such as an ignored one, goes only with its module.
+        // A test that is not graded, such as an ignored test, is removed only with its whole
+        // module.
         if declaration.is_module {
             holds_any(&listed.tests)
         } else {
@@ -155,25 +187,28 @@ impl Cut<'_> {
     }
 }
 
+/// Returns whether the test program `listed` is built from `target`.
 fn is_built_from(listed: &Listed, target: &super::Target) -> bool {
     listed.kind == target.kind && listed.target == target.name
 }
 
-/// Returns the paths of those `tests` that are in the program with this index.
+/// Returns the path of each of the `tests` that belongs to the test program with the index
+/// `program`.
 fn names_in(tests: &[Test], program: usize) -> Vec<String> {
     let own = tests.iter().filter(|test| test.program == Some(program));
     own.map(|test| test.name.clone()).collect()
 }
 
-/// Returns the modules of a program that are among [`Suite::files`].
-fn files(outline: &Outline) -> impl Iterator<Item = &str> {
+/// Returns the paths of the source files of a test program that are stored in [`Suite::files`]. The
+/// code of unit tests is stored in the listing instead.
+fn suite_files(outline: &Outline) -> impl Iterator<Item = &str> {
     let sources = outline.sources.iter();
     sources
         .filter(|source| source.store == Store::File)
         .map(|source| source.file.as_str())
 }
 
-/// Returns `text` with only the line breaks of its `declarations`.
+/// Returns `text` with empty lines in place of the `declarations`.
 fn without(text: &str, declarations: &[&Declaration]) -> String {
     let mut patches: Vec<Patch> = Vec::new();
     for Declaration { bytes, .. } in declarations {
@@ -182,7 +217,8 @@ fn without(text: &str, declarations: &[&Declaration]) -> String {
     patch(text, patches)
 }
 
-/// Removes the modules of unit tests that `outline` lacks, and the files that only they included.
+/// Removes from the program `listed` the files of unit tests that are no longer in its `outline`.
+/// Also removes the data files that only the removed code included.
 fn remove_unused_unit_files(listed: &mut Listed, outline: &Outline) {
     let units = &mut listed.unit_tests;
     units.modules.retain(|file, _| {
@@ -190,6 +226,7 @@ fn remove_unused_unit_files(listed: &mut Listed, outline: &Outline) {
         sources.any(|source| source.store == Store::UnitModule && source.file == *file)
     });
 
+    // Keep an included file as long as any remaining code mentions its name.
     let mut code = Vec::from_iter(units.modules.values());
     code.extend(units.items.iter().map(|item| &item.text));
     units.included.retain(|path, _| {

@@ -1,4 +1,5 @@
-//! Selects the files that the tests of an exercise are compiled and run with, and the secret ones.
+//! Selects the files that the tests of an exercise are compiled and run with, and decides which are
+//! secret.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +13,7 @@ use moulinette_model::ids::ExerciseId;
 /// The length of the digest in a listing, in hexadecimal digits.
 const DIGEST_DIGITS: usize = 16;
 
-/// The two crates that the course has for an exercise.
+/// The two crates that the course has for an exercise: the reference and the starter.
 pub(super) struct Crates<'a> {
     course: &'a Course,
     exercise: &'a Exercise,
@@ -52,8 +53,8 @@ impl<'a> Crates<'a> {
         })
     }
 
-    /// Returns the paths of the files and folders of the reference that tests get without an observation:
-    /// the root files of integration tests, and those that `[tests]` names in exercise.toml.
+    /// Returns the paths of the files and folders of the reference that tests always get: the root
+    /// files of integration tests, and the paths in `secret` and `data` of `[tests]`.
     fn given_places<'p>(&'p self, targets: &'p [Target]) -> Vec<&'p String> {
         let settings = &self.exercise.tests;
         let mut places: Vec<_> = settings.secret.iter().chain(&settings.data).collect();
@@ -65,7 +66,8 @@ impl<'a> Crates<'a> {
         places
     }
 
-    /// Returns the paths for [`Suite::undecided`].
+    /// Returns the paths of the files that students get only if tests are observed to use them. See
+    /// [`Suite::undecided`].
     pub(super) fn undecided(&self, targets: &[Target]) -> BTreeSet<String> {
         let places = self.given_places(targets);
         let mut paths = undecided::find(&self.reference, &self.starter);
@@ -73,10 +75,11 @@ impl<'a> Crates<'a> {
         paths
     }
 
-    /// Returns the paths for [`Suite::work`].
+    /// Returns the paths of the files that students are meant to edit, other than the code in
+    /// `src/`. `used` says which files the tests use. See [`Suite::work`].
     pub(super) fn work(&self, targets: &[Target], used: &FileUse) -> BTreeSet<String> {
         let places = self.given_places(targets);
-        let of_tests = used.of_tests();
+        let used_by_tests = used.of_tests();
 
         let mut work = BTreeSet::new();
         for (&path, bytes) in &self.reference {
@@ -86,13 +89,14 @@ impl<'a> Crates<'a> {
                 continue;
             }
 
-            // No observation observes the files that the solution changes in `src/`.
             let is_work = if path.starts_with("src/") {
+                // The use of changed files in `src/` is not observed, so every data file counts.
                 !path.ends_with(".rs")
-            } else if used.compiled.contains(path) {
-                true
             } else {
-                of_tests.contains(path) && !is_module_of_tests(path, targets)
+                // A changed module of the tests is test code, unless the solution is built from it.
+                let is_test_data =
+                    used_by_tests.contains(path) && !is_module_of_tests(path, targets);
+                is_test_data || used.compiled.contains(path)
             };
             if is_work {
                 work.insert(path.to_owned());
@@ -101,7 +105,8 @@ impl<'a> Crates<'a> {
         work
     }
 
-    /// Returns the paths for [`Suite::withheld`].
+    /// Returns the paths of the files that tests use, that the solution is compiled from, and that
+    /// the starter lacks. See [`Suite::withheld`].
     pub(super) fn withheld(&self, used: &FileUse) -> BTreeSet<String> {
         let mut withheld = used.compiled.clone();
         withheld.retain(|path| !self.starter.contains_key(path.as_str()));
@@ -170,8 +175,10 @@ impl<'a> Crates<'a> {
         Ok(())
     }
 
-    /// Returns the paths of `files` that `tests.secret` covers, or that are `observed` to be used
-    /// only by secret tests. Fails if the starter has one of them.
+    /// Returns the paths of the secret files among `files`.
+    ///
+    /// A file is secret if `secret` in `[tests]` covers it, or if it is in `observed`, the files
+    /// that only secret tests were seen to use. Fails if the starter has a file at a secret path.
     pub(super) fn select_secrets(
         &self,
         files: &BTreeMap<String, Vec<u8>>,
@@ -183,6 +190,7 @@ impl<'a> Crates<'a> {
         let mut secrets = BTreeSet::new();
         for (path, bytes) in files {
             let is_listed = places.iter().any(|place| is_in(path, place));
+            // A file that the starter has too is no secret, even if only secret tests use it.
             let is_handed_out = self.starter.get(path.as_str()) == Some(&bytes.as_slice());
             let is_secret = is_listed || (observed.contains(path) && !is_handed_out);
             if !is_secret {
@@ -198,26 +206,12 @@ impl<'a> Crates<'a> {
         Ok(secrets)
     }
 
-    /// Returns a digest of everything that can change the listing of the unlisted `suite`.
+    /// Returns a digest of everything that can change the listing of `suite`, which is not listed
+    /// yet. A `tests.lock` with another digest is out of date.
     pub(super) fn listing_digest(&self, suite: &Suite) -> String {
-        let kinds = &self.exercise.tests.kinds;
         let mut hasher = blake3::Hasher::new();
-        hash_file(&mut hasher, "", format!("{kinds:?}").as_bytes());
+        self.hash_settings(suite, &mut hasher);
 
-        // A `cfg` can turn tests on and off, and a macro can read a variable.
-        let config = &self.exercise.cargo;
-        if !config.is_empty() {
-            hash_file(&mut hasher, "", format!("{config:?}").as_bytes());
-        }
-
-        let needs_observation = suite.needs_observation();
-        if needs_observation {
-            let question = format!("{:?} {:?}", suite.undecided, suite.secret);
-            hash_file(&mut hasher, "", question.as_bytes());
-            for skipped in self.exercise.tests.skip.keys() {
-                hash_file(&mut hasher, "", skipped.to_string().as_bytes());
-            }
-        }
         // The starter's code decides which generated files are published.
         if suite.has_build_script {
             for (path, bytes) in &self.starter {
@@ -225,11 +219,13 @@ impl<'a> Crates<'a> {
             }
         }
 
-        // Only unit tests and doctests are in `src/`, but an observation runs the solution too.
-        let reads_sources =
-            needs_observation || kinds.iter().any(|kind| *kind != TestKind::Integration);
+        // The reference's `src/` matters if it may hold graded tests, or if the solution is run to
+        // observe which files are used.
+        let kinds = &self.exercise.tests.kinds;
+        let has_tests_in_src = kinds.iter().any(|kind| *kind != TestKind::Integration);
+        let depends_on_src = has_tests_in_src || suite.needs_observation();
         for (path, bytes) in &self.reference {
-            if reads_sources || !path.starts_with("src/") {
+            if depends_on_src || !path.starts_with("src/") {
                 hash_file(&mut hasher, path, bytes);
             }
         }
@@ -243,13 +239,37 @@ impl<'a> Crates<'a> {
         hasher.finalize().to_hex()[..DIGEST_DIGITS].to_owned()
     }
 
+    /// Adds to `hasher` the settings of the exercise that can change the listing of `suite`.
+    fn hash_settings(&self, suite: &Suite, hasher: &mut blake3::Hasher) {
+        let tests = &self.exercise.tests;
+        hash_file(hasher, "", format!("{:?}", tests.kinds).as_bytes());
+
+        // A `cfg` can turn tests on and off, and a macro can read a variable.
+        let config = &self.exercise.cargo;
+        if !config.is_empty() {
+            hash_file(hasher, "", format!("{config:?}").as_bytes());
+        }
+
+        // The result of an observation depends on the files that are watched, and on the tests that
+        // are secret or skipped.
+        if suite.needs_observation() {
+            let watched = format!("{:?} {:?}", suite.undecided, suite.secret);
+            hash_file(hasher, "", watched.as_bytes());
+            for skipped in tests.skip.keys() {
+                hash_file(hasher, "", skipped.to_string().as_bytes());
+            }
+        }
+    }
+
+    /// Returns a problem that is reported for the exercise's exercise.toml.
     fn settings_problem(&self, message: String, remedy: &str) -> Diagnostic {
         let path = format!("exercises/{}/exercise.toml", self.exercise.id);
         Diagnostic::about(self.course.label(&path), message, remedy)
     }
 }
 
-/// Returns the files of the crate `PART/ID` of the course.
+/// Returns the files of the crate in the course's folder `PART/ID`, where `part` is `reference` or
+/// `templates`.
 fn crate_files<'a>(course: &'a Course, part: &str, id: &ExerciseId) -> CrateFiles<'a> {
     let prefix = format!("{part}/{id}/");
     let mut files = CrateFiles::new();

@@ -1,4 +1,4 @@
-//! The names by which an assignment can select a test: its files, their folders and its modules.
+//! Finds the *places* of tests: the files, folders and modules by which an assignment selects them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,21 +8,40 @@ use crate::file_path::folder_of;
 use crate::listing::{Listed, TargetKind};
 use moulinette_model::ids::CheckId;
 
-/// The graded tests in each file, folder and module, by its path.
+/// The IDs of the graded tests in each file, folder and module, by the path of that place.
 pub type Places = BTreeMap<String, BTreeSet<CheckId>>;
 
+/// A graded test, with its location in the reference.
+struct LocatedTest<'a> {
+    test: &'a Test,
+    /// The test program that has the test.
+    listed: &'a Listed,
+    /// The file that holds the test, preceded by the files of the test modules around it.
+    files: Vec<String>,
+}
+
 impl Suite {
-    /// Returns the tests by place. A test is in `src/list/tests.rs`, in `src/list` and in `src`, and
-    /// also in `list::tests::pushes`, in `list::tests` and in `list`. The path of an integration
-    /// test may start with the name of its program.
+    /// Returns the graded tests of every place.
+    ///
+    /// A test belongs to several places. The test `list::tests::pushes` in the file
+    /// `src/list/tests.rs` belongs to that file, to the folders `src/list` and `src`, to its own
+    /// path, and to the modules `list::tests` and `list`. The module path of a test outside the
+    /// library may also start with the name of its program.
     pub fn places(&self) -> Places {
         let mut places = Places::new();
-        for (test, listed, files) in self.locate_tests() {
+        for LocatedTest {
+            test,
+            listed,
+            files,
+        } in self.locate_tests()
+        {
+            // The files of the test, and all folders above them.
             let mut names = Vec::new();
             for file in &files {
                 names.extend(prefixes(file, "/"));
             }
 
+            // The path of the test, and all modules above it.
             let path = match listed.kind {
                 TargetKind::Doc => test.id.name().trim_start_matches("doc::"),
                 _ => &test.name,
@@ -39,12 +58,18 @@ impl Suite {
         places
     }
 
-    /// Returns the places into which the tests divide naturally: the files of integration tests, and
-    /// the outermost modules in which the other tests differ.
+    /// Returns the places that an instructor is likely to assign separately, for use in
+    /// suggestions. These are the files of integration tests, and the outermost modules that have
+    /// some but not all of the unit tests.
     pub fn groups(&self) -> BTreeSet<String> {
         let mut groups = BTreeSet::new();
         let mut modules = BTreeSet::new();
-        for (test, listed, files) in self.locate_tests() {
+        for LocatedTest {
+            test,
+            listed,
+            files,
+        } in self.locate_tests()
+        {
             match listed.kind {
                 TargetKind::Test => groups.extend(files.into_iter().last()),
                 TargetKind::Lib | TargetKind::Bin => {
@@ -54,18 +79,24 @@ impl Suite {
             }
         }
 
+        // Shorten each module to its first ancestor that does not contain all unit tests. For
+        // example, `algo::heap::tests` and `algo::sort::tests` become `algo::heap` and
+        // `algo::sort`.
+        let contains_all_tests = |outer: &str| modules.iter().all(|module| is_below(module, outer));
         for module in &modules {
-            let is_distinctive = |prefix: &String| !modules.iter().all(|it| is_below(it, prefix));
-            groups.extend(prefixes(module, "::").into_iter().find(is_distinctive));
+            let mut ancestors = prefixes(module, "::").into_iter();
+            groups.extend(ancestors.find(|ancestor| !contains_all_tests(ancestor)));
         }
         groups
     }
 
-    /// Returns the folders of `src/` that the tests are about: those that hold them, and `src/NAME`
-    /// for the tests in `src/NAME.rs` or `tests/NAME.rs`.
+    /// Returns the folders of `src/` whose code the graded tests are probably about.
+    ///
+    /// For tests in `tests/NAME.rs`, that is `src/NAME`. For tests in `src/PATH.rs`, that is
+    /// `src/PATH` and the folder that holds the file. The folders need not exist.
     pub(crate) fn tested_folders(&self) -> BTreeSet<String> {
         let mut folders = BTreeSet::new();
-        for (_, _, files) in self.locate_tests() {
+        for LocatedTest { files, .. } in self.locate_tests() {
             for file in files {
                 let stem = file.trim_end_matches(".rs").trim_end_matches("/main");
                 if let Some(name) = stem.strip_prefix("tests/") {
@@ -78,14 +109,20 @@ impl Suite {
         folders
     }
 
-    /// Returns each graded test with its program and its files, the outermost first.
-    fn locate_tests(&self) -> Vec<(&Test, &Listed, Vec<String>)> {
+    /// Returns each graded test with its program and its files. Cases have no program, and are left
+    /// out.
+    fn locate_tests(&self) -> Vec<LocatedTest<'_>> {
         let mut located = Vec::new();
         for (index, listed) in self.listing.programs.iter().enumerate() {
             let outline = Outline::read(self, listed);
             for test in &self.tests {
                 if test.program == Some(index) {
-                    located.push((test, listed, files_of(&test.name, listed, &outline)));
+                    let files = files_of(&test.name, listed, &outline);
+                    located.push(LocatedTest {
+                        test,
+                        listed,
+                        files,
+                    });
                 }
             }
         }
@@ -93,6 +130,8 @@ impl Suite {
     }
 }
 
+/// Returns the files that hold the `test` of the program `listed`, or a test module around that
+/// test. The outermost file comes first.
 fn files_of(test: &str, listed: &Listed, outline: &Outline) -> Vec<String> {
     if let Some(example) = listed.examples.iter().find(|example| example.test == test) {
         // rustdoc's name starts with the file, as in `src/lib.rs - List::push (line 12)`.
@@ -105,9 +144,10 @@ fn files_of(test: &str, listed: &Listed, outline: &Outline) -> Vec<String> {
         return files.into_iter().map(str::to_owned).collect();
     }
 
-    // The test comes from a macro call outside any test module.
-    let calls = listed.unit_tests.items.iter();
-    let innermost = calls
+    // The test comes from a macro call outside any test module. Such a call is an item with the
+    // name `*`. Choose the call in the innermost module around the test.
+    let items = listed.unit_tests.items.iter();
+    let innermost = items
         .filter(|item| item.name == "*" && is_below(test, &item.module))
         .max_by_key(|item| item.module.len());
     innermost.into_iter().map(|it| it.file.clone()).collect()

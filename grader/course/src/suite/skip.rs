@@ -7,9 +7,9 @@ use crate::diagnostic::Diagnostic;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 
-/// Removes the tests that the exercise skips from `graded`, and returns them.
+/// Removes from `graded` the tests that `[tests.skip]` names, and returns the removed tests.
 ///
-/// Fails if it names a test that would not be graded anyway, or if no test remains.
+/// Fails if `[tests.skip]` names a test that is not in `graded`, or if no test remains.
 pub(super) fn remove(
     course: &Course,
     exercise: &Exercise,

@@ -1,4 +1,5 @@
-//! Finds the files of a reference that students get only if an observation shows that tests use them.
+//! Finds the *undecided* files of a reference. Students get such a file only if the tests are
+//! observed to use it.
 
 use std::collections::BTreeSet;
 
@@ -6,10 +7,11 @@ use super::CrateFiles;
 use crate::file_use::is_kept_by_test_crate;
 use crate::manifest::BUILD_SCRIPT;
 
-/// The files that describe the package. Tests see the starter's.
+/// The files that describe the package. Tests never get the reference's copy of these files.
 const PACKAGE_FILES: [&str; 3] = ["Cargo.toml", "Cargo.lock", BUILD_SCRIPT];
 
-/// Returns the files of the `reference` that tests may use, and that the `starter` does not provide.
+/// Returns the files of the `reference` that tests may use, and that the `starter` does not
+/// provide.
 pub(super) fn find(reference: &CrateFiles<'_>, starter: &CrateFiles<'_>) -> BTreeSet<String> {
     let mut undecided = BTreeSet::new();
     for (&path, &bytes) in reference {
@@ -20,16 +22,19 @@ pub(super) fn find(reference: &CrateFiles<'_>, starter: &CrateFiles<'_>) -> BTre
     undecided
 }
 
-fn is_undecided(path: &str, bytes: &[u8], of_starter: Option<&[u8]>) -> bool {
+/// Returns whether the reference's file at `path`, with the contents `bytes`, is undecided.
+/// `in_starter` is the contents of the starter's file at the same path, if there is one.
+fn is_undecided(path: &str, bytes: &[u8], in_starter: Option<&[u8]>) -> bool {
     let is_code = path.ends_with(".rs");
+
+    // Outside `src/`, tests get the starter's data files anyway. So an identical file is decided.
     if !path.starts_with("src/") {
-        // Tests get all files of the starter but its code.
-        return is_code || of_starter != Some(bytes);
+        return is_code || in_starter != Some(bytes);
     }
 
-    // In `src/`, tests see the student's copy of a file unless it is their data. A file that the
-    // solution changes there is the student's to change.
-    let is_changed = of_starter.is_some_and(|original| original != bytes);
+    // In `src/`, the code is the student's work, and so is a data file that the solution changes.
+    // Tests never get the reference's copy of the student's work.
+    let is_changed = in_starter.is_some_and(|original| original != bytes);
     let is_work = is_code || (is_changed && !is_kept_by_test_crate(path));
     !is_work
 }

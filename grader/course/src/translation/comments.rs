@@ -6,21 +6,22 @@ use std::ops::Range;
 const KEYWORDS: &str = "pub crate super async unsafe const static fn struct enum trait type mod impl use let mut \
     service rpc message optional repeated";
 
-/// Consecutive lines that hold only a comment, with the same indentation and marker.
+/// Consecutive lines that hold only a comment, with the same indentation and delimiter.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Comment<'a> {
-    /// The indices of its lines, from 0.
+    /// The indices of the comment's lines in the file, from 0.
     pub lines: Range<usize>,
-    /// The indentation and the marker, such as `///`.
+    /// The indentation and the delimiter, such as `///`.
     pub prefix: &'a str,
     /// The lines without their prefix and the space after it.
     pub text: String,
-    /// The name of the item that follows, and a digest of the words of `text`, as in `tick-3fa2c1`.
+    /// The key of the comment's translation, such as `tick-3fa2c1`. It consists of the name of the
+    /// item that follows the comment, and a digest of the words of `text`.
     pub key: String,
 }
 
 impl Comment<'_> {
-    /// Returns the lines of a comment in the same place that says `text`.
+    /// Returns the lines of a comment that has this comment's prefix, but the new `text`.
     pub fn render(&self, text: &str) -> String {
         let mut rendered = String::new();
         for line in text.lines() {
@@ -37,18 +38,18 @@ impl Comment<'_> {
 
 /// Returns the comments of a Rust, Protocol Buffers or TOML file. A Markdown file is one comment.
 pub fn find<'a>(path: &str, file: &'a str) -> Vec<Comment<'a>> {
-    // The marker of Markdown is the empty string, so each of its lines counts as a comment.
-    let markers = comment_markers(path);
+    // The delimiter of Markdown is the empty string, so each of its lines counts as a comment.
+    let delimiters = comment_delimiters(path);
     let lines: Vec<&str> = file.lines().collect();
 
     let mut comments = Vec::new();
     let mut end = 0;
-    // A line's prefix is its indentation and comment marker, or `None` if it is not a comment. Each
-    // run of lines with equal prefixes is thus one comment, or the code between two comments.
-    for run in lines.chunk_by(|a, b| prefix_of(a, markers) == prefix_of(b, markers)) {
+    // A line's prefix is its indentation and comment delimiter, or `None` if it is not a comment.
+    // Each run of lines with equal prefixes is thus one comment, or the code between two comments.
+    for run in lines.chunk_by(|a, b| prefix_of(a, delimiters) == prefix_of(b, delimiters)) {
         let start = end;
         end += run.len();
-        let Some(prefix) = prefix_of(run[0], markers) else {
+        let Some(prefix) = prefix_of(run[0], delimiters) else {
             continue;
         };
 
@@ -69,8 +70,8 @@ pub fn find<'a>(path: &str, file: &'a str) -> Vec<Comment<'a>> {
     comments
 }
 
-/// Returns the markers that start a comment in this kind of file, longest first.
-fn comment_markers(path: &str) -> &'static [&'static str] {
+/// Returns the delimiters that start a comment in this kind of file, longest first.
+fn comment_delimiters(path: &str) -> &'static [&'static str] {
     match path.rsplit('.').next() {
         Some("rs" | "proto") => &["//!", "///", "//"],
         Some("toml") => &["#"],
@@ -79,16 +80,16 @@ fn comment_markers(path: &str) -> &'static [&'static str] {
     }
 }
 
-/// Returns the indentation and the marker of a line that holds only a comment.
-fn prefix_of<'a>(line: &'a str, markers: &[&str]) -> Option<&'a str> {
-    let marker = markers
+/// Returns the indentation and the delimiter of a line that holds only a comment.
+fn prefix_of<'a>(line: &'a str, delimiters: &[&str]) -> Option<&'a str> {
+    let delimiter = delimiters
         .iter()
-        .find(|marker| line.trim_start().starts_with(**marker))?;
-    let end = line.find(marker)? + marker.len();
+        .find(|delimiter| line.trim_start().starts_with(**delimiter))?;
+    let end = line.find(delimiter)? + delimiter.len();
     Some(&line[..end])
 }
 
-/// Joins the lines of a comment without their `prefix`, and without the space after a marker.
+/// Joins the lines of a comment without their `prefix`, and without the space after a delimiter.
 fn strip_prefixes(lines: &[&str], prefix: &str) -> String {
     let mut stripped = Vec::new();
     for line in lines {
@@ -109,7 +110,8 @@ fn key_of(name: &str, text: &str) -> String {
     format!("{name}-{digest:.6}")
 }
 
-/// Returns the first name in `lines` after any attributes, if it is on the first such line.
+/// Returns the name of the item that starts at `lines`, such as `tick` for `pub fn tick()`.
+/// Attributes are skipped. Returns `None` if the first line after them has no name.
 fn item_name<'a>(lines: &[&'a str]) -> Option<&'a str> {
     let line = lines
         .iter()

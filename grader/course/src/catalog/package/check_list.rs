@@ -33,9 +33,9 @@ pub(super) fn list_checks(
 
 /// Fills in [`CheckInfo::api_requirements`] for each of the `checks`.
 ///
-/// An *API requirement* is an extension that is no check's first requirement. It only lists functions
-/// that students must add. A check that calls these functions also names the requirement, so that the
-/// check is dropped when extensions are switched off.
+/// An *API requirement* is an extension that is no check's first requirement. It only lists
+/// functions that students must add. A check that calls these functions also names the requirement,
+/// so that the check is dropped when extensions are switched off.
 ///
 /// The result is stored in each check, because a handout or a scorecard may lack some checks.
 fn mark_api_requirements(exercise: &Exercise, checks: &mut [CheckInfo]) {

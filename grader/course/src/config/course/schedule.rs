@@ -22,7 +22,7 @@ pub(super) struct Resolver<'a, 's> {
 }
 
 impl Resolver<'_, '_> {
-    /// Requires the exercise at `path` to be one of the course.
+    /// Requires the course to have the exercise `id`, which is written at `path`.
     pub(super) fn require_exercise(&mut self, path: &str, id: &ExerciseId) {
         if !self.known.iter().any(|name| name == id.as_str()) {
             let message = format!("the course has no exercise `{id}`");
@@ -31,7 +31,7 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Like [`Self::require_exercise`], for all `exercises` of the assignment with this index.
+    /// Requires the course to have all `exercises` of the assignment with the index `assignment`.
     pub(super) fn require_exercises(&mut self, assignment: usize, exercises: &[ExerciseId]) {
         for (index, id) in exercises.iter().enumerate() {
             self.require_exercise(&format!("assignment.{assignment}.exercises.{index}"), id);
@@ -58,7 +58,8 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Checks the due dates that assignments take from `[late]`, and the keys that need one.
+    /// Requires each due date that an assignment inherits from `[late]` to be after the
+    /// assignment's release. Also requires some due date if `hidden_results` waits for one.
     pub(super) fn check_dates(&mut self, rules: &CourseRules) {
         for assignment in &rules.assignments {
             self.check_inherited_dates(rules, assignment);
@@ -191,8 +192,8 @@ impl Resolver<'_, '_> {
         let due = self.resolve_due(&due_path, table.due);
         self.require_order(&due_path, &table.name, release, due);
 
-        // Only an assignment with a date must name existing exercises here. One without dates has
-        // no effect until it is selected, and is checked then and by `rubric check`. So a course
+        // Only an assignment with a date must name existing exercises here. An assignment without
+        // dates is checked when it is selected, and by `rubric check`. So a course
         // that was cut down to a few exercises can keep its course.toml.
         if release.is_some() || due.is_some() {
             self.require_exercises(index, &table.exercises);
@@ -252,8 +253,8 @@ impl Resolver<'_, '_> {
     }
 }
 
-/// Requires a name, distinct exercises, `tests` only of those, and a `due` date for the students
-/// outside all `sections`.
+/// Requires an assignment to have a name and distinct exercises, and to select `tests` only of its
+/// own exercises. An assignment with `sections` also needs a `due` date for all other students.
 fn validate_assignment(table: &AssignmentTable, path: &str, source: &mut Source<'_>) {
     source.require_line(&format!("{path}.name"), &table.name);
 

@@ -28,6 +28,7 @@ pub(super) fn validate(term: &TermRules, assignments: &[AssignmentTable], source
     }
 }
 
+/// Validates the `max_free_late_days` of the table at the path `table`, if the key is set.
 fn validate_limit(table: &str, limit: Option<u32>, source: &mut Source<'_>) {
     if let Some(days) = limit {
         let path = format!("{table}.max_free_late_days");
@@ -35,6 +36,7 @@ fn validate_limit(table: &str, limit: Option<u32>, source: &mut Source<'_>) {
     }
 }
 
+/// Validates each `[[term.category]]`, and rejects a `drop_lowest` for the whole term beside them.
 fn validate_categories(term: &TermRules, source: &mut Source<'_>) {
     let names = term.categories.iter().map(|category| &category.name);
     source.require_unique("term.category.*.name", names);
@@ -58,6 +60,9 @@ fn validate_categories(term: &TermRules, source: &mut Source<'_>) {
     }
 }
 
+/// Validates each `[[term.external]]`, which is a mark from outside the grader, such as an exam.
+/// Its name must differ from those of the `assignments`. If the term has categories, the mark must
+/// be in one.
 fn validate_external_marks(
     term: &TermRules,
     assignments: &[AssignmentTable],
@@ -90,7 +95,8 @@ fn validate_external_marks(
     }
 }
 
-/// Requires the `category` of `table` to be one of the term.
+/// Requires `name`, the `category` of the table at the path `table`, to be a category of the
+/// `term`.
 fn require_category(table: &str, name: &str, term: &TermRules, source: &mut Source<'_>) {
     let known: Vec<&str> = term.categories.iter().map(|it| it.name.as_str()).collect();
     if !known.contains(&name) {

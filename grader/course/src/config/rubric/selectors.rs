@@ -81,8 +81,8 @@ pub(crate) fn selects(selector: &str, check: &CheckInfo) -> bool {
     Match::of(selector, check).is_some()
 }
 
-/// Finds the most specific of the `selectors` that match `check`, and returns the value that is paired
-/// with each of them. There are several values if equally specific selectors match.
+/// Finds the most specific of the `selectors` that match `check`, and returns the value that is
+/// paired with each of them. There are several values if equally specific selectors match.
 fn best_matches<'a, T>(
     check: &CheckInfo,
     selectors: impl IntoIterator<Item = (&'a String, T)>,
