@@ -9,6 +9,7 @@ mod failpoint_limits;
 mod failpoints;
 mod faults;
 mod network;
+mod plans;
 mod safety;
 mod scenarios;
 mod violations;

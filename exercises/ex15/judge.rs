@@ -22,6 +22,8 @@ use ex15_protocol::Script;
 
 judge::main!(crate::driver::Driver);
 
+/// The ID of the local node. Other members have lower and higher IDs.
+const LOCAL: u64 = 5;
 /// The usual threshold of phi, in tenths.
 const THRESHOLD: u16 = 80;
 /// The usual number of shards.

@@ -11,7 +11,7 @@ use toml::Table;
 use crate::combination::{Combination, Kind, Layout};
 use crate::course_tests::SECRET_FILE;
 use crate::markers::Found;
-use crate::package::{Files, Package, Role, Work};
+use crate::package::{Package, Role, Work, write};
 use crate::verdicts::{self, Comparison, Verdicts};
 use crate::{Result, cargo};
 
@@ -80,16 +80,6 @@ pub fn run(program: &Path, combinations: &[Combination]) -> Result<Vec<Outcome>>
         .any(|it| matches!(it, Outcome::Failed { .. }));
     folder.disable_cleanup(has_failure);
     Ok(outcomes)
-}
-
-/// Writes `files` below `root`.
-pub fn write(root: &Path, files: &Files) -> Result<()> {
-    for (path, bytes) in files {
-        let file = root.join(path);
-        fs::create_dir_all(file.parent().unwrap_or(root))?;
-        fs::write(file, bytes)?;
-    }
-    Ok(())
 }
 
 impl Options {

@@ -5,9 +5,8 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::Result;
-use crate::batch::write;
 use crate::combination::{Combination, Kind, Layout};
-use crate::package::{Package, Role, Work};
+use crate::package::{Package, Role, Work, write};
 use crate::verdicts::{self, Verdicts};
 
 /// Returns the verdicts of the course's tests that ran. There are none if the work does not compile.

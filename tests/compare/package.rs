@@ -1,7 +1,9 @@
 //! Makes the folders of one combination: the starter, the solution, and a student's work.
 
 use std::collections::BTreeMap;
+use std::fs;
 use std::io::{Cursor, Write};
+use std::path::Path;
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -326,4 +328,14 @@ pub fn pack_tar_gz(path: &str, bytes: &[u8]) -> Result<Vec<u8>> {
     header.set_mode(0o644);
     archive.append_data(&mut header, path, bytes)?;
     Ok(archive.into_inner()?.finish()?)
+}
+
+/// Writes `files` below `root`.
+pub fn write(root: &Path, files: &Files) -> Result<()> {
+    for (path, bytes) in files {
+        let file = root.join(path);
+        fs::create_dir_all(file.parent().unwrap_or(root))?;
+        fs::write(file, bytes)?;
+    }
+    Ok(())
 }

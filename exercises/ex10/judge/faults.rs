@@ -1,7 +1,8 @@
 //! Checks of fault injection, removal and expiry.
 
 use crate::judge::network::{check_losses, network_fault, separate};
-use crate::judge::scenarios::{action, reports, run_plan};
+use crate::judge::plans::{action, run_plan};
+use crate::judge::scenarios::reports;
 use crate::judge::{CERTAIN, SEED, check_each, check_rate, compare, named, node, same_delays, same_view};
 use ex10_protocol::{Action, Delay, EventKind, Fault, Kind, Lifetime, Plan, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};

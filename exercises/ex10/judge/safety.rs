@@ -15,7 +15,7 @@ use proptest::{collection::vec, option, prelude::*};
 use runner::schedule::Schedule;
 
 use crate::judge::network::{any_partition, network_fault, separate};
-use crate::judge::scenarios::{action, run_plan};
+use crate::judge::plans::{action, run_plan};
 use crate::judge::{CERTAIN, MANY_NODES, SEED, SMALL_BURST, named};
 
 /// The lifetimes of generated faults. They are long, so that real time never reaches one.

@@ -1,6 +1,7 @@
 //! Checks of scenarios, events and invariants.
 
 use crate::judge::network::network_fault;
+use crate::judge::plans::{action, action_or_wait, any_action, plan_of, run_of, run_plan};
 use crate::judge::violations::violating_runs;
 use crate::judge::{CERTAIN, ODD_NANOS, PAST_F64, PAST_U16, SEEDS, SMALL_BURST, check_each, compare, named, same_view};
 use ex10_protocol::{Event, EventKind, Fault, Plan, Report, Response, Script, Step, steps::*};
@@ -17,25 +18,6 @@ const BURST: u32 = 20_000;
 const COIN_FLIPS: u32 = 40;
 /// The depth of the most deeply nested loop.
 const DEPTH: usize = 17;
-
-fn any_action() -> impl Strategy<Value = Plan> {
-    named(&["act1", "act2", "act3"]).prop_map(Plan::Action)
-}
-
-pub fn plan_of(leaf: impl Strategy<Value = Plan> + 'static) -> impl Strategy<Value = Vec<Plan>> {
-    let step = leaf.prop_recursive(3, 12, 4, |inner| {
-        (0..4_u32, vec(inner, 0..4)).prop_map(|(count, steps)| Plan::Loop(count, steps))
-    });
-    vec(step, 0..6)
-}
-
-pub fn action_or_wait() -> impl Strategy<Value = Plan> {
-    prop_oneof![2 => any_action(), 1 => (0..50_000_u32).prop_map(Plan::Wait)]
-}
-
-pub fn run_of(plan: impl Strategy<Value = Vec<Plan>>) -> impl Strategy<Value = Step> {
-    plan.prop_map(|plan| run("scenario".to_owned(), plan))
-}
 
 /// R9, R10: steps run in order, loops repeat, waits advance the clock, and the report records it.
 pub fn steps_run_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -56,16 +38,6 @@ pub fn steps_run_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
             scripts.push(vec![configure(false, false), run_plan(&[action(1)])]);
             compare(property, &scripts)
         })
-}
-
-/// Returns the action `act<number>`.
-pub fn action(number: u32) -> Plan {
-    Plan::Action(format!("act{number}"))
-}
-
-/// Runs a scenario with these steps.
-pub fn run_plan(plan: &[Plan]) -> Step {
-    run("scenario".into(), plan.to_vec())
 }
 
 /// Iterates over the index, plan and report of each run.

@@ -5,7 +5,7 @@ use judge::generators::related_names;
 use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::scenarios::{action, action_or_wait, plan_of, run_of, run_plan};
+use crate::judge::plans::{action, action_or_wait, plan_of, run_of, run_plan};
 use crate::judge::{CERTAIN, SMALL_BURST, check_each, named};
 
 /// More branches than a mask of 64 bits holds.

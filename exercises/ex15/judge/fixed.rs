@@ -4,8 +4,7 @@ use ex15_protocol::Algorithm::{Bully, RaftBased, Ring};
 use ex15_protocol::{Message, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 
-use crate::judge::members::LOCAL;
-use crate::judge::{BEATS, LONG_SILENCE, LONGER_SILENCE, SHARDS, THRESHOLD};
+use crate::judge::{BEATS, LOCAL, LONG_SILENCE, LONGER_SILENCE, SHARDS, THRESHOLD};
 
 type Scripts = Vec<Vec<Step>>;
 type Property<'a> = &'a dyn Fn(&Case<'_, Script>) -> Result<(), Violation>;

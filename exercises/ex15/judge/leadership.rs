@@ -10,8 +10,8 @@ use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence}
 
 use crate::judge::clusters::{self, Crashes, elections};
 use crate::judge::fixed;
-use crate::judge::members::{LOCAL, others};
-use crate::judge::{BEATS, LONG_SILENCE};
+use crate::judge::members::others;
+use crate::judge::{BEATS, LOCAL, LONG_SILENCE};
 
 fn sent(seen: &Response) -> &[Outgoing] {
     match seen {

@@ -10,10 +10,7 @@ use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence}
 use crate::judge::fixed;
 use crate::judge::model::Model;
 use crate::judge::vacuity::{Progress, require_change};
-use crate::judge::{BEATS, LONG_SILENCE, SHARDS};
-
-/// The ID of the local node. Other members have lower and higher IDs.
-pub(super) const LOCAL: u64 = 5;
+use crate::judge::{BEATS, LOCAL, LONG_SILENCE, SHARDS};
 
 /// Thresholds, in tenths, that are far enough apart to give different detection times.
 const LOW: RangeInclusive<u16> = 10..=20;

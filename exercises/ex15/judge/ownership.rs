@@ -7,9 +7,9 @@ use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence}
 use runner::schedule::Schedule;
 
 use crate::judge::fixed;
-use crate::judge::members::{LOCAL, others, with_model};
+use crate::judge::members::{others, with_model};
 use crate::judge::shards::{is_set_up, is_valid_node_list, some_nodes};
-use crate::judge::{BEATS, LONG_SILENCE, LONGER_SILENCE, SHARDS};
+use crate::judge::{BEATS, LOCAL, LONG_SILENCE, LONGER_SILENCE, SHARDS};
 
 fn has_given_owners(case: &Case<'_, Script>) -> Result<(), Violation> {
     let steps: Vec<_> = case.steps().filter(|_| is_set_up(case)).collect();

@@ -91,9 +91,8 @@ mod node;
 mod replication;
 
 pub use config::RaftConfig;
-pub use log::LogEntry;
+pub use log::{LogEntry, LogIndex, Term};
 pub use messages::{
-    AppendEntriesRequest, AppendEntriesResponse, LogIndex, NodeId, RaftOutput, RequestVoteRequest, RequestVoteResponse,
-    Term,
+    AppendEntriesRequest, AppendEntriesResponse, NodeId, RaftOutput, RequestVoteRequest, RequestVoteResponse,
 };
 pub use node::{RaftCore, RaftState};

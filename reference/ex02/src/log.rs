@@ -1,6 +1,11 @@
 //! The replicated log: indexing, the consistency check and conflict resolution.
 
-use crate::{LogIndex, Term};
+/// A logical period with at most one leader (section 5.1). Terms begin at 1; 0 is the term of an
+/// empty log.
+pub type Term = u64;
+
+/// A position in the log, starting at 1. Index 0 means "before the first entry".
+pub type LogIndex = u64;
 
 /// One command in the log.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,17 +2,10 @@
 
 use std::time::Duration;
 
-use crate::LogEntry;
+use crate::{LogEntry, LogIndex, Term};
 
 /// The name of a node, unique in the cluster.
 pub type NodeId = u64;
-
-/// A logical period with at most one leader (section 5.1). Terms begin at 1; 0 is the term of an
-/// empty log.
-pub type Term = u64;
-
-/// A position in the log, starting at 1. Index 0 means "before the first entry".
-pub type LogIndex = u64;
 
 /// A candidate asks for a vote.
 #[derive(Debug, Clone)]

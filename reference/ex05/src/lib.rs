@@ -83,5 +83,5 @@ mod table;
 pub use client::{LockClient, LockGuard};
 pub use config::LockServiceConfig;
 pub use error::LockError;
-pub use lock::{AcquireResult, ClientId, FencingToken, LockHandle, LockId, LockInfo};
-pub use service::{LockService, LockServiceEvent};
+pub use lock::{AcquireResult, ClientId, FencingToken, LockHandle, LockId, LockInfo, LockServiceEvent};
+pub use service::LockService;

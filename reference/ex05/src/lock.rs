@@ -1,7 +1,7 @@
 //! Public types that describe locks.
 
 use std::collections::HashMap;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// The name of a lock.
 pub type LockId = String;
@@ -70,4 +70,25 @@ pub struct LockHandle {
     pub fencing_token: FencingToken,
     /// The last expiry time known to the client.
     pub expires_at: Instant,
+}
+
+/// An event returned by [`LockService::tick`](crate::LockService::tick).
+#[derive(Debug, Clone)]
+pub enum LockServiceEvent {
+    /// A lease expired. Reported once.
+    LockExpired {
+        /// The expired lock.
+        lock_id: LockId,
+        /// The former holder.
+        holder: ClientId,
+    },
+    /// A lease is due for renewal. Reported once per acquisition or renewal.
+    LockExpiringSoon {
+        /// The expiring lock.
+        lock_id: LockId,
+        /// The client that should renew the lease.
+        holder: ClientId,
+        /// The time until expiry.
+        remaining: Duration,
+    },
 }

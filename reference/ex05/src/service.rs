@@ -5,33 +5,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::table::{Renewal, Request, Table};
-use crate::{AcquireResult, ClientId, FencingToken, LockError, LockId, LockInfo, LockServiceConfig};
+use crate::{AcquireResult, ClientId, FencingToken, LockError, LockId, LockInfo, LockServiceConfig, LockServiceEvent};
 
 /// A service that grants locks. Its state is shared with the guards that it gave out.
 #[derive(Debug)]
 pub struct LockService {
     shared: Shared,
-}
-
-/// An event returned by [`LockService::tick`].
-#[derive(Debug, Clone)]
-pub enum LockServiceEvent {
-    /// A lease expired. Reported once.
-    LockExpired {
-        /// The expired lock.
-        lock_id: LockId,
-        /// The former holder.
-        holder: ClientId,
-    },
-    /// A lease is due for renewal. Reported once per acquisition or renewal.
-    LockExpiringSoon {
-        /// The expiring lock.
-        lock_id: LockId,
-        /// The client that should renew the lease.
-        holder: ClientId,
-        /// The time until expiry.
-        remaining: Duration,
-    },
 }
 
 /// The lock table, shared between the service and its guards.

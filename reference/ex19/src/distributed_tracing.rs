@@ -66,27 +66,22 @@
 //! provider.force_flush();
 //! ```
 
-mod context;
-mod current;
-mod exporters;
 mod ids;
 mod metrics;
-mod pipeline;
 mod propagation;
 mod provider;
 mod span;
-mod subscriber;
 mod trace;
 
-pub use context::SpanContext;
-pub use current::SpanGuard;
-pub use exporters::{ExportError, JaegerExporter, OtlpExporter, SpanExporter};
 pub use ids::{SpanId, TraceId};
 pub use metrics::{Counter, Histogram, Meter};
 pub use propagation::TraceContextPropagator;
 pub use provider::{Tracer, TracerProvider, TracerProviderBuilder, setup_tracing};
+pub use span::context::SpanContext;
+pub use span::current::SpanGuard;
+pub use span::exporters::{ExportError, JaegerExporter, OtlpExporter, SpanExporter};
+pub use span::subscriber::{Layer, OpenTelemetryLayer, TracingSubscriber};
 pub use span::{Span, SpanEvent, SpanStatus};
-pub use subscriber::{Layer, OpenTelemetryLayer, TracingSubscriber};
 pub use trace::Trace;
 
 #[doc(hidden)]
@@ -102,4 +97,16 @@ pub mod macros {
     pub fn span(name: &str, parent: Option<&Span>) -> Span {
         Span::below(name, parent)
     }
+}
+
+/// Starts a span. `info_span!("name")` uses the current span, if any, as the parent.
+/// `info_span!("name", parent)` uses the given span.
+#[macro_export]
+macro_rules! info_span {
+    ($name:expr) => {
+        $crate::macros::span($name, None)
+    };
+    ($name:expr, $parent:expr) => {
+        $crate::macros::span($name, Some(&$parent))
+    };
 }

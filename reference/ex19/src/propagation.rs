@@ -8,7 +8,7 @@
 //! Versions after 00 start with the same four fields and may add more after another `-` (section
 //! "Versioning of traceparent"). This lets a service parse headers from newer callers.
 
-use crate::context::SAMPLED;
+use crate::span::context::SAMPLED;
 use crate::{SpanContext, SpanId, TraceId};
 use std::collections::HashMap;
 

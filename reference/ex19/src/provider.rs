@@ -1,7 +1,8 @@
 //! Tracers and their provider, which connects spans to exporters.
 
-use crate::pipeline::Pipeline;
-use crate::{OtlpExporter, Span, SpanContext, SpanExporter, current};
+use crate::span::current;
+use crate::span::pipeline::Pipeline;
+use crate::{OtlpExporter, Span, SpanContext, SpanExporter};
 use std::collections::HashMap;
 use std::sync::Arc;
 

@@ -1,8 +1,14 @@
 //! Spans: timed operations with attributes, events and a status.
 
-use crate::context::SAMPLED;
-use crate::pipeline::Pipeline;
-use crate::{SpanContext, SpanGuard, SpanId, TraceId, current, subscriber};
+pub(crate) mod context;
+pub(crate) mod current;
+pub(crate) mod exporters;
+pub(crate) mod pipeline;
+pub(crate) mod subscriber;
+
+use self::context::SAMPLED;
+use self::pipeline::Pipeline;
+use crate::{SpanContext, SpanGuard, SpanId, TraceId};
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -164,16 +170,4 @@ impl Span {
     pub fn duration(&self) -> Option<Duration> {
         self.end_time.map(|end| end.duration_since(self.start_time))
     }
-}
-
-/// Starts a span. `info_span!("name")` uses the current span, if any, as the parent.
-/// `info_span!("name", parent)` uses the given span.
-#[macro_export]
-macro_rules! info_span {
-    ($name:expr) => {
-        $crate::macros::span($name, None)
-    };
-    ($name:expr, $parent:expr) => {
-        $crate::macros::span($name, Some(&$parent))
-    };
 }

@@ -2,7 +2,16 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use crate::TwoPCPhase;
+/// The phases of two-phase commit.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum TwoPCPhase {
+    /// First phase: participants vote.
+    Prepare,
+    /// Second phase, if all participants voted to commit.
+    Commit,
+    /// Second phase, if any participant voted to abort or did not vote.
+    Abort,
+}
 
 /// One record in the log.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -6,18 +6,8 @@ use std::time::Duration;
 use crate::participant::{Silence, ask_all};
 use crate::{
     ParticipantHandle, ParticipantRequest, ParticipantState, ParticipantVote, Transaction, TransactionLog, TwoPCError,
+    TwoPCPhase,
 };
-
-/// The phases of two-phase commit.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum TwoPCPhase {
-    /// First phase: participants vote.
-    Prepare,
-    /// Second phase, if all participants voted to commit.
-    Commit,
-    /// Second phase, if any participant voted to abort or did not vote.
-    Abort,
-}
 
 /// Runs two-phase commit over a set of participants.
 #[derive(Debug)]

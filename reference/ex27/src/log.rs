@@ -1,16 +1,16 @@
 //! Log replication, commitment and compaction (Raft paper, sections 5.3 and 7).
 
-use crate::{AppendEntries, AppendEntriesResponse, Snapshot};
+use crate::{AppendEntries, AppendEntriesResponse, LogEntry};
 
-/// A command with its term and log index.
+/// The state of the state machine after an entry.
 #[derive(Debug, Clone)]
-pub struct LogEntry {
-    /// The term of the leader that appended it.
-    pub term: u64,
-    /// Its position, from 1.
-    pub index: u64,
-    /// The command for the state machine.
-    pub command: Vec<u8>,
+pub struct Snapshot {
+    /// The index of the last entry that the snapshot covers.
+    pub last_included_index: u64,
+    /// The term of the last covered entry, needed for the next consistency check.
+    pub last_included_term: u64,
+    /// The serialized state.
+    pub data: Vec<u8>,
 }
 
 /// A node's log, holding the entries after the last snapshot.

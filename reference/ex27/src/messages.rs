@@ -1,6 +1,15 @@
 //! The RPC messages (Raft paper, figure 2).
 
-use crate::LogEntry;
+/// A command with its term and log index.
+#[derive(Debug, Clone)]
+pub struct LogEntry {
+    /// The term of the leader that appended it.
+    pub term: u64,
+    /// Its position, from 1.
+    pub index: u64,
+    /// The command for the state machine.
+    pub command: Vec<u8>,
+}
 
 /// A candidate asks for a vote.
 #[derive(Debug, Clone)]

@@ -1,17 +1,6 @@
 //! Log compaction: a state snapshot replaces the entries that produced it (Raft paper, section 7).
 
-use crate::RaftLog;
-
-/// The state of the state machine after an entry.
-#[derive(Debug, Clone)]
-pub struct Snapshot {
-    /// The index of the last entry that the snapshot covers.
-    pub last_included_index: u64,
-    /// The term of the last covered entry, needed for the next consistency check.
-    pub last_included_term: u64,
-    /// The serialized state.
-    pub data: Vec<u8>,
-}
+use crate::{RaftLog, Snapshot};
 
 /// Keeps the newest snapshot of a node.
 #[derive(Debug, Clone)]
