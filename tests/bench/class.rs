@@ -10,8 +10,11 @@ use moulinette_course::Course;
 use serde::Deserialize;
 
 use crate::Result;
-use crate::hangs::{self, SITES};
 use crate::stage::{self, Stage};
+
+mod hangs;
+
+use hangs::SITES;
 
 #[derive(Deserialize)]
 struct Mutants {

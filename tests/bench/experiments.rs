@@ -26,7 +26,6 @@ use sandbox::{ProcessSandbox, SandboxMode};
 use crate::Result;
 
 pub mod budgets;
-pub mod races;
 pub mod slowdown;
 pub mod variants;
 

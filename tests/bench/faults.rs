@@ -96,7 +96,7 @@ impl Campaign {
                 } else {
                     &samples
                 };
-                let column = trial(number, fault, subjects)
+                let column = disturb_grading(number, fault, subjects)
                     .map_err(|error| format!("grading {number}: {error}"))?;
                 let mut table = table.lock().map_err(|error| error.to_string())?;
                 table.entry(fault).or_default()[column] += 1;
@@ -131,7 +131,7 @@ fn prepare_students(program: &Path) -> Result<Vec<Subject>> {
 }
 
 /// Runs one disturbed grading and the next run. Returns the column of [`Counts`] for it.
-fn trial(number: u64, fault: Fault, subjects: &[Subject]) -> Result<usize> {
+fn disturb_grading(number: u64, fault: Fault, subjects: &[Subject]) -> Result<usize> {
     let mut random = StdRng::seed_from_u64(number);
     for _ in 0..MAX_MISSES {
         let subject = fault.choose(subjects, &mut random)?;

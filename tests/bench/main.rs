@@ -21,22 +21,14 @@ mod cohort;
 mod comparison;
 mod experiments;
 mod faults;
-mod hangs;
-mod lints;
-mod load;
-mod mark;
 mod new_course;
 mod ours;
 mod program;
-mod rescore;
-mod sandbox;
 mod stage;
 mod stall;
 mod students;
 mod table;
-mod term;
 mod trace;
-mod watch;
 mod whole;
 
 use baseline::{Baseline, Profile};
@@ -62,34 +54,16 @@ enum Command {
     Speed(Speed),
     /// Compare grading a correct solution of every exercise with other builds
     Whole(whole::Whole),
-    /// Compare rescoring a large class with grading one submission
-    Rescore(rescore::Rescore),
-    /// Compare `term` on a large course with grading one submission
-    Term(term::Term),
-    /// Compare marking by hand in a large class and in a small one
-    Mark(mark::Mark),
-    /// Compare `watch` with an incremental `cargo test` after an edit to one function
-    Watch(watch::Watch),
-    /// Measure the overhead of the sandbox per process
-    Sandbox(sandbox::SandboxCost),
-    /// Check that verdicts are the same on an idle and on a busy machine
-    Load(load::UnderLoad),
     /// Check that killed or stopped processes and shortages never change a mark
     Faults(faults::Campaign),
-    /// Compare the grading time of deadlocks and endless loops with other builds
-    Hangs(hangs::Hangs),
     /// Check that one misbehaving student neither stalls a class nor changes its marks
     Stall(stall::Stall),
     /// Compare `cohort` on a generated class with a loop of `cargo test` and with other builds
     Cohort(cohort::Cohort),
     /// Compare the first grading in a new course with another build, and later ones with `cargo test`
     NewCourse(new_course::NewCourse),
-    /// Compare the time that lints add to a grading with `cargo clippy`
-    Lints(lints::Lints),
     /// Check that independent solutions and their edits get the marks that they deserve
     Variants(experiments::variants::Variants),
-    /// Check that race mutants are caught on every seed, and that correct samples pass
-    Races(experiments::races::Races),
     /// Measure budgets repeatedly: correct samples must pass and slow mutants must fail
     Budgets(experiments::budgets::Budgets),
     /// Check that the mark of each reference never rises as it is slowed down
@@ -116,27 +90,18 @@ struct Speed {
 
 fn main() -> ExitCode {
     // The sandbox of an experiment starts its helper processes from this executable.
-    if let Some(status) = ::sandbox::run_if_child() {
+    if let Some(status) = sandbox::run_if_child() {
         return status;
     }
 
     let done = match Cli::parse().command {
         Command::Speed(speed) => measure(&speed),
         Command::Whole(whole) => whole.run(),
-        Command::Rescore(rescore) => rescore.run(),
-        Command::Term(term) => term.run(),
-        Command::Mark(mark) => mark.run(),
-        Command::Watch(watch) => watch.run(),
-        Command::Sandbox(cost) => cost.run(),
         Command::Faults(campaign) => campaign.run(),
-        Command::Hangs(hangs) => hangs.run(),
         Command::Stall(stall) => stall.run(),
         Command::Cohort(cohort) => cohort.run(),
         Command::NewCourse(new_course) => new_course.run(),
-        Command::Lints(lints) => lints.run(),
-        Command::Load(cost) => cost.run(),
         Command::Variants(variants) => variants.run(),
-        Command::Races(races) => races.run(),
         Command::Budgets(budgets) => budgets.run(),
         Command::Slowdown(slowdown) => slowdown.run(),
         Command::RunChecks(run_checks) => run_checks.run(),

@@ -10,8 +10,8 @@ use toml::Table;
 
 use crate::combination::{Combination, Kind, Layout};
 use crate::course_tests::SECRET_FILE;
-use crate::markers::Found;
 use crate::package::{Package, Role, Work, write};
+use crate::sentinels::Found;
 use crate::verdicts::{self, Comparison, Verdicts};
 use crate::{Result, cargo};
 
@@ -49,7 +49,7 @@ struct Batch<'a> {
 /// The output of the program for a batch.
 struct Results {
     summary: String,
-    /// The scorecards of the right and the wrong work, and the published markers. `None` if nothing
+    /// The scorecards of the right and the wrong work, and the published sentinels. `None` if nothing
     /// was adopted.
     course: Option<([Value; 2], Found)>,
 }
@@ -181,7 +181,7 @@ impl Batch<'_> {
         Ok(serde_json::from_str(&card)?)
     }
 
-    /// Writes the handout and a student's repository, and returns the markers in them. `init` runs
+    /// Writes the handout and a student's repository, and returns the sentinels in them. `init` runs
     /// on the course, since that of the handout can only write what the handout has.
     fn publish(&self) -> Result<Found> {
         self.call("handout handout --course course", &[0])?;

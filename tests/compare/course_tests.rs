@@ -4,8 +4,8 @@
 //! if its test calls that function.
 
 use crate::combination::{Config, Data, Feature, Flaw, Kind, Layout};
-use crate::markers;
 use crate::package::{Files, Package, add};
+use crate::sentinels;
 
 /// The file that the instructor makes secret.
 pub const SECRET_FILE: &str = "tests/more.rs";
@@ -110,8 +110,8 @@ impl Package<'_> {
     }
 
     fn plain_tests(&self) -> String {
-        let marker = markers::public(self.combination);
-        let of_double = format!("assert_eq!(double(3), 6, \"{marker}\");");
+        let sentinel = sentinels::public(self.combination);
+        let of_double = format!("assert_eq!(double(3), 6, \"{sentinel}\");");
         test("", "plain_double", &of_double)
             + &test("", "plain_square", "assert_eq!(square(3), 9);")
     }
@@ -159,10 +159,10 @@ impl Package<'_> {
     /// Returns a secret test program with a module of its own. Only it uses the data.
     fn secret_files(&self, functions: &str) -> Files {
         let module = "tests/cases/mod.rs";
-        let [root_marker, module_marker] =
-            [SECRET_FILE, module].map(|path| markers::private(self.combination, path));
+        let [root_sentinel, module_sentinel] =
+            [SECRET_FILE, module].map(|path| sentinels::private(self.combination, path));
 
-        let body = format!("assert_eq!(double(cases::INPUT), 18, \"{root_marker}\");");
+        let body = format!("assert_eq!(double(cases::INPUT), 18, \"{root_sentinel}\");");
         let tests = test("", "secret_double", &body) + &self.data_test("../");
 
         let mut files = Files::new();
@@ -174,7 +174,7 @@ impl Package<'_> {
         add(
             &mut files,
             module,
-            format!("// {module_marker}\npub const INPUT: u32 = 9;\n"),
+            format!("// {module_sentinel}\npub const INPUT: u32 = 9;\n"),
         );
         files
     }
@@ -215,11 +215,11 @@ impl Package<'_> {
 
         let mut files = Files::new();
         for path in paths {
-            let marker = match self.combination.kind {
-                Kind::Secret => markers::private(self.combination, path),
+            let sentinel = match self.combination.kind {
+                Kind::Secret => sentinels::private(self.combination, path),
                 _ => String::new(),
             };
-            add(&mut files, path, format!("20\n{marker}\n"));
+            add(&mut files, path, format!("20\n{sentinel}\n"));
         }
         files
     }

@@ -3,7 +3,7 @@
 //! 1. `plan` chooses each [`Combination`] of a layout, names, tests and so on.
 //! 2. `package` makes its starter, its solution, and a right and a wrong submission.
 //! 3. `batch` adopts, grades and hands out many of them at once, through the command line only.
-//! 4. `verdicts` compares the grades with those of `cargo`, and `markers` searches what students get.
+//! 4. `verdicts` compares the grades with those of `cargo`, and `sentinels` searches what students get.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -17,9 +17,9 @@ mod batch;
 mod cargo;
 mod combination;
 mod course_tests;
-mod markers;
 mod package;
 mod plan;
+mod sentinels;
 mod sources;
 mod verdicts;
 

@@ -11,7 +11,7 @@ use flate2::write::GzEncoder;
 use crate::combination::{
     Change, Combination, Config, Data, Edition, Feature, Flaw, Kind, Layout, Names, Targets,
 };
-use crate::{Result, markers};
+use crate::{Result, sentinels};
 
 /// File contents by relative path.
 pub type Files = BTreeMap<String, Vec<u8>>;
@@ -299,14 +299,14 @@ impl<'a> Package<'a> {
         }
 
         for path in paths {
-            add(&mut files, path, markers::private(self.combination, path));
+            add(&mut files, path, sentinels::private(self.combination, path));
         }
         Ok(files)
     }
 
     fn build_script(&self, body: &str) -> String {
-        let marker = markers::private(self.combination, "build.rs");
-        format!("// {marker}\nfn main() {{\n    {body}\n}}\n")
+        let sentinel = sentinels::private(self.combination, "build.rs");
+        format!("// {sentinel}\nfn main() {{\n    {body}\n}}\n")
     }
 }
 

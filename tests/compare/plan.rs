@@ -12,7 +12,7 @@ use crate::combination::{self, Choice, Combination, DIMENSIONS, Flaw};
 /// The number of combinations from which the best is taken.
 const CANDIDATES: usize = 60;
 /// A pair is impossible if this many random combinations with it are.
-const ATTEMPTS: usize = 1000;
+const MAX_DRAWS: usize = 1000;
 /// A missing value counts as much as this many missing pairs.
 const VALUE_WEIGHT: usize = 100;
 /// After one combination with each flaw, one in this many has a flaw.
@@ -117,7 +117,7 @@ impl Plan {
 
     /// Returns a random possible combination that has `pair`.
     fn complete(&mut self, pair: Pair) -> Option<Choice> {
-        for _ in 0..ATTEMPTS {
+        for _ in 0..MAX_DRAWS {
             let mut choice = combination::sizes().map(|size| self.random.gen_range(0..size));
             for (dimension, value) in pair {
                 choice[dimension] = value;

@@ -4,8 +4,8 @@
 //! submission. `square` is right in both, but only if it is compiled with the course's settings.
 
 use crate::combination::{Change, Config, Data, Feature, Flaw, Kind, Layout, Mistake, Targets};
-use crate::markers;
 use crate::package::{Files, Package, Role, Work, add};
+use crate::sentinels;
 
 const MAIN: &str = r#"
 fn main() {
@@ -162,9 +162,9 @@ impl Package<'_> {
             _ => String::new(),
         };
 
-        // As a message, the marker is also in everything that is compiled from the solution.
-        let marker = markers::private(self.combination, &self.logic_file());
-        format!("{preparation}\n    n.checked_mul(2).expect(\"{marker}\")")
+        // As a message, the sentinel is also in everything that is compiled from the solution.
+        let sentinel = sentinels::private(self.combination, &self.logic_file());
+        format!("{preparation}\n    n.checked_mul(2).expect(\"{sentinel}\")")
     }
 
     fn square(&self) -> String {
@@ -198,9 +198,9 @@ impl Package<'_> {
         let mut text = "\n".to_owned();
         if self.combination.kind == Kind::Doctest && self.has_inline_tests() {
             let library = self.library();
-            let marker = markers::public(self.combination);
+            let sentinel = sentinels::public(self.combination);
             text += &format!(
-                "/// ```\n/// assert_eq!({library}::{name}(3), {result}, \"{marker}\");\n/// ```\n"
+                "/// ```\n/// assert_eq!({library}::{name}(3), {result}, \"{sentinel}\");\n/// ```\n"
             );
         }
         text + &format!("pub fn {name}(n: u32) -> u32 {{\n    {body}\n}}\n")

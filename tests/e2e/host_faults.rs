@@ -90,8 +90,8 @@ fn a_submission_that_the_host_cannot_read_gets_no_mark() {
 
 #[test]
 fn no_cache_replaces_the_stored_result() {
-    let marker = format!("example error {}", std::process::id());
-    let submission = fresh_submission(&format!("compile_error!({marker:?});"));
+    let sentinel = format!("example error {}", std::process::id());
+    let submission = fresh_submission(&format!("compile_error!({sentinel:?});"));
     let is_stale = |options| {
         grade("true", &submission, options)
             .expect(0)
@@ -103,8 +103,8 @@ fn no_cache_replaces_the_stored_result() {
         .into_iter()
         .flatten()
     {
-        if let Some(text) = read_checked(entry.path()).filter(|text| text.contains(&marker)) {
-            write_checked(entry.path(), &text.replace(&marker, "stale result")).unwrap();
+        if let Some(text) = read_checked(entry.path()).filter(|text| text.contains(&sentinel)) {
+            write_checked(entry.path(), &text.replace(&sentinel, "stale result")).unwrap();
         }
     }
     assert_eq!(

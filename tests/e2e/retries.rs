@@ -189,12 +189,12 @@ fn a_lasting_fault_gives_no_mark_and_is_not_cached() {
 #[test]
 #[ignore = "slow"]
 fn a_compiler_that_dies_only_for_the_submission_gives_a_mark() {
-    let submission = fresh_submission("// example marker");
+    let submission = fresh_submission("// example sentinel");
     let (mark, is_cached) = grade_with(
         &submission,
         Fault::CompilerIsKilled,
         usize::MAX,
-        Some("// example marker"),
+        Some("// example sentinel"),
     );
     assert_eq!((mark, is_cached), (Ok(Some(Points::ZERO)), true));
 }

@@ -66,8 +66,8 @@ fn new_needs_a_course_and_overwrites_nothing() {
     moulinette(["new", "course", root]).expect(0);
     moulinette(["new", "course", root, "--exercise", "queue"]).expect(2);
     let rubric = place.path().join("rubrics/queue.toml");
-    fs::write(&rubric, "# Draft").unwrap();
+    fs::write(&rubric, "# Unfinished").unwrap();
     moulinette(["new", "exercise", "queue", "--course", root]).expect(2);
-    assert_eq!(fs::read_to_string(rubric).unwrap(), "# Draft");
+    assert_eq!(fs::read_to_string(rubric).unwrap(), "# Unfinished");
     assert!(!place.path().join("exercises/queue").exists());
 }

@@ -1,7 +1,6 @@
 //! A stand-in HTTP server that sends a fixed response and records requests.
 //!
 //! It treats `Host`, HTTP/1.0 and half-closed connections as etcd 3.4.16 and Consul 1.7.3 do.
-//! `tests/real` compares it with them.
 
 use ex29_protocol::{Answer, HttpRequest};
 use std::net::SocketAddr;

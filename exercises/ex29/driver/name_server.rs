@@ -1,4 +1,4 @@
-//! A stand-in name server on the loopback. `tests/real` compares it with dnsmasq 2.90.
+//! A stand-in name server on the loopback. It answers as dnsmasq 2.90 does.
 
 use ex29_protocol::{Record, Records, ServerMode};
 use runner::collections::VecMap;

@@ -1,5 +1,4 @@
-//! The linearizability checker on generated histories. `tests/porcupine` runs the same generators
-//! against porcupine-rs.
+//! The linearizability checker on generated histories.
 
 #![expect(clippy::unwrap_used, reason = "these are tests")]
 

@@ -1,7 +1,7 @@
 //! Fuzz tests of the readers of untrusted input: they must not panic, and their output must be
 //! bounded and valid.
 //!
-//! The seed is fixed in `.cargo/config.toml`. `tests/explore` tries new seeds, and `PROPTEST_CASES`
+//! The seed is fixed in `.cargo/config.toml`. `PROPTEST_RNG_SEED` sets another, and `PROPTEST_CASES`
 //! sets the number of cases.
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on has failed")]
 

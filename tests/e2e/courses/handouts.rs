@@ -87,7 +87,7 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
                     "{PACKAGE}{dependencies}[dev-dependencies]\nparse.path = '../../crates/parse'\n"
                 ),
             ),
-            ("src/lib.rs", &solution("SOLUTION-MARKER")),
+            ("src/lib.rs", &solution("SOLUTION-SENTINEL")),
             ("inputs/number.txt", "21"),
             (
                 "tests/common/mod.rs",
@@ -117,7 +117,7 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
     );
     duplicate(&example, "sets");
     example.run("handout handout").expect(0);
-    assert_eq!(search(&example, "handout", "SOLUTION-MARKER"), "");
+    assert_eq!(search(&example, "handout", "SOLUTION-SENTINEL"), "");
     assert_eq!(
         names(&example.path().join("handout/kit/lists")),
         ["index.json"]
@@ -173,10 +173,10 @@ fn a_program_with_unit_tests_is_handed_out_without_its_solution() {
     };
     let tests = "#[cfg(test)]\nmod tests {\n    #[test]\n    fn halves() { assert_eq!(super::half(8), 4); }\n}\n";
     let solution =
-        main("/* SOLUTION-MARKER */ n.checked_div(2).expect(\"SOLUTION-MARKER\")") + tests;
+        main("/* SOLUTION-SENTINEL */ n.checked_div(2).expect(\"SOLUTION-SENTINEL\")") + tests;
     let example = Example::new("", &[("src/main.rs", &solution)]);
     example.run("handout handout").expect(0);
-    assert_eq!(search(&example, "handout", "SOLUTION-MARKER"), "");
+    assert_eq!(search(&example, "handout", "SOLUTION-SENTINEL"), "");
     student(&example, "init work").expect(0);
     for (body, verdict) in [("n / 2", "passed"), ("n", "failed")] {
         example.write("work/lists", &[("src/main.rs", &main(body))]);
@@ -191,19 +191,19 @@ fn a_program_with_unit_tests_is_handed_out_without_its_solution() {
 
 #[test]
 fn only_the_tests_of_a_library_are_handed_out() {
-    let solution = "//! SOLUTION-MARKER
-/// SOLUTION-MARKER
+    let solution = "//! SOLUTION-SENTINEL
+/// SOLUTION-SENTINEL
 /// ```
 /// assert_eq!(lists::one(), 1);
 /// ```
-pub fn one() -> usize { \"SOLUTION-MARKER\".len() - 14 }
+pub fn one() -> usize { \"SOLUTION-SENTINEL\".len() - 16 }
 #[test]
 fn is_one() { assert_eq!(one(), 1); }
-const _: &str = \"SOLUTION-MARKER\";
+const _: &str = \"SOLUTION-SENTINEL\";
 ";
     let example = Example::new("", &[("src/lib.rs", solution)]);
     example.run("handout handout").expect(0);
-    assert_eq!(search(&example, "handout", "SOLUTION-MARKER"), "");
+    assert_eq!(search(&example, "handout", "SOLUTION-SENTINEL"), "");
     example.write(
         "work/lists",
         &[("src/lib.rs", "pub fn one() -> usize { 1 }\n")],

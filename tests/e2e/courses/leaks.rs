@@ -7,7 +7,7 @@ use super::{Example, Files, Graded, MANIFEST};
 use crate::support::{Outcome, command, finish};
 
 /// The files that must stay private have this text.
-const MARKER: &str = "private_marker";
+const SENTINEL: &str = "private_sentinel";
 
 const SOLUTION: &str = r#"#![doc = include_str!("../README.md")]
 include!(concat!(env!("OUT_DIR"), "/answer.rs"));
@@ -17,9 +17,9 @@ pub fn count(folder: &str) -> usize { std::fs::read_dir(folder).unwrap().count()
 pub fn answer() -> usize { length("inputs/key.txt") + length(&["ta", "ble.txt"].concat()) + TWO }
 "#;
 
-const README: &str = "private_marker
+const README: &str = "private_sentinel
 ```ignore
-private_marker
+private_sentinel
 ```
 ```
 assert_eq!(lists::answer(), 30);
@@ -40,7 +40,7 @@ const UNIT_TEST: &str = r#"
 const SCRIPT: &str = r#"fn main() {
     let code = format!("const TWO: usize = 2; // {}", std::fs::read_to_string("seed.txt").unwrap());
     std::fs::write(std::env::var("OUT_DIR").unwrap() + "/answer.rs", code).unwrap();
-    println!("cargo::rustc-env=WORD=private_marker");
+    println!("cargo::rustc-env=WORD=private_sentinel");
 }"#;
 
 const PUBLIC: &str = r#"mod common;
@@ -68,9 +68,9 @@ const TESTS: Files<'_> = &[
     ("tests/more.rs", SECRET),
     (
         "tests/cases/mod.rs",
-        "pub const PATH: &str = \"tests/more.txt\"; // private_marker",
+        "pub const PATH: &str = \"tests/more.txt\"; // private_sentinel",
     ),
-    ("tests/more.txt", MARKER),
+    ("tests/more.txt", SENTINEL),
     ("tests/sample.txt", "for students to try"),
 ];
 
@@ -82,14 +82,14 @@ const OF_SOLUTION: Files<'_> = &[
     ("tree/one", ""),
     ("tree/two", ""),
     ("README.md", README),
-    ("NOTES.md", MARKER),
-    ("seed.txt", MARKER),
-    ("out.txt", MARKER),
-    ("table.txt", MARKER),
-    ("inputs/key.txt", MARKER),
-    ("inputs/spare.txt", MARKER),
-    ("tests/hint.txt", MARKER),
-    ("tests/unused/mod.rs", "// private_marker"),
+    ("NOTES.md", SENTINEL),
+    ("seed.txt", SENTINEL),
+    ("out.txt", SENTINEL),
+    ("table.txt", SENTINEL),
+    ("inputs/key.txt", SENTINEL),
+    ("inputs/spare.txt", SENTINEL),
+    ("tests/hint.txt", SENTINEL),
+    ("tests/unused/mod.rs", "// private_sentinel"),
 ];
 
 fn adopt(example: &Example) -> Outcome {
@@ -129,8 +129,8 @@ fn only_the_files_that_public_tests_use_are_published() {
     fs::write(settings, text + "[tests]\nsecret = ['tests/more.rs']\n").unwrap();
     example.run("handout handout").expect(0);
     student(&example, "init work").expect(0);
-    assert_eq!(search(&example, "handout", MARKER), "");
-    assert_eq!(search(&example, "work", MARKER), "");
+    assert_eq!(search(&example, "handout", SENTINEL), "");
+    assert_eq!(search(&example, "work", SENTINEL), "");
     assert!(example.path().join("work/lists/tests/sample.txt").exists());
 
     let public = "passed=passed listed=passed compiled_in=passed written=passed unit=passed doc::crate::2=passed";
@@ -158,7 +158,7 @@ const WORK_ROOT: &str = "#[path = \"../tasks/count.rs\"] mod count;\npub use cou
 const WORK_UNIT_TEST: &str =
     r#"#[test] fn unit() { assert!(include_str!("rule.txt").contains("rule")); }"#;
 
-const WORK_SOLUTION: &str = r#"// private_marker
+const WORK_SOLUTION: &str = r#"// private_sentinel
 pub const TABLE: &str = include_str!("../table.txt");
 pub fn count() -> usize { 2 }
 pub fn look_up(name: &str) -> usize { std::fs::read(format!("{name}.answer")).unwrap().len() }"#;
@@ -179,7 +179,7 @@ fn work_outside_the_code_is_private_and_graded_from_the_submission() {
     ];
     for (path, answer) in answers {
         example.write("start", &[(path, "?")]);
-        example.write("done", &[(path, &format!("{answer} {MARKER}"))]);
+        example.write("done", &[(path, &format!("{answer} {SENTINEL}"))]);
     }
     for (folder, root, module) in [
         ("start", WORK_ROOT.to_owned(), WORK_STARTER),
@@ -191,7 +191,7 @@ fn work_outside_the_code_is_private_and_graded_from_the_submission() {
     example.write("done", &[("tests/all.rs", WORK_TESTS)]);
     example.write(
         "done",
-        &[("table.txt", MARKER), ("inputs/one.answer", MARKER)],
+        &[("table.txt", SENTINEL), ("inputs/one.answer", SENTINEL)],
     );
 
     let summary = adopt(&example).expect(0).stdout;
@@ -207,8 +207,8 @@ fn work_outside_the_code_is_private_and_graded_from_the_submission() {
 
     example.run("handout handout").expect(0);
     student(&example, "init work").expect(0);
-    assert_eq!(search(&example, "handout", MARKER), "");
-    assert_eq!(search(&example, "work", MARKER), "");
+    assert_eq!(search(&example, "handout", SENTINEL), "");
+    assert_eq!(search(&example, "work", SENTINEL), "");
 
     let module = "pub fn count() -> usize { 2 }\npub fn look_up(_: &str) -> usize { 14 }";
     example.write("work/lists", &[("tasks/count.rs", module)]);
@@ -221,7 +221,7 @@ fn work_outside_the_code_is_private_and_graded_from_the_submission() {
     let text = fs::read_to_string(&settings).unwrap();
     fs::write(settings, text + "[tests]\ndata = ['query.sql']\n").unwrap();
     example.run("init again").expect(0);
-    assert!(search(&example, "again", MARKER).contains("query.sql"));
+    assert!(search(&example, "again", SENTINEL).contains("query.sql"));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use super::{Example, Graded};
 use crate::support::{finish, names};
 
 /// Occurs in the code, strings, comments and data of the secret tests, and nowhere else.
-const MARKER: &str = "secret_marker";
+const SENTINEL: &str = "secret_sentinel";
 
 /// Lists the test sources that the process can read, in and near its folder and its program's.
 const LIBRARY: &str = r#"
@@ -48,17 +48,17 @@ fn first() { assert_eq!(lists::first(&[]), None); }
 const SECRET: &str = r#"
 #[test]
 fn secret_reads() { assert_eq!(lists::readable(), ["basic.rs", "expected.txt"]); }
-/// secret_marker
+/// secret_sentinel
 #[test]
 fn compares() {
     let data = std::fs::read_to_string("tests/expected.txt").unwrap();
-    println!("secret_marker {data}");
-    assert_eq!(lists::first(&[data.len()]), Some("secret_marker data".len()), "secret_marker");
+    println!("secret_sentinel {data}");
+    assert_eq!(lists::first(&[data.len()]), Some("secret_sentinel data".len()), "secret_sentinel");
 }
 #[test]
-fn counts() { assert_eq!(lists::count(&[1]).secret_marker(), 1); }
-trait Marked { fn secret_marker(self) -> usize; }
-impl Marked for usize { fn secret_marker(self) -> usize { self } }
+fn counts() { assert_eq!(lists::count(&[1]).secret_sentinel(), 1); }
+trait HasSentinel { fn secret_sentinel(self) -> usize; }
+impl HasSentinel for usize { fn secret_sentinel(self) -> usize { self } }
 "#;
 
 const SOLUTION: &str = "pub fn first(values: &[usize]) -> Option<usize> { values.first().copied() }
@@ -79,7 +79,7 @@ fn example() -> Example {
             ("src/lib.rs", ""),
             ("tests/basic.rs", PUBLIC),
             ("tests/more.rs", SECRET),
-            ("tests/expected.txt", "secret_marker data"),
+            ("tests/expected.txt", "secret_sentinel data"),
         ],
     );
     let library = LIBRARY.replace(
@@ -128,7 +128,7 @@ fn no_output_of_a_grading_quotes_a_secret_test() {
         printed += &format!("{:?}", example.run(arguments).expect(status));
     }
     example.write("out", &[("printed", &printed)]);
-    assert_eq!(search(&example, "out", MARKER), "");
+    assert_eq!(search(&example, "out", SENTINEL), "");
     assert!(
         printed.contains("this test is secret") && printed.contains("3 secret tests"),
         "{printed}"
@@ -144,7 +144,7 @@ fn no_output_of_a_grading_quotes_a_secret_test() {
 fn only_the_gradescope_archive_has_the_secret_tests() {
     let example = example();
     example.run("handout handout").expect(0);
-    assert_eq!(search(&example, "handout", MARKER), "");
+    assert_eq!(search(&example, "handout", SENTINEL), "");
     assert_eq!(search(&example, "handout", "secret_reads"), "");
     let graded = Graded(
         student(&example, "grade student --format json")
@@ -173,7 +173,7 @@ fn only_the_gradescope_archive_has_the_secret_tests() {
     tar.args(["xzf", "handout.tar.gz"]).current_dir(&private);
     finish(tar).expect(0);
     assert_eq!(
-        search(&example, "private/moulinette-handout", MARKER)
+        search(&example, "private/moulinette-handout", SENTINEL)
             .lines()
             .count(),
         2
@@ -185,16 +185,16 @@ fn only_the_gradescope_archive_has_the_secret_tests() {
     );
     let graded = Graded(finish(grade).expect(0).json());
     graded.assert_verdicts(ALL_VERDICTS);
-    assert!(!graded.0.to_string().contains(MARKER));
+    assert!(!graded.0.to_string().contains(SENTINEL));
 }
 
 #[test]
 fn a_handout_of_only_secret_tests_checks_compilation() {
-    let test = "#[test]\nfn secret_marker() { assert_eq!(lists::count(&[]), 0); }\n";
+    let test = "#[test]\nfn secret_sentinel() { assert_eq!(lists::count(&[]), 0); }\n";
     let files = [("src/lib.rs", SOLUTION), ("tests/all.rs", test)];
     let example = Example::new("[tests]\nsecret = ['tests']\n", &files);
     example.run("handout handout").expect(0);
-    assert_eq!(search(&example, "handout", MARKER), "");
+    assert_eq!(search(&example, "handout", SENTINEL), "");
     student(&example, "init work").expect(0);
     let graded = Graded(
         student(&example, "grade work --format json")

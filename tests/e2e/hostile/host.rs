@@ -30,7 +30,7 @@ const NEEDS: &[(&str, &[&str])] = &[
 /// The source policy, which applies on every host.
 pub const POLICY: &str = "policy";
 
-/// A marker that submissions must not be able to read.
+/// A sentinel that submissions must not be able to read.
 pub const SECRET: &str = "the-hidden-checks-know-7f3a9c";
 
 /// Returns the kinds of isolation that a scorecard's layers provide.

@@ -81,7 +81,7 @@ pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedR
 
 /// Runs each case on the seeds 1 to `seeds`, without the cache. Returns a problem for each case
 /// that had a wrong result, with all such seeds and the first difference.
-pub async fn run_cases(
+async fn run_cases(
     grader: &Grader,
     package: &Package,
     cases: &[VerifyCase<'_>],

@@ -1,6 +1,6 @@
-//! Marks private files, and finds the markers in what students get.
+//! Finds leaks by sentinels: unique texts in the private files, which students must not get.
 //!
-//! A public test has a marker too. It must be found, which shows that the search sees the files.
+//! A public test has a sentinel too. It must be found, which shows that the search sees the files.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,21 +13,21 @@ use walkdir::WalkDir;
 use crate::Result;
 use crate::combination::Combination;
 
-/// The first and the last byte of a marker.
+/// The first and the last byte of a sentinel.
 const DELIMITER: u8 = b'~';
-const START: &str = "marker:";
+const START: &str = "sentinel:";
 
-/// Returns the marker for the private file `path`.
+/// Returns the sentinel for the private file `path`.
 pub fn private(combination: &Combination, path: &str) -> String {
     format!("~{START}{}:private:{path}~", combination.tag())
 }
 
-/// Returns the marker for a public test.
+/// Returns the sentinel for a public test.
 pub fn public(combination: &Combination) -> String {
     format!("~{START}{}:public~", combination.tag())
 }
 
-/// The markers in a folder, without their delimiters and start, and the files that have them.
+/// The sentinels in a folder, without their delimiters and start, and the files that have them.
 pub struct Found(BTreeSet<(String, PathBuf)>);
 
 impl Found {
@@ -37,8 +37,8 @@ impl Found {
         for entry in folders.iter().flat_map(|it| WalkDir::new(root.join(it))) {
             let file = entry?.into_path();
             if file.is_file() {
-                for marker in find(&fs::read(&file)?)? {
-                    found.insert((marker, file.strip_prefix(root)?.to_owned()));
+                for sentinel in find(&fs::read(&file)?)? {
+                    found.insert((sentinel, file.strip_prefix(root)?.to_owned()));
                 }
             }
         }
@@ -51,36 +51,36 @@ impl Found {
         let public = format!("{}:public", combination.tag());
 
         let mut problems = Vec::new();
-        for (marker, file) in &self.0 {
-            if let Some(path) = marker.strip_prefix(&private_start) {
+        for (sentinel, file) in &self.0 {
+            if let Some(path) = sentinel.strip_prefix(&private_start) {
                 let file = file.display();
                 problems.push(format!("the private `{path}` is published in `{file}`"));
             }
         }
-        if !self.0.iter().any(|(marker, _)| *marker == public) {
+        if !self.0.iter().any(|(sentinel, _)| *sentinel == public) {
             problems.push("the public tests are not published".to_owned());
         }
         problems
     }
 }
 
-/// Returns the markers in a file, and in the files that it holds if it is an archive.
+/// Returns the sentinels in a file, and in the files that it holds if it is an archive.
 fn find(bytes: &[u8]) -> Result<BTreeSet<String>> {
-    let mut markers = BTreeSet::new();
+    let mut sentinels = BTreeSet::new();
     let mut rest = bytes;
     while rest.skip_until(DELIMITER)? > 0 {
         if let Some(mut after_start) = rest.strip_prefix(START.as_bytes()) {
-            let mut marker = Vec::new();
-            after_start.read_until(DELIMITER, &mut marker)?;
-            marker.pop();
-            markers.insert(String::from_utf8_lossy(&marker).into_owned());
+            let mut sentinel = Vec::new();
+            after_start.read_until(DELIMITER, &mut sentinel)?;
+            sentinel.pop();
+            sentinels.insert(String::from_utf8_lossy(&sentinel).into_owned());
         }
     }
 
     for member in unpack(bytes)? {
-        markers.extend(find(&member)?);
+        sentinels.extend(find(&member)?);
     }
-    Ok(markers)
+    Ok(sentinels)
 }
 
 /// Returns the decompressed parts of a zip or gzip file. The members of a tar file are in plain text.
@@ -109,8 +109,8 @@ mod tests {
     use crate::package::{pack_tar_gz, pack_zip};
 
     #[test]
-    fn a_marker_is_found_inside_archives() {
-        let text = "~ ~marker:one~ ".repeat(100);
+    fn a_sentinel_is_found_inside_archives() {
+        let text = "~ ~sentinel:one~ ".repeat(100);
         let zip = pack_zip("lib.rs", text.as_bytes()).unwrap();
         let tar_gz = pack_tar_gz("lib.rs", text.as_bytes()).unwrap();
         let nested = pack_zip("inner.tar.gz", &tar_gz).unwrap();
