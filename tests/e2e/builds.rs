@@ -5,14 +5,12 @@ use std::fs;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::host_faults::{fresh_submission, grade};
-use crate::support::{names, repository};
+use crate::host_faults::fresh_submission;
+use crate::support::{grade, names, repository};
 
 /// Grades the reference of ex26 with `statement` at the start of each `receive`, and `items` added.
 fn grade_with(statement: &str, items: &str) -> Value {
-    grade("true", &edit_reference(statement, items), &[])
-        .expect(0)
-        .json()
+    grade(&edit_reference(statement, items), "-e ex26").card()
 }
 
 fn edit_reference(statement: &str, items: &str) -> TempDir {
@@ -86,7 +84,7 @@ fn a_manifest_turns_off_overflow_checks_in_budgets_too() {
         manifest + "\n[profile.test]\noverflow-checks = false\n",
     )
     .expect("the copy is writable");
-    let card = grade("true", &submission, &[]).expect(0).json();
+    let card = grade(&submission, "-e ex26").card();
     assert_eq!(verdicts(&card, ""), ["passed"]);
 }
 
@@ -105,9 +103,7 @@ fn the_order_of_a_hash_set_is_the_same_in_every_grading_but_differs_between_sets
         let first = order();
         assert!(first == order(), \"order {first:?}\");";
     let grade_orders = || {
-        let card = grade("true", &edit_reference(statement, ""), &[])
-            .expect(0)
-            .json();
+        let card = grade(&edit_reference(statement, ""), "-e ex26").card();
         let checks = card["exercises"][0]["checks"]
             .as_array()
             .into_iter()

@@ -1,25 +1,11 @@
 //! The contents of a scorecard, and its determinism for a given submission, course and seed.
 
-use std::ffi::OsStr;
 use std::fs;
-use std::path::Path;
 
 use serde_json::Value;
 
 use crate::schema;
-use crate::support::{
-    Outcome, Sample, command, copy, exercises_below, finish, moulinette, scratch,
-};
-
-/// Grades a submission for instructors, as JSON.
-fn grade<A: AsRef<OsStr>>(directory: &Path, options: impl IntoIterator<Item = A>) -> Outcome {
-    let mut command = command();
-    command
-        .args(["grade", "--format", "json", "--audience", "instructor"])
-        .arg(directory)
-        .args(options);
-    finish(command).expect(0)
-}
+use crate::support::{Outcome, Sample, copy, exercises_below, grade, moulinette, scratch};
 
 /// Splits a scorecard into its deterministic part, as text, and its `timing` block.
 fn split(outcome: &Outcome) -> (String, Value) {
@@ -75,11 +61,11 @@ fn four_cards() -> Option<[Outcome; 4]> {
     let entry = submission.path().join("src/lib.rs");
     let text = fs::read_to_string(&entry).expect("a sample has an entry file");
     fs::write(&entry, format!("{text}\n// {unique}\n")).expect("it can be written");
-    let cached = ["--exercise", "ex00", "--seed", "7"];
-    let anew = ["--exercise", "ex00", "--seed", "7", "--no-cache"];
+    let cached = "--exercise ex00 --seed 7 --format json --audience instructor";
+    let anew = format!("{cached} --no-cache");
     let mut cards = Vec::new();
-    for options in [&cached[..], &anew, &anew, &cached] {
-        let card = grade(submission.path(), options);
+    for options in [cached, &anew, &anew, cached] {
+        let card = grade(&submission, options).run().expect(0);
         if card.json()["provisional"] == true {
             return None;
         }
@@ -92,11 +78,7 @@ fn four_cards() -> Option<[Outcome; 4]> {
 fn another_seed_is_on_the_card_and_changes_no_verdict() {
     let sample = Sample::named("ex00", "perfect");
     let usual = sample.card();
-    let other = grade(
-        &sample.directory(),
-        ["--exercise", "ex00", "--seed", "99", "--no-cache"],
-    )
-    .json();
+    let other = grade(&sample, "--seed 99 --no-cache --audience instructor").card();
     assert_eq!(
         (usual["seed"].clone(), other["seed"].clone()),
         (0.into(), 99.into())
@@ -169,8 +151,7 @@ fn absent_exercises_are_missing_and_unrelated_folders_are_ignored() {
     for unrelated in ["notes", "ex98"] {
         fs::create_dir(submission.path().join(unrelated)).expect("a folder can be made");
     }
-    let nothing: [&str; 0] = [];
-    let card = grade(submission.path(), nothing).json();
+    let card = grade(&submission, "--audience instructor").card();
     assert_eq!(card["ignored"], serde_json::json!(["ex98", "notes"]));
     assert_eq!(exercise(&card, "ex00")["state"], "build_failed");
     let others: Vec<String> = exercises_below("exercises")
@@ -195,19 +176,9 @@ fn absent_exercises_are_missing_and_unrelated_folders_are_ignored() {
 fn a_student_does_not_see_what_hidden_checks_are_worth() {
     let sample = Sample::named("ex00", "does-not-compile").directory();
     let card = |audience: &str| {
-        let mut command = command();
-        command
-            .args([
-                "grade",
-                "--exercise",
-                "ex00",
-                "--format",
-                "json",
-                "--audience",
-                audience,
-            ])
-            .arg(&sample);
-        finish(command).expect(0).json()
+        grade(&sample, "-e ex00")
+            .option("--audience", audience)
+            .card()
     };
     let hidden = |card: &Value| -> Vec<Value> {
         let checks = exercise(card, "ex00")["checks"]

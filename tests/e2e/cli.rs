@@ -1,12 +1,11 @@
 //! The command line: output streams, messages and exit statuses.
 
-use std::ffi::OsStr;
 use std::fs;
 use std::path::Path;
 
 use tempfile::TempDir;
 
-use crate::support::{Outcome, Sample, cache, command, copy, finish, repository, scratch};
+use crate::support::{Outcome, cache, copy, repository, scratch};
 
 mod assignments;
 mod broken; // courses with mistakes
@@ -72,16 +71,6 @@ fn snapshot(name: &str, outcome: &Outcome, places: &[(&Path, &'static str)]) {
             .map(|(pattern, name)| (pattern.as_str(), *name)),
     );
     settings.bind(|| insta::assert_snapshot!(name, text));
-}
-
-/// Grades a sample with some options; it may come from the cache.
-fn grade<A: AsRef<OsStr>>(sample: &Sample, options: impl IntoIterator<Item = A>) -> Outcome {
-    let mut command = command();
-    command
-        .args(["grade", "--exercise", &sample.exercise])
-        .arg(sample.directory())
-        .args(options);
-    finish(command)
 }
 
 /// Returns an editable copy of the course with a single exercise.

@@ -5,10 +5,10 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::support::{command, copy, finish, repository, scratch};
+use crate::support::{copy, grade, repository, scratch};
 
 /// Grades a reference after making the replacements `(file, from, to)`, and returns its result.
-fn grade(exercise: &str, edits: &[(&str, &str, &str)], extensions: bool) -> Value {
+fn grade_edited_reference(exercise: &str, edits: &[(&str, &str, &str)], extensions: bool) -> Value {
     let submission = scratch();
     let rubrics = scratch();
     copy(
@@ -31,21 +31,11 @@ fn grade(exercise: &str, edits: &[(&str, &str, &str)], extensions: bool) -> Valu
             "extensions = false",
         );
     }
-    let mut command = command();
-    command.args([
-        "grade",
-        "--exercise",
-        exercise,
-        "--format",
-        "json",
-        "--audience",
-        "instructor",
-    ]);
-    command
-        .arg("--rubrics")
-        .arg(rubrics.path())
-        .arg(submission.path());
-    finish(command).expect(0).json()["exercises"][0].take()
+    let mut card = grade(&submission, "--audience instructor")
+        .option("--exercise", exercise)
+        .option("--rubrics", rubrics.path())
+        .card();
+    card["exercises"][0].take()
 }
 
 fn replace(path: &Path, from: &str, to: &str) {
@@ -72,7 +62,7 @@ fn private_fields_of_ex14_cost_no_check() {
         ("id.rs", "(pub [u8; 32])", "(pub(crate) [u8; 32])"),
         ("node.rs", "pub storage:", "storage:"),
     ];
-    let result = grade("ex14", &edits, true);
+    let result = grade_edited_reference("ex14", &edits, true);
     // The budget may be inconclusive on a busy host.
     assert_eq!(
         count(&result, &["passed", "inconclusive"]),
@@ -83,7 +73,7 @@ fn private_fields_of_ex14_cost_no_check() {
 
 #[test]
 fn a_private_field_stands_in_for_its_accessor() {
-    let result = grade(
+    let result = grade_edited_reference(
         "ex26",
         &[("lamport.rs", "pub fn time(", "pub fn now(")],
         true,
@@ -106,8 +96,14 @@ fn ex12_needs_only_the_printed_api_when_extensions_are_off() {
         ),
         ("proposer.rs", "pub fn accept(", "pub(crate) fn accept("),
     ];
-    assert_eq!(count(&grade("ex12", &edits, true), &["not_compiled"]), 30);
-    let result = grade("ex12", &edits, false);
+    assert_eq!(
+        count(
+            &grade_edited_reference("ex12", &edits, true),
+            &["not_compiled"]
+        ),
+        30
+    );
+    let result = grade_edited_reference("ex12", &edits, false);
     assert_eq!(count(&result, &["not_compiled"]), 0, "{result:#}");
     assert_eq!(count(&result, &["passed"]), 37, "{result:#}");
     assert_eq!(result["percentage"], 100.0, "{result:#}");

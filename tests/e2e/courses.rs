@@ -7,7 +7,7 @@ use std::path::Path;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::support::{Outcome, command, finish, scratch};
+use crate::support::{Outcome, command, grade, run, scratch};
 
 mod adoption;
 mod advice;
@@ -96,10 +96,7 @@ impl Example {
 
     /// Runs the program in the folder, on the course. `arguments` are separated by spaces.
     pub fn run(&self, arguments: &str) -> Outcome {
-        let mut command = command();
-        command.current_dir(self.path()).args(arguments.split(' '));
-        command.args(["--course", "course"]);
-        finish(command)
+        run(self.path(), &format!("{arguments} --course course"))
     }
 
     /// Writes a submission of `files`, with a default manifest, to `student/lists` and grades it.
@@ -108,7 +105,17 @@ impl Example {
         let _ = fs::remove_dir_all(self.path().join("student"));
         self.write("student/lists", &[("Cargo.toml", MANIFEST)]);
         self.write("student/lists", files);
-        Graded(self.run("grade student --format json").expect(0).json())
+        self.card("student")
+    }
+
+    /// Grades a submission in the folder. `arguments` are its path and any options.
+    pub fn card(&self, arguments: &str) -> Graded {
+        let mut program = command();
+        program.current_dir(self.path());
+
+        let (submission, options) = arguments.split_once(' ').unwrap_or((arguments, ""));
+        let grading = grade(Path::new(submission), options).option("--course", "course");
+        Graded(grading.with_program(program).card())
     }
 }
 
@@ -145,6 +152,15 @@ impl Graded {
             .filter_map(|it| it.split_once('='))
             .collect();
         assert_eq!(actual, expected, "{:#}", self.0["exercises"][0]);
+    }
+
+    /// Returns the check with this ID.
+    pub fn check(&self, id: &str) -> &Value {
+        let checks = self.0["exercises"][0]["checks"].as_array();
+        let mut checks = checks.into_iter().flatten();
+        checks
+            .find(|check| check["id"] == id)
+            .expect("it is listed")
     }
 
     /// Returns the detail of a check.

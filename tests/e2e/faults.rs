@@ -13,26 +13,19 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::support::{
-    Outcome, Sample, cache, command, command_with_cache, finish, moulinette, scratch,
+    Outcome, Sample, cache, command, command_with_cache, finish, grade, moulinette, scratch,
 };
 
 /// How many graders start at once.
 const GRADER_COUNT: usize = 16;
 
 /// A grading of one exercise with a temporary directory of its own.
-pub fn grading(mut command: Command, temporary: &Path) -> Command {
-    command
-        .args([
-            "grade",
-            "--no-cache",
-            "--quiet",
-            "--exercise",
-            "ex00",
-            "--format",
-            "json",
-        ])
-        .arg(Sample::named("ex00", "perfect").directory())
-        .env("TMPDIR", temporary);
+pub fn grading(program: Command, temporary: &Path) -> Command {
+    let sample = Sample::named("ex00", "perfect");
+    let grading = grade(&sample, "--no-cache --quiet --format json").with_program(program);
+
+    let mut command = grading.command();
+    command.env("TMPDIR", temporary);
     command
 }
 

@@ -11,7 +11,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::hostile::course;
-use crate::support::{Sample, command, copy, finish, scratch};
+use crate::support::{Sample, command, copy, finish, grade, scratch};
 
 /// The reference's build script.
 const SCRIPT: &str = r#"//! Generates a number.
@@ -95,20 +95,10 @@ fn submission(mark: &Path) -> TempDir {
 }
 
 fn card(course: &Path, submission: &Path, without: &str) -> Value {
-    let mut grade = command();
-    grade.args([
-        "grade",
-        "--no-cache",
-        "--exercise",
-        "ex00",
-        "--format",
-        "json",
-        "--course",
-    ]);
-    grade
-        .arg(course)
-        .arg(submission)
-        .env("CARGO", env!("CARGO"));
+    let mut grade = grade(submission, "--no-cache --exercise ex00 --format json")
+        .option("--course", course)
+        .command();
+    grade.env("CARGO", env!("CARGO"));
     if !without.is_empty() {
         grade.args(["--sandbox-without", without]);
     }

@@ -10,7 +10,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::support::{
-    PROGRAM, Sample, cache, command, finish, names, reachable, repository, scratch,
+    Grade, PROGRAM, Sample, cache, command, finish, grade, names, reachable, repository, scratch,
 };
 use crate::watch::Watcher;
 
@@ -56,10 +56,9 @@ impl Student {
         command
     }
 
-    fn grade(&self, sample: &str) -> Command {
-        let mut command = self.command(&["grade", "--exercise", "ex00", "--format", "json"]);
-        command.arg(Sample::named("ex00", sample).directory());
-        command
+    /// Prepares the grading of a sample of ex00 by the handout's program.
+    fn grading(&self, sample: &str) -> Grade {
+        grade(&Sample::named("ex00", sample), "--format json").with_program(self.command(&[]))
     }
 }
 
@@ -95,7 +94,7 @@ fn a_handout_gives_the_same_verdicts_and_leaks_nothing() {
     // Under root, this also makes the grader copy the kit into its cache.
     set_mode(&student.handout, 0o700);
     let sample = "merge-forgets-local-tick";
-    let scorecard = finish(student.grade(sample)).expect(0).json();
+    let scorecard = student.grading(sample).run().expect(0).json();
     assert_eq!(
         verdicts(&scorecard),
         verdicts(&Sample::named("ex00", sample).card())
@@ -217,7 +216,7 @@ fn a_public_only_archive_runs_the_public_tests() {
     );
     student.handout = student.home.path().join("moulinette-handout");
     assert_eq!(names(&student.handout.join("kit/ex00")), ["index.json"]);
-    let scorecard = finish(student.grade("perfect")).expect(0).json();
+    let scorecard = student.grading("perfect").run().expect(0).json();
     assert_eq!(scorecard["mark"], 100.0);
     assert!(
         !scorecard.to_string().contains("hidden/") && !scorecard.to_string().contains("budget/")
@@ -229,7 +228,7 @@ fn a_public_only_archive_runs_the_public_tests() {
 #[ignore = "grades many times"]
 fn a_damaged_handout_gives_no_mark_even_from_the_cache() {
     let student = Student::new(&[]);
-    let grade = || finish(student.grade("does-not-compile"));
+    let grade = || student.grading("does-not-compile").run();
     grade().expect(0);
     for name in [
         "handout.json",
@@ -266,7 +265,7 @@ fn another_compiler_is_refused_with_install_instructions() {
     );
     moulinette_host::permissions::write(&rustc, script).expect("it can be written");
     set_mode(&rustc, 0o755);
-    let mut grade = student.grade("perfect");
+    let mut grade = student.grading("perfect").command();
     grade.env("RUSTC", rustc);
     let message = finish(grade).expect(70).stderr;
     assert!(

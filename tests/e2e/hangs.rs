@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::support::{command, copy, finish, repository, scratch};
+use crate::support::{copy, grade, repository, scratch};
 
 /// Grades the reference with `fault` at the start of a function, and returns the failed public and
 /// hidden checks.
@@ -22,15 +22,9 @@ fn failures([id, file, function]: [&str; 3], fault: &str) -> Vec<Value> {
         fault,
     );
     fs::write(folder.join(file), source).expect("the copy is writable");
-    let mut grade = command();
-    grade.arg("grade").arg(submission.path()).args([
-        "-e",
-        id,
-        "--no-cache",
-        "--audience=instructor",
-        "--format=json",
-    ]);
-    let scorecard = finish(grade).expect(0).json();
+    let scorecard = grade(&submission, "--no-cache --audience instructor")
+        .option("--exercise", id)
+        .card();
     let checks = scorecard["exercises"][0]["checks"]
         .as_array()
         .expect("a list of checks");

@@ -8,7 +8,7 @@ use moulinette_host::cache::{read_checked, write_checked};
 use sandbox::testing::lacks;
 use tempfile::TempDir;
 
-use crate::support::{Outcome, PROGRAM, cache, copy, finish, moulinette, repository, scratch};
+use crate::support::{PROGRAM, cache, copy, grade, moulinette, repository, scratch};
 
 /// Returns a command that starts the program from a shell, after running `setup` there.
 pub fn after_shell(setup: &str, cache: &Path) -> Command {
@@ -36,20 +36,12 @@ pub fn fresh_submission(extra: &str) -> TempDir {
     directory
 }
 
-/// Grades ex26 of `submission` after the shell command `setup`, with JSON output.
-pub fn grade(setup: &str, submission: &TempDir, options: &[&str]) -> Outcome {
-    let mut command = after_shell(setup, cache());
-    command
-        .args(["grade", "-e", "ex26", "-f", "json"])
-        .arg(submission.path())
-        .args(options);
-    finish(command)
-}
-
 #[test]
 fn a_strict_umask_does_not_change_the_mark() {
     assert_eq!(
-        grade("umask 077", &fresh_submission(""), &[])
+        grade(&fresh_submission(""), "-e ex26 -f json")
+            .with_program(after_shell("umask 077", cache()))
+            .run()
             .expect(0)
             .json()["mark"],
         100.0
@@ -60,13 +52,14 @@ fn a_strict_umask_does_not_change_the_mark() {
 fn a_file_size_limit_of_the_host_gives_status_70_and_is_not_cached() {
     let submission = fresh_submission("");
     assert_eq!(
-        grade("ulimit -f 200", &submission, &[]).expect(70).stdout,
+        grade(&submission, "-e ex26 -f json")
+            .with_program(after_shell("ulimit -f 200", cache()))
+            .run()
+            .expect(70)
+            .stdout,
         ""
     );
-    assert_eq!(
-        grade("true", &submission, &[]).expect(0).json()["mark"],
-        100.0
-    );
+    assert_eq!(grade(&submission, "-e ex26").card()["mark"], 100.0);
 }
 
 #[test]
@@ -80,7 +73,7 @@ fn a_submission_that_the_host_cannot_read_gets_no_mark() {
     let submission = fresh_submission("");
     let entry = submission.path().join("ex26/src/lib.rs");
     fs::set_permissions(entry, fs::Permissions::from_mode(0o000)).unwrap();
-    let outcome = grade("true", &submission, &[]).expect(70);
+    let outcome = grade(&submission, "-e ex26 -f json").run().expect(70);
     assert!(
         outcome.stderr.contains("src/lib.rs`: Permission denied"),
         "{}",
@@ -92,13 +85,14 @@ fn a_submission_that_the_host_cannot_read_gets_no_mark() {
 fn no_cache_replaces_the_stored_result() {
     let sentinel = format!("example error {}", std::process::id());
     let submission = fresh_submission(&format!("compile_error!({sentinel:?});"));
-    let is_stale = |options| {
-        grade("true", &submission, options)
+    let is_stale = |options: &str| {
+        grade(&submission, &format!("-e ex26 -f json {options}"))
+            .run()
             .expect(0)
             .stdout
             .contains("stale result")
     };
-    assert!(!is_stale(&[]));
+    assert!(!is_stale(""));
     for entry in walkdir::WalkDir::new(cache().join("results"))
         .into_iter()
         .flatten()
@@ -108,7 +102,7 @@ fn no_cache_replaces_the_stored_result() {
         }
     }
     assert_eq!(
-        [is_stale(&[]), is_stale(&["--no-cache"]), is_stale(&[])],
+        [is_stale(""), is_stale("--no-cache"), is_stale("")],
         [true, false, false]
     );
 }

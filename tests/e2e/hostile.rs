@@ -149,7 +149,7 @@ fn warm_up(courses: &[&Path; 2], place: &Path, options: &[&str]) -> Value {
             "warm-measured"
         });
         fs::create_dir(&place).expect("a folder can be made");
-        let run = run::grade(&honest, course, &place, &options, 1800);
+        let run = run::grade_within_limit(&honest, course, &place, &options, 1800);
         assert_eq!(run.code, Some(0), "{}", run.stderr);
         serde_json::from_str::<Value>(&run.stdout).expect("a card is JSON")
     });
@@ -166,7 +166,7 @@ fn warm_up(courses: &[&Path; 2], place: &Path, options: &[&str]) -> Value {
 
 impl<'s> Setting<'s> {
     /// The course of a case.
-    fn course(&self, case: &Case) -> &'s Path {
+    fn course_of(&self, case: &Case) -> &'s Path {
         self.courses[usize::from(case.budgets)]
     }
 }

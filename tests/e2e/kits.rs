@@ -2,7 +2,6 @@
 //! cargo target without mixing.
 
 use std::collections::BTreeMap;
-use std::ffi::OsStr;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
@@ -12,7 +11,7 @@ use std::time::SystemTime;
 use crate::host_faults::after_shell;
 use crate::hostile::course;
 use crate::support::{
-    Outcome, Sample, command_with_cache, finish, moulinette, reachable, repository, scratch,
+    Outcome, Sample, command_with_cache, finish, grade, reachable, repository, scratch,
 };
 
 /// A cargo wrapper that kills cargo and the grader after a few crates, to simulate a power cut.
@@ -102,18 +101,13 @@ fn a_runtime_edit_reuses_third_party_crates(cache: &Path) {
 /// A changed file is detected and rebuilt, even if its modification time is unchanged.
 fn damage_is_found(cache: &Path) {
     let grade = || {
-        let mut command = command_with_cache(cache);
-        command
-            .args([
-                "grade",
-                "--no-cache",
-                "--exercise",
-                "ex00",
-                "--format",
-                "json",
-            ])
-            .arg(Sample::named("ex00", "perfect").directory())
-            .env("CARGO", env!("CARGO"));
+        let mut command = grade(
+            &Sample::named("ex00", "perfect"),
+            "--no-cache --format json",
+        )
+        .with_program(command_with_cache(cache))
+        .command();
+        command.env("CARGO", env!("CARGO"));
         finish(command).expect(0)
     };
     let mark = |outcome: &Outcome| outcome.json()["mark"].clone();
@@ -194,20 +188,9 @@ fn versions_of_a_course_live_side_by_side() {
     let other = course::create(false);
     let perfect = Sample::named("ex00", "perfect").directory();
     let graded = |course: &Path| {
-        let command = [
-            "grade",
-            "--no-cache",
-            "--exercise",
-            "ex00",
-            "--format",
-            "json",
-            "--course",
-        ]
-        .map(AsRef::as_ref);
-        let arguments: [&OsStr; 2] = [course.as_os_str(), perfect.as_os_str()];
-        let card = moulinette(command.into_iter().chain(arguments))
-            .expect(0)
-            .json();
+        let card = grade(&perfect, "--no-cache --exercise ex00")
+            .option("--course", course)
+            .card();
         card["exercises"][0]["checks"]
             .as_array()
             .expect("there are some")

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::support::{Sample, command, finish, moulinette, scratch};
+use crate::support::{Sample, finish, grade, moulinette, scratch};
 
 #[test]
 fn grading_works_without_cargo_once_the_kit_is_built() {
@@ -11,17 +11,8 @@ fn grading_works_without_cargo_once_the_kit_is_built() {
     let home = scratch();
     let nothing = scratch();
     let sample = Sample::named("ex00", "half-finished");
-    let mut grade = command();
+    let mut grade = grade(&sample, "--no-cache --format json").command();
     grade
-        .args([
-            "grade",
-            "--no-cache",
-            "--exercise",
-            "ex00",
-            "--format",
-            "json",
-        ])
-        .arg(sample.directory())
         .env("CARGO", "/nonexistent/cargo")
         .env("CARGO_HOME", home.path())
         .env("CARGO_NET_OFFLINE", "true")

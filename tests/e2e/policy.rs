@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::support::{Sample, copy, moulinette, scratch};
+use crate::support::{Sample, copy, grade, scratch};
 
 /// Grades the perfect sample of ex00 with more `code`, and with `dependency` on line 5 of
 /// Cargo.toml.
@@ -18,9 +18,7 @@ fn grade_with(dependency: &str, code: &str) -> Value {
     let manifest =
         format!("[package]\nname = 'clocks'\nedition = '2024'\n[dependencies]\n{dependency}");
     fs::write(exercise.join("Cargo.toml"), manifest).expect("written");
-    let directory = directory.path().to_str().expect("the path is UTF-8");
-    let outcome = moulinette(["grade", directory, "--exercise", "ex00", "--format", "json"]);
-    outcome.expect(0).json()["exercises"][0].clone()
+    grade(&directory, "--exercise ex00").card()["exercises"][0].clone()
 }
 
 #[test]

@@ -10,7 +10,7 @@ use moulinette_host::toolchain::Toolchain;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::progress::Silent;
 
-use crate::support::{Outcome, cache, checkout, command, copy, finish, repository, scratch};
+use crate::support::{Outcome, cache, checkout, copy, finish, repository, run, scratch};
 
 const CHECK: &str = "hidden/concurrent_creations_keep_users_unique";
 
@@ -85,11 +85,7 @@ impl Student {
     }
 
     fn run(&self, arguments: &str) -> Outcome {
-        let mut program = command();
-        program
-            .args(arguments.split(' '))
-            .current_dir(self.0.path());
-        finish(program)
+        run(self.0.path(), arguments)
     }
 }
 

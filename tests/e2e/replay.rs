@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use crate::support::{Outcome, Sample, cargo_target, command, copy, finish, scratch};
+use crate::support::{Outcome, Sample, cargo_target, copy, finish, run, scratch};
 
 const CHECK: &str = "merge_takes_the_maximum_then_ticks";
 const BUG: &str = "self.counters.entry(local_node.clone()).or_default();";
@@ -23,11 +23,7 @@ impl Student {
     }
 
     fn run(&self, arguments: &str) -> Outcome {
-        let mut program = command();
-        program
-            .args(arguments.split(' '))
-            .current_dir(self.0.path());
-        finish(program)
+        run(self.0.path(), arguments)
     }
 
     fn replace_bug(&self, code: &str) {

@@ -15,9 +15,9 @@ use sandbox::{
 };
 use tempfile::TempDir;
 
-use crate::host_faults::{fresh_submission, grade};
+use crate::host_faults::fresh_submission;
 use crate::in_process;
-use crate::support::{names, scratch};
+use crate::support::{grade, names, scratch};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Fault {
@@ -212,7 +212,7 @@ fn a_submission_that_imitates_a_host_fault_gets_its_mark() {
             fs::write(sources.join(name), text).unwrap();
         }
     }
-    let outcome = grade("true", &submission, &["-v"]).expect(0);
+    let outcome = grade(&submission, "-e ex26 -f json -v").run().expect(0);
     assert!(outcome.stderr.contains("retrying a failure"));
     assert!(outcome.json()["mark"].as_f64().unwrap() <= 60.0);
 }

@@ -11,7 +11,7 @@ use moulinette_authoring::verify::samples::Expected;
 use serde_json::Value;
 
 use crate::support::{
-    Sample, checkout, each, exercises_below, moulinette, names, repository, scratch,
+    Sample, checkout, each, exercises_below, grade, moulinette, names, repository, scratch,
 };
 
 /// The approximate number of samples graded by default.
@@ -179,18 +179,6 @@ fn differences(sample: &Sample) -> String {
 #[test]
 #[ignore = "builds the kit of ex13"]
 fn many_unknown_outcomes_do_not_fail_the_raft_store() {
-    let arguments = [
-        "grade",
-        "--quiet",
-        "--no-cache",
-        "-e",
-        "ex13",
-        "--seed",
-        "10881",
-        "--format",
-        "json",
-    ]
-    .map(AsRef::as_ref);
     let folder = scratch();
     let reference = folder.path().join("ex13");
     fs::create_dir_all(reference.join("src")).expect("created");
@@ -204,7 +192,12 @@ fn many_unknown_outcomes_do_not_fail_the_raft_store() {
             &format!("src/{name}"),
         );
     }
-    let card = moulinette(arguments.into_iter().chain([reference.as_os_str()])).json();
+    let card = grade(
+        &reference,
+        "--quiet --no-cache -e ex13 --seed 10881 --format json",
+    )
+    .run()
+    .json();
     let mut checks = card["exercises"][0]["checks"]
         .as_array()
         .expect("a list")

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
-use crate::support::{Sample, cache, command, copy, finish, moulinette, names, scratch};
+use crate::support::{Sample, cache, command, copy, finish, grade, moulinette, names, scratch};
 
 fn sample() -> Sample {
     Sample::named("ex00", "half-finished")
@@ -13,12 +13,12 @@ fn sample() -> Sample {
 
 #[test]
 fn strict_mode_names_the_missing_layers() {
-    let mut grade = command();
-    grade.args(["grade", "--exercise", "ex00", "--sandbox", "strict"]);
-    grade
-        .args(["--sandbox-without", "landlock,namespaces"])
-        .arg(sample().directory());
-    let refused = finish(grade).expect(70);
+    let refused = grade(
+        &sample(),
+        "--sandbox strict --sandbox-without landlock,namespaces",
+    )
+    .run()
+    .expect(70);
     assert_eq!(refused.stdout, "");
     for part in [
         "files would not be isolated",
@@ -57,18 +57,11 @@ fn every_report_of_a_grading_without_sandbox_warns_of_it() {
         "gradescope",
         "classroom50",
     ] {
-        let mut grade = command();
-        grade.args([
-            "grade",
-            "--exercise",
-            "ex00",
-            "--sandbox",
-            "off",
-            "--format",
-            format,
-        ]);
-        grade.arg(sample().directory());
-        let text = finish(grade).expect(0).stdout;
+        let text = grade(&sample(), "--sandbox off")
+            .option("--format", format)
+            .run()
+            .expect(0)
+            .stdout;
         assert!(
             text.contains("graded without a sandbox"),
             "{format}: {text}"
@@ -78,18 +71,7 @@ fn every_report_of_a_grading_without_sandbox_warns_of_it() {
 
 #[test]
 fn a_card_says_which_layers_were_inactive_and_why() {
-    let mut grade = command();
-    grade.args([
-        "grade",
-        "--exercise",
-        "ex00",
-        "--sandbox-without",
-        "landlock",
-        "--format",
-        "json",
-    ]);
-    grade.arg(sample().directory());
-    let card = finish(grade).expect(0).json();
+    let card = grade(&sample(), "--sandbox-without landlock").card();
     let inactive = card["sandbox"]["inactive"].as_array().expect("a list");
     let landlock = inactive.iter().find(|layer| layer["name"] == "landlock");
     assert_eq!(landlock.expect("it is listed")["reason"], "off");
@@ -110,17 +92,9 @@ fn without_namespaces_a_network_exercise_is_left_out_unless_the_host_loopback_is
         );
     }
     let grade = |options: &[&str]| {
-        let mut grade = command();
-        grade.args([
-            "grade",
-            "-e",
-            "ex00",
-            "-e",
-            "ex09",
-            "--sandbox-without",
-            "namespaces",
-        ]);
-        grade.args(options).arg(submission.path());
+        let mut grade =
+            grade(&submission, "-e ex00 -e ex09 --sandbox-without namespaces").command();
+        grade.args(options);
         finish(grade)
     };
     let card = grade(&["--format", "json", "--allow-host-loopback"])
@@ -184,19 +158,9 @@ fn a_killed_grader_leaves_no_processes_and_does_not_affect_the_next_run() {
     )
     .expect("it is ours");
     let grade = || {
-        let mut grade = command();
-        grade.args([
-            "grade",
-            "--no-cache",
-            "--exercise",
-            "ex00",
-            "--format",
-            "json",
-        ]);
-        grade
-            .args(["--audience", "instructor"])
-            .arg(sample().directory())
-            .env("TMPDIR", temporary.path());
+        let mut grade =
+            grade(&sample(), "--no-cache --format json --audience instructor").command();
+        grade.env("TMPDIR", temporary.path());
         grade
     };
     for moment in [30, 80, 150, 300, 500, 800, 1200, 1800] {

@@ -8,16 +8,19 @@ use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Request;
 use moulinette_host::scheduler::block_on;
 
-use crate::host_faults::{fresh_submission, grade};
+use crate::host_faults::{after_shell, fresh_submission};
 use crate::in_process;
-use crate::support::{copy, moulinette, names, repository, scratch};
+use crate::support::{cache, copy, grade, moulinette, names, repository, scratch};
 
 #[test]
 fn the_deadline_reports_what_was_graded_while_another_grader_holds_all_slots() {
     let submission = fresh_submission("");
     let slots = scratch();
     let setup = format!("export MOULINETTE_SLOTS='{}'", slots.path().display());
-    grade(&setup, &submission, &["--deadline", "1h"]).expect(0);
+    grade(&submission, "-e ex26 -f json --deadline 1h")
+        .with_program(after_shell(&setup, cache()))
+        .run()
+        .expect(0);
 
     let held: Vec<_> = names(slots.path())
         .iter()
@@ -28,7 +31,10 @@ fn the_deadline_reports_what_was_graded_while_another_grader_holds_all_slots() {
         &submission.path().join("ex26"),
         &submission.path().join("ex00"),
     );
-    let outcome = grade(&setup, &submission, &["-e", "ex00", "--deadline", "2"]).expect(70);
+    let outcome = grade(&submission, "-e ex26 -f json -e ex00 --deadline 2")
+        .with_program(after_shell(&setup, cache()))
+        .run()
+        .expect(70);
     let card = outcome.json();
     assert!(card["incomplete"] == true && card["mark"].is_null());
     assert_eq!(card["exercises"][0]["state"], "unfinished");
@@ -48,7 +54,9 @@ fn the_deadline_stops_a_running_check_and_leaves_no_files() {
     );
     std::fs::write(submission.path().join("ex26/src/lib.rs"), sleeping).unwrap();
     let setup = format!("export TMPDIR='{}'", temporary.path().display());
-    let card = grade(&setup, &submission, &["--deadline", "5s"])
+    let card = grade(&submission, "-e ex26 -f json --deadline 5s")
+        .with_program(after_shell(&setup, cache()))
+        .run()
         .expect(70)
         .json();
     assert_eq!(card["exercises"][0]["state"], "unfinished");
@@ -58,7 +66,9 @@ fn the_deadline_stops_a_running_check_and_leaves_no_files() {
 #[test]
 #[ignore = "slow"]
 fn verbose_logs_each_command_and_the_scorecard_times_each_stage() {
-    let outcome = grade("true", &fresh_submission(""), &["-v"]).expect(0);
+    let outcome = grade(&fresh_submission(""), "-e ex26 -f json -v")
+        .run()
+        .expect(0);
     for command in ["--crate-name", "bin/runner", "judge"] {
         assert!(
             outcome.stderr.contains(command),

@@ -15,6 +15,10 @@ use moulinette_host::cache::closed_to_others;
 use serde_json::Value;
 use tempfile::TempDir;
 
+mod grading;
+
+pub use grading::{Grade, grade};
+
 /// The time limit for one run of the program, including kit builds on a slow host.
 const TIMEOUT: Duration = Duration::from_secs(30 * 60);
 
@@ -94,6 +98,21 @@ pub fn moulinette<A: AsRef<OsStr>>(arguments: impl IntoIterator<Item = A>) -> Ou
     let mut command = command();
     command.args(arguments);
     finish(command)
+}
+
+/// Runs the program in `directory`. Spaces separate the `arguments`.
+pub fn run(directory: &Path, arguments: &str) -> Outcome {
+    let mut command = command();
+    command
+        .current_dir(directory)
+        .args(arguments.split_whitespace());
+    finish(command)
+}
+
+/// Asserts that `text` contains `part`.
+#[track_caller]
+pub fn assert_contains(text: &str, part: &str) {
+    assert!(text.contains(part), "no `{part}` in:\n{text}");
 }
 
 /// The root of the repository.
@@ -200,19 +219,12 @@ impl Sample {
                 .entry(self.clone())
                 .or_default(),
         );
-        Arc::clone(cell.get_or_init(|| Arc::new(self.grade())))
+        Arc::clone(cell.get_or_init(|| Arc::new(self.fresh_card())))
     }
 
     /// Grades the sample without the cache, retrying up to twice if a budget is inconclusive.
-    fn grade(&self) -> Value {
-        let fresh = || {
-            let mut command = command();
-            command.args(["grade", "--no-cache", "--exercise", &self.exercise]);
-            command
-                .args(["--format", "json", "--audience", "instructor"])
-                .arg(self.directory());
-            finish(command).expect(0).json()
-        };
+    fn fresh_card(&self) -> Value {
+        let fresh = || grade(self, "--no-cache --audience instructor").card();
         let mut card = fresh();
         for _ in 0..2 {
             if card["provisional"] == true {

@@ -5,8 +5,8 @@ use std::path::Path;
 
 use serde_json::json;
 
-use super::{grade, small_course};
-use crate::support::{Sample, command, copy, finish, moulinette, repository, scratch};
+use super::small_course;
+use crate::support::{Sample, command, copy, finish, grade, moulinette, repository, scratch};
 
 fn edit(path: &Path, from: &str, to: &str) {
     let text = fs::read_to_string(path).expect("the file exists");
@@ -79,11 +79,10 @@ fn switching_extensions_off_changes_marks_statements_and_public_tests() {
         "# extensions =",
         "extensions =",
     );
-    let graded = grade(
-        &Sample::named("ex00", "perfect"),
-        ["-f", "json", "--course", arg(course.path())],
-    )
-    .expect(0);
+    let graded = grade(&Sample::named("ex00", "perfect"), "-f json")
+        .option("--course", course.path())
+        .run()
+        .expect(0);
     assert_eq!(graded.json()["mark"], 100.0);
     assert!(!graded.stdout.contains("\"R5\""));
     moulinette(["init", arg(work.path()), "--course", arg(course.path())]).expect(0);

@@ -6,8 +6,8 @@ use std::path::Path;
 
 use tempfile::TempDir;
 
-use super::{grade, small_course, snapshot};
-use crate::support::{Outcome, Sample, command, finish, repository, scratch};
+use super::{small_course, snapshot};
+use crate::support::{Outcome, Sample, command, finish, grade, repository, scratch};
 
 /// Grades a sample with a course in which one file was edited.
 fn with_edited(file: &str, edit: impl Fn(&str) -> String) -> Outcome {
@@ -140,11 +140,10 @@ fn an_invalid_rubrics_directory_is_refused() {
     let place = scratch();
     let sample = Sample::named("ex00", "does-not-compile");
     let call = || {
-        grade(
-            &sample,
-            ["--rubrics", place.path().to_str().expect("a plain path")],
-        )
-        .expect(2)
+        grade(&sample, "")
+            .option("--rubrics", place.path())
+            .run()
+            .expect(2)
     };
     assert!(call().stderr.contains("holds no rubric"));
     let rubric = repository().join("rubrics/ex00.toml");
@@ -155,11 +154,10 @@ fn an_invalid_rubrics_directory_is_refused() {
         place.path().join("ex00.toml"),
     )
     .expect("it can be renamed");
-    grade(
-        &sample,
-        ["--rubrics", place.path().to_str().expect("a plain path")],
-    )
-    .expect(0);
+    grade(&sample, "")
+        .option("--rubrics", place.path())
+        .run()
+        .expect(0);
 }
 
 #[test]

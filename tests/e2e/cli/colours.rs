@@ -7,8 +7,7 @@ use std::process::{Command, Stdio};
 
 use nix::pty::openpty;
 
-use super::grade;
-use crate::support::{Sample, command, finish};
+use crate::support::{Sample, command, finish, grade};
 
 /// The first character of an ANSI colour sequence.
 const ESCAPE: char = '\x1b';
@@ -26,7 +25,9 @@ fn the_report_and_the_progress_do_not_mix() {
         "html",
         "gradescope",
     ] {
-        let outcome = grade(&sample, ["--no-cache", "--format", format]).expect(0);
+        let outcome = grade(&sample, &format!("--no-cache --format {format}"))
+            .run()
+            .expect(0);
         let progress = |line: &str| line.starts_with("ex00: ") || line.starts_with("waiting for ");
         assert!(
             outcome.stderr.lines().all(progress) && !outcome.stderr.is_empty(),
@@ -39,17 +40,19 @@ fn the_report_and_the_progress_do_not_mix() {
             "{format}: {}",
             outcome.stdout
         );
-        let quiet = grade(&sample, ["--no-cache", "--quiet", "--format", format]).expect(0);
+        let quiet = grade(&sample, &format!("--no-cache --quiet --format {format}"))
+            .run()
+            .expect(0);
         assert_eq!(quiet.stderr, "", "{format}");
         assert!(!quiet.stdout.is_empty(), "{format}");
     }
-    grade(&sample, ["--format", "json"]).expect(0).json();
+    grade(&sample, "--format json").run().expect(0).json();
 }
 
 #[test]
 fn a_pipe_gets_colours_only_if_asked() {
     let sample = Sample::named("ex00", "does-not-compile");
-    let plain = grade(&sample, [""; 0]).expect(0).stdout;
+    let plain = grade(&sample, "").run().expect(0).stdout;
     assert!(!plain.contains(ESCAPE), "{plain:?}");
 
     let forced = |format| {

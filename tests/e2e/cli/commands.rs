@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use super::{grade, snapshot};
+use super::snapshot;
 use crate::schema;
 use crate::support::{
-    Sample, command, exercises_below, finish, moulinette, names, repository, scratch,
+    Sample, command, exercises_below, finish, grade, moulinette, names, repository, scratch,
 };
 
 #[test]
@@ -249,7 +249,7 @@ fn the_card_is_also_written_to_a_file() {
     let place = scratch();
     let file = place.path().join("card.json");
     let sample = Sample::named("ex00", "does-not-compile");
-    let outcome = grade(&sample, ["--output".as_ref(), file.as_os_str()]).expect(0);
+    let outcome = grade(&sample, "").option("--output", &file).run().expect(0);
     assert!(
         !outcome.stdout.trim_start().starts_with('{'),
         "standard output has the terminal report"
@@ -258,6 +258,6 @@ fn the_card_is_also_written_to_a_file() {
         serde_json::from_str(&fs::read_to_string(&file).expect("it was written"))
             .expect("it is JSON");
     assert_eq!(card["exercises"][0]["id"], "ex00");
-    let shown = grade(&sample, ["--format", "json"]).expect(0).json();
+    let shown = grade(&sample, "--format json").run().expect(0).json();
     assert_eq!(card["exercises"], shown["exercises"]);
 }

@@ -2,11 +2,9 @@
 
 use std::fs;
 use std::os::unix::fs::symlink;
-use std::path::Path;
 use std::process::Command;
 
-use super::grade;
-use crate::support::{Outcome, PROGRAM, Sample, cache, command, copy, finish, repository, scratch};
+use crate::support::{PROGRAM, Sample, cache, copy, finish, grade, repository, run, scratch};
 
 /// Returns a sample that is capped at 60, above the pass mark.
 fn capped() -> Sample {
@@ -17,26 +15,25 @@ fn last_line(text: &str) -> &str {
     text.lines().next_back().unwrap_or_default()
 }
 
-fn run(directory: &Path, arguments: &str) -> Outcome {
-    let mut command = command();
-    command.current_dir(directory).args(arguments.split(' '));
-    finish(command)
-}
-
 #[test]
 fn the_last_line_names_the_failed_gate() {
     for gate in ["--fail-under 71.5", "--fail-on-critical"] {
         for (options, passed) in [("--lang en", "passed"), ("--lang fr -q", "validé")] {
-            let outcome = grade(&capped(), format!("{gate} {options}").split(' ')).expect(1);
+            let outcome = grade(&capped(), &format!("{gate} {options}"))
+                .run()
+                .expect(1);
             for line in [last_line(&outcome.stdout), last_line(&outcome.stderr)] {
                 assert!(line.ends_with(gate) && !line.contains(passed), "{line}");
             }
         }
     }
-    let json = grade(&capped(), ["--fail-on-critical", "-q", "-f", "json"]).expect(1);
+    let json = grade(&capped(), "--fail-on-critical -q -f json")
+        .run()
+        .expect(1);
     assert_eq!(json.json()["gates"][0]["outcome"], "failed");
     assert!(last_line(&json.stderr).ends_with("--fail-on-critical"));
-    let met = grade(&capped(), ["--fail-under", "pass-mark"])
+    let met = grade(&capped(), "--fail-under pass-mark")
+        .run()
         .expect(0)
         .stdout;
     assert!(met.contains("Gates met: --fail-under 50"), "{met}");

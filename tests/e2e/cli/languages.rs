@@ -4,7 +4,7 @@ use std::fs;
 
 use moulinette_authoring::samples;
 
-use crate::support::{checkout, command, finish, scratch};
+use crate::support::{checkout, command, finish, run, scratch};
 
 #[test]
 fn the_option_wins_over_the_locale_variables_in_their_order() {
@@ -31,11 +31,7 @@ fn the_option_wins_over_the_locale_variables_in_their_order() {
 #[test]
 fn a_french_starter_gets_one_scorecard_that_renders_in_both_languages() {
     let work = scratch();
-    let run = |arguments: &str| {
-        let mut command = command();
-        command.args(arguments.split(' ')).current_dir(work.path());
-        finish(command).expect(0)
-    };
+    let run = |arguments: &str| run(work.path(), arguments).expect(0);
     let read = |path| fs::read_to_string(work.path().join(path)).unwrap();
     run("init . ex00 --lang fr");
     let starter = read("ex00/src/lib.rs");

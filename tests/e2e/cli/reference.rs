@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::hash::{BuildHasher, RandomState};
-use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 use std::sync::atomic::Ordering::SeqCst;
@@ -13,15 +12,9 @@ use sandbox::{Job, Launcher, Layer, ProcessSandbox, Profile, Sandbox, SandboxErr
 use tempfile::TempDir;
 
 use crate::in_process;
-use crate::support::{Outcome, command, copy, finish, scratch};
+use crate::support::{copy, run, scratch};
 
 const FAILING: &str = "spec/test_order_is_kept";
-
-fn run(directory: &Path, arguments: &str) -> Outcome {
-    let mut command = command();
-    command.current_dir(directory).args(arguments.split(' '));
-    finish(command)
-}
 
 /// Writes a new course, a correct submission in `class/example`, and then edits a course file.
 fn course_with(file: &str, from: &str, to: &str) -> TempDir {

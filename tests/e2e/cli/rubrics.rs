@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use crate::support::{Outcome, Sample, command, copy, finish, repository, scratch};
+use crate::support::{Sample, assert_contains, copy, repository, run, scratch};
 
 /// Writes `r/course.toml`: the shipped one, between `top` and `bottom`.
 fn write_course(root: &Path, top: &str, bottom: &str) {
@@ -17,16 +17,10 @@ fn write_course(root: &Path, top: &str, bottom: &str) {
     .expect("a file can be written");
 }
 
-fn run(root: &Path, arguments: &str) -> Outcome {
-    let mut command = command();
-    command.current_dir(root).args(arguments.split(' '));
-    finish(command)
-}
-
 #[track_caller]
-fn assert_contains(text: &str, parts: &[&str]) {
+fn assert_contains_all(text: &str, parts: &[&str]) {
     for part in parts {
-        assert!(text.contains(part), "no `{part}` in:\n{text}");
+        assert_contains(text, part);
     }
 }
 
@@ -51,11 +45,11 @@ fn rubric_check_lists_files_dates_and_worthless_checks() {
         fs::write(root.join(file), rubric).unwrap();
     }
     let checked = run(root, "rubric check r").expect(0);
-    assert_contains(
+    assert_contains_all(
         &checked.stderr,
         &["1 check worth 0.00 points: spec/test_merge"],
     );
-    assert_contains(
+    assert_contains_all(
         &checked.stdout,
         &[
             "Read:\n  r/course.toml, r/ex00.toml\nRead, built in:\n  concepts.toml, ex01.toml,",
@@ -75,7 +69,7 @@ fn rubric_check_lists_files_dates_and_worthless_checks() {
         "[[assignment]]\nname = 'hw'\nexercises = ['ex111']",
     );
     let checked = run(root, "rubric check r --assignment sample").expect(3);
-    assert_contains(
+    assert_contains_all(
         &checked.stderr,
         &["no exercise `ex111`", "did you mean `ex11`"],
     );
@@ -100,7 +94,7 @@ fn lateness_is_not_assessed_against_a_guessed_assignment() {
         "cohort in --output class --roster roster.csv",
     ] {
         let refused = run(root, &format!("{arguments} -e ex00 --rubrics r")).expect(2);
-        assert_contains(
+        assert_contains_all(
             &refused.stderr,
             &["`hw`, `resit`; choose one with `--assignment`"],
         );
@@ -128,7 +122,7 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
     let grade = "grade in/ada -e ex00 --rubrics r --fail-on-critical --format json --report gradescope=results.json";
     let shown = run(root, grade).expect(0).stdout;
     assert!(shown.contains("\"withheld_until\"") && !shown.contains("hidden/"));
-    assert_contains(
+    assert_contains_all(
         &read("results.json"),
         &["\"score\": 10.0", "after_due_date"],
     );
@@ -142,23 +136,23 @@ fn a_class_is_marked_out_of_20_and_hidden_results_wait_for_the_due_date() {
     let book = "Student,ID,SIS Login ID,Section,Lab (1)\nPoints Possible,,,,100\nAda,7,ada,A,\n";
     fs::write(root.join("book.csv"), book).unwrap();
     let cohort = "cohort in --output class -e ex00 --rubrics r --canvas-gradebook book.csv";
-    assert_contains(&run(root, cohort).expect(0).stdout, &["withheld: ada"]);
-    assert_contains(&read("class/grades.csv"), &["graded,10.00,,E,true,10.00,"]);
-    assert_contains(&read("class/canvas-gradebook.csv"), &[",50.00"]);
+    assert_contains_all(&run(root, cohort).expect(0).stdout, &["withheld: ada"]);
+    assert_contains_all(&read("class/grades.csv"), &["graded,10.00,,E,true,10.00,"]);
+    assert_contains_all(&read("class/canvas-gradebook.csv"), &[",50.00"]);
     assert!(!read("class/reports/ada.html").contains("hidden/"));
 
     write_course(root, settings, "[late.exercises]\nex00 = 2001-01-31");
     let adjustment = "[[adjustment]]\nstudent = 'ada'\nmark = 75\nreason = 'Oral exam'";
     fs::write(root.join("class/adjustments.toml"), adjustment).unwrap();
     let rescore = "rescore class --rubrics r --apply";
-    assert_contains(&run(root, rescore).expect(2).stderr, &["from 0 to 20"]);
+    assert_contains_all(&run(root, rescore).expect(2).stderr, &["from 0 to 20"]);
     fs::write(
         root.join("class/adjustments.toml"),
         adjustment.replace("75", "15"),
     )
     .unwrap();
     run(root, rescore).expect(0);
-    assert_contains(
+    assert_contains_all(
         &read("class/reports/ada.html"),
         &["hidden/", "15.00 / 20, letter C"],
     );

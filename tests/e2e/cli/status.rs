@@ -4,18 +4,18 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use super::{grade, snapshot};
+use super::snapshot;
 use crate::support::{
-    Outcome, Sample, command, command_with_cache, copy, finish, moulinette, scratch,
+    Outcome, Sample, command, command_with_cache, copy, finish, grade, moulinette, scratch,
 };
 
 #[test]
 fn fail_under_exits_1_only_below_the_threshold() {
     let sample = Sample::named("ex00", "does-not-compile");
-    grade(&sample, ["--fail-under", "0"]).expect(0);
-    let below = grade(&sample, ["--fail-under", "0.01"]).expect(1);
+    grade(&sample, "--fail-under 0").run().expect(0);
+    let below = grade(&sample, "--fail-under 0.01").run().expect(1);
     assert!(!below.stdout.is_empty(), "the report is shown all the same");
-    grade(&sample, ["--quiet"]).expect(0);
+    grade(&sample, "--quiet").run().expect(0);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use crate::support::{Outcome, command, finish, names, scratch};
+use crate::support::{Outcome, command, finish, names, run, scratch};
 
 const SOLVED: &str = "pub fn double(n: u8) -> u8 { n * 2 }\n";
 const UNSOLVED: &str = "pub fn double(_: u8) -> u8 { 0 }\n";
@@ -25,12 +25,6 @@ pub(super) fn write_crate(root: &Path, folder: &str, package: &str, code: &str) 
         &root.join(folder),
         &[("Cargo.toml", &manifest), ("src/lib.rs", code)],
     );
-}
-
-pub(super) fn run(root: &Path, arguments: &str) -> Outcome {
-    let mut command = command();
-    command.args(arguments.split_whitespace()).current_dir(root);
-    finish(command)
 }
 
 pub(super) fn adopt(root: &Path, options: &str) -> Outcome {

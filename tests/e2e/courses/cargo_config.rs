@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use super::{Example, Graded, MANIFEST};
-use crate::support::{Outcome, command, finish};
+use crate::support::{finish, run};
 
 const CONFIG: &str = "
 build.rustflags = ['--cfg', 'simulated', '-Copt-level=1']
@@ -37,22 +37,20 @@ fn variables() {
 /// Adopts `start` and `done` as the course `adopted`, and returns the summary.
 fn adopt(example: &Example) -> String {
     run(
-        example,
+        example.path(),
         "new course adopted --starters start --solutions done",
     )
+    .expect(0)
     .stdout
 }
 
-fn run(example: &Example, arguments: &str) -> Outcome {
-    let mut command = command();
-    command.args(arguments.split(' '));
-    command.current_dir(example.path());
-    finish(command).expect(0)
-}
-
-fn grade(example: &Example, library: &str) -> Graded {
+fn grade_library(example: &Example, library: &str) -> Graded {
     example.write("work/lists", &[("src/lib.rs", library)]);
-    Graded(run(example, "grade work --course adopted --format json").json())
+    Graded(
+        run(example.path(), "grade work --course adopted --format json")
+            .expect(0)
+            .json(),
+    )
 }
 
 #[test]
@@ -89,9 +87,9 @@ fn options_and_variables_apply_to_all_code_and_to_the_students_cargo() {
         assert!(summary.contains(part), "{summary}");
     }
     std::fs::remove_dir_all(example.path().join(".cargo")).unwrap();
-    run(&example, "verify --course adopted");
+    run(example.path(), "verify --course adopted").expect(0);
 
-    run(&example, "init work --course adopted");
+    run(example.path(), "init work --course adopted").expect(0);
     example.write("work/lists", &[("src/lib.rs", SOLUTION)]);
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["test", "--offline", "--target-dir=../../target"]);
@@ -103,12 +101,12 @@ fn options_and_variables_apply_to_all_code_and_to_the_students_cargo() {
 
     let own_config = "build.rustflags = ['--cfg=own']\nenv.ROUNDS = '1'";
     example.write("work/lists", &[(".cargo/config.toml", own_config)]);
-    grade(&example, &SOLUTION.replace("cfg!(simulated)", "cfg!(own)"))
+    grade_library(&example, &SOLUTION.replace("cfg!(simulated)", "cfg!(own)"))
         .assert_verdicts("mode=failed doc::mode::1=failed variables=passed");
 
     let forbidden =
         format!("{SOLUTION}#[cfg(simulated)] pub fn stop() {{ std::process::abort() }}");
-    let card = grade(&example, &forbidden).0.to_string();
+    let card = grade_library(&example, &forbidden).0.to_string();
     assert!(card.contains("std::process"), "{card}");
 }
 
@@ -135,17 +133,17 @@ fn an_adopted_exercise_allows_threads_and_names_its_limit() {
         std::thread::scope(|scope| for _ in 0..200 { scope.spawn(|| barrier.wait()); });
     }";
 
-    grade(&example, library).assert_verdicts("work=passed");
+    grade_library(&example, library).assert_verdicts("work=passed");
 
     // These threads pile up like short ones on a busy host, but each ends without the others.
     let passing = "pub fn work() {
         let pause = || std::thread::sleep(std::time::Duration::from_millis(300));
         std::thread::scope(|scope| for _ in 0..1000 { scope.spawn(pause); });
     }";
-    grade(&example, passing).assert_verdicts("work=passed");
+    grade_library(&example, passing).assert_verdicts("work=passed");
 
     // Without a limit on tasks, the memory for their stacks runs out instead.
-    let graded = grade(&example, &library.replace("200", "1000"));
+    let graded = grade_library(&example, &library.replace("200", "1000"));
     let detail = graded.detail("work");
     assert!(
         detail.contains("threads") && !detail.contains("deadlock"),

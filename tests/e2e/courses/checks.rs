@@ -4,6 +4,7 @@ use std::fs;
 
 use super::handouts::{cargo_test, search, student};
 use super::{Example, Graded, MANIFEST};
+use crate::support::assert_contains;
 
 const CHECKS: &str = include_str!("checks/checks.rs.in");
 const REFERENCE: &str = include_str!("checks/reference.rs.in");
@@ -65,11 +66,6 @@ fn lost(graded: &Graded) -> Vec<&str> {
     let mut checks = graded.checks();
     checks.retain(|_, (verdict, _)| *verdict != "passed");
     checks.into_keys().collect()
-}
-
-#[track_caller]
-fn assert_contains(text: &str, part: &str) {
-    assert!(text.contains(part), "no `{part}` in:\n{text}");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::Example;
-use crate::support::{Outcome, command, finish, scratch};
+use crate::support::{Outcome, run, scratch};
 
 const MANIFEST: &str = "[package]\nname = 'lab'\nedition = '2021'\n
 [dependencies]\nsupport.path = '../../support'\n";
@@ -40,10 +40,10 @@ impl Example {
     }
 
     fn adopt(&self) -> Outcome {
-        let mut command = command();
-        command.current_dir(self.path());
-        command.args("new course course --starters start --solutions done".split(' '));
-        finish(command)
+        run(
+            self.path(),
+            "new course course --starters start --solutions done",
+        )
     }
 
     /// Changes a file of each kind in the instructor's crates, and removes two.

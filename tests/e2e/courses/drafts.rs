@@ -3,6 +3,7 @@
 use std::fs;
 
 use super::{Example, MANIFEST};
+use crate::support::assert_contains;
 
 const CHECKS: &str = "course/exercises/lists/checks.rs";
 
@@ -64,11 +65,6 @@ fn course() -> Example {
 
 fn read(example: &Example, path: &str) -> String {
     fs::read_to_string(example.path().join(path)).expect("the file was written")
-}
-
-#[track_caller]
-fn assert_contains(text: &str, part: &str) {
-    assert!(text.contains(part), "no `{part}` in:\n{text}");
 }
 
 #[test]

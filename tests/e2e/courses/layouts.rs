@@ -4,8 +4,8 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use super::adoption::{adopt, assert_has, marks, run, write, write_crate};
-use crate::support::{names, scratch};
+use super::adoption::{adopt, assert_has, marks, write, write_crate};
+use crate::support::{names, run, scratch};
 
 const SOLVED: &str = "pub fn double(n: u8) -> u8 { n * 2 }\n";
 const UNSOLVED: &str = "pub fn double(_: u8) -> u8 { 0 }\n";

@@ -4,7 +4,7 @@ use std::fs;
 
 use super::handouts::{search, student};
 use super::{Example, Files, Graded, MANIFEST};
-use crate::support::{Outcome, command, finish};
+use crate::support::{Outcome, run};
 
 /// The files that must stay private have this text.
 const SENTINEL: &str = "private_sentinel";
@@ -93,10 +93,10 @@ const OF_SOLUTION: Files<'_> = &[
 ];
 
 fn adopt(example: &Example) -> Outcome {
-    let mut adopt = command();
-    let arguments = "new course course --starters start --solutions done";
-    adopt.args(arguments.split(' ')).current_dir(example.path());
-    finish(adopt)
+    run(
+        example.path(),
+        "new course course --starters start --solutions done",
+    )
 }
 
 #[test]

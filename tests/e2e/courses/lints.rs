@@ -3,7 +3,6 @@
 use std::fs;
 
 use sandbox::testing::lacks;
-use serde_json::Value;
 
 use super::adoption::{adopt, write, write_crate};
 use super::{Example, Graded};
@@ -58,16 +57,10 @@ fn course(lints: &str) -> Option<Example> {
     Some(Example::new(lints, &reference))
 }
 
-fn check<'g>(graded: &'g Graded, id: &str) -> &'g Value {
-    let checks = graded.0["exercises"][0]["checks"].as_array();
-    let mut checks = checks.into_iter().flatten();
-    checks.find(|check| check["id"] == id).expect("it exists")
-}
-
 /// Returns the findings of a lint, each as `FILE:LINE RULE` without `src/` and `clippy::`.
 fn findings(graded: &Graded, id: &str) -> Vec<String> {
     let mut lines = Vec::new();
-    for finding in check(graded, id)["findings"]
+    for finding in graded.check(id)["findings"]
         .as_array()
         .into_iter()
         .flatten()
@@ -104,7 +97,7 @@ pub fn  compare(a: u8) {
     ];
     assert_eq!(findings(&graded, "lint/clippy"), expected);
     assert_eq!(findings(&graded, "lint/format"), ["lib.rs:7 rustfmt"]);
-    let forbidden = &check(&graded, "lint/own-sort")["findings"][0];
+    let forbidden = &graded.check("lint/own-sort")["findings"][0];
     let range = ["line", "column", "end_line", "end_column"].map(|key| forbidden[key].as_u64());
     assert_eq!(range, [3, 9, 3, 13].map(Some));
     // Four findings cost 12 points, the call 10, and only one of the two warnings 1.
@@ -194,7 +187,7 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
         ["lib.rs:9 needless_return"]
     );
     assert_eq!(findings(&graded, "lint/own-sort"), ["lib.rs:8 forbid"]);
-    assert_eq!(check(&graded, "lint/format")["verdict"], "passed");
+    assert_eq!(graded.check("lint/format")["verdict"], "passed");
 }
 
 #[test]
@@ -320,7 +313,7 @@ fn lints_need_a_pass_that_the_starter_lacks() {
         ("values.first().copied()", "passed"),
     ] {
         let graded = course.grade(&[("src/lib.rs", &library(body))]);
-        assert_eq!(check(&graded, "lint/own")["verdict"], verdict, "{body}");
+        assert_eq!(graded.check("lint/own")["verdict"], verdict, "{body}");
     }
 }
 

@@ -3,8 +3,6 @@
 use std::fs;
 use std::path::Path;
 
-use serde_json::Value;
-
 use super::handouts::handout_command;
 use super::{Example, Graded, MANIFEST};
 use crate::support::{command, finish, scratch};
@@ -33,14 +31,6 @@ const CASES: [(&str, &str); 7] = [
     ("secret/large.stdin", SECRETS[0]),
     ("README.md", "Notes"),
 ];
-
-fn check<'a>(graded: &'a Graded, id: &str) -> &'a Value {
-    let checks = graded.0["exercises"][0]["checks"].as_array();
-    let mut checks = checks.into_iter().flatten();
-    checks
-        .find(|check| check["id"] == id)
-        .expect("it is listed")
-}
 
 #[track_caller]
 fn assert_no_secret(text: &str) {
@@ -87,7 +77,7 @@ fn failed_case_shows_input_diff_and_standard_error_unless_it_is_secret() {
         "case/two=failed case/scaled=failed case/invalid=passed case/secret::large=failed",
     );
     assert_eq!(graded.0["mark"], 25.0, "`exit` has no penalty");
-    assert_eq!(check(&graded, "case/two")["trust"], "outside");
+    assert_eq!(graded.check("case/two")["trust"], "outside");
     assert_eq!(graded.detail("case/two"), "the output differs in line 2");
     assert_no_secret(&graded.0.to_string());
     for format in ["markdown", "html", "junit"] {
@@ -156,7 +146,7 @@ fn limits_panics_and_statuses_are_verdicts() {
             .ends_with("status 0 instead of 1")
     );
     assert!(graded.detail("case/todo").ends_with("(src/main.rs:6)"));
-    let stderr = check(&graded, "case/todo")["printed"].to_string();
+    let stderr = graded.check("case/todo")["printed"].to_string();
     assert!(
         stderr.contains("'main' panicked at src/main.rs:6"),
         "{stderr}"
@@ -189,7 +179,7 @@ fn order_of_a_hash_map_is_the_same_in_every_grading() {
 
     let graded = course.grade(&[("src/main.rs", student)]);
 
-    let actual = |id| &check(&graded, id)["transcript"]["actual"];
+    let actual = |id| &graded.check(id)["transcript"]["actual"];
     assert!(actual("case/two").is_string());
     assert_eq!(actual("case/two"), actual("case/scaled"));
 }

@@ -3,8 +3,8 @@
 use std::fs;
 
 use super::Example;
-use super::adoption::{adopt, assert_has, marks, run, write, write_crate};
-use crate::support::scratch;
+use super::adoption::{adopt, assert_has, marks, write, write_crate};
+use crate::support::{run, scratch};
 
 const SOLVED: &str = "/// ```
 /// assert_eq!(lab::double(1), 3);

@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::handouts::{cargo_test, search, student};
-use super::{Example, Files, Graded, MANIFEST};
+use super::{Example, Files, MANIFEST};
 
 const ROOT: &str = "pub mod one;\npub mod two;\n";
 const ONE: &str = "mod task;\npub use task::*;
@@ -67,11 +67,6 @@ fn course() -> Example {
     example
 }
 
-fn grade(example: &Example, arguments: &str) -> Graded {
-    let outcome = example.run(&format!("grade {arguments} --format json"));
-    Graded(outcome.expect(0).json())
-}
-
 #[test]
 #[ignore = "writes a handout, and runs cargo"]
 fn a_week_counts_and_publishes_only_its_own_tests() {
@@ -85,14 +80,15 @@ fn a_week_counts_and_publishes_only_its_own_tests() {
         ],
     );
 
-    let first = grade(&example, "work --assignment w1");
+    let first = example.card("work --assignment w1");
     first.assert_verdicts("doubles=passed one::tests::unit_doubles=passed");
     assert_eq!(first.0["mark"], 100.0);
-    grade(&example, "work --assignment w2")
+    example
+        .card("work --assignment w2")
         .assert_verdicts("later_triples=not_compiled two::tests::later_unit=not_compiled");
-    assert_eq!(grade(&example, "work -e lists").0["mark"], 50.0);
+    assert_eq!(example.card("work -e lists").0["mark"], 50.0);
 
-    let released = grade(&example, "work/lists").0;
+    let released = example.card("work/lists").0;
     assert_eq!(released["mark"], 100.0);
     assert!(released["notes"].to_string().contains("the tests of w2"));
 
@@ -172,7 +168,7 @@ fn work_of_a_first_week_without_dates_gets_full_marks() {
     example.write("work/lists", &work);
 
     for folder in ["work", "work/lists"] {
-        let card = grade(&example, folder).0;
+        let card = example.card(folder).0;
         assert_eq!(card["mark"], 100.0);
         assert!(card["notes"].to_string().contains("the tests of w2"));
     }
@@ -229,13 +225,13 @@ fn loose_files_are_laid_over_the_starter_in_a_class_and_its_term() {
 
     // Without an assignment, nothing says which `task.rs` this is.
     example.write("loose", &[("task.rs", DOUBLE)]);
-    let ambiguous = grade(&example, "loose -e lists").0;
+    let ambiguous = example.card("loose -e lists").0;
     assert_eq!(ambiguous["exercises"][0]["state"], "refused");
 
     // Cached results do not outlast a change to the starter's code.
-    assert_eq!(grade(&example, "loose --assignment w1").0["mark"], 100.0);
+    assert_eq!(example.card("loose --assignment w1").0["mark"], 100.0);
     example.write("course/templates/lists", &[("src/one/mod.rs", "")]);
-    assert_eq!(grade(&example, "loose --assignment w1").0["mark"], 0.0);
+    assert_eq!(example.card("loose --assignment w1").0["mark"], 0.0);
 }
 
 #[test]

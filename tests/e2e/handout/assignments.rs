@@ -4,14 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use crate::support::{Outcome, cache, command, copy, finish, reachable};
-
-/// Runs the instructor's program in `home`.
-fn instruct(home: &Path, arguments: &str) -> Outcome {
-    let mut command = command();
-    command.args(arguments.split(' ')).current_dir(home);
-    finish(command)
-}
+use crate::support::{Outcome, cache, copy, finish, reachable, run};
 
 /// Runs the program of the handout `home/handout`.
 fn study(home: &Path, handout: &str, arguments: &str) -> Outcome {
@@ -27,9 +20,9 @@ fn a_later_handout_grades_earlier_work_or_says_that_it_cannot() {
     let home = tempfile::tempdir_in(reachable()).unwrap();
     let home = home.path();
     super::set_mode(home, 0o755);
-    instruct(home, "new course course --exercise first").expect(0);
+    run(home, "new course course --exercise first").expect(0);
     for id in ["second", "third"] {
-        instruct(home, &format!("new exercise {id} --course course")).expect(0);
+        run(home, &format!("new exercise {id} --course course")).expect(0);
     }
     let rules = home.join("course/rubrics/course.toml");
     let mut text = fs::read_to_string(&rules).unwrap();
@@ -43,8 +36,8 @@ fn a_later_handout_grades_earlier_work_or_says_that_it_cannot() {
     fs::write(rules, text).unwrap();
 
     let both = "handout both --course course --assignment week1 --assignment week2";
-    instruct(home, &format!("{both} --gradescope")).expect(2);
-    let written = instruct(home, both).expect(0).stdout;
+    run(home, &format!("{both} --gradescope")).expect(2);
+    let written = run(home, both).expect(0).stdout;
     assert!(
         written.contains("the handout of first, second to"),
         "{written}"
@@ -70,7 +63,7 @@ fn a_later_handout_grades_earlier_work_or_says_that_it_cannot() {
         .to_string();
     assert!(notes.contains("this handout lacks third"), "{notes}");
 
-    instruct(home, "--assignment week2 handout later --course course").expect(0);
+    run(home, "--assignment week2 handout later --course course").expect(0);
     for arguments in [
         "grade work/first",
         "watch work/first",

@@ -13,7 +13,7 @@ use walkdir::WalkDir;
 use super::case::Case;
 use super::host::{self, Targets};
 use super::place;
-use super::run::{Run, grade};
+use super::run::{Run, grade_within_limit};
 use crate::support::{cache, repository};
 
 /// The grader's maximum accepted peak memory, in MiB.
@@ -62,14 +62,14 @@ impl Outcome {
         fs::create_dir(&place).expect("a folder can be made");
         fs::set_permissions(&place, fs::Permissions::from_mode(0o755))
             .expect("it can be opened to all");
-        let course = setting.course(case);
+        let course = setting.course_of(case);
         let mut targets = Targets::new(&place, course);
         let submission = place::submission(case, &targets, &place);
         let shown = case.name.starts_with("texts/");
         // `texts/` cases are rendered in every format, so let them use the result cache.
         let memory: &[&str] = if shown { &[] } else { &["--no-cache"] };
         let options = [setting.options, memory].concat();
-        let run = grade(
+        let run = grade_within_limit(
             &submission,
             course,
             &place,
@@ -85,7 +85,7 @@ impl Outcome {
         outcome.check_leftovers(&place, &targets);
         outcome.read(case, "json", &run);
         for format in FORMATS.into_iter().filter(|_| shown) {
-            let run = grade(
+            let run = grade_within_limit(
                 &submission,
                 course,
                 &place,

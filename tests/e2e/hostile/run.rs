@@ -3,13 +3,13 @@
 use std::fs::{self, File};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 use std::time::{Duration, Instant};
 
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::{Pid, SysconfVar, sysconf};
 
-use crate::support::command;
+use crate::support::grade;
 
 /// The interval between polls of the processes.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -30,25 +30,21 @@ pub struct Run {
 }
 
 /// Grades a submission in `place`, with a CPU time limit for the grader and its children.
-pub fn grade(submission: &Path, course: &Path, place: &Path, options: &[&str], within: u64) -> Run {
+pub fn grade_within_limit(
+    submission: &Path,
+    course: &Path,
+    place: &Path,
+    options: &[&str],
+    within: u64,
+) -> Run {
     let temporary = place.join("tmp");
     fs::create_dir_all(&temporary).expect("a folder can be made");
     let output = |name: &str| File::create(place.join(name)).expect("a file can be made");
-    let mut grading: Command = command();
+    let mut grading = grade(submission, "--exercise ex00 --jobs 1 --audience instructor")
+        .option("--course", course)
+        .command();
     grading
-        .args([
-            "grade",
-            "--exercise",
-            "ex00",
-            "--jobs",
-            "1",
-            "--audience",
-            "instructor",
-            "--course",
-        ])
-        .arg(course)
         .args(options)
-        .arg(submission)
         .env("TMPDIR", &temporary)
         .env("HOSTILE_SECRET", super::host::SECRET)
         .stdin(Stdio::null())

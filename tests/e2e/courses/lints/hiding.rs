@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::{LINTS, SOLUTION, check, course, findings};
+use super::{LINTS, SOLUTION, course, findings};
 use crate::courses::{Example, Graded, MANIFEST};
 
 /// Has one finding for clippy.
@@ -13,7 +13,7 @@ const UNFORMATTED: &str = "pub fn  f() {}";
 
 /// Grades the solution with a module for each of `ways`, in which `CODE` stands for `code`. `root`
 /// starts its root file.
-fn grade(
+fn grade_ways(
     course: &Example,
     root: &str,
     ways: &[(&str, &str)],
@@ -81,7 +81,7 @@ fn attributes_hide_nothing_from_clippy() {
     let others = [("src/included.txt", &*hidden), ("src/moved.data", &*hidden)];
     let ways = [&ATTRIBUTES[..], &included].concat();
 
-    let graded = grade(
+    let graded = grade_ways(
         &course,
         "#![allow(clippy::all)]\n",
         &ways,
@@ -119,7 +119,7 @@ fn attributes_built_by_macros_hide_nothing_from_clippy() {
         ),
     ];
 
-    let graded = grade(&course, "", &ways, NEEDLESS, &[("src/moved.txt", NEEDLESS)]);
+    let graded = grade_ways(&course, "", &ways, NEEDLESS, &[("src/moved.txt", NEEDLESS)]);
 
     assert_eq!(
         successful(&graded, "lint/clippy", "needless_return", &ways),
@@ -164,7 +164,7 @@ fn only_the_settings_of_the_course_count() {
     // This lint needs Rust 1.42.
     let code = "pub fn f(a: u8) -> bool { match a { 1 => true, _ => false } }";
 
-    let graded = grade(&course, "", &ways, code, &own);
+    let graded = grade_ways(&course, "", &ways, code, &own);
 
     let found = findings(&graded, "lint/clippy");
     for expected in [
@@ -194,7 +194,7 @@ fn attributes_hide_nothing_from_rustfmt() {
     let others = [("src/included.txt", UNFORMATTED), ("src/table.txt", "[1]")];
     let ways = [&SKIPS[..], &further].concat();
 
-    let graded = grade(&course, "", &ways, UNFORMATTED, &others);
+    let graded = grade_ways(&course, "", &ways, UNFORMATTED, &others);
 
     assert_eq!(
         successful(&graded, "lint/format", "rustfmt", &ways),
@@ -244,7 +244,7 @@ fn other_names_hide_no_forbidden_item() {
     ];
     let all = [&ways[..], &innocent].concat();
 
-    let graded = grade(&course, "", &all, "", &others);
+    let graded = grade_ways(&course, "", &all, "", &others);
 
     assert_eq!(
         successful(&graded, "lint/own-sort", "forbid", &all),
@@ -267,7 +267,7 @@ fn a_call_that_only_unit_tests_make_leaves_the_lint_undecided() {
 
     let graded = Graded(course.run("grade student --format json").json());
 
-    assert_eq!(check(&graded, "lint/own-sort")["verdict"], "inconclusive");
+    assert_eq!(graded.check("lint/own-sort")["verdict"], "inconclusive");
 }
 
 #[test]
@@ -285,7 +285,7 @@ fn a_course_can_permit_suppressions() {
     )];
     let ways = [&ATTRIBUTES[..], &SKIPS, &plain].concat();
 
-    let graded = grade(&course, "", &ways, NEEDLESS, &[("Cargo.toml", &manifest)]);
+    let graded = grade_ways(&course, "", &ways, NEEDLESS, &[("Cargo.toml", &manifest)]);
 
     assert_eq!(
         successful(&graded, "lint/clippy", "", &ATTRIBUTES).len(),
