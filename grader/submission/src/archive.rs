@@ -20,7 +20,8 @@ const MAX_HEADER_BYTES: u64 = 1 << 20;
 /// Maximum length of the reason in [`ArchiveError::Damaged`], in characters.
 const MAX_REASON_CHARS: usize = 100;
 
-/// The extensions of archives. One that ends with another comes before it.
+/// The extensions of archives. `.tar.gz` comes before `.gz`, so that the longer extension is found
+/// first.
 const EXTENSIONS: [&str; 10] = [
     ".zip", ".tar.gz", ".tgz", ".tar", ".gz", ".rar", ".7z", ".tar.xz", ".tar.bz2", ".tar.zst",
 ];
@@ -109,7 +110,9 @@ pub fn extract(
     Ok(extractor.rejected)
 }
 
-/// Like [`extract`], for some entries of an open zip archive: each index with its new path.
+/// Extracts some entries of an open zip archive into `destination`, with the same rules and the
+/// same result as [`extract`]. `entries` has the index of each entry in the archive, and the path
+/// to give it.
 pub fn extract_entries(
     archive: &mut zip::ZipArchive<impl Read + Seek>,
     entries: impl Iterator<Item = (usize, PathBuf)>,
@@ -264,7 +267,8 @@ impl<'a> Extractor<'a> {
         File::create(path)
     }
 
-    /// Copies within the budget. `io::copy` would not tell a damaged archive from a full disk.
+    /// Writes the `content` of an entry to `file`, within the budget. `io::copy` is not used,
+    /// because its error would not tell a damaged archive from a full disk.
     fn copy(&mut self, content: &mut impl Read, mut file: File) -> Result<(), ArchiveError> {
         let mut buffer = [0; 16 << 10];
         loop {

@@ -8,10 +8,10 @@ use proc_macro2::Delimiter;
 
 use super::tokens::{AttributeStyle, Attributes, Kind, Tokens, with_lexer};
 
-/// Maximum nesting of predicates and of `cfg_attr`.
+/// The maximum nesting of predicates, and of `cfg_attr` attributes. It bounds the recursion.
 const MAX_DEPTH: usize = 32;
 
-/// The last segments of the attributes that make tests of a function.
+/// The attributes that turn a function into tests. Only the last segment of their path is compared.
 const TEST_ATTRIBUTES: [&str; 9] = [
     "test",
     "test_case",
@@ -32,12 +32,16 @@ pub fn host_triple() -> String {
     format!("{}-unknown-linux-gnu", consts::ARCH)
 }
 
-/// The configuration options of a build, written as by `rustc --print cfg`.
+/// The configuration options of a build, which decide whether a `cfg` predicate is true.
 #[derive(Debug, Clone)]
-pub struct Cfg(BTreeSet<String>);
+pub struct Cfg {
+    /// Each option that is set, as `name` or `key="value"`.
+    options: BTreeSet<String>,
+}
 
 impl Cfg {
-    /// Returns the options of a library build for this host, whose target name is `triple`.
+    /// Returns the options with which a library is built on this host, whose target name is
+    /// `triple`. The library has the given `features`, and is not built with `--test`.
     pub fn new(triple: &str, features: &[&str], debug_assertions: bool) -> Self {
         let endian = if cfg!(target_endian = "big") {
             "big"
@@ -51,7 +55,9 @@ impl Cfg {
         };
         let vendor = triple.split('-').nth(1).unwrap_or_default();
 
-        let mut cfg = Self(BTreeSet::new());
+        let mut cfg = Self {
+            options: BTreeSet::new(),
+        };
         // With this name set, the literal predicate `cfg(true)` holds.
         cfg.set_name("true");
         cfg.set_name(consts::FAMILY);
@@ -90,11 +96,11 @@ impl Cfg {
     }
 
     fn set_name(&mut self, name: &str) {
-        self.0.insert(name.to_owned());
+        self.options.insert(name.to_owned());
     }
 
     fn set_value(&mut self, key: &str, value: &str) {
-        self.0.insert(format!("{key}=\"{value}\""));
+        self.options.insert(format!("{key}=\"{value}\""));
     }
 
     /// Returns the options of the same build with `--test`.
@@ -104,7 +110,8 @@ impl Cfg {
         cfg
     }
 
-    /// Evaluates a `[target]` key of a manifest, such as `cfg(unix)`.
+    /// Returns whether the platform `key` of a table `[target.KEY]` in a manifest is a true
+    /// predicate, such as `cfg(unix)`.
     pub fn matches_target(&self, key: &str) -> bool {
         with_lexer(|| {
             let tokens = Tokens::read(key);
@@ -112,31 +119,40 @@ impl Cfg {
         })
     }
 
-    /// Evaluates the predicate of the `cfg(..)` or `cfg_attr(..)` whose name is at `name`.
+    /// Returns whether the predicate of a `cfg(..)` or a `cfg_attr(..)` is true. `name` is the
+    /// index of the word `cfg` or `cfg_attr`.
     fn is_condition_true(&self, tokens: &Tokens, name: usize) -> bool {
         // The predicate follows the name and the opening parenthesis.
         self.evaluate(tokens, name + 2, 0)
     }
 
-    /// Evaluates the predicate that starts at `at`, inside `depth` others. An operand that is
-    /// nested too deeply is false.
-    fn evaluate(&self, tokens: &Tokens, at: usize, depth: usize) -> bool {
-        let Some(name) = tokens.word(at) else {
+    /// Returns whether the predicate that starts at the token `start` is true. A predicate is
+    /// `all(..)`, `any(..)`, `not(..)`, `key = "value"` or a single name.
+    ///
+    /// `depth` is the number of predicates around this one. An operand that is nested more deeply
+    /// than [`MAX_DEPTH`] counts as false.
+    fn evaluate(&self, tokens: &Tokens, start: usize, depth: usize) -> bool {
+        let Some(name) = tokens.word(start) else {
             return false;
         };
 
-        let mut operands = tokens.list_items(at + 1);
+        let parenthesis = start + 1;
+        let mut operands = tokens.list_items(parenthesis);
         let is_true = |operand| depth < MAX_DEPTH && self.evaluate(tokens, operand, depth + 1);
         match name {
             "all" => operands.all(is_true),
             "any" => operands.any(is_true),
             "not" => operands.next().is_some_and(|operand| !is_true(operand)),
-            _ => match tokens.kind(at + 2) {
-                Some(Kind::Literal(value)) if tokens.punct(at + 1, '=') => {
-                    self.0.contains(&format!("{name}={value}"))
-                }
-                _ => self.0.contains(name),
-            },
+            _ => self.is_set(name, tokens.assigned_literal(start)),
+        }
+    }
+
+    /// Returns whether the build has the option `name`, or `name = value` if a value is given. The
+    /// value includes its quotes.
+    fn is_set(&self, name: &str, quoted_value: Option<&str>) -> bool {
+        match quoted_value {
+            Some(value) => self.options.contains(&format!("{name}={value}")),
+            None => self.options.contains(name),
         }
     }
 
@@ -157,7 +173,8 @@ impl Cfg {
                 .applied_attributes(tokens, name, depth)
                 .into_iter()
                 .any(|applied| self.is_disabling(tokens, applied, depth + 1)),
-            _ => !self.0.contains("test") && is_test_attribute(tokens, name),
+            // A test function exists only in a build with `--test`.
+            _ => !self.options.contains("test") && is_test_attribute(tokens, name),
         }
     }
 
@@ -216,11 +233,10 @@ impl Cfg {
                 continue;
             }
 
-            let is_select = tokens.word(at) == Some("cfg_select")
-                && tokens.punct(at + 1, '!')
-                && tokens.group(at + 2).is_some();
-            if is_select {
-                removed.extend(self.unselected_arms(&tokens, at + 3));
+            if tokens.word(at) == Some("cfg_select")
+                && let Some(bracket) = tokens.macro_arguments(at)
+            {
+                removed.extend(self.unselected_arms(&tokens, bracket + 1));
             }
             at += 1;
         }
@@ -262,7 +278,9 @@ impl Cfg {
         end
     }
 
-    /// Returns the arms of a `cfg_select!` other than the first one whose predicate is true.
+    /// Returns the tokens of each arm of a `cfg_select!` that the compiler drops. It keeps only the
+    /// first arm whose predicate is true. `first_arm` is the index of the first token inside the
+    /// braces.
     fn unselected_arms(&self, tokens: &Tokens, first_arm: usize) -> Vec<Range<usize>> {
         let mut arms = Vec::new();
         let mut at = first_arm;
@@ -282,7 +300,7 @@ impl Cfg {
     }
 }
 
-/// Returns whether the attribute whose name is at `at` makes tests of a function, as `test`,
+/// Returns whether the attribute whose name is at `at` turns a function into tests, as `test`,
 /// `tokio::test` and `test_case` do.
 pub(super) fn is_test_attribute(tokens: &Tokens, at: usize) -> bool {
     if tokens.word(at).is_some_and(|name| TOOLS.contains(&name)) {
@@ -312,7 +330,7 @@ fn string_value(literal: &str) -> Option<String> {
     Some(parsed.value())
 }
 
-/// Returns the index of the end of the group or file that `start` is in.
+/// Returns the index at which the group or the file around the token `start` ends.
 fn block_end(tokens: &Tokens, start: usize) -> usize {
     match tokens.siblings(start).last() {
         Some(last) => tokens.after(last),

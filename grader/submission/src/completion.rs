@@ -10,16 +10,17 @@ use moulinette_model::message::Message;
 use moulinette_model::starter::Starter;
 use moulinette_model::text::list_first;
 
-/// The entries at the top of a crate that its library and its programs are not built from.
+/// The files and folders at the top of a package that are not part of its library or its programs.
 const OUTSIDE_BUILD: [&str; 5] = ["Cargo.lock", "benches", "build.rs", "examples", "tests"];
 
-/// The most uploaded files that a note names.
+/// The maximum number of uploaded files that a note names.
 const MAX_UPLOADED: usize = 30;
-/// The most files of the starter that a note names.
+/// The maximum number of the starter's files that a note names.
 const MAX_FROM_STARTER: usize = 8;
 
 impl Sources {
-    /// Returns whether these are only some files of a crate, which the starter completes.
+    /// Returns whether the student uploaded only some files of the crate, so that the starter must
+    /// supply the others.
     pub fn is_partial(&self) -> bool {
         !self.uploaded_as.is_empty()
     }
@@ -40,47 +41,64 @@ impl Sources {
         }
     }
 
-    /// Returns the note that says which files come from where, if these sources are partial.
+    /// Returns the note that tells the student which files were uploaded and which files come from
+    /// the starter. Returns `None` if the upload is a whole crate.
     pub fn describe_completion(&self, exercise: &Exercise) -> Option<Message> {
         if !self.is_partial() {
             return None;
         }
 
-        let mut uploaded = Vec::new();
-        for (path, name) in &self.uploaded_as {
-            uploaded.push(if name == path {
-                format!("`{path}`")
-            } else {
-                format!("`{name}` -> `{path}`")
-            });
-        }
-
-        // The files beside the student's come first, because one of those may have been forgotten.
-        let mut lacking = self.lacking(&exercise.starter);
-        lacking.sort_by_key(|path| {
-            let folder = parent(path);
-            let mut uploads = self.uploaded_as.keys();
-            !uploads.any(|other| parent(other) == folder)
-        });
-        let mut from_starter = Vec::new();
-        for path in lacking {
-            if path.ends_with(".rs") || path == student_manifest::FILE || path.starts_with("src/") {
-                from_starter.push(format!("`{path}`"));
-            }
-        }
-        if from_starter.is_empty() {
-            from_starter.push("-".to_owned());
-        }
-
+        let from_starter = self.list_supplied_files(&exercise.starter);
         Some(msg!(
             "note-completed",
             exercise = exercise.id.as_str(),
-            uploaded = list_first(uploaded, MAX_UPLOADED),
+            uploaded = list_first(self.list_uploaded_files(), MAX_UPLOADED),
             starter = list_first(from_starter, MAX_FROM_STARTER)
         ))
     }
 
-    /// Returns the files of `starter` that the upload has in no form, not even an unreadable one.
+    /// Returns the quoted name of each uploaded file, followed by the file's path in the crate if
+    /// the two differ.
+    fn list_uploaded_files(&self) -> Vec<String> {
+        let mut uploaded = Vec::new();
+        for (path, name) in &self.uploaded_as {
+            if name == path {
+                uploaded.push(format!("`{path}`"));
+            } else {
+                uploaded.push(format!("`{name}` -> `{path}`"));
+            }
+        }
+        uploaded
+    }
+
+    /// Returns the quoted paths of the sources that `starter` supplies, or a dash if there are
+    /// none.
+    fn list_supplied_files(&self, starter: &Starter) -> Vec<String> {
+        // The files in the same folder as an uploaded file come first, because the student may have
+        // forgotten to upload one of them.
+        let is_beside_upload = |path: &str| {
+            let mut uploaded = self.uploaded_as.keys();
+            uploaded.any(|other| parent(other) == parent(path))
+        };
+        let mut paths = self.lacking(starter);
+        paths.sort_by_key(|path| !is_beside_upload(path));
+
+        let mut supplied = Vec::new();
+        for path in paths {
+            if path.ends_with(".rs") || path == student_manifest::FILE || path.starts_with("src/") {
+                supplied.push(format!("`{path}`"));
+            }
+        }
+        if supplied.is_empty() {
+            supplied.push("-".to_owned());
+        }
+        supplied
+    }
+
+    /// Returns the paths of the files that `starter` must supply for a partial upload.
+    ///
+    /// A file that the student uploaded is never supplied, even if the upload is unreadable or has
+    /// the module in its other form (`list/mod.rs` for `list.rs`).
     fn lacking<'s>(&self, starter: &'s Starter) -> Vec<&'s str> {
         if !self.is_partial() {
             return Vec::new();
@@ -97,7 +115,8 @@ impl Sources {
     }
 }
 
-/// Returns whether `path` is a test, an example or another file that no graded crate consists of.
+/// Returns whether the file at `path` is not part of the package's library or programs, as tests
+/// and examples are not.
 pub(crate) fn is_outside_build(path: &str) -> bool {
     OUTSIDE_BUILD.contains(&path.split('/').next().unwrap_or(path))
 }

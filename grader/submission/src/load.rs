@@ -1,6 +1,6 @@
 //! Loads a submission into memory, within limits.
 //!
-//! Problems with its contents become findings and notes, never errors.
+//! Problems with the submission's contents become findings and notes, never errors.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -35,13 +35,14 @@ pub struct Submission {
     pub folders: BTreeMap<ExerciseId, String>,
     /// Whether the upload contains no exercise at all, selected or not. `notes` gives the reason.
     pub is_empty: bool,
-    /// Whether the upload is a folder named after its only exercise, so that no others are expected.
+    /// Whether the upload is a folder named after its only exercise, so that no others are
+    /// expected.
     pub is_single_exercise: bool,
     /// Messages about folders that were chosen and archives that could not be extracted.
     pub notes: Vec<Message>,
-    /// Folders that contain no exercise.
+    /// The folders of the upload that contain no exercise.
     pub ignored: Vec<String>,
-    /// Known exercises that were found but not read.
+    /// The exercises that were found but not read, because they are only known by name.
     #[serde(skip)]
     pub others: BTreeSet<ExerciseId>,
     /// The files that are not graded. Only [`read_versions`] reads them.
@@ -50,7 +51,7 @@ pub struct Submission {
 }
 
 impl Submission {
-    /// Adds a note if the upload has exercises that are `unpublished`, which a handout cannot
+    /// Adds a note if the upload has any of the `unpublished` exercises, which a handout cannot
     /// grade.
     pub fn note_unpublished(&mut self, unpublished: &[ExerciseId]) {
         let uploaded: Vec<&str> = unpublished
@@ -90,29 +91,33 @@ pub fn read(
     let layout = locate::locate(path, &sought, known, wanted)?;
     let mut submission = read_layout(&layout, course, limits)?;
 
-    // Loose files name no exercise. If there is only one, they may be files of its starter.
-    let all: Vec<ExerciseId> = course.keys().cloned().collect();
-    let names_nothing = submission.is_empty && submission.others.is_empty();
-    if names_nothing && wanted.is_empty() && all.len() == 1 {
-        let layout = locate::locate(path, &sought, known, &all)?;
-        let assumed = read_layout(&layout, course, limits)?;
-        if assumed.exercises.values().any(partial::is_recognised) {
-            return Ok(assumed);
-        }
+    let names_no_exercise = submission.is_empty && submission.others.is_empty();
+    if !names_no_exercise || !wanted.is_empty() || course.len() != 1 {
+        return Ok(submission);
+    }
 
-        // A folder that is named after the exercise would not help these files.
-        let mut outcomes = assumed.exercises.values();
-        if let Some(reason) = outcomes.find_map(partial::unknown_files_reason) {
-            let notes = &mut submission.notes;
-            notes.retain(|note| note.id.as_deref() != Some("note-no-exercise"));
-            notes.push(reason.clone());
-        }
+    // The course has only one exercise, so loose files may be files of that exercise's starter.
+    // Read the upload again as if the caller had asked for that exercise.
+    let only_exercise: Vec<ExerciseId> = course.keys().cloned().collect();
+    let layout = locate::locate(path, &sought, known, &only_exercise)?;
+    let assumed = read_layout(&layout, course, limits)?;
+    if assumed.exercises.values().any(partial::is_recognised) {
+        return Ok(assumed);
+    }
+
+    // The starter has none of the files. The usual advice, to name a folder after the exercise,
+    // would not help, so the note about the files replaces it.
+    let mut outcomes = assumed.exercises.values();
+    if let Some(reason) = outcomes.find_map(partial::unknown_files_reason) {
+        let notes = &mut submission.notes;
+        notes.retain(|note| note.id.as_deref() != Some("note-no-exercise"));
+        notes.push(reason.clone());
     }
     Ok(submission)
 }
 
-/// Reads the best folder of each exercise, or else its loose files. An exercise with several equally
-/// good crates is malformed.
+/// Reads the files of each exercise in `layout`: the crate in its best folder, or its loose files
+/// if it has no crate. An exercise with several equally good crates is malformed.
 fn read_layout(
     layout: &Layout,
     course: &BTreeMap<ExerciseId, Exercise>,
@@ -133,12 +138,15 @@ fn read_layout(
             tied => LoadOutcome::Malformed(vec![report_tie(id, tied)]),
         };
 
+        // If the files are not a whole crate, the starter can complete them.
         let upload = partial::Upload {
             name: &layout.name,
             folders: &layout.folders_with_files(id),
         };
         if let Some(partial) = partial::read(&upload, &outcome, &course[id], limits)? {
             outcome = partial;
+
+            // The files come from several folders, so no single folder was chosen.
             if upload.folders.len() > 1 {
                 remove_folder_notes(&mut notes, id);
             }
@@ -160,7 +168,7 @@ fn read_layout(
     })
 }
 
-/// Removes the notes on the folder that [`locate`] chose for an exercise.
+/// Removes from `notes` each note that says which folder [`locate`] chose for the exercise `id`.
 fn remove_folder_notes(notes: &mut Vec<Message>, id: &ExerciseId) {
     notes.retain(|note| match note.args.get("exercise") {
         Some(exercise) => exercise.text != id.as_str(),
@@ -168,7 +176,8 @@ fn remove_folder_notes(notes: &mut Vec<Message>, id: &ExerciseId) {
     });
 }
 
-/// Returns the finding that any of `folders` could hold the exercise.
+/// Returns the finding that the exercise `id` is not graded, because each of the `folders` could
+/// hold it.
 fn report_tie(id: &ExerciseId, folders: &[Folder]) -> Finding {
     let message = msg!(
         "files-ambiguous",

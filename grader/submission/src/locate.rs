@@ -1,8 +1,15 @@
 //! Finds the folder of each exercise in an upload, looking through wrapper folders and archives.
 //!
-//! When several folders match one exercise, these rules apply in order: a folder with Rust code
-//! wins, then one that is not named like a backup, one outside an archive, the shallowest, and the
-//! one with the most exact name. A remaining tie is reported, never guessed.
+//! When several folders match one exercise, the first of these rules that tells them apart decides:
+//!
+//! 1. The folder has Rust code.
+//! 2. The folder is not named like a backup.
+//! 3. The folder has a `src/` with Rust files, and not only loose files.
+//! 4. The folder is outside all archives.
+//! 5. The folder is nearer to the top of the upload.
+//! 6. The folder's name is closer to the exercise's ID.
+//!
+//! A remaining tie is reported, never guessed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -42,8 +49,8 @@ pub(crate) fn sought(course: &BTreeMap<ExerciseId, Exercise>) -> Sought {
         .collect()
 }
 
-/// Finds the exercises of `course` in `upload`, or only the `wanted` ones if any are given.
-/// The folders of `known` exercises are never mistaken for those of others.
+/// Finds the exercises of `course` in `upload`, or only the `wanted` exercises if any are given.
+/// The `known` exercises are not graded, but their folders are never mistaken for another exercise.
 pub fn locate(
     upload: &Path,
     course: &Sought,
@@ -53,7 +60,8 @@ pub fn locate(
     find(upload, course, known, wanted, OpenArchives::IfNeeded)
 }
 
-/// Like [`locate`] with all of `course` wanted, but opens every archive to find every copy.
+/// Finds all exercises of `course` like [`locate`], but opens every archive, so that it finds every
+/// copy of an exercise.
 pub(crate) fn locate_copies(
     upload: &Path,
     course: &Sought,
@@ -107,6 +115,7 @@ fn find(
     let root = Folder::root(path, upload_exercise.clone());
     let mut search = explore(root, &recognised, &graded, open_archives)?;
     apply_folder_settings(&mut search.folders, course);
+    // In a checkout of a whole course, other crates may resemble an exercise by name.
     checkout::release_other_packages(&mut search.folders, course);
     // If only one exercise is wanted, code that no folder name identifies is taken to be that one.
     if let [only_wanted] = wanted {
@@ -239,7 +248,8 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
     }
 }
 
-/// Assigns code to the only requested exercise, unless a subfolder with code names an exercise.
+/// Labels every folder that has code with `id`, the only exercise that was asked for. Does nothing
+/// if some code is in a subfolder that is labelled with an exercise already.
 fn assume_exercise(folders: &mut [Folder], id: &ExerciseId) {
     let has_named_code = folders
         .iter()
@@ -255,7 +265,8 @@ fn assume_exercise(folders: &mut [Folder], id: &ExerciseId) {
     }
 }
 
-/// Returns the exercises of `candidates` that are not part of `course`.
+/// Returns the exercises that the `candidates` are labelled with, and that are not part of
+/// `course`.
 fn exercises_outside(course: &Sought, candidates: &[&Folder]) -> BTreeSet<ExerciseId> {
     let mut outside = BTreeSet::new();
     for folder in candidates {
@@ -268,13 +279,14 @@ fn exercises_outside(course: &Sought, candidates: &[&Folder]) -> BTreeSet<Exerci
     outside
 }
 
-/// Removes the candidates that have no code and contain another one, such as `ex00-ex01/`.
+/// Removes the candidates that have no code and contain another candidate, such as `ex00-ex01/`.
 fn remove_wrappers(candidates: &mut Vec<&Folder>) {
     let wrappers = ancestors(candidates);
     candidates.retain(|folder| folder.has_code() || !wrappers.contains(Path::new(&folder.name)));
 }
 
-/// Returns the folders for [`Layout::unassigned`].
+/// Returns the `folders` that belong to no exercise. A label that comes only from the upload's own
+/// name does not count.
 fn unassigned(folders: &[Folder]) -> Vec<Folder> {
     folders
         .iter()
@@ -283,7 +295,7 @@ fn unassigned(folders: &[Folder]) -> Vec<Folder> {
         .collect()
 }
 
-/// Returns the names of all folders above the given ones.
+/// Returns the paths in the upload of all folders that contain one of the `folders`.
 fn ancestors<'a>(folders: &[&'a Folder]) -> BTreeSet<&'a Path> {
     folders
         .iter()

@@ -20,40 +20,43 @@ use syntax::ItemSyntax;
 
 /// Maximum length of a module's path or folder, in bytes. Deeper modules are not read.
 const MAX_PATH_BYTES: usize = 1000;
-/// Names that make a private module a test item, unless the library uses it.
+/// A private module with one of these names counts as test code, unless library code uses the
+/// module.
 const TEST_NAMES: [&str; 2] = ["test", "tests"];
 
-/// One module. Ranges and offsets are bytes of `file`.
+/// One module of a crate. All ranges are bytes of the module's `file`.
 #[derive(Debug)]
 pub struct Module {
     /// The path from the crate root, such as `list::iter`. Empty for the root.
     pub path: String,
-    /// The file that holds its items.
+    /// The file that holds the module's items.
     pub file: String,
-    /// The text after its inner attributes, up to its closing brace or the end of the file.
+    /// The text of the module after its inner attributes, up to its closing brace or the end of the
+    /// file.
     pub body: Range<usize>,
-    /// Whether it is a test item, or inside one.
+    /// Whether the module exists only for tests, or is inside such a module.
     pub is_test: bool,
-    /// The items that a build with `--test` has.
+    /// The items that the module has in a build with `--test`.
     pub items: Vec<Item>,
 }
 
 /// One item of a module.
 #[derive(Debug)]
 pub struct Item {
-    /// Its text, with attributes.
+    /// The text of the item, including its attributes.
     pub bytes: Range<usize>,
-    /// Its first word after any qualifiers: `fn`, `mod`, `crate`, or the start of a macro's path.
+    /// The item's first word after any qualifiers: `fn`, `mod`, `crate`, or the start of a macro's
+    /// path.
     pub keyword: String,
-    /// The name that it defines. Empty for `use` and `impl`, and `*` for a macro call.
+    /// The name that the item defines. It is empty for `use` and `impl`, and `*` for a macro call.
     pub name: String,
-    /// Whether it exists only for tests.
+    /// Whether the item exists only for tests.
     pub is_test: bool,
-    /// Whether it is a function with a test attribute.
+    /// Whether the item is a function with a test attribute.
     pub is_test_function: bool,
-    /// Whether it defines macros for the items after it.
+    /// Whether the item defines macros for the items after it.
     pub defines_macros: bool,
-    /// The file of a `mod name;`.
+    /// For a `mod name;`, the file that holds the module.
     pub file: Option<String>,
     /// For a `mod name;` whose file does not exist, the paths at which the compiler looks for it.
     pub missing_files: Vec<String>,
@@ -99,7 +102,8 @@ pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Mod
     })
 }
 
-/// Like [`read`], but only attributes make a test item, and never the name of a module.
+/// Returns the modules of a crate like [`read`], but decides only by attributes whether an item is
+/// test code. The name of a module does not matter.
 pub fn read_by_attributes(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Module> {
     with_lexer(|| Reader::new(files, cfg, BTreeSet::new()).read_tree(entry))
 }
@@ -114,7 +118,8 @@ pub fn is_configured_out(text: &str, cfg: &Cfg) -> bool {
     })
 }
 
-/// Returns the folder of a relative path, with its final `/`, or an empty string.
+/// Returns the folder of a file with its final `/`, such as `src/` for `src/lib.rs`. The result is
+/// empty for a file in the top folder.
 pub fn parent(path: &str) -> &str {
     path.rfind('/').map_or("", |slash| &path[..=slash])
 }
@@ -123,14 +128,15 @@ pub fn parent(path: &str) -> &str {
 struct Reader<'a> {
     files: &'a BTreeMap<String, String>,
     cfg: &'a Cfg,
-    /// `cfg` with `--test`.
+    /// The options of `cfg`, with `test` added.
     test_cfg: Cfg,
     /// The names that make a private module a test item.
     test_names: BTreeSet<&'static str>,
-    /// Those of them that begin or continue a path outside test items.
+    /// The `test_names` that library code uses in a path, as in `test::helper()`.
     used_names: BTreeSet<&'static str>,
     /// The files that were opened.
     seen: BTreeSet<String>,
+    /// The modules that were found, and whose items are still to be read.
     pending: Vec<Pending>,
 }
 
@@ -151,7 +157,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads the crate root `entry`, and every module that it leads to.
+    /// Reads the crate root `entry`, and its submodules at any depth.
     fn read_tree(&mut self, entry: &str) -> Vec<Module> {
         let root_file = ModuleFile {
             path: entry.to_owned(),
@@ -247,12 +253,13 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Describes an item of `module`. If it is a submodule, also queues that to be read.
+    /// Describes an item of `module`. If the item declares a submodule, also queues the submodule
+    /// to be read.
     fn read_item(&mut self, module: &Pending, syntax: &ItemSyntax<'_>) -> Item {
         let tokens = &*module.tokens;
         let attributes = &syntax.attributes;
         let mut item = Item {
-            bytes: tokens.bytes(syntax.start).start..tokens.bytes(syntax.end - 1).end,
+            bytes: tokens.bytes_of(&(syntax.start..syntax.end)),
             keyword: syntax.keyword().to_owned(),
             name: syntax.name().to_owned(),
             // The caller passes only items that exist with `--test`. If an ordinary build disables

@@ -1,11 +1,12 @@
-//! The parts of a file that lints refer to, read from its tokens. Macros are not expanded, and
-//! tests and other code that is configured out are left out.
+//! Finds the functions, statements, loops and other parts of a file that lints refer to.
+//!
+//! The parts are read from tokens, so macros are not expanded. Tests, and other code that a `cfg`
+//! disables, are left out.
 
 use std::ops::Range;
 
-use proc_macro2::Delimiter;
-
 use super::cfg::Cfg;
+use super::sources::file_name;
 use super::tokens::{Kind, Tokens, with_lexer};
 
 mod definitions;
@@ -16,42 +17,43 @@ pub use definitions::Definition;
 pub use fragments::{Fragment, FragmentKind};
 pub use items::{Invocation, TypeDeclaration};
 
-/// The outline of one file. All lists are in source order, and ranges are bytes of the file.
+/// The parts of one file that lints refer to. All lists are in source order, and all ranges are
+/// bytes of the file.
 #[derive(Debug, Default)]
 pub struct Outline {
-    /// The items that code can refer to by name. None is inside another.
+    /// The functions, macros, constants and aliases. A definition inside another is not listed.
     pub definitions: Vec<Definition>,
-    /// The names of the traits that it declares.
+    /// The names of the traits that the file declares.
     pub traits: Vec<String>,
-    /// The types that it declares outside definitions.
+    /// The structs, enums and unions that are declared outside all definitions.
     pub types: Vec<TypeDeclaration>,
-    /// Its macro calls outside definitions. None is inside another.
+    /// The macro calls outside all definitions. A call inside another is not listed.
     pub invocations: Vec<Invocation>,
-    /// All of its code, in small pieces.
+    /// All code of the file, split into pieces that can be compared with the starter's.
     pub fragments: Vec<Fragment>,
-    /// The keyword of each loop.
+    /// The keyword `for`, `while` or `loop` of each loop.
     pub loops: Vec<Range<usize>>,
-    /// The conditions that can give a function another body in other builds.
+    /// The conditions that can add code to a build that clippy does not check by default.
     pub switches: Vec<Switch>,
     /// Each `include!` and `#[path]`, which can turn any file into code.
     pub inclusions: Vec<Inclusion>,
 }
 
-/// A `cfg` or a `cfg_select!` that can add code to some builds.
+/// A `cfg` attribute or a `cfg_select!` that can add code to a build other than the ordinary one.
 #[derive(Debug)]
 pub struct Switch {
-    /// Those builds.
+    /// The build that can have the added code.
     pub build: OtherBuild,
-    /// Its text in the file.
+    /// The text of the attribute or of the macro call.
     pub bytes: Range<usize>,
 }
 
-/// A build with other options for `cfg` than those of `cargo clippy`.
+/// A build of a submission whose `cfg` options differ from the options of `cargo clippy`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OtherBuild {
-    /// Has `test`.
+    /// The build of the unit tests, in which `test` is set.
     UnitTests,
-    /// Lacks `debug_assertions`.
+    /// The build that measures budgets, in which `debug_assertions` is not set.
     Budgets,
 }
 
@@ -65,7 +67,8 @@ pub enum Inclusion {
 }
 
 impl Outline {
-    /// Reads the code that a build with `cfg` has. Text that is not made of tokens has no parts.
+    /// Reads the outline of the code that `text` has in a build with `cfg`. A text that cannot be
+    /// split into tokens has an empty outline.
     pub fn read(text: &str, cfg: &Cfg) -> Self {
         with_lexer(|| {
             let all_tokens = Tokens::read(text);
@@ -93,33 +96,19 @@ impl Outline {
         })
     }
 
-    /// Finds the switches in `tokens`, which still have the code that is configured out.
+    /// Finds the switches in `tokens`, which still include the code that a `cfg` disables.
     fn find_switches(&self, tokens: &Tokens) -> Vec<Switch> {
         let mut switches = Vec::new();
         let mut at = 0;
         while at < tokens.len() {
-            let is_select = tokens.word(at) == Some("cfg_select") && tokens.punct(at + 1, '!');
-            let end = match tokens.attribute(at) {
-                Some((_, end)) => end,
-                None if is_select && tokens.group(at + 2).is_some() => tokens.after(at + 2),
-                None => {
-                    at += 1;
-                    continue;
-                }
+            let Some(end) = end_of_attribute_or_select(tokens, at) else {
+                at += 1;
+                continue;
             };
 
-            let has_word = |word| (at..end).any(|at| tokens.word(at) == Some(word));
-            let bytes = tokens.bytes(at).start..tokens.bytes(end - 1).end;
-            let has_alternative = is_select || (has_word("cfg") && has_word("not"));
-            let is_in_definition = has_word("cfg") && self.definition_at(&bytes).is_some();
-
-            if has_word("test") && (has_alternative || is_in_definition) {
-                let build = OtherBuild::UnitTests;
-                let bytes = bytes.clone();
-                switches.push(Switch { build, bytes });
-            }
-            if has_word("debug_assertions") && has_alternative {
-                let build = OtherBuild::Budgets;
+            let code = at..end;
+            for build in self.builds_with_added_code(tokens, &code) {
+                let bytes = tokens.bytes_of(&code);
                 switches.push(Switch { build, bytes });
             }
             at = end;
@@ -127,33 +116,70 @@ impl Outline {
         switches
     }
 
-    /// Returns the definition that contains the last byte of `bytes`, if one does.
+    /// Returns the builds to which the attribute or the `cfg_select!` in the tokens `code` can add
+    /// code. Only its words are considered, so the result may have too many builds.
+    fn builds_with_added_code(&self, tokens: &Tokens, code: &Range<usize>) -> Vec<OtherBuild> {
+        let has_word = |word| code.clone().any(|at| tokens.word(at) == Some(word));
+        let is_select = tokens.word(code.start) == Some("cfg_select");
+
+        // With `not`, or with several arms, one build can get code in place of another build's.
+        let has_alternative = is_select || (has_word("cfg") && has_word("not"));
+        // A plain `#[cfg(test)]` marks a test, unless it is inside a function or another
+        // definition.
+        let is_in_definition =
+            has_word("cfg") && self.definition_at(&tokens.bytes_of(code)).is_some();
+
+        let mut builds = Vec::new();
+        if has_word("test") && (has_alternative || is_in_definition) {
+            builds.push(OtherBuild::UnitTests);
+        }
+        if has_word("debug_assertions") && has_alternative {
+            builds.push(OtherBuild::Budgets);
+        }
+        builds
+    }
+
+    /// Returns the definition that contains the last byte of `bytes`, if there is one.
     pub fn definition_at(&self, bytes: &Range<usize>) -> Option<&Definition> {
         definitions::find(&self.definitions, bytes.end.saturating_sub(1))
     }
 
-    /// Returns the invocation that contains the last byte of `bytes`, if one does.
+    /// Returns the macro call that contains the last byte of `bytes`, if there is one.
     pub fn invocation_at(&self, bytes: &Range<usize>) -> Option<&Invocation> {
-        let invocations = &self.invocations;
-        let index = invocations.partition_point(|it| it.bytes.end < bytes.end);
-        invocations
-            .get(index)
-            .filter(|it| it.bytes.start < bytes.end)
+        let calls = &self.invocations;
+        let ended_earlier = calls.partition_point(|call| call.bytes.end < bytes.end);
+
+        let candidate = calls.get(ended_earlier)?;
+        (candidate.bytes.start < bytes.end).then_some(candidate)
     }
 }
 
 impl Inclusion {
-    /// Returns whether it may read the file at `path`.
+    /// Returns whether the inclusion may make the compiler read the file at `path` as code.
     pub fn may_read(&self, path: &str) -> bool {
         match self {
             // The included file may declare further modules.
             Self::Named(_) if path.ends_with(".rs") => true,
-            Self::Named(name) => path.rsplit('/').next() == Some(name.as_str()),
+            Self::Named(name) => file_name(path) == name,
             Self::Computed => true,
         }
     }
 }
 
+/// If an attribute or a call of `cfg_select!` starts at `at`, returns the index after it.
+fn end_of_attribute_or_select(tokens: &Tokens, at: usize) -> Option<usize> {
+    if let Some((_name, end)) = tokens.attribute(at) {
+        return Some(end);
+    }
+    if tokens.word(at) != Some("cfg_select") {
+        return None;
+    }
+
+    let bracket = tokens.macro_arguments(at)?;
+    Some(tokens.after(bracket))
+}
+
+/// Returns whether the token at `at` is the keyword of a loop.
 fn is_loop(tokens: &Tokens, at: usize) -> bool {
     match tokens.keyword(at) {
         Some("loop" | "while") => true,
@@ -162,7 +188,8 @@ fn is_loop(tokens: &Tokens, at: usize) -> bool {
     }
 }
 
-/// Tells the `for` of a loop from that of `impl Trait for Type` and of `for<'a>`.
+/// Returns whether the keyword `for` at `at` starts a loop. The keyword also occurs in `impl Trait
+/// for Type` and in `for<'a>`, but only in a loop does an `in` follow.
 fn is_for_loop(tokens: &Tokens, at: usize) -> bool {
     for next in tokens.siblings(at + 1) {
         if tokens.keyword(next) == Some("in") {
@@ -170,7 +197,7 @@ fn is_for_loop(tokens: &Tokens, at: usize) -> bool {
         }
 
         // Braces are the body of an `impl`, unless they are part of a pattern.
-        let is_braces = matches!(tokens.group(next), Some((Delimiter::Brace, _)));
+        let is_braces = tokens.is_brace(next);
         let after = tokens.after(next);
         let continues_pattern = tokens.keyword(after) == Some("in") || tokens.punct(after, '|');
         let is_end = tokens.punct(next, ';') || tokens.keyword(next) == Some("for");
@@ -181,33 +208,40 @@ fn is_for_loop(tokens: &Tokens, at: usize) -> bool {
     false
 }
 
-/// Returns the inclusion that starts at `at`, if one does.
+/// Returns the `include!` or the `#[path]` that starts at `at`, if there is one.
+///
+/// Macros are not expanded, so code from which a macro could build either one counts too.
 fn read_inclusion(tokens: &Tokens, at: usize) -> Option<Inclusion> {
-    // A macro can make `#[path]` of any attribute that it builds.
-    if let Some((name, _)) = tokens.attribute(at) {
-        return tokens.word(name).is_none().then_some(Inclusion::Computed);
+    // An attribute whose name is a macro's parameter, as in `#[$attribute]`, could be a `#[path]`.
+    if let Some((name, _end)) = tokens.attribute(at) {
+        let has_fixed_name = tokens.word(name).is_some();
+        return (!has_fixed_name).then_some(Inclusion::Computed);
     }
 
-    let is_variable = || at > 0 && matches!(tokens.keyword(at - 1), Some("let" | "mut"));
-    let argument = match tokens.word(at)? {
-        "include" if tokens.punct(at + 1, '!') => at + 3,
-        // It may be renamed, or passed to a macro.
-        "include" => return Some(Inclusion::Computed),
-        "path" if tokens.punct(at + 1, '=') && !is_variable() => {
-            let has_value = matches!(tokens.kind(at + 2), Some(Kind::Literal(_) | Kind::Var));
-            has_value.then_some(at + 2)?
+    match tokens.word(at)? {
+        // The path follows the `!` and the opening bracket.
+        "include" if tokens.punct(at + 1, '!') => Some(included_file(tokens, at + 3)),
+        // Without a `!`, the macro may be imported under another name, or passed to a macro.
+        "include" => Some(Inclusion::Computed),
+        "path" if tokens.punct(at + 1, '=') => {
+            let is_variable = at > 0 && matches!(tokens.keyword(at - 1), Some("let" | "mut"));
+            let value = at + 2;
+            let may_be_path = matches!(tokens.kind(value), Some(Kind::Literal(_) | Kind::Var));
+            (may_be_path && !is_variable).then(|| included_file(tokens, value))
         }
-        _ => return None,
-    };
-
-    if let Some(Kind::Literal(literal)) = tokens.kind(argument)
-        && literal.starts_with('"')
-        && !literal.contains('\\')
-        && let Some(name) = literal.trim_matches('"').rsplit('/').next()
-    {
-        return Some(Inclusion::Named(name.to_owned()));
+        _ => None,
     }
-    Some(Inclusion::Computed)
+}
+
+/// Returns the file that the token at `path` names. Only a string literal without escapes counts as
+/// a known name.
+fn included_file(tokens: &Tokens, path: usize) -> Inclusion {
+    match tokens.kind(path) {
+        Some(Kind::Literal(literal)) if literal.starts_with('"') && !literal.contains('\\') => {
+            Inclusion::Named(file_name(literal.trim_matches('"')).to_owned())
+        }
+        _ => Inclusion::Computed,
+    }
 }
 
 #[cfg(test)]

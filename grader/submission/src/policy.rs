@@ -88,11 +88,11 @@ impl Admitted {
     }
 }
 
-/// Completes partial `sources` from the starter, reads their manifest, and checks that they form an
-/// ordinary library.
+/// Completes partial `sources` from the starter, reads their manifest, and finds the crates to
+/// build.
 ///
-/// Only a procedural macro crate is refused. A crate root at another path than the exercise expects
-/// just adds a finding.
+/// Only a procedural macro crate is refused. If the crate root is at another path than the exercise
+/// expects, the sources are admitted with a finding.
 pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
     sources.complete(&exercise.starter);
 

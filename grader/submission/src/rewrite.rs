@@ -62,8 +62,8 @@ fn find_edits(tokens: &Tokens) -> Vec<Edit> {
     edits
 }
 
-/// Applies sorted `edits`, and keeps the line breaks of what they replace. An edit that starts
-/// inside an earlier one is skipped.
+/// Returns `text` with the sorted `edits` applied. The line breaks in a replaced text are kept. An
+/// edit that starts inside an earlier edit is skipped.
 fn apply_edits(text: &str, edits: Vec<Edit>) -> String {
     let mut edited = String::new();
     let mut copied = 0;

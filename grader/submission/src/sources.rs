@@ -15,15 +15,18 @@ pub struct Sources {
     pub files: BTreeMap<String, String>,
     /// Other files, unchanged, for `include_str!` and similar macros.
     pub assets: BTreeMap<String, Vec<u8>>,
-    /// Files that could not be loaded, with the reason. Reported only if the build needs them.
+    /// The reason for each file that could not be loaded. It is reported only if the build needs
+    /// the file.
     pub skipped: BTreeMap<String, Message>,
     /// The text of Cargo.toml.
     pub manifest: Option<String>,
-    /// The text of the workspace's Cargo.toml, if the manifest inherits from it or it sets profiles.
+    /// The text of the workspace's Cargo.toml, if the package inherits from the workspace or gets
+    /// its profiles from there.
     pub workspace: Option<String>,
     /// Notes for the student. They cost no points.
     pub findings: Vec<Finding>,
-    /// For an upload of only some files, the name that each has in it. Empty for a whole crate.
+    /// For an upload of only some files, maps the path of each file in the crate to its name in the
+    /// upload. Empty for a whole crate.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub uploaded_as: BTreeMap<String, String>,
 }
@@ -58,7 +61,7 @@ impl Sources {
             hash_file(&mut hasher, "", finding.message.text.as_bytes());
         }
 
-        // The starter's files take the place of all others.
+        // In a partial upload, the starter supplies every file that is not listed here.
         for path in self.uploaded_as.keys() {
             hash_file(&mut hasher, "/uploaded", path.as_bytes());
         }

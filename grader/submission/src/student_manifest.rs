@@ -1,7 +1,7 @@
 //! Reads the submission's Cargo.toml and derives the compiler settings that cargo would use.
 //!
-//! A manifest with a syntax error or an invalid value fails the build, as it does under cargo. One
-//! that is missing is replaced by the course's settings.
+//! A manifest with a syntax error or an invalid value fails the build, as it does under cargo. If
+//! the manifest is missing, the build uses the course's settings.
 
 use std::ops::Range;
 
@@ -69,24 +69,28 @@ impl StudentManifest {
         self.parsed.as_ref()?.package.as_ref()
     }
 
-    /// Returns the entries of `[lints.clippy]`, each with whether it is allowed. A later entry
-    /// overrides an earlier one.
+    /// Returns the name of each lint or group in `[lints.clippy]`, with whether its level is
+    /// `allow`. The list is sorted by priority, so a later entry overrides an earlier entry.
     pub fn clippy_lints(&self) -> Vec<(&str, bool)> {
-        let parsed = self.parsed.as_ref();
-        let groups = parsed.and_then(|manifest| manifest.lints.get().ok());
-        let Some(lints) = groups.and_then(|groups| groups.get("clippy")) else {
+        let Some(parsed) = &self.parsed else {
+            return Vec::new();
+        };
+        // `get` fails if the lints are inherited from a workspace that was not uploaded.
+        let Ok(lints_by_tool) = parsed.lints.get() else {
             return Vec::new();
         };
 
-        let mut entries = Vec::from_iter(lints);
-        entries.sort_by_key(|(_, lint)| lint.priority);
+        let mut lints = Vec::from_iter(lints_by_tool.get("clippy").into_iter().flatten());
+        lints.sort_by_key(|(_, lint)| lint.priority);
+
+        let mut entries = Vec::new();
+        for (name, lint) in lints {
+            entries.push((name.as_str(), lint.level == LintLevel::Allow));
+        }
         entries
-            .into_iter()
-            .map(|(name, lint)| (name.as_str(), lint.level == LintLevel::Allow))
-            .collect()
     }
 
-    /// Returns whether there is a valid manifest.
+    /// Returns whether the manifest is valid and has a `[package]`.
     pub fn has_package(&self) -> bool {
         self.package().is_some()
     }
@@ -106,7 +110,7 @@ impl StudentManifest {
         features::is_crate_name(name).then(|| name.replace('-', "_"))
     }
 
-    /// Returns the `path` of `[lib]`.
+    /// Returns the `path` in `[lib]`, if it is inside the package and safe to pass to the compiler.
     pub(crate) fn library_path(&self) -> Option<String> {
         root_file(self.library()?)
     }
@@ -143,8 +147,12 @@ impl StudentManifest {
         own.or(self.package_edition()).unwrap_or(Edition::E2024)
     }
 
-    /// Returns the edition of the library, or else of the program whose root file is `program`.
-    /// That is 2015 if `[package]` names none, as in cargo.
+    /// Returns the edition of the program whose root file is `program`, or of the library if
+    /// `program` is `None`.
+    ///
+    /// As in cargo, a target without an edition has the package's, and a package without one has
+    /// 2015. Returns `None` if there is no valid manifest, or if the edition is inherited from a
+    /// missing workspace.
     pub fn edition_of(&self, program: Option<&str>) -> Option<Edition> {
         let table = match program {
             None => self.library(),
@@ -178,12 +186,14 @@ impl StudentManifest {
             .is_some_and(|build| build.is_some())
     }
 
-    /// Returns a setting of the profile that `cargo test` uses, if the manifest changes it.
+    /// Returns one setting of the profile with which `cargo test` builds this package, or `None` if
+    /// the manifest leaves the setting at its default. `get` selects the setting from a profile.
     pub fn test_setting(&self, get: impl Fn(&Profile) -> Option<bool>) -> Option<bool> {
         let all = &self.parsed.as_ref()?.profile;
         // `test` inherits from `dev`.
         let profiles: Vec<&Profile> = all.test.iter().chain(&all.dev).collect();
 
+        // An override for this package wins over the general settings of both profiles.
         for profile in &profiles {
             if let Some(overrides) = self.package_overrides(profile)
                 && let Some(value) = get(&overrides)
@@ -200,7 +210,8 @@ impl StudentManifest {
         table.clone().try_into().ok()
     }
 
-    /// Returns the 1-based line of a nested key, or 0 if the manifest does not have it.
+    /// Returns the 1-based line of the value that `keys` lead to, such as `["package", "edition"]`.
+    /// Returns 0 if the manifest has no such value.
     pub fn line(&self, keys: &[&str]) -> u32 {
         line_of(&self.text, find_span(&self.text, keys))
     }

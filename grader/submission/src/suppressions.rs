@@ -1,8 +1,11 @@
-//! Disables the attributes that hide code from clippy and rustfmt, in the copy that they see.
+//! Disables the attributes that hide code from clippy and rustfmt, in the copy that the tools see.
 //!
-//! Each edit replaces a word by one of the same length, so all positions hold for the original.
-//! `--force-warn` alone would not do: it also overrides the attributes with which macros such as
-//! `tokio::main` excuse their own code, and clippy would still skip `#[cfg(not(clippy))]`.
+//! Each edit replaces a word with a text of the same length, so every position that a tool reports
+//! also holds for the student's original file.
+//!
+//! The flag `--force-warn` alone would not be enough. It also overrides the attributes with which
+//! macros such as `tokio::main` excuse their own code, and clippy would still skip the code under
+//! `#[cfg(not(clippy))]`.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -10,33 +13,41 @@ use std::ops::Range;
 use super::sources::words;
 use super::tokens::{Tokens, with_lexer};
 
-/// Takes the place of `rustfmt` in attributes.
+/// The word that replaces `rustfmt` in an attribute, so that rustfmt does not recognise the
+/// attribute.
 pub const DISABLED_RUSTFMT: &str = "rustfmx";
 
-/// Takes the place of `clippy`. The compiler ignores its attributes, and its `cfg` is not set.
+/// The word that replaces `clippy`. The compiler ignores attributes such as `miri::anything`, and
+/// `cfg(miri)` is false.
 const OTHER_TOOL: &str = "miri";
 
-/// Decides whether the attribute at these bytes stays in force.
+/// A function that is given the bytes of an attribute, and returns whether the attribute may stay
+/// in force.
 pub type Permission<'a> = &'a (dyn Fn(&Range<usize>) -> bool + Sync);
 
-/// A file for clippy.
+/// The copy of a file that clippy sees.
 #[derive(Debug)]
 pub struct Rewritten {
-    /// The new text.
+    /// The text with the attributes disabled.
     pub text: String,
     /// The bytes of the attributes that were changed.
     pub attributes: Vec<Range<usize>>,
-    /// Whether a macro could still build an `allow` or an `expect` from its words.
+    /// Whether the file still has the word `allow` or `expect` in a place from which a macro could
+    /// build an attribute.
     pub may_suppress: bool,
 }
 
-/// Returns whether a text may define a macro, or select code without an attribute.
+/// Returns whether `text` may define a macro or call `cfg_select!`. Both can hide code from clippy
+/// without a visible attribute.
 pub fn has_macros(text: &str) -> bool {
     words(text).any(|word| matches!(word, "macro_rules" | "cfg_select"))
 }
 
-/// Disables `allow`, `expect`, `cfg(clippy)`, clippy's own attributes and `automatically_derived`.
-/// `crate_has_macros` is the result of [`has_macros`] for all files.
+/// Returns a copy of `text` in which no attribute hides code from clippy, unless `is_permitted`
+/// accepts the attribute.
+///
+/// This disables `allow`, `expect`, `cfg(clippy)`, `automatically_derived` and clippy's own
+/// attributes. `crate_has_macros` says whether [`has_macros`] holds for any file of the crate.
 pub fn for_clippy(text: &str, crate_has_macros: bool, is_permitted: Permission<'_>) -> Rewritten {
     with_lexer(|| {
         let tokens = Tokens::read(text);
@@ -60,7 +71,8 @@ pub fn for_clippy(text: &str, crate_has_macros: bool, is_permitted: Permission<'
             if let Some(end) = end_of_macro(&tokens, at) {
                 macro_end = macro_end.max(end);
             }
-            // A macro can put any word into an attribute.
+
+            // A macro of the crate can put any word into an attribute.
             match tokens.word(at) {
                 Some("clippy") if crate_has_macros => rewritten.replace(&tokens, at, OTHER_TOOL),
                 Some(word) if crate_has_macros && at < macro_end => {
@@ -74,7 +86,8 @@ pub fn for_clippy(text: &str, crate_has_macros: bool, is_permitted: Permission<'
     })
 }
 
-/// Disables `rustfmt::skip` in all its forms.
+/// Returns a copy of `text` in which no attribute such as `rustfmt::skip` hides code from rustfmt,
+/// unless `is_permitted` accepts the attribute.
 pub fn for_rustfmt(text: &str, is_permitted: Permission<'_>) -> String {
     with_lexer(|| {
         let tokens = Tokens::read(text);
@@ -82,19 +95,14 @@ pub fn for_rustfmt(text: &str, is_permitted: Permission<'_>) -> String {
 
         let mut at = 0;
         while at < tokens.len() {
-            let Some((_, end)) = tokens.attribute(at) else {
+            let Some((_name, end)) = tokens.attribute(at) else {
                 at += 1;
                 continue;
             };
 
-            if !is_permitted(&bytes_of(&tokens, &(at..end))) {
-                for word in at..end {
-                    if matches!(tokens.word(word), Some("rustfmt" | "rustfmt_skip")) {
-                        let bytes = tokens.bytes(word);
-                        let disabled = text[bytes.clone()].replace("rustfmt", DISABLED_RUSTFMT);
-                        edited.replace_range(bytes, &disabled);
-                    }
-                }
+            let attribute = at..end;
+            if !is_permitted(&tokens.bytes_of(&attribute)) {
+                disable_rustfmt_attribute(&mut edited, &tokens, attribute);
             }
             at = end;
         }
@@ -102,8 +110,21 @@ pub fn for_rustfmt(text: &str, is_permitted: Permission<'_>) -> String {
     })
 }
 
+/// Replaces `rustfmt` with [`DISABLED_RUSTFMT`] in the `attribute` of `text`, which is given as a
+/// range of `tokens`.
+fn disable_rustfmt_attribute(text: &mut String, tokens: &Tokens, attribute: Range<usize>) {
+    for at in attribute {
+        if matches!(tokens.word(at), Some("rustfmt" | "rustfmt_skip")) {
+            let bytes = tokens.bytes(at);
+            let disabled = text[bytes.clone()].replace("rustfmt", DISABLED_RUSTFMT);
+            text.replace_range(bytes, &disabled);
+        }
+    }
+}
+
 impl Rewritten {
-    /// Edits the attribute that consists of the tokens `code`, and whose name is at `name`.
+    /// Disables the attribute that consists of the tokens `code`, and whose name is at `name`,
+    /// unless `is_permitted` accepts it.
     fn edit_attribute(
         &mut self,
         tokens: &Tokens,
@@ -111,12 +132,14 @@ impl Rewritten {
         code: Range<usize>,
         is_permitted: Permission<'_>,
     ) {
-        // As in the build, since the file is often not uploaded.
-        if tokens.word(name) == Some("doc") && tokens.word(name + 2) == Some("include_str") {
-            self.replace(tokens, name + 2, "stringify");
+        // The file in `doc = include_str!(..)` is often not uploaded, so it is not read. The build
+        // makes the same edit.
+        let value = name + 2;
+        if tokens.word(name) == Some("doc") && tokens.word(value) == Some("include_str") {
+            self.replace(tokens, value, "stringify");
         }
 
-        let bytes = bytes_of(tokens, &code);
+        let bytes = tokens.bytes_of(&code);
         if is_permitted(&bytes) {
             return;
         }
@@ -126,15 +149,17 @@ impl Rewritten {
         let mut at = name;
         while at < code.end {
             let is_applied = applied.contains(&at);
+
+            // Choose the new text for this token, if any, and the token to continue with.
             let (replacement, next) = match tokens.word(at) {
-                // The names of the lints stay as they are.
+                // Skip the list of lints, so that `clippy` stays in a name such as `clippy::all`.
                 Some("allow" | "expect" | "warn" | "deny" | "forbid") if is_applied => {
                     (Some("warn"), tokens.after(at + 1))
                 }
                 Some("automatically_derived") if is_applied => (Some("miri::derived"), at + 1),
                 Some("clippy") => (Some(OTHER_TOOL), at + 1),
                 Some(word) => {
-                    // It is an argument of another attribute, which a macro could take apart.
+                    // The word is an argument of an attribute, which a macro could take apart.
                     self.may_suppress |= is_suppressing(word);
                     (None, at + 1)
                 }
@@ -153,7 +178,7 @@ impl Rewritten {
         }
     }
 
-    /// Replaces the word at `at` by `word`, padded with spaces.
+    /// Replaces the token at `at` with `word`, padded with spaces to the same length.
     fn replace(&mut self, tokens: &Tokens, at: usize, word: &str) {
         let bytes = tokens.bytes(at);
         let padded = format!("{word:width$}", width = bytes.len());
@@ -161,7 +186,8 @@ impl Rewritten {
     }
 }
 
-/// Returns the index `name` of an attribute's name, and those of the attributes in a `cfg_attr`.
+/// Returns the index of the name of each attribute that may take effect: `name` itself, and if that
+/// is a `cfg_attr`, the attributes inside it at any depth.
 fn applied_attributes(tokens: &Tokens, name: usize) -> BTreeSet<usize> {
     let mut applied = BTreeSet::new();
     let mut pending = vec![name];
@@ -175,7 +201,8 @@ fn applied_attributes(tokens: &Tokens, name: usize) -> BTreeSet<usize> {
     applied
 }
 
-/// If the `!` of a macro call or definition is at `at`, returns the index after its group.
+/// If the `!` of a macro call or of a `macro_rules!` is at `at`, returns the index after the
+/// macro's closing bracket.
 fn end_of_macro(tokens: &Tokens, at: usize) -> Option<usize> {
     if !tokens.punct(at, '!') {
         return None;
@@ -186,12 +213,9 @@ fn end_of_macro(tokens: &Tokens, at: usize) -> Option<usize> {
     tokens.group(open).map(|(_, close)| close + 1)
 }
 
+/// Returns whether `word` is the name of an attribute that silences a lint.
 fn is_suppressing(word: &str) -> bool {
     matches!(word, "allow" | "expect")
-}
-
-fn bytes_of(tokens: &Tokens, code: &Range<usize>) -> Range<usize> {
-    tokens.bytes(code.start).start..tokens.bytes(code.end - 1).end
 }
 
 #[cfg(test)]

@@ -16,48 +16,38 @@ const DEFAULT_PROGRAM: &str = "src/main.rs";
 /// The folder in which cargo looks for further programs.
 pub(crate) const PROGRAMS_FOLDER: &str = "src/bin";
 
-/// The crates of a submission that are built. Paths are those of root files in its [`Sources`].
+/// The crates of a submission that are built. Each crate is given by the path of its root file in
+/// the [`Sources`].
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Targets {
     /// The library. An exercise that consists of programs may have one too.
     pub library: Option<String>,
-    /// Those of the exercise's programs that were submitted, under the course's names.
+    /// The exercise's programs that the submission has, under the names that the course gives them.
     pub programs: Vec<Program>,
-    /// The file that takes the place of the exercise's entry file. Without it, nothing is graded.
+    /// The root file of the crate that the exercise is about: its library, or its main program. If
+    /// the submission has no such crate, nothing is graded.
     pub entry: Option<String>,
 }
 
 impl Targets {
     /// Finds the crates of `exercise` among the loaded `sources`.
     pub fn find(sources: &Sources, manifest: &StudentManifest, exercise: &Exercise) -> Self {
-        let library = find_library(sources, manifest, exercise);
-
         let mut programs = Vec::new();
         for program in &exercise.programs {
-            let mut candidates = program_candidates(manifest, program);
-            if is_single_program(exercise)
-                && let Some(only) = only_program(sources, manifest)
-            {
-                // Cargo ignores a `src/main.rs` that is left over beside the declared program.
-                let position = if manifest.discovers_programs() {
-                    candidates.len()
-                } else {
-                    0
-                };
-                candidates.insert(position, only);
-            }
-
-            if let Some(path) = first_loaded(candidates, sources) {
+            if let Some(path) = find_program(sources, manifest, exercise, program) {
                 let name = program.name.clone();
                 programs.push(Program { name, path });
             }
         }
 
+        let library = find_library(sources, manifest, exercise);
         let mut targets = Self {
             entry: library.clone(),
             library,
             programs,
         };
+
+        // If the exercise is about a program, that program replaces the library as the entry.
         if let Some(main) = entry_program(exercise)
             && let Some(path) = targets.program(&main.name)
         {
@@ -79,8 +69,8 @@ impl Targets {
     }
 }
 
-/// Returns the files that [`Targets::find`] may choose, apart from those of unknown names in
-/// [`PROGRAMS_FOLDER`].
+/// Returns the root files that [`Targets::find`] may choose, so that the caller can load them
+/// first. Files in [`PROGRAMS_FOLDER`] whose names the course does not know are not included.
 pub(crate) fn candidates(manifest: &StudentManifest, exercise: &Exercise) -> Vec<String> {
     let mut candidates = library_candidates(manifest, exercise);
     for program in &exercise.programs {
@@ -94,7 +84,8 @@ pub(crate) fn candidates(manifest: &StudentManifest, exercise: &Exercise) -> Vec
     candidates
 }
 
-/// Returns the program whose root is the entry file. There is none if the exercise has a library.
+/// Returns the program whose root file is the exercise's entry file. Returns `None` if the entry
+/// file is the root of a library.
 pub(crate) fn entry_program(exercise: &Exercise) -> Option<&Program> {
     let mut programs = exercise.programs.iter();
     programs.find(|program| program.path == exercise.entry)
@@ -105,15 +96,41 @@ pub(crate) fn is_single_program(exercise: &Exercise) -> bool {
     exercise.programs.len() == 1 && entry_program(exercise).is_some()
 }
 
+/// Returns the root file of the submission's version of `program`, one of the exercise's programs.
+fn find_program(
+    sources: &Sources,
+    manifest: &StudentManifest,
+    exercise: &Exercise,
+    program: &Program,
+) -> Option<String> {
+    let mut candidates = program_candidates(manifest, program);
+
+    // If the exercise and the submission each have one program, its name does not matter.
+    if is_single_program(exercise)
+        && let Some(only) = only_program(sources, manifest)
+    {
+        if manifest.discovers_programs() {
+            candidates.push(only);
+        } else {
+            // Cargo ignores a `src/main.rs` that is left over beside the declared program.
+            candidates.insert(0, only);
+        }
+    }
+    first_loaded(candidates, sources)
+}
+
+/// Returns the root file of the submission's library, if the submission has a library.
 fn find_library(
     sources: &Sources,
     manifest: &StudentManifest,
     exercise: &Exercise,
 ) -> Option<String> {
-    // A `src/lib.rs` that re-exports the entry file is the root, as it is for cargo.
-    let import = format!("{}::", Path::new(&exercise.entry).file_stem()?.display());
+    // If the exercise's entry file is `src/crdt.rs`, a student may make it a module and re-export
+    // it from a `src/lib.rs`. That file is then the root, as it is for cargo.
+    let entry_module = Path::new(&exercise.entry).file_stem()?.display();
     let default_text = sources.files.get(DEFAULT_LIBRARY);
-    let is_reexported = default_text.is_some_and(|text| text.contains(&import));
+    let is_reexported =
+        default_text.is_some_and(|text| text.contains(&format!("{entry_module}::")));
     if is_reexported && entry_program(exercise).is_none() && manifest.library_path().is_none() {
         return Some(DEFAULT_LIBRARY.to_owned());
     }
@@ -155,7 +172,8 @@ fn program_candidates(manifest: &StudentManifest, program: &Program) -> Vec<Stri
     candidates
 }
 
-/// Returns the roots in [`PROGRAMS_FOLDER`] that give a program the name of `program`.
+/// Returns the two files in [`PROGRAMS_FOLDER`] that cargo would build as a program with the name
+/// of `program`.
 pub(crate) fn paths_in_programs_folder(program: &Program) -> [String; 2] {
     let name = &program.name;
     [
@@ -164,7 +182,7 @@ pub(crate) fn paths_in_programs_folder(program: &Program) -> [String; 2] {
     ]
 }
 
-/// Returns the root of the submission's program, whatever its name, if it has exactly one.
+/// If the submission has exactly one program, returns the program's root file.
 fn only_program(sources: &Sources, manifest: &StudentManifest) -> Option<String> {
     let declared = manifest.programs();
     let mut roots = sources.files.keys().filter(|path| {
@@ -188,11 +206,13 @@ pub(crate) fn is_discovered_program(path: &str) -> bool {
     }
 }
 
-/// Returns the place of a file in an upload of loose files, which has no `src` folder.
+/// Returns the path that a file of the crate has in an upload without a `src` folder: `lib.rs` for
+/// `src/lib.rs`.
 fn loose(path: &str) -> &str {
     path.trim_start_matches("src/")
 }
 
+/// Returns the first of the `candidates` that is a file of `sources`.
 fn first_loaded(candidates: Vec<String>, sources: &Sources) -> Option<String> {
     let mut candidates = candidates.into_iter();
     candidates.find(|path| sources.files.contains_key(path))

@@ -5,7 +5,8 @@ use std::thread;
 
 use proc_macro2::{Delimiter, Ident, Spacing, Span, TokenStream, TokenTree, token_stream};
 
-/// Runs `work` on a short-lived thread: proc-macro2 keeps every lexed text until its thread ends.
+/// Runs `work`, which may call [`Tokens::read`], on a thread of its own. proc-macro2 keeps every
+/// text that it has split until the thread ends, so a long-lived thread would leak memory.
 pub fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
     thread::scope(|scope| {
         let Ok(lexer) = thread::Builder::new().spawn_scoped(scope, &work) else {
@@ -25,7 +26,7 @@ pub fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
 pub struct Token {
     /// The word, punctuation, literal or group that the token is.
     pub kind: Kind,
-    /// Valid only on the thread that read the text.
+    /// The position in the text. It is valid only on the thread that read the text.
     pub span: Span,
 }
 
@@ -53,13 +54,13 @@ pub enum Kind {
     Close(Delimiter),
 }
 
-/// The tokens of one text.
+/// The tokens of one text. A token is identified by its index, which the methods call `at`.
 #[derive(Debug, Clone, Default)]
 pub struct Tokens {
     list: Vec<Token>,
 }
 
-/// The place of an attribute.
+/// The two ways of writing an attribute.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum AttributeStyle {
     /// `#[..]`, before an item.
@@ -68,18 +69,18 @@ pub(crate) enum AttributeStyle {
     Inner,
 }
 
-/// One attribute.
+/// The position of one attribute among the tokens.
 pub(crate) struct Attribute {
-    /// The index of its name.
+    /// The index of the attribute's name.
     pub name: usize,
-    /// The indices of its tokens, from `#` to `]`.
+    /// The indices of the attribute's tokens, from `#` to `]`.
     pub tokens: Range<usize>,
 }
 
-/// Consecutive attributes.
+/// A list of attributes that follow each other in the code.
 pub(crate) struct Attributes {
     pub list: Vec<Attribute>,
-    /// The index after the last one.
+    /// The index of the token after the last attribute.
     pub end: usize,
 }
 
@@ -157,8 +158,8 @@ impl Tokens {
         self.list.push(Token { kind, span });
     }
 
-    /// Adds an identifier. It absorbs a `'` or `$` before it, and `$crate` becomes the word
-    /// `crate`.
+    /// Adds an identifier. A `'` before it makes the two a lifetime, and a `$` a parameter of a
+    /// macro. `$crate` becomes the word `crate`.
     fn push_word(&mut self, word: &Ident) {
         let text = word.to_string();
         let raw = text.starts_with("r#");
@@ -206,6 +207,12 @@ impl Tokens {
         self.span(at).byte_range()
     }
 
+    /// Returns the bytes of the text from the first to the last of the tokens `code`, which must
+    /// not be empty.
+    pub(crate) fn bytes_of(&self, code: &Range<usize>) -> Range<usize> {
+        self.bytes(code.start).start..self.bytes(code.end - 1).end
+    }
+
     /// Returns the kind of a token.
     pub fn kind(&self, at: usize) -> Option<&Kind> {
         self.list.get(at).map(|token| &token.kind)
@@ -225,6 +232,14 @@ impl Tokens {
             Kind::Word { name, raw: false } => Some(name),
             _ => None,
         }
+    }
+
+    /// Returns the identifiers and keywords among the tokens at `indices`.
+    pub(crate) fn words(
+        &self,
+        indices: impl Iterator<Item = usize>,
+    ) -> impl Iterator<Item = String> {
+        indices.filter_map(|at| self.word(at).map(str::to_owned))
     }
 
     /// Returns whether a token is this punctuation character.
@@ -254,6 +269,26 @@ impl Tokens {
         }
     }
 
+    /// Returns whether a `{` is at `at`.
+    pub(crate) fn is_brace(&self, at: usize) -> bool {
+        matches!(self.group(at), Some((Delimiter::Brace, _)))
+    }
+
+    /// Returns whether the body of an item can start at `at`. Braces that `>` or `,` follows are no
+    /// body, but an argument of a generic type, as in `Buffer<{ SIZE }>`.
+    pub(crate) fn is_item_body(&self, at: usize) -> bool {
+        let next = self.after(at);
+        self.is_brace(at) && !self.punct(next, '>') && !self.punct(next, ',')
+    }
+
+    /// If a macro call such as `name!(..)` starts at `at`, returns the index of its opening
+    /// bracket.
+    pub(crate) fn macro_arguments(&self, at: usize) -> Option<usize> {
+        let bracket = at + 2;
+        let is_call = self.punct(at + 1, '!') && self.group(bracket).is_some();
+        is_call.then_some(bracket)
+    }
+
     /// Returns the 1-based line and column of a token.
     pub fn position(&self, at: usize) -> (u32, u32) {
         let start = self.span(at).start();
@@ -275,13 +310,15 @@ impl Tokens {
         matches!(self.kind(at), None | Some(Kind::Close(_)))
     }
 
-    /// Iterates from `start` to the end of the enclosing group, without entering nested groups.
+    /// Returns the index of each token from `start` to the end of the enclosing group. A nested
+    /// group counts as one token, so its contents are skipped.
     pub fn siblings(&self, start: usize) -> impl Iterator<Item = usize> {
         std::iter::successors(Some(start), |at| Some(self.after(*at)))
             .take_while(|at| !self.is_end(*at))
     }
 
-    /// Returns the start of each comma-separated item, if a group opens at `open`.
+    /// Returns the index of the first token of each comma-separated item in the group that opens at
+    /// `open`. There are no items if no group opens there.
     pub(crate) fn list_items(&self, open: usize) -> impl Iterator<Item = usize> {
         let start = match self.group(open) {
             Some(_) => open + 1,
@@ -291,7 +328,8 @@ impl Tokens {
             .filter(move |at| *at == start || self.punct(at - 1, ','))
     }
 
-    /// If an attribute starts at `at`, returns the index of its name and the index after it.
+    /// If an attribute starts at `at`, returns two indices: the name of the attribute, and the
+    /// token after its closing bracket.
     pub fn attribute(&self, at: usize) -> Option<(usize, usize)> {
         if !self.punct(at, '#') {
             return None;
@@ -307,7 +345,7 @@ impl Tokens {
         }
     }
 
-    /// Returns the style of the attribute that starts at `at`, if one does.
+    /// Returns the style of the attribute whose `#` is at `at`.
     pub(crate) fn attribute_style(&self, at: usize) -> AttributeStyle {
         if self.punct(at + 1, '!') {
             AttributeStyle::Inner
@@ -332,7 +370,8 @@ impl Tokens {
         Attributes { list, end: at }
     }
 
-    /// Removes `ranges`, which must be sorted by start and contain only whole groups.
+    /// Returns the tokens that are in none of the `ranges` of indices. The ranges must be sorted by
+    /// their start, and must contain only whole groups.
     pub fn without(self, ranges: &[Range<usize>]) -> Self {
         if ranges.is_empty() {
             return self;

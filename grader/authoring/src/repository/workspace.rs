@@ -26,9 +26,9 @@ pub(super) fn locate(id: &ExerciseId, folder: &str) -> String {
 /// Gives a `[workspace]` table to each of the `starters` that cannot be a member of the shared
 /// workspace in `root`.
 ///
-/// A starter with profiles or patches cannot be a member, because cargo would ignore them. Nor can a
-/// starter that shares the name of a package or program with another folder: package names must be
-/// unique in a workspace, and programs with the same name would overwrite each other.
+/// A starter with profiles or patches cannot be a member, because cargo would ignore them. Nor can
+/// a starter that shares the name of a package or program with another folder: package names must
+/// be unique in a workspace, and programs with the same name would overwrite each other.
 pub(super) fn separate(
     root: &Path,
     course: &Course,

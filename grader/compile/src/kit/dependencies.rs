@@ -1,4 +1,4 @@
-//! Collects the dependencies of an exercise, as tables for a manifest one folder below the course.
+//! Collects the dependencies of an exercise, for manifests that are one folder below the course.
 //!
 //! The *reference* is the model solution, and the *starter* is the crate that students start from.
 
@@ -12,8 +12,8 @@ use moulinette_submission::sources::words;
 
 /// Returns a manifest that depends on the crates that a submission may use.
 ///
-/// The manifest has the reference's `[features]` and dependencies, the `crates` of the exercise, and
-/// the starter's non-optional dependencies. If a crate is listed twice, the first entry wins.
+/// The manifest has the reference's `[features]` and dependencies, the `crates` of the exercise,
+/// and the starter's non-optional dependencies. If a crate is listed twice, the first entry wins.
 pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Manifest {
     let mut allowed = Manifest::default();
 

@@ -147,8 +147,8 @@ pub(super) fn write_reference(
     overwrite_manifest(&root.join(folder), reference_manifest)
 }
 
-/// Returns the contents of `[profile.NAME.package.REFERENCE]`: the settings in the `reference`'s own
-/// manifest that change its behaviour, and no optimisation, which would not pay off.
+/// Returns the contents of `[profile.NAME.package.REFERENCE]`: the settings in the `reference`'s
+/// own manifest that change its behaviour, and no optimisation, which would not pay off.
 fn profile_override(reference: &Manifest) -> Table {
     let mut settings = toml::toml! { opt-level = 0 };
     for flag in ["overflow-checks", "debug-assertions"] {

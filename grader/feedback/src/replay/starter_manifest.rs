@@ -23,8 +23,8 @@ pub(super) fn missing(own: &Manifest, needed: &[Dependency<'_>]) -> Vec<String> 
     lines
 }
 
-/// Returns whether the student's entry `own` is for the crate `needed`, and has all its features. An
-/// entry that is inherited from a workspace is assumed to have them.
+/// Returns whether the student's entry `own` is for the crate `needed`, and has all its features.
+/// An entry that is inherited from a workspace is assumed to have them.
 fn covers(own: &Dependency<'_>, needed: &Dependency<'_>) -> bool {
     if own.name != needed.name {
         return false;

@@ -1,6 +1,6 @@
 //! Reports files that were not graded but may hold the work, such as `src/lib (1).rs`.
 //!
-//! Names say little, so a file counts if it defines the same items as one that was graded, and is
+//! Names say little, so a file is reported if it defines the same items as a graded file, and is
 //! not part of another package. The result is a note for the student and the instructor, and never
 //! changes a mark.
 
@@ -32,7 +32,7 @@ const MAX_ENTRIES: usize = 5_000;
 /// Folders whose files are not expected to be part of the library.
 const OTHER_TARGETS: [&str; 5] = ["benches", "bin", "examples", "target", "tests"];
 
-/// The texts of files, by path. That of an archive is empty.
+/// The texts of files, by path. An archive is listed with an empty text.
 type Files = BTreeMap<String, String>;
 
 /// Searches one upload for misplaced work.
@@ -72,7 +72,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Adds a finding to the `outcome` of reading `folder` for each file that may hold the work.
+    /// Adds a finding to `outcome` for each file that was not graded but may hold the work.
+    /// `outcome` is the result of reading `exercise` from `folder`.
     pub(super) fn annotate(
         &self,
         mut outcome: LoadOutcome,
@@ -95,11 +96,8 @@ impl<'a> Search<'a> {
                 continue;
             }
 
-            // Find the graded file of which this one seems to be, or to hold, another version.
             let original = if archive::stem(&path).is_some() {
-                let files = self.read_archive(&folder.path.join(&path));
-                let mut files = files.iter();
-                files.find_map(|(path, text)| find_original(path, text, &graded, entry))
+                self.find_original_in_archive(&folder.path.join(&path), &graded, entry)
             } else {
                 find_original(&path, &text, &graded, entry)
             };
@@ -121,6 +119,19 @@ impl<'a> Search<'a> {
         outcome
     }
 
+    /// Returns the path of the `graded` file of which the `archive` may hold another version; see
+    /// [`find_original`].
+    fn find_original_in_archive<'g>(
+        &self,
+        archive: &Path,
+        graded: &'g Files,
+        entry: &'g str,
+    ) -> Option<&'g str> {
+        self.read_archive(archive)
+            .iter()
+            .find_map(|(path, text)| find_original(path, text, graded, entry))
+    }
+
     /// Returns the Rust files in an archive, or none if it cannot be opened.
     fn read_archive(&self, path: &Path) -> Files {
         let Ok(scratch) = Workdir::create(&env::temp_dir()) else {
@@ -138,8 +149,9 @@ impl<'a> Search<'a> {
             .collect()
     }
 
-    /// Returns the path and text of the files in `folder`, then of those outside all exercises.
-    /// Paths are relative to `folder`, so the latter start with `../`.
+    /// Returns the path and the text of each Rust file or archive in `folder`, followed by the Rust
+    /// files outside all exercises. All paths are relative to `folder`, so the paths of the outside
+    /// files start with `../`.
     fn read_candidates(&self, folder: &Folder) -> impl Iterator<Item = (String, String)> {
         let package = package_name(&folder.path);
         let inside = read_files(&folder.path, self.limits.depth, package, self.limits);
@@ -162,11 +174,12 @@ impl<'a> Search<'a> {
     }
 }
 
-/// Returns the graded file of which the file at `path` may be another version.
+/// Returns the path of the `graded` file of which the file with this `path` and `text` may be
+/// another version.
 ///
-/// At the top of the exercise, a file with the name of the `entry` file stands for that file. Any
-/// other file must define at least half of the public items of a graded one. An exact copy of a
-/// graded file is no other version.
+/// A file at the top of the exercise that has the name of the `entry` file is a version of the
+/// entry file. Any other file must define at least half of the public items of a graded file. An
+/// exact copy of a graded file does not count as another version.
 fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) -> Option<&'a str> {
     if graded.values().any(|other| other == text) {
         return None;
@@ -207,8 +220,11 @@ fn item_name(line: &str) -> Option<&str> {
     }
 }
 
-/// Returns the root files of the `targets`, and all loaded files that these declare as modules or
-/// include, directly or indirectly. The search is textual, and may find too many.
+/// Returns the files of `sources` that may be graded: the root files of the `targets`, and each
+/// file that a graded file declares as a module or includes.
+///
+/// The search looks only at words, so that it also finds the modules that macros declare, and works
+/// on invalid code. It may find too many files.
 fn find_modules(sources: &Sources, targets: &Targets) -> Files {
     let mut unused = sources.files.clone();
     let mut used: Files = unused
@@ -219,7 +235,7 @@ fn find_modules(sources: &Sources, targets: &Targets) -> Files {
         .filter_map(|root| Path::new(root).parent())
         .collect();
 
-    // Each round adds the files that those of the earlier rounds refer to.
+    // Each round adds the files that the code found so far refers to.
     loop {
         let texts: Vec<&str> = used.values().map(String::as_str).collect();
         // Without the prefix of raw identifiers, `mod r#type;` matches the file `type.rs`.
@@ -267,7 +283,8 @@ fn is_declared(path: &str, root: &Path, declared: &BTreeSet<&str>) -> bool {
         .all(|part| declared.iter().any(|name| part == *name))
 }
 
-/// Returns whether a string in `code` ends with the file's name, as in `include!` and `#[path]`.
+/// Returns whether a string in `code` ends with the name of the file at `path`, as in an `include!`
+/// or a `#[path]`.
 fn is_quoted(path: &str, code: &str) -> bool {
     code.contains(&format!("{}\"", file_name(path)))
 }
@@ -304,6 +321,8 @@ fn read_files(
         .filter_map(move |entry| read_entry(folder, &entry, limits))
 }
 
+/// Returns whether the search for misplaced work looks at a file or folder. It skips hidden
+/// entries, the folders of [`OTHER_TARGETS`], and the folder of any package other than `package`.
 fn is_searched(entry: &DirEntry, package: Option<&str>) -> bool {
     if entry.depth() == 0 {
         return true;
@@ -316,7 +335,8 @@ fn is_searched(entry: &DirEntry, package: Option<&str>) -> bool {
     !is_skipped && !is_other_package
 }
 
-/// Returns the path in `folder` and the text of a readable Rust file. An archive has an empty text.
+/// Returns the path below `folder` and the text of `entry`, if the entry is a readable Rust file or
+/// an archive. The text of an archive is empty.
 fn read_entry(folder: &Path, entry: &DirEntry, limits: &LoadLimits) -> Option<(String, String)> {
     let path = entry.path().strip_prefix(folder).ok()?.to_str()?;
     if !entry.file_type().is_file() || path.contains(char::is_control) {

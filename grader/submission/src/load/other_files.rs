@@ -8,14 +8,15 @@ use walkdir::{DirEntry, WalkDir};
 
 use super::file::{normalize_text, read_inside};
 use super::{LoadOutcome, Submission};
-use crate::locate::Layout;
+use crate::locate::{Folder, Layout};
+use crate::sources::Sources;
 use moulinette_model::ids::ExerciseId;
 
-/// The size of one file, in bytes.
+/// The maximum size of one file, in bytes.
 const MAX_FILE_BYTES: u64 = 256 << 10;
-/// The size of all texts of a [`FileSet`], in bytes.
+/// The maximum size of all texts of a [`FileSet`] together, in bytes.
 const MAX_TOTAL_BYTES: usize = 2 << 20;
-/// The files that a [`FileSet`] holds or names.
+/// The maximum number of files in a [`FileSet`], including the files that are only named.
 const MAX_FILES: usize = 300;
 /// The files and folders that tools create.
 const GENERATED: [&str; 4] = ["target", "Cargo.lock", "__MACOSX", "node_modules"];
@@ -23,9 +24,9 @@ const GENERATED: [&str; 4] = ["target", "Cargo.lock", "__MACOSX", "node_modules"
 /// The files of an upload besides its graded Rust sources. They affect no verdict.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OtherFiles {
-    /// Those in the folder of each exercise, such as the student's own tests.
+    /// The other files in the folder of each exercise, such as the student's own tests.
     pub exercises: BTreeMap<ExerciseId, FileSet>,
-    /// Those that belong to no exercise, by their path in the upload.
+    /// The files that belong to no exercise, by their path in the upload.
     pub outside: FileSet,
 }
 
@@ -34,40 +35,36 @@ pub struct OtherFiles {
 pub struct FileSet {
     /// The texts by path, with `\n` line endings.
     pub texts: BTreeMap<String, String>,
-    /// The reason for each other path. That of a folder ends with `/`.
+    /// For each file or folder that was not read, the reason. The path of a folder ends with `/`.
     pub left_out: BTreeMap<String, String>,
 }
 
-/// Reads the files in `layout` that `submission` lacks. One that cannot be read is left out.
+/// Reads the files of the upload in `layout` that are not among the graded Rust sources of
+/// `submission`. A file that cannot be read is only named.
 pub(super) fn read(layout: &Layout, submission: &Submission) -> OtherFiles {
-    let exercise_folders = layout.copies.values().chain(layout.exercises.values());
-    let exercise_folders: Vec<_> = exercise_folders.flatten().collect();
+    let folder_lists = layout.copies.values().chain(layout.exercises.values());
+    let exercise_folders: Vec<&Folder> = folder_lists.flatten().collect();
 
     let mut other = OtherFiles::default();
     for (id, name) in &submission.folders {
-        let Some(folder) = exercise_folders.iter().find(|it| it.name == *name) else {
+        let Some(folder) = exercise_folders.iter().find(|folder| folder.name == *name) else {
             continue;
         };
+
         let mut files = FileSet::default();
         files.add_folder(&folder.path, "", usize::MAX);
-
         if let Some(LoadOutcome::Received(sources)) = submission.exercises.get(id) {
-            // A partial upload has its files under other names than they are graded.
-            let is_partial = !sources.uploaded_as.is_empty();
-            files.texts.retain(|path, text| {
-                let is_renamed = is_partial && sources.files.values().any(|it| it == text);
-                !is_renamed && !sources.files.contains_key(path)
-            });
-            let is_graded = |path: &String| sources.files.contains_key(path);
-            files.left_out.retain(|path, _| !is_graded(path));
+            files.remove_graded(sources);
         }
         other.exercises.insert(id.clone(), files);
     }
 
+    // `unassigned` lists each subfolder too, so one level of each folder is enough.
     for folder in &layout.unassigned {
         other.outside.add_folder(&folder.path, &folder.name, 1);
     }
-    // An archive that was extracted is not left out.
+
+    // An archive is no text, but its contents were read as a folder, so it is not missing.
     for folder in layout.unassigned.iter().chain(exercise_folders) {
         other.outside.left_out.remove(&folder.name);
     }
@@ -75,7 +72,21 @@ pub(super) fn read(layout: &Layout, submission: &Submission) -> OtherFiles {
 }
 
 impl FileSet {
-    /// Adds the files down to `depth` levels below `folder`, with `prefix` before their paths.
+    /// Removes the files that are graded as the Rust files of `sources`.
+    fn remove_graded(&mut self, sources: &Sources) {
+        let is_graded = |path: &String| sources.files.contains_key(path);
+        self.texts.retain(|path, _| !is_graded(path));
+        self.left_out.retain(|path, _| !is_graded(path));
+
+        // A file of a partial upload may be graded under another path, so compare the texts.
+        if sources.is_partial() {
+            self.texts
+                .retain(|_, text| !sources.files.values().any(|graded| graded == text));
+        }
+    }
+
+    /// Adds the files that are at most `depth` levels below `folder`. The path of each file is
+    /// `prefix` followed by its path below `folder`.
     fn add_folder(&mut self, folder: &Path, prefix: &str, depth: usize) {
         let Ok(real_folder) = folder.canonicalize() else {
             return;
@@ -93,6 +104,7 @@ impl FileSet {
                 return;
             }
 
+            // An entry that cannot be read is listed too, under the path in its error.
             let found = match &entry {
                 Ok(entry) => entry.path(),
                 Err(error) => error.path().unwrap_or(&real_folder),
@@ -119,9 +131,10 @@ impl FileSet {
         }
     }
 
-    /// Returns the text of a file, or the reason to show in its place.
+    /// Returns the text of the file at `path` below `folder`. The error is the reason to show to a
+    /// marker in place of the text.
     fn read_text(&self, folder: &Path, path: &str) -> Result<String, String> {
-        let bytes = read_inside(folder, path, MAX_FILE_BYTES).map_err(|it| it.to_string())?;
+        let bytes = read_inside(folder, path, MAX_FILE_BYTES).map_err(|error| error.to_string())?;
         let text = match str::from_utf8(&bytes) {
             Ok(text) if !text.contains('\0') => text,
             _ => return Err("it is not text in UTF-8".to_owned()),
@@ -136,6 +149,7 @@ impl FileSet {
     }
 }
 
+/// Returns whether a file or folder is hidden, or was created by a tool.
 fn is_generated(entry: &DirEntry) -> bool {
     let name = entry.file_name().to_string_lossy();
     name.starts_with('.') || GENERATED.contains(&&*name)

@@ -26,7 +26,7 @@ mod tests;
 use files::File;
 use placement::Place;
 
-/// The most files that are named as not graded, or as the candidates for one file.
+/// The maximum number of files or paths that one message names, and of findings about such files.
 const MAX_NAMED: usize = 10;
 
 /// The rule of the findings about files whose place is not certain.
@@ -39,17 +39,19 @@ const NO_KNOWN_FILE: &str = "no-known-file";
 pub(super) struct Upload<'a> {
     /// The name of the upload itself, such as `week2.zip`.
     pub name: &'a str,
-    /// No folder is inside another.
+    /// The folders with the files. No folder is inside another.
     pub folders: &'a [&'a Folder],
 }
 
-/// Reads `upload` as a part of the starter. `as_crate` is the result of reading it as a crate.
+/// Reads `upload` as a set of files that replace or extend the starter's. `as_crate` is the result
+/// of reading the same upload as a whole crate.
 ///
-/// Returns `None` if it is a crate, or has no Rust file of the starter and is best explained as one.
+/// Returns `None` if `as_crate` should be used: the upload is a whole crate, or none of its Rust
+/// files has a place in the starter and `as_crate` explains the problem better.
 ///
 /// # Errors
 ///
-/// Fails if the host cannot read one of its files.
+/// Fails if the host cannot read one of the upload's files.
 pub(super) fn read(
     upload: &Upload<'_>,
     as_crate: &LoadOutcome,
@@ -60,17 +62,12 @@ pub(super) fn read(
         return Ok(None);
     }
     let files = files::read(upload, exercise, limits)?;
-    if has_other_root(&files, exercise) || lacks_only_root(&files, exercise) {
+    if has_other_root(&files, exercise) || is_meant_as_crate(&files, exercise) {
         return Ok(None);
     }
 
     let places = placement::place(&files, exercise);
-    let has_work = files.iter().zip(&places).any(|(file, place)| match place {
-        Place::At(path) => file.is_rust() && !is_outside_build(path),
-        Place::AnyOf(_) => file.is_rust(),
-        Place::Unknown => false,
-    });
-    if !has_work {
+    if !has_placed_code(&files, &places) {
         let finding = explain_unknown(&files, as_crate, exercise);
         return Ok(finding.map(|finding| LoadOutcome::Malformed(vec![finding])));
     }
@@ -80,16 +77,7 @@ pub(super) fn read(
         Err(findings) => return Ok(Some(LoadOutcome::Malformed(findings))),
     };
 
-    // If the files have their own paths, the first read has also found those that macros name.
-    let mut sources = match as_crate {
-        LoadOutcome::Received(sources) if files.iter().all(|it| it.has_full_path) => {
-            sources.clone()
-        }
-        _ => Sources::default(),
-    };
-    for path in sources.files.keys().chain(sources.assets.keys()) {
-        sources.uploaded_as.insert(path.clone(), path.clone());
-    }
+    let mut sources = initial_sources(as_crate, &files);
     for (path, file) in placed {
         add(&mut sources, path, file);
     }
@@ -100,12 +88,45 @@ pub(super) fn read(
     if let Some(finding) = refusal {
         return Ok(Some(LoadOutcome::Malformed(vec![finding])));
     }
+
     report_unknown(&mut sources, &files, &places);
     Ok(Some(LoadOutcome::Received(sources)))
 }
 
-/// Returns the finding for loose Rust `files` without a place, if the starter has several modules.
-/// The advice to put them into the crate's root could then be wrong.
+/// Returns whether one of the uploaded `files` is Rust code that fits the library or a program.
+fn has_placed_code(files: &[File], places: &[Place]) -> bool {
+    files.iter().zip(places).any(|(file, place)| match place {
+        Place::At(path) => file.is_rust() && !is_outside_build(path),
+        Place::AnyOf(_) => file.is_rust(),
+        Place::Unknown => false,
+    })
+}
+
+/// Returns the sources to which the placed files are added.
+///
+/// If all `files` were uploaded at their paths in the crate, these are the sources that were read
+/// `as_crate`, which also have the files that only macros name. Otherwise the sources are empty.
+fn initial_sources(as_crate: &LoadOutcome, files: &[File]) -> Sources {
+    let LoadOutcome::Received(sources) = as_crate else {
+        return Sources::default();
+    };
+    if !files.iter().all(|file| file.has_full_path) {
+        return Sources::default();
+    }
+
+    let mut sources = sources.clone();
+    for path in sources.files.keys().chain(sources.assets.keys()) {
+        sources.uploaded_as.insert(path.clone(), path.clone());
+    }
+    sources
+}
+
+/// Returns the finding for an upload in which none of the Rust `files` has a place, with a list of
+/// the starter's files.
+///
+/// Returns `None` unless the upload has no manifest, was refused as a crate (`as_crate`), and the
+/// starter has several Rust files. Only then could the usual advice, to put the code into the
+/// crate's root file, be wrong.
 fn explain_unknown(files: &[File], as_crate: &LoadOutcome, exercise: &Exercise) -> Option<Finding> {
     let is_code = |path: &str| path.ends_with(".rs") && !is_outside_build(path);
     let mut names = Vec::new();
@@ -131,17 +152,20 @@ fn explain_unknown(files: &[File], as_crate: &LoadOutcome, exercise: &Exercise) 
     Some(note(NO_KNOWN_FILE, "", message))
 }
 
-/// Returns the reason for `outcome` if it is that no file has a place.
+/// If `outcome` refuses an upload because none of its Rust files has a place, returns the message
+/// that says so.
 pub(super) fn unknown_files_reason(outcome: &LoadOutcome) -> Option<&Message> {
     let LoadOutcome::Malformed(findings) = outcome else {
         return None;
     };
-    let finding = findings.iter().find(|it| it.rule == NO_KNOWN_FILE)?;
+    let finding = findings
+        .iter()
+        .find(|finding| finding.rule == NO_KNOWN_FILE)?;
     Some(&finding.message)
 }
 
-/// Makes each program that the student has moved count as their version of the starter's, which
-/// would otherwise be added and graded.
+/// For each program that the student has moved into `src/bin`, records the program's original path
+/// as uploaded too. The starter's version would otherwise be added and graded.
 fn replace_moved_programs(sources: &mut Sources, exercise: &Exercise) {
     for (path, name) in sources.uploaded_as.clone() {
         if let Some(program) = files::moved_program(&path, exercise) {
@@ -157,16 +181,18 @@ fn find_unreadable(sources: &Sources, exercise: &Exercise) -> Option<Finding> {
         return Some(report_unreadable_manifest(reason.clone()));
     }
 
-    let (path, reason) = sources.skipped.iter().find(|(path, _)| {
-        let program = files::moved_program(path, exercise);
-        *program.map_or(*path, |program| &program.path) == exercise.entry
-    })?;
+    let is_entry = |path: &str| match files::moved_program(path, exercise) {
+        Some(program) => program.path == exercise.entry,
+        None => path == exercise.entry,
+    };
+    let (path, reason) = sources.skipped.iter().find(|(path, _)| is_entry(path))?;
     let message = msg!("files-unreadable-entry", reason = reason.clone());
     Some(note("unreadable", path, message))
 }
 
-/// Returns a finding if the upload lacks the exercise's only program, and has one of another name.
-/// That may be the work, or a scratch file beside the starter's program.
+/// Returns a finding if the exercise is a single program, and the upload lacks that program but has
+/// a program of another name. The other program may be the work or a scratch file, so grading
+/// either version would be a guess.
 fn find_ambiguous_program(
     sources: &Sources,
     files: &[File],
@@ -186,11 +212,14 @@ fn find_ambiguous_program(
     Some(note(AMBIGUOUS_FILE, name, message))
 }
 
-/// Returns whether `outcome` is that of a partial upload.
+/// Returns whether `outcome` shows that the upload has files of the starter, even if their places
+/// are ambiguous.
 pub(super) fn is_recognised(outcome: &LoadOutcome) -> bool {
     match outcome {
         LoadOutcome::Received(sources) => sources.is_partial(),
-        LoadOutcome::Malformed(findings) => findings.iter().any(|it| it.rule == AMBIGUOUS_FILE),
+        LoadOutcome::Malformed(findings) => findings
+            .iter()
+            .any(|finding| finding.rule == AMBIGUOUS_FILE),
     }
 }
 
@@ -204,33 +233,51 @@ fn is_crate(upload: &Upload<'_>, as_crate: &LoadOutcome) -> bool {
         let has = |name: &str| folder.path.join(name).symlink_metadata().is_ok();
         has(student_manifest::FILE) && has("src")
     });
-    let text = sources.manifest.as_deref().unwrap_or_default();
-    let has_declared_root = CargoManifest::parse(text).is_ok_and(|manifest| {
-        let mut paths = manifest
-            .lib
-            .iter()
-            .chain(&manifest.bin)
-            .flat_map(|it| &it.path);
-        paths.any(|path| sources.files.contains_key(path.trim_start_matches("./")))
-    });
-    has_usual_layout || has_declared_root
+    has_usual_layout || has_declared_root(sources)
 }
 
-/// Returns whether the student's library starts at `lib.rs`, and the starter's at another file,
-/// which would be graded in its place.
+/// Returns whether the manifest of `sources` gives the path of a library or a program, and
+/// `sources` have that file.
+fn has_declared_root(sources: &Sources) -> bool {
+    let text = sources.manifest.as_deref().unwrap_or_default();
+    let Ok(manifest) = CargoManifest::parse(text) else {
+        return false;
+    };
+
+    for target in manifest.lib.iter().chain(&manifest.bin) {
+        if let Some(path) = &target.path
+            && sources.files.contains_key(path.trim_start_matches("./"))
+        {
+            return true;
+        }
+    }
+    false
+}
+
+/// Returns whether the student's library has its root in a `lib.rs` that is not the starter's entry
+/// file. If the starter completed such an upload, the starter's entry file would be graded in place
+/// of the student's work.
 fn has_other_root(files: &[File], exercise: &Exercise) -> bool {
     let is_library = targets::entry_program(exercise).is_none();
-    let has_usual_root = files.iter().any(|file| file.path == exercise.entry);
-    let has_own_root = files.iter().any(|file| {
-        let is_elsewhere = file.has_full_path && file.path == "lib.rs" && !has_usual_root;
-        let has_other_name = file_name(&exercise.entry) != "lib.rs";
-        is_elsewhere || (has_other_name && file_name(&file.path) == "lib.rs")
-    });
-    is_library && has_own_root
+    if !is_library {
+        return false;
+    }
+
+    // The entry file is `src/crdt.rs`, for example, and the student has a `lib.rs` anywhere.
+    let has_lib_rs = files.iter().any(|file| file_name(&file.path) == "lib.rs");
+    let is_renamed = has_lib_rs && file_name(&exercise.entry) != "lib.rs";
+
+    // The student has no entry file, but a `lib.rs` beside the folder `src`.
+    let has_entry = files.iter().any(|file| file.path == exercise.entry);
+    let is_at_top = |file: &File| file.has_full_path && file.path == "lib.rs";
+    let is_moved = !has_entry && files.iter().any(is_at_top);
+
+    is_renamed || is_moved
 }
 
-/// Returns whether the files are a crate with its manifest, from which at most the root is missing.
-fn lacks_only_root(files: &[File], exercise: &Exercise) -> bool {
+/// Returns whether the uploaded `files` are meant as a whole crate: they have a manifest and a
+/// `src/`, and either the entry file or every other Rust file of the starter.
+fn is_meant_as_crate(files: &[File], exercise: &Exercise) -> bool {
     let has = |path: &str| files.iter().any(|file| file.path == path);
     let mut modules = exercise.starter.files.keys().filter(|path| {
         path.ends_with(".rs") && !is_outside_build(path) && **path != exercise.entry
@@ -241,8 +288,10 @@ fn lacks_only_root(files: &[File], exercise: &Exercise) -> bool {
     has(student_manifest::FILE) && has_source_folder && is_whole
 }
 
-/// Returns the files that have a place, by that path. Fails if a Rust file has several places, or
-/// if files with different contents have the same.
+/// Returns the uploaded files that have a place, by their path in the crate.
+///
+/// Fails with findings if a Rust file fits several paths, or if two files with different contents
+/// fit the same path.
 fn collect<'a>(
     files: &'a [File],
     places: &'a [Place],
@@ -254,9 +303,10 @@ fn collect<'a>(
     for (file, place) in files.iter().zip(places) {
         let name = file.name.as_str();
         let message = match place {
-            // The course's own tests are graded, so it does not matter which one this is.
+            // The course's version of a test is graded, so the uploaded version does not matter.
             Place::At(path) if is_outside_build(path) && !own_files.contains(path) => continue,
             Place::At(path) => {
+                // The first file takes the place. A second file is harmless only if it is equal.
                 let first: &File = placed.entry(path.as_str()).or_insert(file);
                 if first.contents == file.contents {
                     continue;
@@ -283,13 +333,15 @@ fn collect<'a>(
     }
 }
 
+/// Returns the message that the uploaded file `name` fits each of the `paths`.
 fn describe_ambiguity(name: &str, paths: &[String]) -> Message {
     let quoted = paths.iter().map(|path| format!("`{path}`")).collect();
     let paths = list_first(quoted, MAX_NAMED);
     msg!("files-ambiguous-file", name = name, paths = paths)
 }
 
-/// Adds `file` to `sources` as `path`, unless they have it. If it is unreadable, adds the reason.
+/// Adds the uploaded `file` to `sources` at `path`, unless that path is taken. If the file is
+/// unreadable, records the reason among the skipped files.
 fn add(sources: &mut Sources, path: &str, file: &File) {
     if sources.uploaded_as.contains_key(path) {
         return;
@@ -321,15 +373,17 @@ fn add(sources: &mut Sources, path: &str, file: &File) {
     }
 }
 
-/// Adds a finding for each file that may hold work and is not among `sources`.
+/// Adds a finding to `sources` for each of the uploaded `files` that may hold work but has no
+/// certain place, and so is not graded.
 fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
-    // The first read could not see the modules that the starter's files declare.
+    // Reading the upload as a crate could not see the modules that the starter's files declare, so
+    // it may have reported a file as misplaced that has a place after all.
     let is_placed = |name: &String| places.contains(&Place::At(name.clone()));
     sources
         .findings
         .retain(|finding| finding.rule != MISPLACED_ENTRY || !is_placed(&finding.file));
 
-    let mut findings = Vec::new();
+    let mut new_findings = Vec::new();
     for (file, place) in files.iter().zip(places) {
         let name = if file.has_full_path {
             &file.path
@@ -347,15 +401,17 @@ fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
             Place::AnyOf(paths) => describe_ambiguity(name, paths),
             Place::At(_) | Place::Unknown => continue,
         };
-        // The first read may have found the file of which this is a version, which says more.
+
+        // An earlier finding about the file keeps its message, which says more: it may name the
+        // graded file of which this file is another version.
         let mut earlier = sources.findings.iter_mut();
         match earlier.find(|finding| finding.file == *name) {
             Some(finding) if finding.rule == MISPLACED_ENTRY => finding.rule = UNPLACED_FILE.into(),
             Some(_) => {}
-            None => findings.push(note(UNPLACED_FILE, name, message)),
+            None => new_findings.push(note(UNPLACED_FILE, name, message)),
         }
     }
-    sources
-        .findings
-        .extend(findings.into_iter().take(MAX_NAMED));
+
+    new_findings.truncate(MAX_NAMED);
+    sources.findings.extend(new_findings);
 }

@@ -33,14 +33,26 @@ pub enum LoadOutcome {
 /// Limits on the files loaded for one exercise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LoadLimits {
-    /// Number of files.
+    /// The maximum number of files.
     pub files: usize,
-    /// Size of one file, in bytes.
+    /// The maximum size of one file, in bytes.
     pub file_bytes: u64,
-    /// Size of all files, in bytes.
+    /// The maximum size of all files together, in bytes.
     pub total_bytes: u64,
-    /// Nesting depth of folders below `src/`.
+    /// The maximum nesting of folders below `src/`.
     pub depth: usize,
+}
+
+impl LoadLimits {
+    /// Returns the reason to give for a file that is skipped because the exercise has too many
+    /// files or bytes.
+    pub(super) fn describe_excess(&self) -> Message {
+        msg!(
+            "files-large-exercise",
+            files = self.files.to_string(),
+            kib = (self.total_bytes / 1024).to_string()
+        )
+    }
 }
 
 impl Default for LoadLimits {
@@ -63,11 +75,13 @@ const WORKSPACE_LEVELS: usize = 3;
 /// Maximum number of Rust files that are named when the entry file is missing.
 const MAX_SUGGESTED: usize = 10;
 
-/// Reads the manifest of one exercise and the files that its library may need.
+/// Reads from `folder` the manifest of one exercise, and the files that its library and its
+/// programs may need.
 ///
 /// # Errors
 ///
-/// Fails if the host cannot read one of them.
+/// Fails if the host cannot read one of these files. A problem with the upload itself is a
+/// [`LoadOutcome::Malformed`].
 pub(super) fn exercise(
     folder: &Path,
     exercise: &Exercise,
@@ -95,6 +109,8 @@ pub(super) fn exercise(
     reader.load_existing(&candidates);
 
     let mut targets = Targets::find(&reader.sources, &manifest, exercise);
+
+    // An exercise's only program may have any name, so look for it in `src/bin` too.
     if targets.programs.is_empty() && targets::is_single_program(exercise) {
         candidates.extend(reader.list_programs());
         reader.load_existing(&candidates);
@@ -117,8 +133,8 @@ pub(super) fn exercise(
     reader.finish(LoadOutcome::Received)
 }
 
-/// Returns the finding that refuses an exercise whose Cargo.toml cannot be read. Ignoring that file
-/// would lift every mistake in it.
+/// Returns the finding that refuses an exercise whose Cargo.toml cannot be read. Building without
+/// the manifest would overlook any mistake in it.
 pub(super) fn report_unreadable_manifest(reason: Message) -> Finding {
     let message = msg!("files-unreadable-manifest", reason = reason);
     note("unreadable", student_manifest::FILE, message)
@@ -163,8 +179,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Returns the `outcome` for the sources. A read that failed because of the host overrides it,
-    /// so that the submission is not blamed.
+    /// Ends the reading, and returns the result of `outcome` for the loaded sources. If a read
+    /// failed because of the host, returns that error, so that the submission is not blamed.
     fn finish(
         self,
         outcome: impl FnOnce(Sources) -> LoadOutcome,
@@ -175,7 +191,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Remembers a failure to read `path`, if it is the first that the host is to blame for.
+    /// Records that reading `path` failed with `error`, if the host is to blame. Only the first
+    /// such error is kept.
     fn record_host_fault(&self, path: &str, error: &io::Error) {
         if is_host_fault(error) {
             self.fault.get_or_init(|| LoadError::Read {
@@ -194,7 +211,8 @@ impl<'a> Reader<'a> {
         result
     }
 
-    /// Loads Cargo.toml and that of its workspace. Fails if the first exists and is unreadable.
+    /// Loads the exercise's Cargo.toml, and its workspace's if that affects the build. Fails if the
+    /// exercise has a Cargo.toml that cannot be read.
     fn load_manifests(&mut self) -> Result<(), FileError> {
         match self.read_file(student_manifest::FILE) {
             Ok(bytes) => {
@@ -229,7 +247,7 @@ impl<'a> Reader<'a> {
         None
     }
 
-    /// Loads those of `paths` that exist.
+    /// Loads each of the `paths` that exists.
     fn load_existing(&mut self, paths: &[String]) {
         for path in paths {
             match self.folder.join(path).symlink_metadata() {
@@ -239,7 +257,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Returns the paths that the roots of programs in `src/bin` would have.
+    /// Returns the root file of each program that cargo would find in `src/bin`. For a subfolder,
+    /// the result has its `main.rs` even if that file is missing.
     fn list_programs(&mut self) -> Vec<String> {
         let folder = self.folder.join(PROGRAMS_FOLDER);
         let is_real_folder = folder.canonicalize().is_ok_and(|real| real == folder);
@@ -296,8 +315,9 @@ impl<'a> Reader<'a> {
         self.words.extend(words(text).map(str::to_owned));
     }
 
-    /// Returns whether the loaded code has every word of the last component of `path`. For anything
-    /// that cannot be a module, only lines with a string literal count.
+    /// Returns whether the loaded code may refer to the file or folder at `path`, because the code
+    /// has every word of its name. If the entry cannot be a module, only the lines with a string
+    /// literal count.
     fn is_named(&self, path: &str, is_dir: bool) -> bool {
         if path == "target" {
             return false;
@@ -421,20 +441,16 @@ impl<'a> Reader<'a> {
         let has_too_many = loaded_files >= self.limits.files;
         let is_too_large = self.loaded_bytes + size > self.limits.total_bytes;
         if has_too_many || is_too_large {
-            return Err(FileError::Refused(msg!(
-                "files-large-exercise",
-                files = self.limits.files.to_string(),
-                kib = (self.limits.total_bytes / 1024).to_string()
-            )));
+            return Err(FileError::Refused(self.limits.describe_excess()));
         }
 
         self.loaded_bytes += size;
         Ok(())
     }
 
-    /// Returns the finding for an exercise without a crate root. It says why one of the
-    /// `candidates` could not be loaded, or else which Rust files there are in place of the
-    /// expected `entry`.
+    /// Returns the finding for an exercise without a crate root. If one of the possible roots, the
+    /// `candidates`, could not be loaded, the finding says why. Otherwise it lists the Rust files
+    /// that were uploaded in place of the expected `entry`.
     fn explain_missing_entry(&mut self, candidates: &[String], entry: &str) -> Finding {
         for path in candidates {
             if let Some(reason) = self.sources.skipped.get(path) {

@@ -12,26 +12,27 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 
-/// The most copies of one exercise that are read. Older ones are passed over.
+/// The maximum number of copies of one exercise that are read. Older copies are passed over.
 const MAX_VERSIONS: usize = 10;
 
 /// The versions of the work in one upload.
 #[derive(Debug)]
 pub struct Versions {
-    /// Oldest first, and never empty.
+    /// The versions, oldest first. There is at least one.
     pub versions: Vec<Version>,
-    /// Whether that order follows from times. If not, it follows from names.
+    /// Whether the order of the versions follows from known times. Otherwise it is a guess from
+    /// their names.
     pub is_ordered: bool,
-    /// Folders with other sources that are in no version, such as backups.
+    /// The folders whose sources differ from every version but are not graded, such as backups.
     pub passed_over: Vec<String>,
 }
 
-/// One copy of each exercise.
+/// One version of the work in an upload, which has one copy of each exercise.
 #[derive(Debug)]
 pub struct Version {
-    /// The folders that were chosen among several copies.
+    /// The folder of each exercise for which this version chose among several different copies.
     pub folders: Vec<String>,
-    /// The files.
+    /// The files of this version.
     pub submission: Submission,
 }
 
@@ -108,11 +109,11 @@ pub fn read_versions(
 /// A folder that may hold a version of an exercise.
 struct Candidate<'a> {
     folder: &'a Folder,
-    /// The time of the entry at the top of the upload that contains it.
+    /// The time of the entry at the top of the upload that contains the folder.
     time: Option<u64>,
-    /// Whether [`locate`] ranks it first.
+    /// Whether [`locate`] gives the folder the best rank.
     is_preferred: bool,
-    /// Whether it is named like a backup, and a better folder exists.
+    /// Whether the folder is named like a backup, and a better folder exists.
     is_backup: bool,
 }
 
@@ -161,8 +162,9 @@ fn sort_latest_first<'a>(
     candidates
 }
 
-/// Returns whether `folder` is inside one of `folders`, and so a part of that crate. One that came
-/// in an archive of its own is not, because it was extracted elsewhere.
+/// Returns whether `folder` is inside one of the `folders` on disk, and so is a part of that crate.
+/// A folder from an archive of its own is never nested, because the archive was extracted
+/// elsewhere.
 fn is_nested(folder: &Folder, folders: &[Folder]) -> bool {
     folders
         .iter()
@@ -208,7 +210,7 @@ fn read_distinct<'a>(
     Ok((distinct, passed_over))
 }
 
-/// Returns whether each copy is known to be older than the one before it.
+/// Returns whether each copy in `history` is known to be older than the copy before it.
 fn has_falling_times(history: &[LoadedCopy<'_>]) -> bool {
     history.windows(2).all(|pair| {
         let later = pair[0].candidate.time;
@@ -263,8 +265,8 @@ fn assemble(
     }
 }
 
-/// Replaces the notes on the folder that [`locate`] chose for an exercise by one that names
-/// `folder`.
+/// Replaces the notes that say which folder [`locate`] chose for the exercise `id` with a note that
+/// names `folder`.
 fn replace_folder_note(submission: &mut Submission, id: &ExerciseId, folder: &str) {
     super::remove_folder_notes(&mut submission.notes, id);
 
@@ -276,7 +278,7 @@ fn replace_folder_note(submission: &mut Submission, id: &ExerciseId, folder: &st
     submission.notes.push(note);
 }
 
-/// Sorts `hw.zip` before `hw-2.zip`, and that before `hw-10.zip`.
+/// Returns a key that sorts `hw.zip` before `hw-2.zip`, and `hw-2.zip` before `hw-10.zip`.
 fn name_order(name: &str) -> (usize, String) {
     (name.len(), name.to_owned())
 }

@@ -1,8 +1,8 @@
-//! Tells the crates of exercises from the other crates in a checkout of a course.
+//! Distinguishes the crates of exercises from the other crates in a checkout of a whole course.
 //!
-//! If only a part of a course is graded, the rest of it has folders that resemble an exercise by
-//! name, as `loops_advanced` resembles `loops`, or as one chapter's `intro` resembles another's.
-//! Their packages tell them apart.
+//! If only a part of a course is graded, the checkout has other folders whose names resemble an
+//! exercise. `loops_advanced` resembles `loops`, and one chapter's `intro` resembles another
+//! chapter's. The package names in their manifests tell such folders apart.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::slice;
@@ -12,18 +12,23 @@ use super::folder::Folder;
 use super::identify::{self, Contents, Match, is_spare_copy, package_name};
 use moulinette_model::ids::ExerciseId;
 
-/// Removes the label of each folder whose package is not that of the exercise it resembles.
+/// For each exercise, the names of the packages in the folders where the course expects it.
+type ExpectedPackages = BTreeMap<ExerciseId, BTreeSet<String>>;
+
+/// Removes the label of each folder whose name resembles an exercise, but whose package is another
+/// crate of the course's checkout.
 pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
-    let own_packages = find_own_packages(folders, course);
+    let expected = find_expected_packages(folders, course);
     // An upload without any crate in its expected place is no checkout.
-    if own_packages.is_empty() {
+    if expected.is_empty() {
         return;
     }
 
-    // Without a crate that is no exercise, an unexpected package is the student's own choice.
+    // If every crate of the upload is an exercise, an unusual package name is only the student's
+    // own choice.
     let has_other_crates = folders.iter().any(|folder| {
         let is_crate = folder.contents == Contents::Crate && package_name(&folder.path).is_some();
-        is_crate && (folder.label.is_none() || differs_from_own(folder, &own_packages))
+        is_crate && (folder.label.is_none() || has_unexpected_package(folder, &expected))
     });
 
     for folder in folders {
@@ -34,52 +39,54 @@ pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
             continue;
         };
 
-        // If the exercise's crate is missing or renamed, a mere word of a folder's name is not
-        // enough to grade another crate of the checkout in its place. The number of an exercise is.
+        // Suppose that the exercise's crate is missing or renamed. One shared word in a folder's
+        // name is then not enough to grade another crate of the checkout in its place. The number
+        // of a numbered exercise is enough.
+        let is_exercise_missing = !expected.contains_key(&label.id);
+        let shares_only_a_word = label.quality == Match::Loose && label.id.number().is_none();
         let is_unrelated = has_other_crates
-            && !own_packages.contains_key(&label.id)
-            && label.quality == Match::Loose
-            && label.id.number().is_none()
+            && is_exercise_missing
+            && shares_only_a_word
             && match_package(&package, &label.id).is_none();
-        if is_unrelated || differs_from_own(folder, &own_packages) {
+        if is_unrelated || has_unexpected_package(folder, &expected) {
             folder.label = None;
         }
     }
 }
 
-/// Returns whether the exercise that `folder` resembles is in its place, with another package.
-fn differs_from_own(
-    folder: &Folder,
-    own_packages: &BTreeMap<ExerciseId, BTreeSet<String>>,
-) -> bool {
-    let own = folder
-        .label
-        .as_ref()
-        .and_then(|label| own_packages.get(&label.id));
-    own.zip(package_name(&folder.path))
-        .is_some_and(|(own, package)| !own.contains(&package))
+/// Returns whether the exercise in the label of `folder` was found at its expected place, and the
+/// package there has another name than the package in `folder`.
+fn has_unexpected_package(folder: &Folder, expected: &ExpectedPackages) -> bool {
+    let Some(label) = &folder.label else {
+        return false;
+    };
+    let Some(expected_names) = expected.get(&label.id) else {
+        return false;
+    };
+
+    package_name(&folder.path).is_some_and(|name| !expected_names.contains(&name))
 }
 
-/// Returns the packages of the crates that are where the course expects an exercise. Of several,
-/// one that is named after the exercise wins.
-fn find_own_packages(
-    folders: &[Folder],
-    course: &Sought,
-) -> BTreeMap<ExerciseId, BTreeSet<String>> {
-    let mut own_packages: BTreeMap<ExerciseId, BTreeSet<String>> = BTreeMap::new();
+/// Returns the package names of the crates that are in the folders where the course expects its
+/// exercises.
+///
+/// If several folders qualify for one exercise, and some of their packages are named after the
+/// exercise, only those names are kept.
+fn find_expected_packages(folders: &[Folder], course: &Sought) -> ExpectedPackages {
+    let mut expected = ExpectedPackages::new();
     for folder in folders {
         if let Some(label) = &folder.label
             && is_in_place(folder, &label.id, course)
             && let Some(package) = package_name(&folder.path)
         {
-            own_packages
+            expected
                 .entry(label.id.clone())
                 .or_default()
                 .insert(package);
         }
     }
 
-    for (id, packages) in &mut own_packages {
+    for (id, packages) in &mut expected {
         let is_namesake = |package: &String| {
             match_package(package, id).is_some_and(|quality| quality <= Match::OtherCase)
         };
@@ -87,10 +94,11 @@ fn find_own_packages(
             packages.retain(is_namesake);
         }
     }
-    own_packages
+    expected
 }
 
-/// Returns whether `folder` is a crate with the name that the course expects for exercise `id`.
+/// Returns whether `folder` is a crate with the path that the course expects for the exercise `id`:
+/// the exercise's `folder` setting, or by default its ID.
 fn is_in_place(folder: &Folder, id: &ExerciseId, course: &Sought) -> bool {
     if folder.contents != Contents::Crate || is_spare_copy(&folder.name) {
         return false;
@@ -99,13 +107,15 @@ fn is_in_place(folder: &Folder, id: &ExerciseId, course: &Sought) -> bool {
     let path = folder.named_path();
     match course.get(id) {
         Some(Some(setting)) => path.ends_with(setting),
-        // Any folder with the number of an exercise is a version of it, such as `ex03-final`.
+        // A numbered exercise has no single expected place, because any folder with its number,
+        // such as `ex03-final`, is a version of the exercise.
         Some(None) => id.number().is_none() && path.ends_with(id.as_str()),
         None => false,
     }
 }
 
-/// Returns how well the name of a package matches the exercise `id`.
+/// Returns how well the name of a `package` matches the exercise `id`, or `None` if it does not
+/// match.
 fn match_package(package: &str, id: &ExerciseId) -> Option<Match> {
     let (named, quality) = identify::by_name(package, slice::from_ref(id))?;
     (named == *id).then_some(quality)

@@ -1,4 +1,7 @@
-//! A folder of an upload, and how good a candidate it is for an exercise.
+//! Describes one folder of an upload, and ranks the folders that could hold the same exercise.
+//!
+//! A folder's *label* is the exercise that the folder seems to hold. A *candidate* is a folder
+//! whose label is credible enough for the folder to be graded.
 
 use std::path::{Path, PathBuf};
 
@@ -14,44 +17,49 @@ pub struct Folder {
     pub name: String,
     /// The number of components of `name`.
     pub depth: usize,
-    /// Whether the folder was extracted from an archive.
+    /// Whether the folder was extracted from an archive, or is inside such a folder.
     pub archived: bool,
-    /// The Rust code in it.
+    /// How much Rust code the folder has.
     pub contents: Contents,
-    /// The exercise that this folder, or one above it, is named after.
+    /// The exercise that the folder seems to hold. A folder without a label of its own has the
+    /// label of the folder above it.
     pub label: Option<Label>,
 }
 
-/// The association of a folder with an exercise.
+/// The exercise that a folder seems to hold, and the evidence for that.
 #[derive(Debug, Clone)]
 pub struct Label {
     /// The exercise.
     pub id: ExerciseId,
-    /// How well the name matches.
+    /// How well the folder's name, or other evidence, matches the exercise.
     pub quality: Match,
-    /// The depth of the folder that has the name.
+    /// The depth of the folder that got the label. The folders below that folder inherit the label.
     pub depth: usize,
 }
 
-/// The order of the candidates for one exercise. The smallest is the best, and earlier fields
-/// decide first.
+/// A key that sorts the candidates for one exercise, with the best candidate first. The fields are
+/// compared in order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Rank {
     has_no_code: bool,
+    /// Whether the folder is named like a backup or a copy of the starter.
     is_spare_copy: bool,
     contents: Contents,
     is_archived: bool,
-    /// Whether it is a subfolder, and no name inside the upload identifies it.
+    /// Whether the folder is a subfolder of the upload, and no name inside the upload identifies
+    /// the exercise.
     is_unnamed: bool,
-    /// The depth of the folder that has the exercise's name, from 1.
+    /// The depth of the folder that has the exercise's name. The upload itself counts as depth 1.
     name_depth: usize,
     quality: Option<Match>,
     depth: usize,
 }
 
 impl Folder {
-    /// Returns the upload itself, before it is visited. `named` is the exercise that it is named
-    /// after.
+    /// Creates the top folder of the upload at `path`. `named` is the exercise that the upload's
+    /// own name refers to, if any, and becomes the folder's label.
+    ///
+    /// The folder counts as empty until the search reads its contents.
     pub(super) fn root(path: PathBuf, named: Option<ExerciseId>) -> Self {
         let mut root = Self {
             path,
@@ -67,7 +75,9 @@ impl Folder {
         root
     }
 
-    /// Returns the entry `name` of this folder, before it is visited. It inherits the label.
+    /// Creates the subfolder or archive called `name` inside this folder, which is at `path` on
+    /// disk. The child inherits this folder's label, and counts as empty until the search reads its
+    /// contents.
     pub(super) fn child(&self, path: PathBuf, name: &str) -> Self {
         let name = if self.depth == 0 {
             name.to_owned()
@@ -84,8 +94,11 @@ impl Folder {
         }
     }
 
-    /// Returns the path that ends with the names of the folder and of those above it. An archive is
-    /// extracted to a folder with an arbitrary name, so its path on disk does not.
+    /// Returns a path that ends with the folder's name and the names of the folders above it, for
+    /// comparison with the `folder` setting of an exercise.
+    ///
+    /// That is the path on disk, except inside an archive, which is extracted under an arbitrary
+    /// name.
     pub(super) fn named_path(&self) -> &Path {
         if self.archived {
             Path::new(&self.name)
@@ -94,7 +107,7 @@ impl Folder {
         }
     }
 
-    /// Gives the folder a label of its own.
+    /// Labels the folder with the exercise `id`, in place of any inherited label.
     pub(super) fn assign(&mut self, id: ExerciseId, quality: Match) {
         self.label = Some(Label {
             id,
@@ -103,7 +116,7 @@ impl Folder {
         });
     }
 
-    /// Returns whether the folder is associated with this exercise.
+    /// Returns whether the folder is labelled with the exercise `id`.
     pub(super) fn holds(&self, id: &ExerciseId) -> bool {
         self.label.as_ref().is_some_and(|label| label.id == *id)
     }
@@ -112,21 +125,24 @@ impl Folder {
         self.contents != Contents::Empty
     }
 
-    /// Returns whether the folder has a label that it did not inherit from one above it.
+    /// Returns whether the folder has a label that it did not inherit from a folder above it.
     pub(super) fn has_own_label(&self) -> bool {
         self.label
             .as_ref()
             .is_some_and(|label| label.depth == self.depth)
     }
 
-    /// Returns whether the label comes from a subfolder of the upload, and not from the upload
-    /// itself.
+    /// Returns whether the folder has a label, and the label was given to a folder inside the
+    /// upload. A label that comes from the upload's own name does not count.
     pub(super) fn is_labelled_by_subfolder(&self) -> bool {
         self.label.as_ref().is_some_and(|label| label.depth > 0)
     }
 
-    /// Returns whether the folder counts as an exercise. The less code it has, the more clearly it
-    /// must be named.
+    /// Returns whether the folder may be graded as the exercise in its label.
+    ///
+    /// The less code a folder has, the clearer its label must be. A crate may inherit its label,
+    /// and loose files need a label of their own. A folder without code must be a subfolder whose
+    /// name starts with the exercise's ID.
     pub(super) fn is_candidate(&self) -> bool {
         let Some(label) = &self.label else {
             return false;
@@ -141,12 +157,13 @@ impl Folder {
         }
     }
 
-    /// Returns the folder's place among the candidates for its exercise.
+    /// Returns the key that sorts this folder among the candidates for its exercise.
     pub(super) fn rank(&self) -> Rank {
         let quality = self.label.as_ref().map(|label| label.quality);
         let label_depth = self.label.as_ref().map_or(0, |label| label.depth);
 
-        // `ex00/ex00` is an artefact of unzipping, and ranks like `ex00`.
+        // Take the names down to the folder that got the label. A repeated name counts once,
+        // because unzipping often turns `ex00` into `ex00/ex00`.
         let mut path_to_name: Vec<&str> = self.name.split('/').take(label_depth).collect();
         path_to_name.dedup();
         let lacks_name = path_to_name.is_empty() || quality == Some(Match::Inferred);

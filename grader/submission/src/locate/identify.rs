@@ -12,7 +12,8 @@ use moulinette_model::ids::ExerciseId;
 /// Larger manifests are not read for their package name.
 const MAX_MANIFEST_BYTES: u64 = 64 << 10;
 
-/// The words that may precede the number of an exercise. One that starts with another comes first.
+/// The words that may precede the number of an exercise. A longer word comes before any word that
+/// it starts with.
 const EXERCISE_WORDS: [&str; 4] = ["exercise", "exercice", "exo", "ex"];
 
 /// The words in the names of backups and of copies of the starter, in English and French.
@@ -22,30 +23,30 @@ const SPARE_WORDS: &str =
 /// How a folder was matched to an exercise, most reliable first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Match {
-    /// `ex03`.
+    /// The name is the ID, as in `ex03`.
     Exact,
-    /// `EX03`.
+    /// The name is the ID in other case or with other separators, as in `EX03`.
     OtherCase,
-    /// `ex03-paxos`.
+    /// The name starts with the ID, as in `ex03-paxos`.
     Prefix,
-    /// `ex3`, `Exercise 3` or `alice_ex03`.
+    /// The name only contains or resembles the ID, as in `ex3`, `Exercise 3` or `alice_ex03`.
     Loose,
-    /// By the package name, or because only one exercise was requested.
+    /// The folder was matched by its package's name, or because only one exercise was requested.
     Inferred,
 }
 
 /// The Rust code in a folder, most complete first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Contents {
-    /// Rust files below `src/`.
+    /// The folder has Rust files below `src/`.
     Crate,
-    /// Rust files in the folder itself, or a `src` without any.
+    /// The folder has Rust files directly in it, or a `src/` without Rust files.
     Partial,
-    /// Neither.
+    /// The folder has no `src/`, and no Rust file directly in it.
     Empty,
 }
 
-/// Classifies `folder` without following symbolic links.
+/// Returns how much Rust code `folder` has. Symbolic links are not followed.
 pub fn contents(folder: &Path) -> Contents {
     let src = folder.join("src");
     if folder.is_symlink() {
@@ -94,7 +95,8 @@ pub fn by_name(name: &str, course: &[ExerciseId]) -> Option<(ExerciseId, Match)>
         .min_by_key(|(id, quality)| (*quality, Reverse(id.as_str().len())))
 }
 
-/// Returns how well `name` matches an ID such as `raft-log`. Its words must occur in a row.
+/// Returns how well a folder's `name`, which consists of `name_words`, matches an ID without a
+/// number, such as `raft-log`. The words of the ID must occur in the name in a row.
 fn match_slug(name: &str, name_words: &[String], id: &ExerciseId) -> Option<Match> {
     let id_words = words(id.as_str());
     let position = name_words

@@ -19,13 +19,14 @@ const MAX_NAMED: usize = 5;
 pub struct Layout {
     /// The best folder for each exercise that was found, or several in case of a tie.
     pub exercises: BTreeMap<ExerciseId, Vec<Folder>>,
-    /// All folders with a crate of each exercise, best first, including those in `exercises`.
+    /// For each exercise, all folders that have a crate of the exercise, best first. This includes
+    /// the folders in `exercises`.
     pub copies: BTreeMap<ExerciseId, Vec<Folder>>,
     /// The name of the uploaded folder or archive.
     pub name: String,
-    /// All folders that have code and are associated with an exercise.
+    /// All folders of the upload that have Rust code.
     pub(super) with_code: Vec<Folder>,
-    /// Exercises that were found, and are known but not part of the course that was searched for.
+    /// The exercises that were found, and that are known by name but not graded.
     pub others: BTreeSet<ExerciseId>,
     /// Folders that contain no exercise.
     pub ignored: Vec<String>,
@@ -43,13 +44,14 @@ pub struct Layout {
 }
 
 impl Layout {
-    /// Records the best candidates for `id`, with a note if the choice is not obvious.
+    /// Chooses the folders of the exercise `id` among the `candidates`, and adds a note if the
+    /// choice is not obvious.
     ///
-    /// The folders that share the best rank, which is the smallest, go to `self.exercises`. All
-    /// that hold a crate of the exercise go to `self.copies`, best first.
+    /// The folders that share the best rank go to `self.exercises`. Every folder with a crate of
+    /// the exercise goes to `self.copies`, best first.
     ///
-    /// `recognised` lists all exercises. Another note is added if the chosen folder's Cargo package
-    /// is named after a different one.
+    /// `recognised` lists all exercises. Another note is added if the package in the chosen folder
+    /// is named after a different exercise.
     pub(super) fn choose(
         &mut self,
         id: &ExerciseId,
@@ -90,8 +92,11 @@ impl Layout {
         self.exercises.insert(id.clone(), best_folders);
     }
 
-    /// Returns the folders that may hold the files of `id`: its crate if it has one, or else the
-    /// outermost folders with its code. Backups count only if there is nothing else.
+    /// Returns the folders that may hold the files of the exercise `id`, for reading it as a
+    /// partial upload.
+    ///
+    /// If the exercise has a crate, that is its only folder, and if several crates tie there is no
+    /// folder. Otherwise the result has the outermost folders with code of the exercise.
     pub fn folders_with_files(&self, id: &ExerciseId) -> Vec<&Folder> {
         match self.exercises[id].as_slice() {
             [best] if best.contents == Contents::Crate => return vec![best],
@@ -99,19 +104,27 @@ impl Layout {
             _ => {}
         }
 
-        let mut folders = Vec::from_iter(self.with_code.iter().filter(|it| it.holds(id)));
-        if !folders.iter().all(|it| identify::is_spare_copy(&it.name)) {
-            folders.retain(|it| !identify::is_spare_copy(&it.name));
+        let mut folders = Vec::from_iter(&self.with_code);
+        folders.retain(|folder| folder.holds(id));
+
+        // Backups count only if there is nothing else.
+        let is_backup = |folder: &&Folder| identify::is_spare_copy(&folder.name);
+        if !folders.iter().all(is_backup) {
+            folders.retain(|folder| !is_backup(folder));
         }
 
-        // An archive is extracted elsewhere, so its folders are inside no other on disk.
-        let paths: BTreeSet<&Path> = folders.iter().map(|it| it.path.as_path()).collect();
-        folders.retain(|it| !it.path.ancestors().skip(1).any(|up| paths.contains(up)));
+        // Compare the paths on disk. An archive is extracted elsewhere, so its folders are kept
+        // even if the archive itself is inside another of these folders.
+        let paths: BTreeSet<&Path> = folders.iter().map(|folder| folder.path.as_path()).collect();
+        folders.retain(|folder| {
+            let mut outer_paths = folder.path.ancestors().skip(1);
+            !outer_paths.any(|outer| paths.contains(outer))
+        });
         folders
     }
 
-    /// Adds a note if other folders were `rejected` for the `chosen` one, or if its name is
-    /// unusual.
+    /// Adds a note that says which folder is graded as the exercise `id`, if other folders were
+    /// `rejected` in favour of the `chosen` folder, or if the chosen folder has an unusual name.
     fn explain_choice(&mut self, id: &ExerciseId, chosen: &Folder, mut rejected: Vec<Folder>) {
         let name = chosen.name.as_str();
         // The whole upload and the subfolders of the chosen one were no real alternatives.
@@ -183,7 +196,7 @@ pub fn names(folders: &[Folder]) -> String {
     names.join(", ")
 }
 
-/// Keeps the first `limit` items, and replaces the others with one that counts them.
+/// Keeps the first `limit` items, and replaces the others with one item such as "... and 3 more".
 pub(super) fn truncate<T: From<String>>(items: &mut Vec<T>, limit: usize) {
     if items.len() > limit {
         let omitted = items.split_off(limit).len();

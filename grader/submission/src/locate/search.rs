@@ -75,8 +75,9 @@ impl Search {
         Ok(())
     }
 
-    /// Labels a folder with the exercise that its Cargo.toml names, unless a folder's name is
-    /// better evidence: its own, or the exact ID as the name of one above it.
+    /// Labels `folder` with the exercise that its package is named after. A label from a folder's
+    /// name is better evidence and stays, if the name is the folder's own, or is exactly the ID of
+    /// an exercise.
     fn label_by_package(&self, folder: &mut Folder) {
         // The name of an uploaded archive counts only if nothing inside identifies the code.
         let is_uploaded_archive = folder.depth == 0 && folder.archived;
@@ -97,8 +98,8 @@ impl Search {
         }
     }
 
-    /// Handles a failure to list `folder`. It is an error if that is the upload itself, or if the
-    /// host may be hiding work. Otherwise it becomes a note.
+    /// Handles the error `source` in listing `folder`. Fails if the folder is the upload itself, or
+    /// if a fault of the host may be hiding work. Any other error becomes a note.
     fn report_unlisted(&mut self, folder: &Folder, source: io::Error) -> Result<(), LoadError> {
         let path = folder.path.clone();
         if folder.depth == 0 {

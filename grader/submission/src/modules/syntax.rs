@@ -7,12 +7,12 @@ use crate::tokens::{AttributeStyle, Attributes, Kind, Tokens};
 /// One item of a module. All positions are indices of `tokens`.
 pub(super) struct ItemSyntax<'t> {
     tokens: &'t Tokens,
-    /// Its first token, which may start an attribute.
+    /// The item's first token, which may start an attribute.
     pub start: usize,
     pub attributes: Attributes,
-    /// Its first token after any attributes and qualifiers, such as `fn` or `mod`.
+    /// The item's first token after any attributes and qualifiers, such as `fn` or `mod`.
     pub keyword_at: usize,
-    /// The token after it.
+    /// The token after the item.
     pub end: usize,
 }
 
@@ -32,12 +32,13 @@ impl<'t> ItemSyntax<'t> {
         }
     }
 
-    /// Returns the value for [`super::Item::keyword`].
+    /// Returns the first word after any attributes and qualifiers, such as `fn` or `mod`.
     pub(super) fn keyword(&self) -> &'t str {
         self.tokens.word(self.keyword_at).unwrap_or_default()
     }
 
-    /// Returns the value for [`super::Item::name`].
+    /// Returns the name that the item defines. It is empty for `use` and `impl`, and `*` for a
+    /// macro call.
     pub(super) fn name(&self) -> &'t str {
         let tokens = self.tokens;
         let next = self.keyword_at + 1;
@@ -108,9 +109,7 @@ fn item_end(tokens: &Tokens, start: usize) -> usize {
     for at in tokens.siblings(start) {
         end = tokens.after(at);
 
-        let is_braces = matches!(tokens.group(at), Some((Delimiter::Brace, _)));
-        // Braces before `>` or `,` are an argument of a generic type.
-        let is_body = is_braces && !tokens.punct(end, '>') && !tokens.punct(end, ',');
+        let is_body = tokens.is_item_body(at);
         if tokens.punct(at, ';') || (is_body && !needs_semicolon) {
             break;
         }

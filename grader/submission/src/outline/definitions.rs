@@ -4,43 +4,43 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
-use proc_macro2::Delimiter;
-
-use super::items::words;
 use crate::tokens::{Kind, Tokens};
 
-/// An item that code can refer to by name.
+/// A function, macro, constant, static, type alias or renamed import: an item that other code can
+/// refer to by name.
 #[derive(Debug)]
 pub struct Definition {
-    /// Its name.
+    /// The name of the item.
     pub name: String,
-    /// The type of its `impl`, or the trait that declares it.
+    /// The type of the `impl` block around the item, or the trait that declares the item.
     pub owner: Option<String>,
-    /// The trait that it belongs to.
+    /// The trait that declares the item, or that the `impl` block around the item implements.
     pub trait_name: Option<String>,
-    /// The words before the body of its `impl`.
+    /// The words in the header of the `impl` block around the item. Empty outside an `impl` block.
     pub header: Arc<BTreeSet<String>>,
-    /// Whether it contains an `impl` block.
+    /// Whether the item contains an `impl` block.
     pub has_impl: bool,
-    /// Its text, from its keyword on.
+    /// The text of the item from its keyword on, without attributes and visibility.
     pub bytes: Range<usize>,
-    /// For a function outside traits, the offset after the brace that opens its body.
+    /// For a function that belongs to no trait, the byte offset after the brace that opens its
+    /// body.
     pub body: Option<usize>,
-    /// Its words. One after a dot is written `.word`.
+    /// The words in the item's text. A word after a dot, such as a method's name, is written
+    /// `.word`.
     pub mentions: BTreeSet<String>,
 }
 
-/// The body of an `impl` or a trait.
+/// An `impl` block or a trait, with the facts that the definitions inside it share.
 struct Block {
     owner: Option<String>,
     trait_name: Option<String>,
     header: Arc<BTreeSet<String>>,
-    /// The index of its closing brace.
+    /// The index of the block's closing brace.
     close: usize,
 }
 
 impl Definition {
-    /// Returns `name` or `Owner::name`.
+    /// Returns the name of the definition, as `Owner::name` if it has an owner.
     pub fn path(&self) -> String {
         match &self.owner {
             Some(owner) => format!("{owner}::{}", self.name),
@@ -49,48 +49,66 @@ impl Definition {
     }
 }
 
-/// Returns the definition that contains the byte at `offset`.
+/// Returns the one of the sorted `definitions` that contains the byte at `offset`, if there is one.
 pub(super) fn find(definitions: &[Definition], offset: usize) -> Option<&Definition> {
     let index = definitions.partition_point(|definition| definition.bytes.end <= offset);
     let candidate = definitions.get(index)?;
     candidate.bytes.contains(&offset).then_some(candidate)
 }
 
-/// Returns the outermost definitions, and the names of the traits.
+/// Returns the definitions in a file, and the names of the traits that the file declares. A
+/// definition inside another definition is not listed.
 pub(super) fn read(tokens: &Tokens) -> (Vec<Definition>, Vec<String>) {
     let mut definitions = Vec::new();
     let mut traits = Vec::new();
-    let mut block: Option<Block> = None;
+    let mut enclosing_block: Option<Block> = None;
 
     let mut at = 0;
     while at < tokens.len() {
-        block = block.filter(|block| at < block.close);
+        // Leave the `impl` block or the trait at its closing brace.
+        enclosing_block.take_if(|block| at >= block.close);
         let keyword = tokens.keyword(at).unwrap_or_default();
 
         if let Some(name) = defined_name(tokens, at) {
-            let has_body = matches!(keyword, "fn" | "macro_rules");
-            let end = tokens.after(last_part(tokens, at, has_body));
-            definitions.push(describe(tokens, name, at..end, block.as_ref()));
+            let last = match keyword {
+                "fn" | "macro_rules" => find_body(tokens, at),
+                _ => find_semicolon(tokens, at),
+            };
+            let end = tokens.after(last);
+            definitions.push(describe(tokens, name, at..end, enclosing_block.as_ref()));
+
+            // Skip the definition's contents.
             at = end;
         } else if matches!(keyword, "impl" | "trait") {
-            let body = last_part(tokens, at, true);
-            block = read_block(tokens, at, body);
+            let body = find_body(tokens, at);
+            enclosing_block = read_block(tokens, at, body);
             if keyword == "trait" {
                 traits.extend(tokens.word(at + 1).map(str::to_owned));
             }
+
+            // Continue with the first item inside the block.
             at = body + 1;
         } else {
-            // Outside functions and constants, `as` renames an import.
-            if let (Some("as"), Some(alias)) = (tokens.keyword(at + 1), tokens.word(at + 2)) {
-                definitions.push(describe(tokens, alias, at..at + 3, None));
-            }
+            definitions.extend(read_renamed_import(tokens, at));
             at += 1;
         }
     }
     (definitions, traits)
 }
 
-/// Returns the name that the keyword at `at` defines, if it starts a definition.
+/// Returns the definition of `alias` if `name as alias` starts at `at`. Outside functions and
+/// constants, those words can only rename an import.
+fn read_renamed_import(tokens: &Tokens, at: usize) -> Option<Definition> {
+    if tokens.keyword(at + 1) != Some("as") {
+        return None;
+    }
+
+    let alias_at = at + 2;
+    let alias = tokens.word(alias_at)?;
+    Some(describe(tokens, alias, at..alias_at + 1, None))
+}
+
+/// If the token at `at` is the keyword of a definition, returns the name that is defined.
 fn defined_name(tokens: &Tokens, at: usize) -> Option<&str> {
     match tokens.keyword(at)? {
         "fn" | "type" => tokens.word(at + 1),
@@ -99,30 +117,42 @@ fn defined_name(tokens: &Tokens, at: usize) -> Option<&str> {
         "const" | "static" => {
             // The keyword `const` also qualifies functions and pointers, and declares parameters.
             let is_parameter = at > 0 && (tokens.punct(at - 1, '<') || tokens.punct(at - 1, ','));
-            let is_item = tokens.punct(at + 2, ':') && !tokens.separator(at + 2) && !is_parameter;
-            tokens.word(at + 1).filter(|_| is_item)
+            let name = at + 1;
+            let has_type = tokens.punct(name + 1, ':') && !tokens.separator(name + 1);
+            tokens.word(name).filter(|_| has_type && !is_parameter)
         }
         _ => None,
     }
 }
 
-/// Returns the index of the `;` that ends the item at `start`, or of its body if it `has_body`.
-pub(super) fn last_part(tokens: &Tokens, start: usize, has_body: bool) -> usize {
+/// Returns the index of the `{` that opens the body of the item at `start`, or of the `;` of an
+/// item without a body.
+pub(super) fn find_body(tokens: &Tokens, start: usize) -> usize {
+    find_sibling(tokens, start, |at| {
+        tokens.is_item_body(at) || tokens.punct(at, ';')
+    })
+}
+
+/// Returns the index of the `;` that ends the item at `start`.
+fn find_semicolon(tokens: &Tokens, start: usize) -> usize {
+    find_sibling(tokens, start, |at| tokens.punct(at, ';'))
+}
+
+/// Returns the first token from `start` on, outside nested groups, for which `is_wanted` holds. In
+/// invalid code there may be none, and the last token of the enclosing group is returned.
+fn find_sibling(tokens: &Tokens, start: usize, is_wanted: impl Fn(usize) -> bool) -> usize {
     let mut last = start;
     for at in tokens.siblings(start) {
         last = at;
-        let is_braces = matches!(tokens.group(at), Some((Delimiter::Brace, _)));
-        // Braces before `>` or `,` are an argument of a generic type.
-        let after = tokens.after(at);
-        let is_body = is_braces && !tokens.punct(after, '>') && !tokens.punct(after, ',');
-        if tokens.punct(at, ';') || (has_body && is_body) {
+        if is_wanted(at) {
             break;
         }
     }
     last
 }
 
-/// Reads the header of the `impl` or trait at `start`. Returns `None` if `body` is no group.
+/// Reads the header of the `impl` block or the trait whose keyword is at `start`, and whose opening
+/// brace is at `body`. Returns `None` if invalid code has no bracket there.
 fn read_block(tokens: &Tokens, start: usize, body: usize) -> Option<Block> {
     let (_, close) = tokens.group(body)?;
     if tokens.keyword(start) == Some("trait") {
@@ -135,13 +165,15 @@ fn read_block(tokens: &Tokens, start: usize, body: usize) -> Option<Block> {
         });
     }
 
-    // The trait and the type are the last words outside angle brackets before `for` and the body.
+    // In `impl<T> fmt::Debug for List<T>`, the trait is the last word before `for`, and the type is
+    // the last word before the body. Words between angle brackets do not count.
     let mut trait_name = None;
     let mut last_word = None;
     let mut open_angles = 0_usize;
     for at in tokens.siblings(start + 1).take_while(|at| *at < body) {
         match tokens.kind(at) {
             Some(Kind::Punct('<', _)) => open_angles += 1,
+            // The `>` of `->` closes nothing.
             Some(Kind::Punct('>', _)) if !tokens.punct(at - 1, '-') => {
                 open_angles = open_angles.saturating_sub(1);
             }
@@ -155,59 +187,65 @@ fn read_block(tokens: &Tokens, start: usize, body: usize) -> Option<Block> {
     }
 
     Some(Block {
-        // A slice or a tuple has no name.
+        // A type such as a slice or a tuple has no name, so the trait's name stands in for it.
         owner: last_word.or_else(|| trait_name.clone()),
         trait_name,
-        header: Arc::new(words(tokens, start..body).collect()),
+        header: Arc::new(tokens.words(start..body).collect()),
         close,
     })
 }
 
-/// Tells an `impl` block from the type `impl Trait`. `at` is not the first token.
+/// Returns whether an `impl` block starts at `at`, as opposed to a type `impl Trait`. `at` must not
+/// be the first token.
 fn starts_impl(tokens: &Tokens, at: usize) -> bool {
     let starts_type = [':', '>', '<', '&', ',', '=']
         .iter()
-        .any(|mark| tokens.punct(at - 1, *mark));
+        .any(|punct| tokens.punct(at - 1, *punct));
     let follows_borrow = tokens.keyword(at - 1) == Some("mut")
         || matches!(tokens.kind(at - 1), Some(Kind::Lifetime));
     tokens.keyword(at) == Some("impl") && !starts_type && !follows_borrow
 }
 
-/// Describes the definition that consists of the tokens `code`.
+/// Describes the definition of `name` that consists of the tokens `code`. `block` is the `impl`
+/// block or the trait around the definition.
 fn describe(tokens: &Tokens, name: &str, code: Range<usize>, block: Option<&Block>) -> Definition {
     let owner = block.and_then(|block| block.owner.clone());
-
-    let mut mentions = BTreeSet::new();
-    for at in code.clone() {
-        let Some(word) = tokens.word(at) else {
-            continue;
-        };
-        // Two dots are a range.
-        let follows_dot = at > 1 && tokens.punct(at - 1, '.') && !tokens.punct(at - 2, '.');
-        mentions.insert(if follows_dot {
-            format!(".{word}")
-        } else {
-            word.to_owned()
-        });
-    }
-
     let trait_name = block.and_then(|block| block.trait_name.clone());
+    let header = block.map(|block| Arc::clone(&block.header));
+
     let mut body = None;
-    if tokens.keyword(code.start) == Some("fn") && trait_name.is_none() {
-        let open = last_part(tokens, code.start, true);
-        if matches!(tokens.group(open), Some((Delimiter::Brace, _))) {
-            body = Some(tokens.bytes(open).end);
-        }
+    let is_function = tokens.keyword(code.start) == Some("fn");
+    if is_function && trait_name.is_none() {
+        let brace = find_body(tokens, code.start);
+        body = tokens.is_brace(brace).then(|| tokens.bytes(brace).end);
     }
 
+    let mut after_keyword = code.start + 1..code.end;
     Definition {
         name: name.to_owned(),
         owner,
         trait_name,
-        header: block.map(|it| Arc::clone(&it.header)).unwrap_or_default(),
-        has_impl: code.clone().skip(1).any(|at| starts_impl(tokens, at)),
+        header: header.unwrap_or_default(),
+        has_impl: after_keyword.any(|at| starts_impl(tokens, at)),
         body,
-        bytes: tokens.bytes(code.start).start..tokens.bytes(code.end - 1).end,
-        mentions,
+        bytes: tokens.bytes_of(&code),
+        mentions: mentioned_words(tokens, code),
     }
+}
+
+/// Returns the words among the tokens `code`. A word after a dot is written `.word`, so that a call
+/// of a method differs from a call of a free function.
+fn mentioned_words(tokens: &Tokens, code: Range<usize>) -> BTreeSet<String> {
+    let mut mentions = BTreeSet::new();
+    for at in code {
+        let Some(word) = tokens.word(at) else {
+            continue;
+        };
+
+        // Two dots are a range, as in `0..size`.
+        let follows_dot = at > 1 && tokens.punct(at - 1, '.') && !tokens.punct(at - 2, '.');
+        let prefix = if follows_dot { "." } else { "" };
+        mentions.insert(format!("{prefix}{word}"));
+    }
+    mentions
 }

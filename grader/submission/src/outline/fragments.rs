@@ -10,22 +10,26 @@ use crate::tokens::{AttributeStyle, Kind, Tokens};
 /// The macros that stand for code which is yet to be written.
 const PLACEHOLDERS: [&str; 3] = ["todo", "unimplemented", "panic"];
 
-/// The keywords of the items that a finding about their signature can span whole.
+/// The keywords of the items that have a signature. A lint's finding about such a signature can
+/// span the whole item.
 const ITEM_KEYWORDS: [&str; 6] = ["fn", "impl", "struct", "enum", "trait", "mod"];
 
-/// An attribute, or the code between braces, semicolons and the commas of fields or match arms.
+/// A small piece of code: one attribute, or the code between two separators. The separators are
+/// braces, semicolons, and the commas between fields or match arms.
 #[derive(Debug)]
 pub struct Fragment {
-    /// Its role.
+    /// The role of the fragment in the code.
     pub kind: FragmentKind,
-    /// Its text in the file.
+    /// The text of the fragment in the file.
     pub bytes: Range<usize>,
-    /// The path of the definition that it is part of. Empty if there is none.
+    /// The name of the definition around the fragment, such as `List::push`. Empty outside all
+    /// definitions.
     pub scope: String,
-    /// Its scope and its tokens.
+    /// The scope and the tokens of the fragment, as a text that does not depend on layout or
+    /// comments.
     pub exact: String,
-    /// Like `exact`, without the names of parameters. That of an outer attribute ends with the key
-    /// of the code that it applies to.
+    /// The same text as `exact`, but without the names of parameters, which students may change.
+    /// The key of an outer attribute ends with a digest of the code that the attribute applies to.
     pub key: String,
 }
 
@@ -44,6 +48,7 @@ pub enum FragmentKind {
     Code,
 }
 
+/// Collects the fragments of one file.
 struct Splitter<'a> {
     tokens: &'a Tokens,
     definitions: &'a [Definition],
@@ -54,7 +59,7 @@ struct Splitter<'a> {
     import_end: usize,
 }
 
-/// Returns the fragments of a file with these `definitions`.
+/// Splits the `tokens` of a file into fragments. `definitions` are the definitions in that file.
 pub(super) fn split(tokens: &Tokens, definitions: &[Definition]) -> Vec<Fragment> {
     let mut splitter = Splitter {
         tokens,
@@ -64,14 +69,15 @@ pub(super) fn split(tokens: &Tokens, definitions: &[Definition]) -> Vec<Fragment
         import_end: 0,
     };
 
+    // The delimiters of the groups around the current token, the innermost last.
     let mut enclosing = Vec::new();
-    let mut start = 0;
+    let mut fragment_start = 0;
     let mut at = 0;
     while at < tokens.len() {
         if let Some((name, end)) = tokens.attribute(at) {
-            splitter.add_code(start..at);
+            splitter.add_code(fragment_start..at);
             splitter.add_attribute(name, at..end);
-            start = end;
+            fragment_start = end;
             at = end;
             continue;
         }
@@ -81,27 +87,34 @@ pub(super) fn split(tokens: &Tokens, definitions: &[Definition]) -> Vec<Fragment
             Some(Kind::Close(_)) => drop(enclosing.pop()),
             _ => {}
         }
-        let is_in_block = matches!(enclosing.last(), None | Some(Delimiter::Brace));
-        let end = match tokens.kind(at) {
-            Some(Kind::Open(Delimiter::Brace, _) | Kind::Close(Delimiter::Brace)) => Some(at),
-            Some(Kind::Punct(',', _)) if is_in_block => Some(at),
-            // A semicolon changes the meaning of an expression, so it is part of it.
-            Some(Kind::Punct(';', _)) if is_in_block && start < at => Some(at + 1),
-            Some(Kind::Punct(';', _)) if is_in_block => Some(at),
-            _ => None,
-        };
 
-        at += 1;
-        if let Some(end) = end {
-            splitter.add_code(start..end);
-            start = at;
+        if is_separator(tokens, at, enclosing.last()) {
+            // A semicolon changes the meaning of the expression before it, so it belongs to that
+            // fragment. Other separators belong to no fragment.
+            let ends_expression = tokens.punct(at, ';') && fragment_start < at;
+            let end = if ends_expression { at + 1 } else { at };
+            splitter.add_code(fragment_start..end);
+            fragment_start = at + 1;
         }
+        at += 1;
     }
-    splitter.add_code(start..at);
+
+    splitter.add_code(fragment_start..at);
     splitter.fragments
 }
 
+/// Returns whether the token at `at` ends a fragment. `enclosing` is the delimiter of the innermost
+/// group around the token: a comma or a semicolon in `(..)` or `[..]` ends nothing.
+fn is_separator(tokens: &Tokens, at: usize, enclosing: Option<&Delimiter>) -> bool {
+    match tokens.kind(at) {
+        Some(Kind::Open(Delimiter::Brace, _) | Kind::Close(Delimiter::Brace)) => true,
+        Some(Kind::Punct(',' | ';', _)) => matches!(enclosing, None | Some(Delimiter::Brace)),
+        _ => false,
+    }
+}
+
 impl Splitter<'_> {
+    /// Adds the attribute that consists of the tokens `code`, and whose name is at `name`.
     fn add_attribute(&mut self, name: usize, code: Range<usize>) {
         let name = self.tokens.word(name);
         let is_outer = self.tokens.attribute_style(code.start) == AttributeStyle::Outer;
@@ -116,40 +129,25 @@ impl Splitter<'_> {
         self.fragments.push(self.describe(kind, code));
     }
 
+    /// Adds the fragment that consists of the tokens `code`, unless there are no such tokens.
     fn add_code(&mut self, code: Range<usize>) {
         if code.is_empty() {
             return;
         }
 
+        // A `use` declaration may span several fragments, so remember where it ends. A `pub use`
+        // counts as ordinary code, because it may be all that an exercise asks for.
         let tokens = self.tokens;
-        let is_keyword = |at| {
-            tokens
-                .keyword(at)
-                .is_some_and(|it| ITEM_KEYWORDS.contains(&it))
-        };
-        let has_body = matches!(tokens.group(code.end), Some((Delimiter::Brace, _)));
-        // A signature with several type parameters ends at the first comma.
-        let is_cut = tokens.punct(code.end, ',');
-        let first_word = tokens.word(code.start).unwrap_or_default();
-
-        // In `pub use`, the declaration may be all that an exercise asks for.
         if tokens.keyword(code.start) == Some("use") {
-            let mut rest = tokens.siblings(code.start);
-            self.import_end = rest.find(|at| tokens.punct(*at, ';')).unwrap_or(code.end);
+            let semicolon = tokens
+                .siblings(code.start)
+                .find(|at| tokens.punct(*at, ';'));
+            self.import_end = semicolon.unwrap_or(code.end);
         }
+        let fragment = self.describe(self.classify(&code), code);
 
-        let kind = if code.start < self.import_end {
-            FragmentKind::Import
-        } else if PLACEHOLDERS.contains(&first_word) && tokens.punct(code.start + 1, '!') {
-            FragmentKind::Placeholder
-        } else if (has_body || is_cut) && code.clone().any(is_keyword) {
-            FragmentKind::Signature
-        } else {
-            FragmentKind::Code
-        };
-
-        let fragment = self.describe(kind, code);
-        // A digest keeps the keys short, however many attributes a long fragment has.
+        // Tie the preceding attributes to this code. A digest keeps their keys short, however many
+        // attributes a long fragment has.
         let digest = blake3::hash(fragment.key.as_bytes()).to_hex();
         for index in self.pending_attributes.drain(..) {
             self.fragments[index].key += digest.as_str();
@@ -157,9 +155,31 @@ impl Splitter<'_> {
         self.fragments.push(fragment);
     }
 
+    /// Returns the role of the tokens `code`, which are not an attribute.
+    fn classify(&self, code: &Range<usize>) -> FragmentKind {
+        let tokens = self.tokens;
+        if code.start < self.import_end {
+            return FragmentKind::Import;
+        }
+
+        let first_word = tokens.word(code.start).unwrap_or_default();
+        if PLACEHOLDERS.contains(&first_word) && tokens.punct(code.start + 1, '!') {
+            return FragmentKind::Placeholder;
+        }
+
+        // A signature ends at the item's body, or at the comma between two type parameters.
+        let ends_like_signature = tokens.is_brace(code.end) || tokens.punct(code.end, ',');
+        let mut keywords = code.clone().filter_map(|at| tokens.keyword(at));
+        if ends_like_signature && keywords.any(|keyword| ITEM_KEYWORDS.contains(&keyword)) {
+            return FragmentKind::Signature;
+        }
+        FragmentKind::Code
+    }
+
+    /// Returns the fragment of this `kind` that consists of the tokens `code`.
     fn describe(&self, kind: FragmentKind, code: Range<usize>) -> Fragment {
         let tokens = self.tokens;
-        let bytes = tokens.bytes(code.start).start..tokens.bytes(code.end - 1).end;
+        let bytes = tokens.bytes_of(&code);
         let definition = definitions::find(self.definitions, bytes.end.saturating_sub(1));
         let scope = definition.map(Definition::path).unwrap_or_default();
 
@@ -197,6 +217,8 @@ fn is_parameter_name(tokens: &Tokens, at: usize) -> bool {
     tokens.word(name).is_some() && tokens.punct(name + 1, ':') && !tokens.separator(name + 1)
 }
 
+/// Returns the text that stands for the token at `at` in the keys of a fragment. All lifetimes have
+/// the same text, and so have all parameters of macros.
 fn spell(tokens: &Tokens, at: usize) -> String {
     match tokens.kind(at) {
         Some(Kind::Word { name: text, .. } | Kind::Literal(text)) => text.to_string(),

@@ -6,36 +6,39 @@ use std::ops::Range;
 use super::definitions::{self, Definition};
 use crate::tokens::Tokens;
 
-/// Macros of the standard library that add no code to the definitions in their input.
+/// The macros of the standard library whose calls are not listed, because they add no code of their
+/// own to their input.
 const TRANSPARENT_MACROS: [&str; 3] = ["include", "cfg_select", "thread_local"];
 
-/// A struct, an enum or a union.
+/// The declaration of a struct, an enum or a union.
 #[derive(Debug)]
 pub struct TypeDeclaration {
-    /// Its name.
+    /// The name of the type.
     pub name: String,
-    /// The names of its variants, which code can import.
+    /// The names of an enum's variants, which code can import. Other types have none.
     pub variants: Vec<String>,
-    /// Its words, including its name.
+    /// The words in the declaration, including the type's name.
     pub mentions: BTreeSet<String>,
 }
 
 /// A call of a macro in the place of an item.
 #[derive(Debug)]
 pub struct Invocation {
-    /// Its text in the file.
+    /// The text of the call in the file.
     pub bytes: Range<usize>,
-    /// Its words, including the name of the macro.
+    /// The words in the call, including the name of the macro.
     pub mentions: BTreeSet<String>,
 }
 
-/// Returns the types and the outermost macro calls of a file with these `definitions`.
+/// Returns the types and the macro calls of a file that are outside its `definitions`. A macro call
+/// inside another call is not listed, and neither is a type inside another type.
 pub(super) fn read(
     tokens: &Tokens,
     definitions: &[Definition],
 ) -> (Vec<TypeDeclaration>, Vec<Invocation>) {
     let mut types = Vec::new();
     let mut invocations = Vec::new();
+    // The indices after the latest type and after the latest macro call.
     let mut type_end = 0;
     let mut invocation_end = 0;
 
@@ -43,44 +46,45 @@ pub(super) fn read(
         let Some(word) = tokens.word(at) else {
             continue;
         };
-        if definitions::find(definitions, tokens.bytes(at).start).is_some() {
+        let is_in_definition = definitions::find(definitions, tokens.bytes(at).start).is_some();
+        if is_in_definition {
             continue;
         }
 
-        let is_call = tokens.punct(at + 1, '!') && tokens.group(at + 2).is_some();
-        if is_call && at >= invocation_end && !TRANSPARENT_MACROS.contains(&word) {
-            invocation_end = tokens.after(at + 2);
+        if at >= invocation_end
+            && !TRANSPARENT_MACROS.contains(&word)
+            && let Some(bracket) = tokens.macro_arguments(at)
+        {
+            invocation_end = tokens.after(bracket);
             invocations.push(Invocation {
-                bytes: tokens.bytes(at).start..tokens.bytes(invocation_end - 1).end,
-                mentions: words(tokens, at..invocation_end).collect(),
+                bytes: tokens.bytes_of(&(at..invocation_end)),
+                mentions: tokens.words(at..invocation_end).collect(),
             });
         }
 
-        if matches!(word, "struct" | "enum" | "union")
-            && at >= type_end
+        if at >= type_end
+            && matches!(word, "struct" | "enum" | "union")
             && let Some(name) = tokens.word(at + 1)
         {
-            let body = definitions::last_part(tokens, at, true);
+            let body = definitions::find_body(tokens, at);
             type_end = tokens.after(body);
-
-            let mut variants = Vec::new();
-            if word == "enum" && tokens.group(body).is_some() {
-                variants.extend(words(tokens, tokens.siblings(body + 1)));
-            }
-            types.push(TypeDeclaration {
-                name: name.to_owned(),
-                variants,
-                mentions: words(tokens, at..type_end).collect(),
-            });
+            types.push(describe_type(tokens, name, at, body));
         }
     }
     (types, invocations)
 }
 
-/// Returns the words among the tokens at `places`.
-pub(super) fn words(
-    tokens: &Tokens,
-    places: impl Iterator<Item = usize>,
-) -> impl Iterator<Item = String> {
-    places.filter_map(|at| tokens.word(at).map(str::to_owned))
+/// Describes the type `name`. Its keyword is at `keyword`, and its `{` or its `;` at `body`.
+fn describe_type(tokens: &Tokens, name: &str, keyword: usize, body: usize) -> TypeDeclaration {
+    // The fields of a variant are in brackets of their own, which `siblings` skips.
+    let mut variants = Vec::new();
+    if tokens.word(keyword) == Some("enum") && tokens.group(body).is_some() {
+        variants.extend(tokens.words(tokens.siblings(body + 1)));
+    }
+
+    TypeDeclaration {
+        name: name.to_owned(),
+        variants,
+        mentions: tokens.words(keyword..tokens.after(body)).collect(),
+    }
 }

@@ -14,13 +14,13 @@ const MAX_ITEMS: usize = 100;
 /// A dependency of the library on this platform, with the default features enabled.
 #[derive(Debug)]
 pub struct ActiveDependency<'a> {
-    /// The name that the code imports it by.
+    /// The name by which the submission's code imports the dependency.
     pub name: String,
     /// The package name, with `_` in place of `-`.
     pub package: String,
-    /// The manifest entry.
+    /// The version and the other settings that the manifest gives.
     pub entry: &'a Dependency,
-    /// The features asked for, in the entry or through `[features]`.
+    /// The dependency's features that the entry or the package's `[features]` ask for.
     pub features: BTreeSet<&'a str>,
     /// The TOML keys that lead to the entry, for [`StudentManifest::line`].
     pub keys: Vec<&'a str>,
@@ -38,8 +38,9 @@ impl StudentManifest {
         features
     }
 
-    /// Returns the dependencies that cargo would link to the library on the target `triple`, with
-    /// these further `options` for `cfg`.
+    /// Returns the dependencies that cargo would link to the library when it builds for the target
+    /// `triple`. `options` are further `--cfg` options of the build, which can select a
+    /// `[target.*]` table.
     pub fn dependencies(&self, triple: &str, options: &[String]) -> Vec<ActiveDependency<'_>> {
         let Some(parsed) = &self.parsed else {
             return Vec::new();
@@ -87,13 +88,14 @@ impl StudentManifest {
     }
 }
 
-/// Returns whether the dependency `key` is mandatory, or one of the `enabled` values names it.
+/// Returns whether cargo links the dependency `key`: either the dependency is not optional, or it
+/// is among the values that the default features have `enabled`.
 fn is_linked(key: &str, entry: &Dependency, enabled: &BTreeSet<&str>) -> bool {
     !entry.optional() || enabled.contains(key) || enabled.contains(format!("dep:{key}").as_str())
 }
 
-/// Returns the features of the dependency `key`: those in its `entry`, and those that `enabled` has
-/// as `key/feature` or `key?/feature`.
+/// Returns the features that are asked of the dependency `key`: the features in its `entry`, and
+/// each feature that `enabled` has as `key/feature` or `key?/feature`.
 fn requested_features<'a>(
     key: &str,
     entry: &'a Dependency,
@@ -110,6 +112,7 @@ fn requested_features<'a>(
     features
 }
 
+/// Returns whether `name` can be the name of a crate, and is safe to pass to the compiler.
 pub(super) fn is_crate_name(name: &str) -> bool {
     name.len() <= MAX_NAME_BYTES
         && name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')

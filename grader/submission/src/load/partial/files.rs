@@ -1,5 +1,6 @@
 //! Lists and reads the files of a partial upload, within limits.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -14,27 +15,29 @@ use crate::locate::{Folder, LoadError};
 use crate::sources::file_name;
 use crate::targets;
 use moulinette_model::exercise::{Exercise, Program};
-use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
 /// Maximum number of directory entries that are listed below one folder.
 const MAX_ENTRIES: usize = 50_000;
-/// Maximum number of files that are considered, as a multiple of those that may be loaded.
+/// The maximum number of files that are listed is this multiple of [`LoadLimits::files`]. The files
+/// beyond that limit itself are named but not read.
 const FILES_FACTOR: usize = 2;
 /// Folders that tools create.
 const GENERATED: [&str; 3] = ["target", "__MACOSX", "node_modules"];
 
 /// One file of the upload.
 pub(super) struct File {
-    /// Its path in the upload, such as `hw.zip/list/iter.rs`.
+    /// The path of the file in the upload, such as `hw.zip/list/iter.rs`.
     pub name: String,
-    /// Its path below the outermost folder with code. It is taken to end its path in the crate.
+    /// The path of the file below the outermost folder with code, such as `iter.rs`. The file's
+    /// path in the crate must end with this path.
     pub path: String,
-    /// The names of that folder and of those around it, the innermost first.
+    /// The names of that outermost folder and of the folders around it, the innermost first.
     pub surroundings: Vec<String>,
-    /// Whether that folder stands for the crate, so that `path` is the whole path.
+    /// Whether that outermost folder is the package's folder, so that `path` is the file's whole
+    /// path in the crate.
     pub has_full_path: bool,
-    /// Its bytes, or the reason why they were not read.
+    /// The bytes of the file, or the reason why they were not read.
     pub contents: Result<Vec<u8>, Message>,
 }
 
@@ -50,47 +53,31 @@ impl File {
     }
 }
 
-/// Reads the files of `upload`. If there are too many, those with a name of the starter come
-/// first, and then the other Rust files.
+/// Reads the files of `upload`. Once the `limits` are reached, the remaining files get a reason in
+/// place of their contents.
 pub(super) fn read(
     upload: &Upload<'_>,
     exercise: &Exercise,
     limits: &LoadLimits,
 ) -> Result<Vec<File>, LoadError> {
-    let starter = &exercise.starter.files;
-    let mut listed = Vec::new();
-    for folder in upload.folders {
-        let paths = list(&folder.path, limits)?;
-        let has_full_paths = paths.iter().any(|path| {
-            let is_known = starter.contains_key(path) || *path == exercise.entry;
-            (path.starts_with("src/") && is_known) || moved_program(path, exercise).is_some()
-        });
-        listed.extend(
-            paths
-                .into_iter()
-                .map(|path| (*folder, path, has_full_paths)),
-        );
-    }
-
-    let known: BTreeSet<&str> = starter.keys().map(|path| file_name(path)).collect();
-    listed.sort_by_key(|(_, path, _)| (!known.contains(file_name(path)), !path.ends_with(".rs")));
-    listed.truncate(FILES_FACTOR * limits.files);
-
     let mut files = Vec::new();
     let mut loaded_bytes = 0;
-    for (folder, path, has_full_path) in listed {
-        let is_full = files.len() >= limits.files || loaded_bytes >= limits.total_bytes;
-        let contents = if is_full {
-            let kib = (limits.total_bytes / 1024).to_string();
-            Err(msg!(
-                "files-large-exercise",
-                files = limits.files.to_string(),
-                kib = kib
-            ))
+    for listed in list_by_importance(upload, exercise, limits)? {
+        let Listed {
+            folder,
+            path,
+            has_full_path,
+        } = listed;
+
+        let is_limit_reached = files.len() >= limits.files || loaded_bytes >= limits.total_bytes;
+        let contents = if is_limit_reached {
+            Err(limits.describe_excess())
         } else {
             read_file(&folder.path, &path, limits)?
         };
-        loaded_bytes += contents.as_ref().map_or(0, |bytes| bytes.len() as u64);
+        if let Ok(bytes) = &contents {
+            loaded_bytes += bytes.len() as u64;
+        }
 
         files.push(File {
             name: Path::new(&folder.name).join(&path).display().to_string(),
@@ -100,12 +87,64 @@ pub(super) fn read(
             contents,
         });
     }
+
     remove_download_numbers(&mut files);
     Ok(files)
 }
 
-/// Takes a loose `mod (1).rs`, as a browser names a second download, for `mod.rs`, unless that is
-/// beside it.
+/// A file of the upload that is not read yet.
+struct Listed<'a> {
+    /// The outermost folder with code around the file.
+    folder: &'a Folder,
+    /// The path of the file below `folder`.
+    path: String,
+    /// Whether `path` is the file's whole path in the crate.
+    has_full_path: bool,
+}
+
+/// Lists the files of `upload` in the order in which to read them, in case there are too many. The
+/// files with the name of a starter's file come first, and then the other Rust files.
+fn list_by_importance<'a>(
+    upload: &Upload<'a>,
+    exercise: &Exercise,
+    limits: &LoadLimits,
+) -> Result<Vec<Listed<'a>>, LoadError> {
+    let mut listed = Vec::new();
+    for &folder in upload.folders {
+        let paths = list(&folder.path, limits)?;
+        // One file at its exact place shows that the folder is laid out like the package.
+        let has_full_path = paths.iter().any(|path| is_known_source(path, exercise));
+        for path in paths {
+            listed.push(Listed {
+                folder,
+                path,
+                has_full_path,
+            });
+        }
+    }
+
+    let starter_paths = exercise.starter.files.keys();
+    let starter_names: BTreeSet<&str> = starter_paths.map(|path| file_name(path)).collect();
+    listed.sort_by_key(|file| {
+        let has_known_name = starter_names.contains(file_name(&file.path));
+        let is_rust = file.path.ends_with(".rs");
+        Reverse((has_known_name, is_rust))
+    });
+
+    listed.truncate(FILES_FACTOR * limits.files);
+    Ok(listed)
+}
+
+/// Returns whether `path` is the whole path of a file in the starter's `src/`, or of one of the
+/// exercise's programs after a move to `src/bin`.
+fn is_known_source(path: &str, exercise: &Exercise) -> bool {
+    let is_in_starter = exercise.starter.files.contains_key(path) || path == exercise.entry;
+    (path.starts_with("src/") && is_in_starter) || moved_program(path, exercise).is_some()
+}
+
+/// Removes from the path of each loose file the number that a browser adds to a repeated download,
+/// so that `mod (1).rs` is placed like `mod.rs`. The number stays if the upload also has the file
+/// without it.
 fn remove_download_numbers(files: &mut [File]) {
     let names: BTreeSet<String> = files.iter().map(|file| file.name.clone()).collect();
     for file in files.iter_mut().filter(|file| !file.has_full_path) {
@@ -116,14 +155,16 @@ fn remove_download_numbers(files: &mut [File]) {
     }
 }
 
-/// Returns `a.rs` for `a (1).rs` and for `a(1).rs`.
+/// Returns `a.rs` for `a (1).rs` and for `a(1).rs`. Returns `None` for a path without such a
+/// number.
 fn without_number(path: &str) -> Option<String> {
     let (start, number) = path.strip_suffix(").rs")?.rsplit_once('(')?;
     let is_number = number.parse::<u32>().is_ok();
     is_number.then(|| format!("{}.rs", start.trim_end()))
 }
 
-/// Returns the program of `exercise` whose root a student has moved to `path`, in `src/bin`.
+/// If `path` is the place in `src/bin` to which a student can move one of the exercise's programs,
+/// returns that program.
 pub(super) fn moved_program<'e>(path: &str, exercise: &'e Exercise) -> Option<&'e Program> {
     exercise.programs.iter().find(|program| {
         let roots = targets::paths_in_programs_folder(program);
@@ -131,6 +172,8 @@ pub(super) fn moved_program<'e>(path: &str, exercise: &'e Exercise) -> Option<&'
     })
 }
 
+/// Returns the names of `folder` and of the folders around it, the innermost first. The last name
+/// is that of the `upload` itself.
 fn surroundings(folder: &Folder, upload: &str) -> Vec<String> {
     let names = folder.name.rsplit('/').filter(|name| !name.is_empty());
     names.chain([upload]).map(str::to_owned).collect()
@@ -148,6 +191,7 @@ fn list(folder: &Path, limits: &LoadLimits) -> Result<Vec<String>, LoadError> {
     for result in walk.into_iter().filter_entry(is_listed).take(MAX_ENTRIES) {
         let entry = match result {
             Ok(entry) => entry,
+            // An entry that cannot be listed is skipped, unless the host is to blame.
             Err(error) => {
                 let path = error.path().unwrap_or(folder).to_owned();
                 if let Some(source) = error.into_io_error() {
@@ -172,6 +216,7 @@ fn list(folder: &Path, limits: &LoadLimits) -> Result<Vec<String>, LoadError> {
     Ok(paths)
 }
 
+/// Returns whether a file or folder may hold work: it is not hidden, and no tool created it.
 fn is_listed(entry: &DirEntry) -> bool {
     let name = entry.file_name().to_string_lossy();
     // A module may be named `target`.
@@ -179,7 +224,8 @@ fn is_listed(entry: &DirEntry) -> bool {
     !name.starts_with('.') && !is_generated
 }
 
-/// Reads one file. The inner error is the reason to give the student.
+/// Reads the file at `path` below `folder`. The outer error is a fault of the host. The inner error
+/// is the reason to give the student for a file that cannot be used.
 fn read_file(
     folder: &Path,
     path: &str,
@@ -193,7 +239,8 @@ fn read_file(
     }
 }
 
-/// Returns the reason why `path` cannot be read, or fails if the host is to blame.
+/// Returns the reason to give the student for the error `source` in reading `path`. Fails if the
+/// host is to blame for the error.
 fn blame_upload(path: PathBuf, source: io::Error) -> Result<Message, LoadError> {
     if is_host_fault(&source) {
         return Err(LoadError::Read { path, source });

@@ -1,7 +1,9 @@
 //! Finds the path in the crate of each file of a partial upload.
 //!
-//! A file can be one of the starter's, or a module that the code declares and that has no file yet.
-//! Its path must be the end of that one. If several fit, evidence decides, or else nothing does.
+//! An uploaded file can replace a file of the starter, or hold a module that the code declares and
+//! that has no file yet. The path in the crate must end with the uploaded path: `iter.rs` fits
+//! `src/list/iter.rs`. If several paths fit, the evidence in [`choose`] decides. A tie is reported,
+//! never guessed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,20 +15,24 @@ use crate::sources::{file_name, normalize};
 use moulinette_course::module_tree::other_module_file;
 use moulinette_model::exercise::Exercise;
 
-/// The most times that files are placed, each time with the modules that the last have declared.
+/// The maximum number of rounds of placing files. Each round can place the modules that the files
+/// of the previous round declare.
 const MAX_ROUNDS: usize = 10;
 
 /// The place of a file in the crate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Place {
+    /// The file has this path in the crate.
     At(String),
-    /// These paths fit equally well.
+    /// These paths fit the file equally well.
     AnyOf(Vec<String>),
+    /// No path of the crate fits the file.
     Unknown,
 }
 
-/// Returns the place of each of `files`, in their order.
+/// Returns the place in the crate of each of the uploaded `files`, in the same order.
 pub(super) fn place(files: &[File], exercise: &Exercise) -> Vec<Place> {
+    // The paths that a file can be placed at.
     let mut paths: BTreeSet<String> = exercise.starter.files.keys().cloned().collect();
     paths.insert(exercise.entry.clone());
     paths.extend(moved_modules(files, &paths));
@@ -39,21 +45,24 @@ pub(super) fn place(files: &[File], exercise: &Exercise) -> Vec<Place> {
             .map(|file| choose(file, files, &paths, exercise))
             .collect();
 
-        let count = paths.len();
+        // The placed files may refer to further files. Stop when they add no new path.
+        let known_before = paths.len();
         paths.extend(missing_modules(files, &places, exercise));
         paths.extend(quoted_files(files, &places));
-        if paths.len() == count {
+        if paths.len() == known_before {
             break;
         }
     }
     places
 }
 
-/// Chooses among the `paths` of the crate for `file`, which is one of `files`.
+/// Chooses the place of `file` among the known `paths` of the crate. `files` are all uploaded
+/// files, including `file`.
 fn choose(file: &File, files: &[File], paths: &BTreeSet<String>, exercise: &Exercise) -> Place {
     let starter = &exercise.starter;
     let mut candidates: Vec<&String> = paths.iter().filter(|path| fits(file, path)).collect();
 
+    // Whether `file` is an exact copy of the starter's file at a path.
     let is_unchanged = |path: &str| {
         let original = starter.files.get(path);
         original.is_some_and(|bytes| file.contents.as_ref() == Ok(bytes))
@@ -65,7 +74,8 @@ fn choose(file: &File, files: &[File], paths: &BTreeSet<String>, exercise: &Exer
     });
     prefer(&mut candidates, |path| !is_outside_build(path));
 
-    // The evidence, strongest first: the names around the file, its contents, and the assignment.
+    // The evidence, strongest first: the files and folders around the file, its contents, and the
+    // folders that the assignment is about.
     prefer(&mut candidates, |path| {
         is_beside_root(file, files, path, exercise)
     });
@@ -79,19 +89,20 @@ fn choose(file: &File, files: &[File], paths: &BTreeSet<String>, exercise: &Exer
     match candidates.as_slice() {
         [] => Place::Unknown,
         [path] => Place::At((*path).clone()),
-        // A copy of several equal files changes nothing, whichever it is.
+        // If the file equals several files of the starter, it changes nothing in any of the places.
         [path, ..] if is_unchanged(path) => Place::At((*path).clone()),
         _ => Place::AnyOf(candidates.into_iter().cloned().collect()),
     }
 }
 
-/// Keeps the `candidates` with the highest `score`.
+/// Keeps only the `candidates` with the highest `score`. For a score of type `bool`, `true` is
+/// higher.
 fn prefer<S: Ord>(candidates: &mut Vec<&String>, score: impl Fn(&str) -> S) {
     let best = candidates.iter().map(|path| score(path)).max();
     candidates.retain(|path| Some(score(path)) == best);
 }
 
-/// Returns whether `file` may be `path` of the crate.
+/// Returns whether the uploaded `file` could be the file at `path` in the crate.
 fn fits(file: &File, path: &str) -> bool {
     if file.has_full_path {
         return file.path == path;
@@ -99,13 +110,15 @@ fn fits(file: &File, path: &str) -> bool {
     folders_before(file, path).is_some()
 }
 
-/// Returns the start of `path` if the rest is the path of `file`, such as `src/list/` for `iter.rs`.
+/// If `path` ends with the uploaded path of `file`, returns the folders before that end. For
+/// `src/list/iter.rs` and an uploaded `iter.rs`, the result is `src/list/`.
 fn folders_before<'p>(file: &File, path: &'p str) -> Option<&'p str> {
     let start = path.strip_suffix(file.path.trim_start_matches("src/"))?;
     (start.is_empty() || start.ends_with('/')).then_some(start)
 }
 
-/// Returns whether the crate root was uploaded next to `file`, and `path` keeps them so.
+/// Returns whether the crate root was uploaded in the same folder as `file`, and `path` would put
+/// `file` at the same place relative to the root.
 fn is_beside_root(file: &File, files: &[File], path: &str, exercise: &Exercise) -> bool {
     let root = &exercise.entry;
     folders_before(file, path) == Some(parent(root))
@@ -114,7 +127,10 @@ fn is_beside_root(file: &File, files: &[File], path: &str, exercise: &Exercise) 
             .any(|other| other.surroundings == file.surroundings && other.path == file_name(root))
 }
 
-/// Counts the last folders of `path` that the folders and archives around `file` are named after.
+/// Counts how many folders of `path`, from the innermost outwards, have their name in the name of
+/// the corresponding folder or archive around `file`.
+///
+/// For `src/week2/task.rs` and a `task.rs` that was uploaded in `ada_week2.zip`, the result is 1.
 fn count_named_folders(file: &File, path: &str) -> usize {
     let folders = folders_before(file, path).unwrap_or_default();
     let innermost_first = folders.rsplit('/').filter(|folder| !folder.is_empty());
@@ -124,7 +140,7 @@ fn count_named_folders(file: &File, path: &str) -> usize {
         .count()
 }
 
-/// Returns whether `name` has `word` between other words, as `ada_week2-1.zip` has `week2`.
+/// Returns whether `name` contains `word` as a whole word, as `ada_week2-1.zip` contains `week2`.
 fn has_word(name: &str, word: &str) -> bool {
     name.match_indices(word).any(|(start, _)| {
         let before = &name[..start];
@@ -133,7 +149,8 @@ fn has_word(name: &str, word: &str) -> bool {
     })
 }
 
-/// Returns `list/mod.rs` for each `list.rs` among `paths` that was uploaded in that form.
+/// Returns the paths of the modules that the student has moved to their other form: `list/mod.rs`
+/// if `paths` has `list.rs` and one of the `files` fits `list/mod.rs`, and the reverse.
 fn moved_modules(files: &[File], paths: &BTreeSet<String>) -> Vec<String> {
     let mut moved = Vec::new();
     for path in paths {
@@ -153,7 +170,8 @@ fn moved_modules(files: &[File], paths: &BTreeSet<String>) -> Vec<String> {
     moved
 }
 
-/// Returns the paths of the `files` that are programs of the exercise, moved into `src/bin`.
+/// Returns the path of each of the `files` that is one of the exercise's programs, moved into
+/// `src/bin`.
 fn moved_programs<'a>(
     files: &'a [File],
     exercise: &'a Exercise,
@@ -162,7 +180,8 @@ fn moved_programs<'a>(
     paths.filter(|path| moved_program(path, exercise).is_some())
 }
 
-/// Returns the files that the crate lacks for its `mod name;` items, with `files` in their `places`.
+/// Returns a path for each `mod name;` that has no file yet, in the crate that consists of the
+/// starter and of the uploaded `files` in their `places`.
 fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec<String> {
     let mut code = BTreeMap::new();
     for (path, bytes) in exercise.starter.files.iter() {
@@ -171,17 +190,21 @@ fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec
         }
     }
     for (file, path) in placed(files, places) {
+        // An uploaded `list/mod.rs` also replaces the starter's `list.rs`.
         if let Some(other) = other_module_file(path) {
             code.remove(&other);
         }
         code.insert(path.clone(), file.text().to_owned());
     }
 
-    let cfg = Cfg::new("", &[], true);
+    let mut roots = Vec::from_iter(exercise.programs.iter().map(|program| &program.path));
+    roots.extend(moved_programs(files, exercise));
+    roots.push(&exercise.entry);
+
+    let debug_assertions = true;
+    let cfg = Cfg::new("", &[], debug_assertions);
     let mut missing = Vec::new();
-    let programs = exercise.programs.iter().map(|program| &program.path);
-    let programs = programs.chain(moved_programs(files, exercise));
-    for root in programs.chain([&exercise.entry]) {
+    for root in roots {
         for module in modules::read(&code, root, &cfg) {
             for item in &module.items {
                 missing.extend(choose_module_file(&item.missing_files, files).cloned());
@@ -203,12 +226,17 @@ fn choose_module_file<'c>(candidates: &'c [String], files: &[File]) -> Option<&'
     candidates.last()
 }
 
-/// Returns the paths of the files without a place that a placed file quotes, as in `include_str!`.
+/// Returns the paths in the crate that a placed Rust file names in a string, as in `include_str!`,
+/// and that fit one of the `files` without a place.
 fn quoted_files(files: &[File], places: &[Place]) -> Vec<String> {
     let mut quoted = BTreeSet::new();
     for (file, path) in placed(files, places) {
-        let literals = file.text().split('"').filter(|text| !text.contains('\n'));
-        quoted.extend(literals.filter_map(|text| normalize(&format!("{}{text}", parent(path)))));
+        // Any text between two quotes on one line may be a path, relative to the file's folder.
+        for text in file.text().split('"') {
+            if !text.contains('\n') {
+                quoted.extend(normalize(&format!("{}{text}", parent(path))));
+            }
+        }
     }
 
     let mut paths = Vec::new();
@@ -220,7 +248,7 @@ fn quoted_files(files: &[File], places: &[Place]) -> Vec<String> {
     paths
 }
 
-/// Returns the Rust files that have one place, each with that path.
+/// Returns each uploaded Rust file that has exactly one place, with the path of that place.
 fn placed<'a>(
     files: &'a [File],
     places: &'a [Place],
