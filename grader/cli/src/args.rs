@@ -109,7 +109,8 @@ pub(crate) enum Command {
 }
 
 impl Command {
-    /// Returns whether the output is in English only, although it shares wording with reports.
+    /// Returns whether the command prints only English. Such a command must also format in English
+    /// the messages that it shares with the translated reports.
     pub(crate) fn is_untranslated(&self) -> bool {
         matches!(
             self,
@@ -128,7 +129,7 @@ impl Command {
     }
 }
 
-/// Returns the definition of the command line.
+/// Returns the definition of the command line, with its help laid out for the terminal.
 pub fn command() -> clap::Command {
     let width = output::width().map_or(100, |width| width.min(MAX_HELP_COLUMNS));
     let program = help::lay_out_commands(Cli::command());

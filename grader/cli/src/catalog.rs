@@ -11,6 +11,7 @@ use moulinette_model::dates;
 use moulinette_model::exercise::{Exercise, Module, Requirement};
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::{self, tr};
+use moulinette_model::rules::{Assignment, CourseRules};
 
 /// Lists the exercises: id, title, summary, checks and topics.
 pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
@@ -49,7 +50,8 @@ pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
     Ok(Exit::Done)
 }
 
-/// Counts the requirements and the checks of each kind, as one line. Secret tests count as hidden.
+/// Returns a line with the exercise's numbers of requirements, public checks, hidden checks and
+/// budgets. Secret tests count as hidden checks, since students do not get them.
 fn count_checks(package: &Package) -> String {
     let count = |kind| {
         package
@@ -73,7 +75,8 @@ fn count_checks(package: &Package) -> String {
     )
 }
 
-/// Names the topics of an exercise, in the order of its requirements. `show` names each concept.
+/// Returns a line that names the topics of an exercise, in the order of its requirements. A topic is
+/// a group of concepts. Returns `None` if no requirement has a concept.
 fn topics(exercise: &Exercise, known: &Concepts) -> Option<String> {
     let mut names = Vec::new();
     for requirement in &exercise.requirements {
@@ -97,10 +100,10 @@ fn topics(exercise: &Exercise, known: &Concepts) -> Option<String> {
     Some(tr!("list-topics", names = names.join(", ")))
 }
 
-/// Describes the selected assignment, or all of them, one per line.
+/// Describes the assignments of the course, one per line. With `--assignment`, only that assignment
+/// is described.
 fn describe_assignments(course: &Course, catalog: &Catalog) -> String {
     let rules = &catalog.rules;
-    let known = course.entries("exercises");
     let mut text = String::new();
     for assignment in &rules.assignments {
         if let Some(selected) = &rules.selected_assignment
@@ -109,41 +112,51 @@ fn describe_assignments(course: &Course, catalog: &Catalog) -> String {
             continue;
         }
 
-        let ids: Vec<&str> = assignment
-            .exercises
-            .iter()
-            .map(ExerciseId::as_str)
-            .collect();
-        let mut exercises = Vec::new();
-        for id in &assignment.exercises {
-            exercises.push(match assignment.tests.get(id) {
-                Some(tests) => format!("{id} ({})", tests.join(", ")),
-                None => id.to_string(),
-            });
-        }
-        let exercises = exercises.join(" ");
         text.push('\n');
-        text += &tr!("assignment", name = assignment.name, exercises = exercises);
-
-        let dates = [
-            ("assignment-release", assignment.release),
-            ("assignment-due", assignment.due),
-        ];
-        for (label, date) in dates {
-            if let Some(date) = date {
-                let local = dates::show(date, &rules.time_zone);
-                text += &format!(", {}", tr!(label, date = local));
-            }
-        }
-
-        // A handout, the students' copy of the course, may hold only some of the exercises.
-        let has_all_exercises = ids.iter().all(|id| known.iter().any(|name| name == *id));
-        let is_complete = has_all_exercises && !catalog.lacks_tests_of(&assignment.name);
-        if course.handout().is_some() && !is_complete {
+        text += &describe_assignment(assignment, rules);
+        if needs_another_handout(course, catalog, assignment) {
             text += &format!(" ({})", tr!("needs-another-handout"));
         }
     }
     text
+}
+
+/// Returns a line with the name, the exercises and the dates of an assignment.
+fn describe_assignment(assignment: &Assignment, rules: &CourseRules) -> String {
+    let mut exercises = Vec::new();
+    for id in &assignment.exercises {
+        // An assignment may count only some of the tests of an exercise.
+        exercises.push(match assignment.tests.get(id) {
+            Some(tests) => format!("{id} ({})", tests.join(", ")),
+            None => id.to_string(),
+        });
+    }
+    let exercises = exercises.join(" ");
+    let mut line = tr!("assignment", name = assignment.name, exercises = exercises);
+
+    let dates = [
+        ("assignment-release", assignment.release),
+        ("assignment-due", assignment.due),
+    ];
+    for (label, date) in dates {
+        if let Some(date) = date {
+            let local = dates::show(date, &rules.time_zone);
+            line += &format!(", {}", tr!(label, date = local));
+        }
+    }
+    line
+}
+
+/// Returns whether `course` is a handout that lacks exercises or tests of `assignment`.
+fn needs_another_handout(course: &Course, catalog: &Catalog, assignment: &Assignment) -> bool {
+    if course.handout().is_none() {
+        return false;
+    }
+
+    let included = course.entries("exercises");
+    let mut ids = assignment.exercises.iter();
+    let lacks_exercise = ids.any(|id| !included.contains(&id.to_string()));
+    lacks_exercise || catalog.lacks_tests_of(&assignment.name)
 }
 
 /// Describes the allowed crates and modules in one line.
@@ -191,7 +204,8 @@ pub(super) fn show(named: &[ExerciseId], common: &Common) -> Result<Exit, CliErr
     Ok(Exit::Done)
 }
 
-/// Returns the statement, followed by the checks of each requirement.
+/// Returns the text of `show` for one exercise: its statement, the crates and modules that it
+/// allows, and its checks, grouped by requirement.
 fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
     let statement = statement::render(course, package, locale::current());
     let mut text = format!("{}\n\n", statement.trim_end());
@@ -214,6 +228,7 @@ fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
         }
     }
 
+    // The checks that name no requirement come last.
     let mut others = String::new();
     for check in &package.checks {
         if check.requirements.is_empty() {

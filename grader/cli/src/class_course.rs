@@ -7,15 +7,22 @@ use super::{CliError, Common};
 use moulinette_cohort::CourseLink;
 use moulinette_model::command_line;
 
-/// Returns `common` with the course that the classes in `dirs` remember, unless `--course` is
-/// given. Fails if that course is gone, or if the classes remember different ones.
+/// Returns a copy of the options `common` in which `--course` is the course that the classes in
+/// `dirs` were graded with. The options stay unchanged if the user gave `--course`, or if no class
+/// has recorded a course.
+///
+/// # Errors
+///
+/// Fails if the recorded course is gone, or if two classes recorded different courses.
 pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Common, CliError> {
     if common.course.is_some() {
         return Ok(common.clone());
     }
 
+    // For each recorded course, keep one class that uses it, to name in the error below.
     let mut class_by_course = BTreeMap::new();
-    for dir in dirs.iter().map(AsRef::as_ref) {
+    for dir in dirs {
+        let dir = dir.as_ref();
         if let Some(link) = CourseLink::read(dir)? {
             class_by_course.insert(link.find_course(dir)?, dir);
         }
@@ -35,6 +42,7 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
         )));
     }
 
+    // The commands that messages advise need this course too, unless they read it from the class.
     command_line::update_context(|context| {
         context.course = Some(course.clone());
         context.is_stored_in_class = common.rubrics.is_none();
@@ -45,10 +53,11 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
     })
 }
 
-/// Like [`recall`], for the class that holds a scorecard, if one does.
+/// Like [`recall`], for replaying a scorecard. `class_dir` is the class directory that contains the
+/// scorecard, if there is one.
 ///
-/// A course is trusted code, and a scorecard may have been sent by anyone, with a class around it.
-/// So only a class that was written in this very directory can name the course.
+/// A course runs as trusted code, and anyone could send a scorecard inside a forged class. So the
+/// recorded course is used only if the class was created at `class_dir`, and not copied there.
 pub(super) fn for_replay(class_dir: Option<&Path>, common: &Common) -> Result<Common, CliError> {
     if let Some(dir) = class_dir
         && let Some(link) = CourseLink::read(dir)?

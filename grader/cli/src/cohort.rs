@@ -129,8 +129,7 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     update::require_no_gaps(students_without_mark, &update.class, remedy)
 }
 
-/// Saves this run's settings, uploads and roster (the list of students) in the class, and returns
-/// the grader to grade it with.
+/// Saves this run's settings, uploads and roster in the class, and returns the grader for the class.
 ///
 /// `update` is a transaction on the class directory. Changes are made to `update.class` in memory,
 /// and `update.save()` stores them.
@@ -144,6 +143,7 @@ fn set_up_class(
     // This is `None` if the run creates the class.
     let existing_class = update.existing();
 
+    // Read the inputs first, so that an invalid one leaves the class unchanged.
     let exercises: Vec<_> = catalog.packages.keys().cloned().collect();
     let seed = choose_seed(args, existing_class)?;
     let input = match &args.input {
@@ -153,36 +153,35 @@ fn set_up_class(
     let files = roster_files(args, input.as_ref(), &update.class);
     let new_roster = read_new_roster(files, input.as_ref(), &update.class, catalog, &exercises)?;
 
-    // Record how uploads are graded. If that has changed, the user is warned at the end.
+    // Record how uploads are graded. If a setting has changed, the user is warned at the end.
     let grader = args.engine.grader(course.clone(), seed, common)?;
     let settings = Settings::of(&grader, catalog);
     let changed_setting =
         existing_class.and_then(|class| class.state.settings.difference(&settings));
     let is_new_class = existing_class.is_none();
-    let keeps_assignment = update.class.state.assignment == catalog.rules.selected_assignment;
+    let changes_assignment = update.class.state.assignment != catalog.rules.selected_assignment;
     update.set_settings(settings)?;
     if is_new_class {
         update.class.state.language = common.language();
     }
 
-    if !args.exercises.is_empty() || !keeps_assignment {
+    // Record `--exercise`, so that later runs grade the same exercises. A new assignment replaces
+    // the recorded exercises even without that option.
+    if !args.exercises.is_empty() || changes_assignment {
         let state = &mut update.class.state;
         state.name_exercises(&args.exercises, &catalog.rules);
     }
 
     // Copy the uploads into the class directory, and match them to the students.
-    let download = match input {
-        Some(input) => Some(
-            update
-                .class
-                .copy_in(&input, catalog)
-                .map_err(CohortError::Host)?,
-        ),
-        None => None,
-    };
-    let has_only_worksheet = download.is_none() && new_roster.is_none();
+    let mut download = None;
+    if let Some(input) = input {
+        let copied = update.class.copy_in(&input, catalog);
+        download = Some(copied.map_err(CohortError::Host)?);
+    }
+    let has_new_input = download.is_some() || new_roster.is_some();
     update.class.state.take_in(download, new_roster);
-    if has_only_worksheet {
+    if !has_new_input {
+        // A Moodle worksheet that is given only to be filled in can still have newer groups.
         update::follow_worksheet(update, &args.exports, catalog)?;
     }
     update.class.discard_results(&args.regrade)?;
@@ -208,10 +207,10 @@ fn set_up_class(
     Ok(grader)
 }
 
-/// Returns the roster that this run gives to `class`, if any.
+/// Reads the new roster of `class` from `files`. Returns `None` if this run brings no roster.
 ///
-/// It is read from `files`. A download, `input`, may bring its own roster, which is used only if
-/// `files` yield none and the class has none of the instructor's.
+/// The LMS download `input` may contain a roster too. That roster is used only if the instructor
+/// has given no roster, in this run or in an earlier one.
 fn read_new_roster(
     files: RosterFiles<'_>,
     input: Option<&Input>,
@@ -220,14 +219,15 @@ fn read_new_roster(
     exercises: &[ExerciseId],
 ) -> Result<Option<Roster>, CliError> {
     let earlier_roster = class.state.latest_roster();
-    let mut roster = files.read(earlier_roster.as_ref(), &catalog.rules, exercises)?;
-    if roster.is_none()
-        && earlier_roster.is_none_or(|earlier| earlier.is_from_download)
-        && let Some(input) = input
-    {
-        roster = input.roster()?;
+    if let Some(roster) = files.read(earlier_roster.as_ref(), &catalog.rules, exercises)? {
+        return Ok(Some(roster));
     }
-    Ok(roster)
+
+    let has_instructors_roster = earlier_roster.is_some_and(|roster| !roster.is_from_download);
+    match input {
+        Some(input) if !has_instructors_roster => Ok(input.roster()?),
+        _ => Ok(None),
+    }
 }
 
 /// Grades the unfinished uploads of one part, without writing any grades.
@@ -240,9 +240,9 @@ fn grade_part(
     common: &Common,
 ) -> Result<Exit, CliError> {
     let uploads = unfinished(class, Some(part), common);
-    let graded = args.engine.grade(class, &uploads, grader, catalog, common);
+    let grading_result = args.engine.grade(class, &uploads, grader, catalog, common);
     stop_if_interrupted(common)?;
-    graded?;
+    grading_result?;
     engine::require_marks(class, &uploads)?;
 
     output::print(&format!(
@@ -256,18 +256,20 @@ fn grade_part(
     Ok(Exit::Done)
 }
 
-/// Runs `moulinette merge`.
+/// Runs `moulinette merge`: copies the results of the parts into one class, and writes its grades.
 pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError> {
     let mut parts = Vec::new();
     for dir in &args.parts {
         parts.push(Class::open(dir)?);
     }
+
+    // Without `--course`, use the course of the output class. A new class takes the first part's.
     let common = &class_course::recall(&[&args.output], common)?;
     let common = &class_course::recall(&args.parts[..1], common)?;
     let exports = args.exports.open(&args.output)?;
     let mut update = args.class_options.begin(&args.output, common)?;
 
-    // Parts that name no assignment leave the class its own.
+    // If no part names an assignment, the class keeps the assignment that it has.
     let named_by_parts = parts.iter().find_map(|part| part.state.assignment.clone());
     let assignment = named_by_parts.or_else(|| update.class.state.assignment.clone());
 
@@ -275,30 +277,35 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
     let (course, catalog) = update::catalog(&update, &parts, assignment, common)?;
     args.class_options
         .prepare(&mut update, &course, &catalog, common)?;
-    let gaps = update::finish(&mut update, &catalog, "merge", &exports, common)?;
+    let students_without_mark = update::finish(&mut update, &catalog, "merge", &exports, common)?;
 
     let remedy = "grade the missing parts and merge again";
-    update::require_no_gaps(gaps, &update.class, remedy)
+    update::require_no_gaps(students_without_mark, &update.class, remedy)
 }
 
-/// Returns the uploads that have no final results.
+/// Returns the uploads that have no final results, and warns of those whose results are damaged.
+/// With a `part`, only the uploads of that part are considered.
 fn unfinished<'a>(class: &'a Class, part: Option<Partition>, common: &Common) -> Vec<&'a Upload> {
-    let mut uploads = class.uploads();
-    uploads.retain(|upload| part.is_none_or(|part| part.contains(upload)));
-    uploads.retain(|upload| {
+    let mut unfinished = Vec::new();
+    for upload in class.uploads() {
+        if part.is_some_and(|part| !part.contains(upload)) {
+            continue;
+        }
+
         let completion = class.completion(upload);
         if completion == Completion::Damaged {
-            let message = format!(
-                "the results of `{}` cannot be read, so it is graded again",
-                upload.name
-            );
+            let name = &upload.name;
+            let message = format!("the results of `{name}` cannot be read, so it is graded again");
             output::warn(&message, common);
         }
-        completion < Completion::Final
-    });
-    uploads
+        if completion < Completion::Final {
+            unfinished.push(upload);
+        }
+    }
+    unfinished
 }
 
+/// Fails if SIGINT or SIGTERM has arrived, after telling the user how to continue.
 fn stop_if_interrupted(common: &Common) -> Result<(), CliError> {
     if signals::received().is_some() {
         output::warn(
@@ -310,8 +317,11 @@ fn stop_if_interrupted(common: &Common) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Reads the exercises to grade. Unless the arguments name others, a class keeps its assignment and
-/// follows the exercises of that. Without one, it keeps its own, even if more have been released.
+/// Returns the catalog of the exercises to grade. `earlier` is the class, if it exists already.
+///
+/// `--assignment` and `--exercise` decide if they are given. Otherwise an existing class is graded
+/// on the exercises that its assignment lists now. A class without an assignment keeps the
+/// exercises that it was graded on, even if more have been released since.
 fn select(
     args: &CohortArgs,
     earlier: Option<&Class>,
@@ -323,13 +333,14 @@ fn select(
         require_fixed_tests(&catalog)?;
         return Ok(catalog);
     };
+
     let changes_assignment =
         common.assignment.is_some() && common.assignment != earlier.state.assignment;
     if changes_assignment {
         return selection::named_or_released(course, &args.exercises, common);
     }
 
-    let as_before = Common {
+    let with_class_assignment = Common {
         assignment: earlier.state.assignment.clone(),
         ..common.clone()
     };
@@ -338,24 +349,30 @@ fn select(
     } else {
         args.exercises.clone()
     };
-    selection::catalog(course, &exercises, &as_before)
+    selection::catalog(course, &exercises, &with_class_assignment)
 }
 
-/// Fails if the tests of a new class would depend on the day, since it could not be scored again.
+/// Fails if no assignment is selected, and some tests are left out because they are not released.
+/// The tests of such a class would change on the release date, so it could not be scored again.
 fn require_fixed_tests(catalog: &Catalog) -> Result<(), CliError> {
-    let mut assignments = catalog.rules.assignments.iter();
-    if catalog.rules.selected_assignment.is_none()
-        && let Some(unreleased) = assignments.find(|it| catalog.lacks_tests_of(&it.name))
-    {
-        return Err(CliError::Usage(format!(
-            "the tests of `{}` are not released yet; choose the assignment to grade with `--assignment`",
-            unreleased.name
-        )));
+    if catalog.rules.selected_assignment.is_some() {
+        return Ok(());
+    }
+
+    for assignment in &catalog.rules.assignments {
+        let name = &assignment.name;
+        if catalog.lacks_tests_of(name) {
+            return Err(CliError::Usage(format!(
+                "the tests of `{name}` are not released yet; choose the assignment to grade with \
+                 `--assignment`"
+            )));
+        }
     }
     Ok(())
 }
 
-/// Returns `--seed`, or else the seed of the existing class, or else a random one.
+/// Returns the seed to grade with. Without `--seed`, an existing class keeps its seed, and a new
+/// class gets a random seed.
 fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, CliError> {
     if let Some(seed) = args.seed {
         return Ok(seed);
@@ -371,7 +388,10 @@ fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, CliErr
     Ok(cohort::random_seed().map_err(CohortError::Host)?)
 }
 
-/// A Moodle worksheet completes the roster if it describes the uploads, and is not only filled in.
+/// Returns the files from which this run reads the roster.
+///
+/// `--moodle-worksheet` is one of them only if the uploads come from Moodle, and the run brings new
+/// uploads or a new roster. Otherwise the worksheet is only a form to fill in.
 fn roster_files<'a>(args: &'a CohortArgs, input: Option<&Input>, class: &Class) -> RosterFiles<'a> {
     let describes_moodle_uploads = match input {
         Some(input) => input.platform() == Platform::Moodle,

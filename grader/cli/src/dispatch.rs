@@ -62,11 +62,14 @@ fn refuse_arguments(error: &clap::Error) -> ExitCode {
     ExitCode::from(Exit::Usage.code())
 }
 
-/// Returns the options of this run that advised commands repeat.
+/// Collects the options of this run, such as `--course`, that must be repeated in a command that a
+/// message advises.
 fn context_of(matches: &ArgMatches, common: &Common) -> Context {
-    // The environment still holds when a command is pasted.
+    // A cache that `MOULINETTE_CACHE` selects needs no option, because the variable is still set
+    // when the user pastes the command.
     let is_cache_an_argument = matches.value_source("cache_dir") == Some(ValueSource::CommandLine);
 
+    // Only some commands have `--sandbox`, and its default need not be repeated.
     let mut sandbox = None;
     if let Some((_, arguments)) = matches.subcommand()
         && let Ok(Some(mode)) = arguments.try_get_one::<SandboxArg>("sandbox")
@@ -148,7 +151,7 @@ fn print_completions(shell: clap_complete::Shell) -> Result<Exit, CliError> {
     output::print(&String::from_utf8_lossy(&script)).map(|()| Exit::Done)
 }
 
-/// Prints why a command failed: a signal if one arrived, or else `error`.
+/// Prints why a command failed. If a signal arrived, the signal is reported in place of `error`.
 fn print_error(error: &CliError, common: &Common) {
     match signals::received() {
         Some(signal) => output::complain(&format!("interrupted by {signal}; no mark is given")),
@@ -159,7 +162,9 @@ fn print_error(error: &CliError, common: &Common) {
 /// Returns the message of an error, followed by a remedy if it shows a known fault of the host.
 fn with_remedy(error: &CliError, common: &Common) -> String {
     let message = error.message().trim_end();
-    // Other errors may all be the host's: without a linker, the course looks invalid.
+
+    // The host can cause any error except a usage error. Without a linker, for example, the course
+    // looks invalid.
     if matches!(error, CliError::Usage(_)) {
         return message.to_owned();
     }

@@ -50,14 +50,14 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     })
 }
 
-/// The report so far, and whether it is free of faults that prevent grading.
+/// The report that `doctor` prints, and whether the host can grade as far as it has been checked.
 struct Diagnosis {
     text: String,
     can_grade: bool,
 }
 
 impl Diagnosis {
-    /// Adds a line. An empty `label` continues the previous one.
+    /// Adds a line to the report. With an empty `label`, the line continues the previous line.
     fn line(&mut self, label: &str, text: impl Display) {
         self.text += &format!("{label:12}{text}\n");
     }
@@ -121,7 +121,8 @@ impl Diagnosis {
             return;
         };
 
-        // A handout is used in place, unless root's jobs cannot reach it there.
+        // A handout needs no cache, since it has its own kit. The exception is root, whose jobs run
+        // as other users: if they cannot read the handout, it is copied into the cache.
         let needs_cache = match course.handout() {
             Some(handout) => sandbox::is_root() && closed_to_others(&handout.root).is_some(),
             None => true,
@@ -147,7 +148,8 @@ impl Diagnosis {
         }
     }
 
-    /// Checks the C library, of which a handout's judges may need a newer one than this program.
+    /// Checks that the host's C library is new enough for the handout. The handout's judges may need
+    /// a newer version than this program does.
     fn check_glibc(&mut self, course: &Course) {
         let Some(handout) = course.handout() else {
             return;
@@ -222,7 +224,8 @@ fn find_cache_fault(cache: &Path, has_kit: bool) -> Option<String> {
     None
 }
 
-/// Lists the layers. None is called active if the self-test failed.
+/// Lists the sandbox's layers with their states. `is_confirmed` says whether the self-test passed;
+/// if not, no layer is reported as active.
 fn describe_sandbox(sandbox: &dyn Sandbox, is_confirmed: bool) -> String {
     let mut text = "sandbox\n".to_owned();
     for layer in sandbox.layers() {

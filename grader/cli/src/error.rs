@@ -59,6 +59,7 @@ impl CliError {
         Self::Failed(error.to_string())
     }
 
+    /// Returns the outcome that sets the exit status.
     pub(crate) fn exit(&self) -> Exit {
         match self {
             Self::Usage(_) => Exit::Usage,
@@ -67,6 +68,7 @@ impl CliError {
         }
     }
 
+    /// Returns the message for the user, without the prefix `error:`.
     pub(crate) fn message(&self) -> &str {
         match self {
             Self::Usage(text) | Self::Invalid(text) | Self::Failed(text) => text,

@@ -13,6 +13,7 @@ use moulinette_cohort::export::{
 };
 use moulinette_report as report;
 
+/// The name of the zip of reports that Moodle imports as feedback files.
 const FEEDBACK: &str = "moodle-feedback.zip";
 
 #[derive(Debug, Default, Args)]
@@ -49,7 +50,8 @@ impl ExportArgs {
         self.moodle_worksheet.as_deref()
     }
 
-    /// Reads the instructor's sheets, and what was exported into `dir` before.
+    /// Reads the Moodle worksheet and the Canvas gradebook that the options name. Also reads the
+    /// grades that earlier runs exported into `dir`, since an export may replace only those.
     pub fn open(&self, dir: &Path) -> Result<Exports, CliError> {
         if self.moodle_feedback && self.moodle_worksheet.is_none() {
             return Err(CliError::Usage(
@@ -100,7 +102,8 @@ fn read<T, E: std::fmt::Display>(
 }
 
 impl Exports {
-    /// Returns the sheets, for listing the students whose grades they keep from being exported.
+    /// Returns the data with which a class or a term finds the students whose mark cannot be
+    /// exported, as when somebody has entered another grade in the LMS.
     pub fn review(&self) -> Review {
         Review {
             worksheet: self.worksheet.clone(),
@@ -109,7 +112,8 @@ impl Exports {
         }
     }
 
-    /// Says how to keep each LMS from counting a term's total on top of the term's assignments.
+    /// Returns advice for each LMS that gets a term's total. Unless the instructor changes a setting
+    /// there, the LMS adds the total to the assignments, so that their marks count twice.
     pub fn advise_on_total(&self) -> Vec<&'static str> {
         let mut advice = Vec::new();
         if self.worksheet.is_some() {
@@ -128,7 +132,7 @@ impl Exports {
     }
 
     /// Writes the requested exports into `dir`: Moodle's worksheet, Canvas's gradebook and Moodle's
-    /// zip of feedback. Warns of each one that is not requested but is left from an earlier run.
+    /// zip of feedback. Warns of each file that an earlier run wrote and this run does not update.
     ///
     /// `rows` has the students' marks, and `report` renders a student's feedback. The times in the
     /// worksheet are in `zone`.
@@ -212,6 +216,7 @@ impl Folder<'_> {
         ))
     }
 
+    /// Writes `file` into the directory, and prints the warning that this gives, if any.
     fn write(&self, file: &str, bytes: &[u8]) -> Result<(), CliError> {
         let warning = export::write(self.dir, file, bytes).map_err(|error| failed(file, &error))?;
         if let Some(warning) = warning {

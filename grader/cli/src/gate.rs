@@ -140,7 +140,8 @@ impl Baseline {
     }
 }
 
-/// Returns the exit status for the gates of `card`. An undecided gate is not the student's fault.
+/// Returns the exit status for the gates of `card`: 0 if all are met, and 1 if one failed. An
+/// undecided gate is not the student's fault, so it gives 70.
 pub(super) fn exit(card: &Scorecard) -> Exit {
     exit_for(card.unmet_gates())
 }

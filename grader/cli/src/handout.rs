@@ -14,7 +14,8 @@ use moulinette_course::handout::{Handout, Options};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 
-/// Stands for the architecture in the name of an archive, as it does for `install.sh`.
+/// The placeholder for the CPU architecture in the name or address of an archive. The students'
+/// `install.sh` replaces the same placeholder.
 const ARCHITECTURE: &str = "{arch}";
 
 /// The arguments of `moulinette handout`.
@@ -56,6 +57,7 @@ pub struct HandoutArgs {
     max_score: Option<Points>,
 }
 
+/// Parses the value of `--archive`, and replaces the placeholder for the architecture.
 fn archive_path(text: &str) -> Result<PathBuf, &'static str> {
     if !text.ends_with(".tar.gz") && !text.ends_with(".tgz") {
         return Err("the name must end in .tar.gz or .tgz");
@@ -118,22 +120,35 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
         return Ok(Exit::Done);
     }
 
-    output::print(&format!(
-        "wrote the handout of {} to `{}`\nit needs Linux on {ARCH} with glibc {} or newer",
-        ids.join(", "),
-        args.dir.display(),
-        handout.index.glibc
-    ))?;
-    for (id, package) in &catalog.packages {
-        let names: Vec<&str> = package.parts.keys().map(String::as_str).collect();
-        if !names.is_empty() {
-            output::print(&format!("{id} has the tests of {}", names.join(", ")))?;
-        }
-    }
+    print_contents(&handout, &catalog, &ids, &args.dir)?;
     if let Some(path) = &args.archive {
         write_archive(args, &handout, path, common)?;
     }
     Ok(Exit::Done)
+}
+
+/// Says which exercises the handout in `dir` has, and which systems can run it.
+fn print_contents(
+    handout: &Handout,
+    catalog: &Catalog,
+    ids: &[&str],
+    dir: &Path,
+) -> Result<(), CliError> {
+    output::print(&format!(
+        "wrote the handout of {} to `{}`\nit needs Linux on {ARCH} with glibc {} or newer",
+        ids.join(", "),
+        dir.display(),
+        handout.index.glibc
+    ))?;
+
+    // If an exercise is divided among assignments, name the assignments whose tests are included.
+    for (id, package) in &catalog.packages {
+        let assignments: Vec<&str> = package.parts.keys().map(String::as_str).collect();
+        if !assignments.is_empty() {
+            output::print(&format!("{id} has the tests of {}", assignments.join(", ")))?;
+        }
+    }
+    Ok(())
 }
 
 /// Fails unless `dir` is an empty directory or does not exist.
@@ -216,8 +231,8 @@ fn write_archive(
     ))
 }
 
-/// Reads the exercises to publish. With several assignments, these are the exercises and tests
-/// of all of them.
+/// Returns the catalog of the exercises to publish. If `--assignment` is repeated, the catalog has
+/// the exercises and the tests of all those assignments.
 fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalog, CliError> {
     let names: Vec<&str> = args.assignments.iter().map(String::as_str).collect();
     if names.len() < 2 {
@@ -230,6 +245,7 @@ fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalo
         ));
     }
 
+    // Collect the exercises of each assignment, as if it alone were selected.
     let mut options = common.clone();
     let mut exercises = Vec::new();
     for name in &args.assignments {

@@ -1,11 +1,14 @@
-//! Lays out the help. That of the program groups the commands by role, since clap can only print a
-//! single list. That of a command starts with examples, and only names the global options.
+//! Lays out the text of `--help`.
+//!
+//! The program's help groups the commands by the user's role, which clap cannot do by itself. A
+//! command's help starts with examples, and names the global options without describing them.
 
 use clap::{Arg, Command};
 
 mod examples;
 
-/// The commands of each role, in order of first use. A handout lists only those of the first role.
+/// The roles of users, each with its commands in the order in which such a user first needs them.
+/// The help of a handout lists only the commands of the first role, the students.
 pub const ROLES: [(&str, &[&str]); 3] = [
     (
         "students",
@@ -42,7 +45,7 @@ pub const ROLES: [(&str, &[&str]); 3] = [
     ("course authors", &["new", "verify", "sample", "schema"]),
 ];
 
-/// The columns before the description of a command.
+/// The number of columns before the description of a command in the list of commands.
 const INDENT: usize = 15;
 
 /// Makes `program` list its commands by role, in lines of `width` columns. In a handout, the
@@ -77,7 +80,8 @@ pub(super) fn group_commands(mut program: Command, is_handout: bool, width: usiz
     program.help_template(template)
 }
 
-/// Returns the entry of the command `name`: its name, and its wrapped description beside that.
+/// Returns the lines for the command `name` in the list of commands: the name on the left, and the
+/// description, wrapped at `width` columns, on the right.
 fn describe_command(program: &Command, name: &str, width: usize) -> String {
     let styled_about = program.find_subcommand(name).and_then(Command::get_about);
     let about = styled_about.map(ToString::to_string).unwrap_or_default();
@@ -99,7 +103,10 @@ pub(super) fn lay_out_commands(program: Command) -> Command {
     program.mut_subcommands(|command| lay_out(command, "", &globals))
 }
 
-/// Lays out the help of `command` and of its subcommands. `parent` is empty at the top level.
+/// Returns `command` with the new layout of its help, and of the help of its subcommands.
+///
+/// `parent` is the name of the enclosing command, such as `kit` for `kit build`. It is empty for a
+/// top-level command. `globals` are the program's global options.
 fn lay_out(mut command: Command, parent: &str, globals: &[Arg]) -> Command {
     let path = format!("{parent} {}", command.get_name());
     let path = path.trim_start();
@@ -114,14 +121,15 @@ fn lay_out(mut command: Command, parent: &str, globals: &[Arg]) -> Command {
     }
     template += "\n{usage-heading} {usage}\n\n{all-args}{after-help}";
 
-    // clap passes a global option down only to a command that has none with its ID. So a hidden
-    // copy takes its place, unless the command has an option of its own.
+    // clap would describe each global option here. To prevent that, give the command a hidden copy
+    // of the option, which clap then uses instead. The footer names the hidden options.
     let mut names = Vec::new();
     for option in globals {
-        let is_replaced = command
+        // `handout`, for example, has its own `--assignment`, which must stay visible.
+        let has_own_option = command
             .get_arguments()
             .any(|own| own.get_id() == option.get_id());
-        if !is_replaced {
+        if !has_own_option {
             names.extend(option.get_long().map(|name| format!("--{name}")));
             command = command.arg(option.clone().hide(true));
         }

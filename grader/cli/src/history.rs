@@ -26,6 +26,7 @@ pub(super) struct HistoryArgs {
     confirm: bool,
 }
 
+/// Restores a state of the class, shows the changes of one state, or lists all states.
 pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError> {
     Class::refuse_version_1_0(&args.dir)?;
     if let Some(number) = args.restore {
@@ -41,7 +42,7 @@ pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError>
     output::print(&sanitize(&text)).map(|()| Exit::Done)
 }
 
-/// Lists the recorded states, one per line, and marks the current one.
+/// Lists the recorded states, one per line, and labels the current state.
 fn list(args: &HistoryArgs) -> Result<String, CliError> {
     let numbers = state_numbers(&args.dir).map_err(CliError::failed)?;
     let class = Class::open(&args.dir);
@@ -73,6 +74,7 @@ fn list(args: &HistoryArgs) -> Result<String, CliError> {
     Ok(text)
 }
 
+/// Returns a line with the number of a state, its time, and the command and change that made it.
 fn heading(state: &ClassState) -> String {
     let revision = &state.revision;
     let time = dates::show(revision.time, &state.time_zone());
@@ -82,6 +84,7 @@ fn heading(state: &ClassState) -> String {
     )
 }
 
+/// Makes the state `number` the current state of the class, and writes its grades and reports again.
 fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, CliError> {
     if common.rubrics.is_some() {
         return Err(CliError::Usage(
@@ -93,13 +96,16 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
         update::warn_of_wait(&args.dir, common)
     })?;
     update.confirmed = args.confirm;
+
+    // Score the restored class with the rubrics of that state.
     let assignment = update.class.state.assignment.clone();
     let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
     update.prepare(&course, &catalog)?;
     update.remember_course(common.course.as_deref())?;
 
+    // `history` has no options for Moodle or Canvas, so nothing is exported.
     let exports = ExportArgs::default().open(&args.dir)?;
     let command = format!("restore {number}");
-    let gaps = update::finish(&mut update, &catalog, &command, &exports, common)?;
-    update::require_graded(gaps, &update.class)
+    let students_without_mark = update::finish(&mut update, &catalog, &command, &exports, common)?;
+    update::require_graded(students_without_mark, &update.class)
 }

@@ -54,8 +54,8 @@ fn parse_checksum(text: &str) -> Result<String, &'static str> {
     Ok(text.to_lowercase())
 }
 
-/// Writes the files that the repository lacks, and updates its unedited course files, its settings
-/// and its lockfile.
+/// Writes the files that the student's repository lacks. Also updates the course's files that the
+/// student has not edited, the repository's settings, and its `Cargo.lock`.
 pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let named = args.exercises.ids();
@@ -71,6 +71,7 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
         output::warn(warning, common);
     }
 
+    // A failure to update a lockfile is only a warning, since the student can run cargo later.
     for (folder, exercises) in &summary.workspaces {
         // Collecting the components drops a trailing slash.
         let root: PathBuf = args.dir.join(folder).components().collect();
@@ -81,26 +82,33 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
         }
     }
 
-    // Say how many files were written, how many existed already, and how to grade the exercises.
     let ids: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
+    let changes = describe_changes(&summary, &ids, &args.dir);
+    let next_step = tr!("init-next", command = grade_command(&args.dir, &named));
+    output::print(&format!("{changes}\n{next_step}"))?;
+    Ok(Exit::Done)
+}
+
+/// Says how many files were written into `dir` for the exercises `ids`, and how many existed
+/// already. Names each file that was updated or removed.
+fn describe_changes(summary: &repository::Summary, ids: &[&str], dir: &Path) -> String {
     let mut text = tr!(
         "init-wrote",
         count = summary.written,
         exercises = ids.join(", "),
-        dir = args.dir.display()
+        dir = dir.display()
     );
     if summary.kept > 0 {
         text += &format!(", {}", tr!("init-kept", count = summary.kept));
     }
+
     for path in &summary.updated {
         text += &format!("\n{}", tr!("init-updated", path = path));
     }
     for path in &summary.removed {
         text += &format!("\n{}", tr!("init-removed", path = path));
     }
-    let command = grade_command(&args.dir, &named);
-    output::print(&format!("{text}\n{}", tr!("init-next", command = command)))?;
-    Ok(Exit::Done)
+    text
 }
 
 fn failed(error: impl Into<repository::RepositoryError>) -> CliError {
@@ -129,15 +137,18 @@ fn grade_command(dir: &Path, named: &[ExerciseId]) -> CommandLine {
     command
 }
 
-/// Stores the options that were given. Other settings keep their values.
+/// Stores `--handout-url`, `--handout-sha256` and `--assignment` in the repository's settings file.
+/// A setting whose option is not given keeps its value.
 fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
     let path = args.dir.join(settings::PATH);
     let stored = fs::read_to_string(&path)?;
     let mut text = stored.clone();
     if let Some(url) = &args.handout_url {
         text = settings::set(&text, "HANDOUT_URL", url);
-        // A pinned checksum belongs to the previous address.
-        if text != stored || !args.handout_sha256.is_empty() {
+
+        // The stored checksums are for the archive at the old address, so a new address drops them.
+        let is_new_url = text != stored;
+        if is_new_url || !args.handout_sha256.is_empty() {
             text = settings::set(&text, "HANDOUT_SHA256", &args.handout_sha256.join(" "));
         }
     }
@@ -151,8 +162,10 @@ fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
     }
 }
 
-/// Returns the Rust release to pin: the handout's, the installed stable one, or the oldest
-/// supported.
+/// Returns the Rust release that the repository pins, such as `1.95.0`.
+///
+/// That is the release which built the handout or, without a handout, the installed release. If it
+/// is unknown or not stable, the oldest supported release is used.
 fn rust_release(course: &Course) -> String {
     let version = match course.handout() {
         Some(handout) => Some(handout.index.toolchain.clone()),

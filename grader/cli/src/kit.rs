@@ -67,7 +67,7 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
     Ok(Exit::Done)
 }
 
-/// Returns the directory to name as the kit's. A handout brings its own.
+/// Returns the directory that holds the kit. A handout has its kit inside, and not in the cache.
 fn directory<'a>(course: &'a Course, kit: &'a Kit) -> &'a Path {
     match course.handout() {
         Some(handout) => &handout.root,
@@ -98,8 +98,8 @@ fn clean(common: &Common) -> Result<String, CliError> {
     Ok(format!("removed `{}`", kits.display()))
 }
 
-/// Builds everything for the exercises of `catalog` that does not depend on a submission, and
-/// checks their references.
+/// Builds the kit of each exercise in `catalog`, and checks that its reference passes the public
+/// checks. Returns the environment that was used, and the context of each built exercise.
 pub(super) fn build(
     course: Course,
     catalog: &Catalog,
@@ -108,7 +108,7 @@ pub(super) fn build(
     let machine = Machine::new(common, SandboxMode::Auto)?.with_optimised_judges();
     let grader = machine.into_grader(course, common, None, RunOptions::default(), false);
 
-    // A handout has no references.
+    // Warn of each reference that this host cannot run. A handout has no references.
     if grader.env.course.handout().is_none() {
         for (id, package) in &catalog.packages {
             if let Some(reason) = grader.unsupported(package) {
@@ -145,8 +145,12 @@ fn prune(machine: &Machine, course: &Course, catalog: &Catalog) -> io::Result<St
         let baseline_key = package.key.clone();
         keys_in_use.extend([files_key, baseline_key]);
 
-        let parts = package.parts.keys().flat_map(|name| package.part(name));
-        keys_in_use.extend(parts.map(|part| part.key));
+        // Each assignment that counts only a part of the exercise has a key too.
+        for assignment in package.parts.keys() {
+            if let Ok(part) = package.part(assignment) {
+                keys_in_use.push(part.key);
+            }
+        }
     }
     let mut unused = kit.unused(&keys_in_use);
     unused.extend(unused_toolchains(machine));
@@ -171,7 +175,7 @@ fn prune(machine: &Machine, course: &Course, catalog: &Catalog) -> io::Result<St
     ))
 }
 
-/// Returns the toolchains that are mirrored in the cache, except for the one in use.
+/// Returns the toolchains that were copied into the cache, except for the toolchain in use.
 fn unused_toolchains(machine: &Machine) -> Vec<PathBuf> {
     let mirrors = WalkDir::new(machine.cache.join("toolchain"))
         .min_depth(1)

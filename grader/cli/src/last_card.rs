@@ -14,7 +14,7 @@ use moulinette_model::command_line::{self, Context};
 use moulinette_report::{Format, Options, render};
 use moulinette_score::scorecard::Scorecard;
 
-/// The extension of the file, next to the scorecard, that has the arguments of its grading.
+/// The extension of the file, next to the scorecard, that stores the options of the grading.
 const CONTEXT_EXTENSION: &str = "arguments";
 
 /// Stores `card` in place of the previous one. A failure does not affect grading.
@@ -50,7 +50,8 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
     output::warn(&warning, common);
 }
 
-/// Stores the arguments of this grading at `path`, with absolute paths.
+/// Stores the options of this grading, such as `--course`, in the file `path`. Their paths are made
+/// absolute, since `explain` may run in another directory.
 fn save_context(path: &Path) {
     let mut context = command_line::context();
     for path in paths_in(&mut context) {
@@ -59,20 +60,21 @@ fn save_context(path: &Path) {
         }
     }
 
-    // If the file cannot be written, that of an earlier grading must not remain.
+    // Remove the old file first, so that it does not remain if the new file cannot be written.
     let _ = fs::remove_file(path);
     if let Ok(json) = serde_json::to_vec(&context) {
         let _ = cache::write_atomically(path, &json);
     }
 }
 
-/// Makes advised commands refer to the submission and the course of the last grading, unless this
-/// run names its own.
+/// Loads the options of the last grading, so that the commands which a report advises name the same
+/// submission and course. An option that is given to the current run takes precedence.
 pub(super) fn resume_context(common: &Common) {
     let Some(mut last) = read_context(common) else {
         return;
     };
 
+    // Shorten the paths that lie in the current directory.
     let here = env::current_dir().unwrap_or_default();
     for path in paths_in(&mut last) {
         if *path == here {
@@ -92,16 +94,18 @@ pub(super) fn resume_context(common: &Common) {
     });
 }
 
+/// Reads the options that [`save_context`] stored. Returns `None` if there are none to trust.
 fn read_context(common: &Common) -> Option<Context> {
     let path = places(common).ok()?.usual.with_extension(CONTEXT_EXTENSION);
 
-    // Users may share a cache, and none of them may choose the commands that another is advised.
+    // In a shared cache, another user could plant this file to change the commands that we advise.
     if fs::symlink_metadata(&path).ok()?.uid() != geteuid().as_raw() {
         return None;
     }
     serde_json::from_slice(&fs::read(path).ok()?).ok()
 }
 
+/// Returns the options of `context` that are set and are paths.
 fn paths_in(context: &mut Context) -> impl Iterator<Item = &mut PathBuf> {
     [
         &mut context.submission,
@@ -115,12 +119,15 @@ fn paths_in(context: &mut Context) -> impl Iterator<Item = &mut PathBuf> {
 /// Returns the file of the last scorecard.
 pub(super) fn find(common: &Common) -> Result<PathBuf, CliError> {
     let Places { usual, spare } = places(common)?;
-    // Any user can create a file with that name.
+
+    // Any user can create a file in the temporary directory, so check who owns the spare file.
     if fs::symlink_metadata(&spare)
         .is_ok_and(|file| file.is_file() && file.uid() == geteuid().as_raw())
     {
         return Ok(spare);
     }
+
+    // `save` empties the usual file if it could not store the scorecard there.
     match fs::metadata(&usual) {
         Ok(file) if file.len() == 0 => Err(CliError::Usage(format!(
             "the last scorecard could not be stored in `{}`; \
@@ -138,13 +145,14 @@ pub(super) fn path(common: &Common) -> Result<PathBuf, CliError> {
 
 /// The files that may hold the last scorecard.
 struct Places {
-    /// In the cache.
+    /// The file in the cache.
     usual: PathBuf,
-    /// In the temporary directory.
+    /// The file in the temporary directory, used if the cache cannot be written.
     spare: PathBuf,
 }
 
-/// Returns this user's places. Users who share a cache each have their own.
+/// Returns the files for the current user's last scorecard. Their names include the user's ID,
+/// because several users may share a cache.
 fn places(common: &Common) -> Result<Places, CliError> {
     let root = cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)?;
     let user = geteuid();

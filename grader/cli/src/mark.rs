@@ -34,7 +34,10 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
     let common = class_course::recall(&[&args.dir], common)?;
     let marking = open(class, &common)?;
 
-    let marker = args.marker.clone().map_or_else(login, Ok)?;
+    let marker = match &args.marker {
+        Some(name) => name.clone(),
+        None => login()?,
+    };
     let options = Options {
         marker: marker.clone(),
         hides_names: args.hide_names,
@@ -42,6 +45,7 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
     let dir = args.dir.clone();
     let session = Session::new(marking, move || reopen(&dir, &common), options)?;
 
+    // With port 0, the system chooses a free port.
     let server = Server::bind(args.port.unwrap_or(0)).map_err(|error| {
         CliError::Usage(format!(
             "cannot listen on 127.0.0.1: {error}; give another `--port`"
@@ -66,6 +70,8 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
     Ok(Exit::Done)
 }
 
+/// Loads the course and the rubrics of `class`, and opens the class for marking. The class is not
+/// locked, so other commands can change it meanwhile.
 fn open(class: Class, common: &Common) -> Result<Marking, CliError> {
     let assignment = class.state.assignment.clone();
     let preview = Update::begin_preview(class);
@@ -73,14 +79,26 @@ fn open(class: Class, common: &Common) -> Result<Marking, CliError> {
     Ok(Marking::open(preview.into_class(), &course, catalog)?)
 }
 
+/// Reads the class in `dir` again. The server calls this when another command has changed the class.
 fn reopen(dir: &Path, common: &Common) -> Result<Marking, Box<dyn Error + Send + Sync>> {
     let marking = open(Class::open(dir)?, common);
     marking.map_err(|error| error.message().into())
 }
 
+/// Returns the user's login as the name of the marker. Fails if the login is unknown, or is no valid
+/// name for a marker.
 fn login() -> Result<MarkerName, CliError> {
-    let account = || Some(User::from_uid(Uid::current()).ok()??.name);
-    let name = std::env::var("USER").ok().or_else(account);
-    let name = name.and_then(|name| name.parse().ok());
-    name.ok_or_else(|| CliError::usage("cannot tell who is marking; give `--marker NAME`"))
+    let login = std::env::var("USER").ok().or_else(account_name);
+    match login.map(|login| login.parse()) {
+        Some(Ok(name)) => Ok(name),
+        _ => Err(CliError::usage(
+            "cannot tell who is marking; give `--marker NAME`",
+        )),
+    }
+}
+
+/// Looks up the name of the current user in the system's list of accounts.
+fn account_name() -> Option<String> {
+    let account = User::from_uid(Uid::current()).ok()??;
+    Some(account.name)
 }

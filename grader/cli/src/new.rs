@@ -1,6 +1,5 @@
 //! `moulinette new`: starts a course, or adds an exercise to one.
 
-use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
@@ -36,13 +35,6 @@ pub enum NewAction {
         /// The exercise ID, such as vector-clock
         id: ExerciseId,
     },
-    /// Removed in version 2.0. It only explains how to write a check by hand
-    #[command(hide = true, disable_help_flag = true)]
-    Checks {
-        /// Accepted and ignored, so that any old command line gets the explanation
-        #[arg(allow_hyphen_values = true)]
-        arguments: Vec<OsString>,
-    },
 }
 
 /// The options of `moulinette new course` that adopt existing crates.
@@ -62,7 +54,8 @@ pub struct AdoptArgs {
     include_ignored: bool,
 }
 
-/// Writes the new files. Only adopting again changes files that exist.
+/// Runs `moulinette new`. Existing files are never changed, except when crates are adopted into a
+/// course that exists.
 pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError> {
     match action {
         NewAction::Course {
@@ -89,15 +82,11 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
             write_example(dir, exercise, settings)
         }
         NewAction::Exercise { id } => write_example(&find_course(common)?, id, Files::new()),
-        NewAction::Checks { .. } => Err(CliError::usage(
-            "`new checks` was removed in version 2.0; write the check by hand in \
-             `exercises/ID/checks.rs`, as \"Running a check without points\" in the manual shows \
-             (docs/drafts.md)",
-        )),
     }
 }
 
-/// Returns the root of `--course`, or else of the course around the current directory.
+/// Returns the course's root folder, which `--course` gives. Without that option, it is the course
+/// that contains the current directory.
 fn find_course(common: &Common) -> Result<PathBuf, CliError> {
     match common.course.clone().or_else(enclosing_course) {
         Some(root) if is_course(&root) => Ok(root),
@@ -108,7 +97,7 @@ fn find_course(common: &Common) -> Result<PathBuf, CliError> {
     }
 }
 
-/// Writes `files` and the example exercise `id` into `root`, and lists them.
+/// Writes `files` and the example exercise `id` into the folder `root`, and prints their paths.
 fn write_example(root: &Path, id: &ExerciseId, mut files: Files) -> Result<Exit, CliError> {
     for (path, text) in skeleton::exercise(id) {
         files.insert(path, text.into_bytes());
@@ -189,6 +178,7 @@ fn refuse_existing<'a>(
     Ok(())
 }
 
+/// Writes `files` below `root`. Fails without writing anything if one of them exists.
 fn write(root: &Path, files: &Files) -> Result<(), CliError> {
     refuse_existing(root, files.keys().map(String::as_str))?;
     adopt::write(root, files).map_err(CliError::failed)
@@ -204,6 +194,7 @@ pub(super) fn enclosing_course() -> Option<PathBuf> {
         .map(Path::to_owned)
 }
 
+/// Returns whether the folder `root` has the settings and the references of a course.
 fn is_course(root: &Path) -> bool {
     root.join(skeleton::COURSE.0).is_file() && root.join("reference").is_dir()
 }

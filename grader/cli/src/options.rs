@@ -8,7 +8,7 @@ use clap::{Args, ValueEnum};
 use moulinette_model::locale::{self, Language};
 use sandbox::{LayerName, SandboxMode};
 
-/// Global options.
+/// The global options, which every command takes.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Global options")]
 pub struct Common {
@@ -56,7 +56,7 @@ pub struct Common {
 }
 
 impl Common {
-    /// Returns the language that the user asked for, directly or through the locale.
+    /// Returns the language of `--lang`. Without that option, the user's locale gives the language.
     pub(crate) fn language(&self) -> Language {
         self.lang.unwrap_or_else(locale::from_env)
     }

@@ -25,13 +25,7 @@ pub(super) fn print(text: &str) -> Result<(), CliError> {
 /// Prints an error message to standard error, ignoring write failures.
 pub(super) fn complain(message: &str) {
     let mut err = io::stderr().lock();
-    // Course diagnostics already start with "error".
-    let prefix = if message.starts_with("error") {
-        ""
-    } else {
-        "error: "
-    };
-    let _ = writeln!(err, "{prefix}{}", sanitize(message.trim_end()));
+    let _ = writeln!(err, "error: {}", sanitize(message.trim_end()));
 }
 
 /// Prints a warning to standard error, unless `--quiet` is set.
@@ -66,7 +60,8 @@ pub(super) fn colours() -> bool {
     is_set("CLICOLOR_FORCE") || io::stdout().is_terminal()
 }
 
-/// Returns the width of the terminal on standard output, or else the value of `COLUMNS`.
+/// Returns the width of standard output in columns. If it is no terminal, the variable `COLUMNS`
+/// gives the width.
 pub(super) fn width() -> Option<usize> {
     match terminal_size::terminal_size_of(io::stdout()) {
         Some((width, _)) => Some(width.0.into()),

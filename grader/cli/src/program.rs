@@ -18,11 +18,13 @@ pub struct Program {
     pub french_policy: &'static str,
 }
 
-/// A static, because clap asks for the version and the help before any command runs.
+/// The running program. It is a static because clap needs the version and the help before any
+/// command runs.
 static CURRENT: OnceLock<Program> = OnceLock::new();
 
 impl Program {
-    /// Makes this the program of the process. Only the first call has an effect.
+    /// Stores this value as the running program, for all commands to read. Only the first call has
+    /// an effect.
     pub fn install(self) {
         CURRENT.get_or_init(|| self);
     }

@@ -30,7 +30,8 @@ pub(super) fn observer(common: &Common) -> Box<dyn Observer> {
 /// In a log, `verify` prints one line per this many cases.
 const CASES_PER_LINE: usize = 25;
 
-/// For logs: one line when something long begins and when an exercise is done.
+/// The progress display for logs. It prints a line when a long step begins, and when an exercise is
+/// done.
 #[derive(Default)]
 pub(super) struct Lines {
     /// The exercises whose kits are still to be built.
@@ -38,7 +39,8 @@ pub(super) struct Lines {
 }
 
 impl Lines {
-    /// Returns the line for the event with its exercise, or `None` for a minor step.
+    /// Returns the exercise that `event` is about, and the text to print for it. Returns `None` if
+    /// the event is too minor for a log. Also keeps track of the kits that are still to be built.
     fn describe(&self, event: Event) -> Option<(ExerciseId, String)> {
         let mut queued = self.queued.lock().unwrap_or_else(PoisonError::into_inner);
 
@@ -47,7 +49,7 @@ impl Lines {
                 queued.insert(exercise);
                 return None;
             }
-            // Another grader may have built the kit.
+            // Grading has started, so the kit exists, even if another process built it.
             Event::Entered { exercise, .. } => {
                 queued.remove(&exercise);
                 return None;
@@ -96,7 +98,7 @@ impl Observer for Lines {
     }
 }
 
-/// For terminals: one bar for each exercise under way.
+/// The progress display for terminals. It shows a bar for each exercise that is being worked on.
 struct Bars {
     all: MultiProgress,
     open: Mutex<BTreeMap<ExerciseId, ProgressBar>>,

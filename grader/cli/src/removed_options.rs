@@ -1,8 +1,8 @@
-//! Tells a user of version 1 what replaces an option that no longer exists.
+//! Tells a user of version 1 what replaces an option or a subcommand that no longer exists.
 
 use clap::error::{ContextKind, ErrorKind};
 
-/// An option that version 2.0 removed.
+/// An option or a subcommand that version 2.0 removed.
 struct RemovedOption {
     /// The command that had the option, or `None` for a global option.
     command: Option<&'static str>,
@@ -34,6 +34,12 @@ const REMOVED_OPTIONS: &[RemovedOption] = &[
         remedy: "leave it out; the results of the last 30 days are kept",
     },
     RemovedOption {
+        command: Some("new"),
+        names: &["checks"],
+        remedy: "write the check by hand in `exercises/ID/checks.rs`, as \"Running a check without \
+                 points\" in the manual shows (docs/drafts.md)",
+    },
+    RemovedOption {
         command: Some("report"),
         names: &["--submission"],
         remedy: "to get paths within the repository, write the report while grading, with \
@@ -54,17 +60,25 @@ const REMOVED_OPTIONS: &[RemovedOption] = &[
 /// Returns the message to print in place of clap's `error`, if the error is about a removed option.
 /// `command` is the name of the command that was given, such as `grade`.
 pub(crate) fn explain(error: &clap::Error, command: Option<&str>) -> Option<String> {
-    if error.kind() != ErrorKind::UnknownArgument {
-        return None;
-    }
-    let name = error.get(ContextKind::InvalidArg)?.to_string();
+    let unknown = match error.kind() {
+        ErrorKind::UnknownArgument => error.get(ContextKind::InvalidArg)?,
+        ErrorKind::InvalidSubcommand => error.get(ContextKind::InvalidSubcommand)?,
+        _ => return None,
+    };
+    let name = unknown.to_string();
 
     for option in REMOVED_OPTIONS {
-        let is_in_command = option.command.is_none() || option.command == command;
-        if is_in_command && option.names.contains(&name.as_str()) {
-            let remedy = option.remedy;
-            return Some(format!("`{name}` was removed in version 2.0; {remedy}"));
+        if !option.names.contains(&name.as_str()) {
+            continue;
         }
+
+        let subject = match option.command {
+            None => format!("`{name}`"),
+            Some(owner) if command == Some(owner) => format!("`{name}` of the command `{owner}`"),
+            Some(_) => continue,
+        };
+        let remedy = option.remedy;
+        return Some(format!("{subject} was removed in version 2.0; {remedy}"));
     }
     None
 }

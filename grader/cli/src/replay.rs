@@ -64,6 +64,7 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         )));
     }
 
+    // Load the exercise as it was graded: from the class's course, and for the same assignment.
     let class_dir = card_path.and_then(sources::class_of);
     let common = &class_course::for_replay(class_dir.as_deref(), common)?;
     let course = session::course(common)?;
@@ -157,7 +158,7 @@ fn is_archive(path: &Path) -> bool {
 }
 
 /// Returns the course's definition of the `stored` check, and warns if the exercise has changed.
-/// Anyone may have edited the scorecard, so its own texts are not shown.
+/// The report uses the course's description of the check, since anyone may have edited the scorecard.
 fn current_check(
     package: &Package,
     exercise: &ExerciseScore,
@@ -214,7 +215,8 @@ fn load_sources(
     Ok((loaded, folder))
 }
 
-/// Creates the grader. The seed matters only for a check without a stored script.
+/// Creates the grader for the replay. `seed` generates the scripts again if the scorecard has no
+/// counterexample for the check.
 fn create_grader(
     args: &ReplayArgs,
     course: Course,
@@ -237,8 +239,10 @@ fn create_grader(
     Ok(machine.into_grader(course, common, None, options, false))
 }
 
-/// Returns the one check that the arguments name. Of several with that name, those that failed
-/// are preferred.
+/// Finds the check that `--check` and `--exercise` name in `card`, and returns it with its exercise.
+///
+/// If several checks have the name, the one that failed is chosen. If that still leaves several, the
+/// error lists the options that select each.
 fn find_check<'c>(
     card: &'c Scorecard,
     args: &ReplayArgs,

@@ -81,6 +81,7 @@ fn format_names() -> String {
     names.join(", ")
 }
 
+/// Parses the value of `--max-score`.
 pub(super) fn parse_max_score(text: &str) -> Result<Points, &'static str> {
     if let Ok(number) = text.parse()
         && let Ok(points) = Points::new(number)
@@ -91,7 +92,7 @@ pub(super) fn parse_max_score(text: &str) -> Result<Points, &'static str> {
     Err("expected a positive number with at most two decimals")
 }
 
-/// Fails unless `--max-score` suits Classroom 50.
+/// Fails if `--max-score` has decimals, which Classroom 50 does not accept.
 pub(super) fn require_whole(max_score: Option<Points>) -> Result<(), CliError> {
     match max_score.filter(|points| !points.hundredths().is_multiple_of(100)) {
         Some(points) => Err(CliError::Usage(format!(
@@ -172,7 +173,7 @@ impl OutputArgs {
     }
 }
 
-/// The checked destinations of all requested reports.
+/// The reports that the options ask for. Their files are known to be writable.
 pub(super) struct Reports {
     format: Format,
     audience: Audience,
@@ -199,7 +200,8 @@ impl Reports {
         self.format == wanted || self.files.iter().any(|(format, _)| *format == wanted)
     }
 
-    /// Takes out the destinations that would replace `baseline`, for the caller to write or drop.
+    /// Removes and returns the output files that would overwrite `baseline`, so that the caller can
+    /// decide whether to write them. Fails if such a file is not a JSON scorecard.
     pub(super) fn withhold(&mut self, baseline: &Baseline) -> Result<Vec<Destination>, CliError> {
         let mut withheld = Vec::new();
         for (format, file) in self
@@ -217,7 +219,7 @@ impl Reports {
         Ok(withheld)
     }
 
-    /// Returns whether standard error would show the terminal report too.
+    /// Returns whether the terminal report is printed to the same place as standard error.
     pub(super) fn reach_standard_error(&self) -> bool {
         self.format == Format::Terminal && output::streams_are_merged()
     }
@@ -287,7 +289,7 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
     Ok(Exit::Done)
 }
 
-/// Reads the scorecard at the `given` path, or else that of the last grading.
+/// Reads the scorecard at the `given` path. Without a path, reads the scorecard of the last grading.
 pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Scorecard, CliError> {
     let path = match given {
         Some(path) => path.to_owned(),
@@ -315,6 +317,7 @@ pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Sc
     })
 }
 
+/// Returns `options` with the colours and the width that suit standard output.
 pub(super) fn for_stdout(options: Options) -> Options {
     Options {
         colors: output::colours(),
@@ -331,7 +334,8 @@ fn path_in_repository(directory: &Path) -> Option<String> {
     Some(relative.to_str()?.to_owned())
 }
 
-/// Returns the checkout of GitHub Actions or GitLab CI, or else the working directory.
+/// Returns the folder into which GitHub Actions or GitLab CI checked out the repository. Outside CI,
+/// returns the working directory.
 fn checkout_root() -> PathBuf {
     for variable in ["GITHUB_WORKSPACE", "CI_PROJECT_DIR"] {
         if let Some(root) = env::var_os(variable)

@@ -66,6 +66,7 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     update::require_graded(ungraded_count, &pending.class)
 }
 
+/// Returns the marks that the class in `dir` has recorded, by the student's ID.
 fn recorded_marks(dir: &Path) -> Result<BTreeMap<String, Marks>, CliError> {
     let marks = Class::open(dir)?.state.marks.into_iter();
     Ok(marks
@@ -86,7 +87,8 @@ pub(super) fn compare(old: &Path, new: &Path, common: &Common) -> Result<Exit, C
         let old_card = read_scorecard(Some(old), common)?;
         let new_card = read_scorecard(Some(new), common)?;
 
-        // If only one is redacted, its hidden criteria must not show up as differences.
+        // A student's scorecard omits some criteria. If either scorecard is a student's, reduce the
+        // other to the same view, so that those criteria do not show up as differences.
         let old_redacted = old_card.for_audience(new_card.audience);
         let new_redacted = new_card.for_audience(old_redacted.audience);
         diff::scorecards(&old_redacted, &new_redacted)

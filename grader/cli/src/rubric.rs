@@ -158,7 +158,8 @@ fn describe(rubric: &Rubric) -> String {
     text
 }
 
-/// Returns the ID of a criterion, followed by the ways in which it differs from a plain one.
+/// Returns the labels that `rubric show` prints after the title of a criterion: its ID, and each
+/// setting that differs from the default, such as `bonus`.
 fn tags(criterion: &Criterion) -> Vec<String> {
     let mut tags = vec![criterion.id.to_string()];
     if criterion.bonus {
@@ -176,6 +177,8 @@ fn tags(criterion: &Criterion) -> Vec<String> {
     if criterion.visibility == Visibility::Hidden {
         tags.push("hidden".to_owned());
     }
+
+    // The points that are shown can differ from those in the file, by scaling or by a `cap`.
     if criterion.factor != Exact::ONE {
         let written = criterion.cap.unwrap_or(criterion.points);
         tags.push(format!("scaled from {written}"));

@@ -9,7 +9,7 @@ use moulinette_authoring::samples;
 use moulinette_course::Course;
 use moulinette_model::advise;
 
-/// Explains where samples come from.
+/// The message for a command that needs samples but finds none.
 pub(super) const NO_SAMPLES: &str = "samples are not part of the program; run this in a checkout that has `tests/submissions`, or pass one with --course";
 
 /// The subcommands of `moulinette sample`.

@@ -99,6 +99,7 @@ fn assigned_exercises(
         )));
     };
 
+    // A handout may have only some of the exercises. In a whole course, a missing one is a mistake.
     match unknown_ids(&assignment.exercises, known).first() {
         None => Ok(assignment.exercises.clone()),
         Some(id) if course.handout().is_some() => Err(CliError::Usage(format!(
@@ -110,6 +111,7 @@ fn assigned_exercises(
     }
 }
 
+/// Returns the `ids` that are not among the `known` ones.
 fn unknown_ids<'a>(ids: &'a [ExerciseId], known: &[String]) -> Vec<&'a str> {
     ids.iter()
         .map(ExerciseId::as_str)
@@ -117,7 +119,8 @@ fn unknown_ids<'a>(ids: &'a [ExerciseId], known: &[String]) -> Vec<&'a str> {
         .collect()
 }
 
-/// Reads the selected exercises as they are graded.
+/// Returns the catalog of the `named` exercises, or of those that [`exercises`] selects. With
+/// `--assignment`, each exercise has only the checks that count in that assignment.
 pub(super) fn catalog(
     course: &Course,
     named: &[ExerciseId],
@@ -130,7 +133,7 @@ pub(super) fn catalog(
     Ok(catalog)
 }
 
-/// Reads the selected exercises, with the tests of all their assignments.
+/// Like [`catalog`], but each exercise keeps all its checks, whichever assignment is selected.
 fn with_all_tests(
     course: &Course,
     named: &[ExerciseId],
@@ -141,13 +144,17 @@ fn with_all_tests(
         return Ok(catalog);
     }
 
-    // The cause may be a list of tests that is out of date.
+    // Reading fails if a `tests.lock` is out of date, so list the tests again and retry. Any other
+    // error then occurs again, and is returned.
     let (listed_course, _) = with_listings(course, &wanted, common)?;
     Ok(Catalog::read(&listed_course, &wanted)?)
 }
 
-/// Like [`named_or_released`], for the files that students get. They keep one copy of a crate that
-/// grows, so the `assignments` come with the tests of earlier ones.
+/// Returns the catalog of the exercises that `init` and `handout` give to students. Without
+/// `assignments`, this is the same as [`named_or_released`].
+///
+/// Students may work on one crate over several assignments. So the catalog has the tests of the
+/// `assignments`, and also the tests of earlier assignments.
 pub(super) fn to_publish(
     course: &Course,
     named: &[ExerciseId],
@@ -165,8 +172,8 @@ pub(super) fn to_publish(
     Ok(catalog)
 }
 
-/// Removes the tests that are not released at `time`, unless exercises or an assignment are named.
-/// Returns a note if there are any.
+/// Removes from `catalog` the tests that are not released at `time`, and returns a note for the user
+/// if any were removed. Does nothing if the user has `named` exercises or given `--assignment`.
 pub(super) fn retain_released_tests(
     catalog: &mut Catalog,
     time: Timestamp,

@@ -20,12 +20,15 @@ use moulinette_host::{advice, cache, isolation};
 use moulinette_model::advise;
 use sandbox::{ProcessSandbox, SandboxMode};
 
-/// Returns the root of the handout that this program is part of. The handout may be damaged.
+/// Returns the root folder of the handout that contains this program, or `None` if the program is
+/// not part of a handout. Does not check that the handout is intact.
 pub(super) fn handout_root() -> Option<PathBuf> {
     // In a handout, the program is in `bin/`.
     let program = env::current_exe().unwrap_or_default();
     let root = program.ancestors().nth(2).unwrap_or(&program);
 
+    // `handout` erases the built-in course from the program that it copies. A program that never
+    // had a course is recognised by the handout's index instead.
     let embedded = Program::current().embedded;
     let has_index = || root.join(INDEX).exists() || root.join(INDEX_DIGEST).exists();
     let is_in_handout = embedded.is_erased() || (!embedded.has_course() && has_index());
@@ -77,7 +80,8 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
     }
 }
 
-/// Locates the cache, and the toolchain as it is installed.
+/// Returns the cache directory and the installed toolchain. A handout is first checked for damage,
+/// and needs the Rust release that built it.
 pub(super) fn cache_and_toolchain(common: &Common) -> Result<(PathBuf, Toolchain), CliError> {
     let cache = cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)?;
     let rustc = env::var_os("RUSTC");
@@ -140,7 +144,8 @@ impl Machine {
         })
     }
 
-    /// Makes kits optimise their judges, for a command that many gradings follow.
+    /// Makes kits compile their judges with optimisation. The longer build pays off if many
+    /// submissions are graded with the kit.
     #[must_use]
     pub fn with_optimised_judges(self) -> Self {
         Self {
@@ -192,7 +197,7 @@ pub(super) fn default_grader(course: Course, common: &Common) -> Result<Grader, 
     Ok(machine.into_grader(course, common, None, RunOptions::default(), false))
 }
 
-/// Prints the warning that a report would have about the grader's sandbox, if there is one.
+/// Prints a warning if the grader's sandbox lacks important layers on this host.
 pub(super) fn warn_of_weak_isolation(grader: &Grader, common: &Common) {
     let report = isolation::report(&grader.env.sandbox, grader.env.sandbox_mode);
     if let Some(warning) = report.warning {

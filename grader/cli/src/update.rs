@@ -42,7 +42,8 @@ impl UpdateArgs {
         update
     }
 
-    /// Applies these options and `--lang`, then calls [`Update::prepare`].
+    /// Applies `--remove`, `--reinstate` and `--lang` to the class. Then loads the current rubrics,
+    /// adjustments and hand marks into the class, and records the folder of its course.
     pub fn prepare(
         &self,
         update: &mut Update,
@@ -58,12 +59,16 @@ impl UpdateArgs {
     }
 }
 
+/// Tells the user that another run has locked the class in `dir`.
 pub(super) fn warn_of_wait(dir: &Path, common: &Common) {
     let message = format!("waiting for another run that uses `{}`", dir.display());
     output::warn(&message, common);
 }
 
-/// Reads the course with the rubrics that apply, and the exercises of the class.
+/// Returns the course with the class's rubrics in place, and the catalog of the class's exercises.
+///
+/// `parts` are the classes that `merge` combines, and is empty for other commands. `assignment` is
+/// the class's assignment. Fails if `--assignment` names another one.
 pub(super) fn catalog(
     update: &Update,
     parts: &[Class],
@@ -86,8 +91,8 @@ pub(super) fn catalog(
     Ok((course, catalog))
 }
 
-/// Takes the groups, extensions and statuses from the worksheet that is to be filled in, if an
-/// earlier one gave the class its own.
+/// Updates the groups, extensions and upload statuses of the class from `--moodle-worksheet`. Does
+/// nothing unless the class got that data from an earlier worksheet.
 pub(super) fn follow_worksheet(
     update: &mut Update,
     exports: &ExportArgs,
@@ -139,7 +144,8 @@ pub(super) fn finish(
     Ok(published.rows.iter().filter(|row| row.has_gap()).count())
 }
 
-/// Fails if the work of `gaps` students has no mark, through no fault of theirs.
+/// Fails with `remedy` unless `gaps` is 0. `gaps` is the number of students whose work has no mark
+/// because it could not be graded.
 pub(super) fn require_no_gaps(gaps: usize, class: &Class, remedy: &str) -> Result<Exit, CliError> {
     if gaps == 0 {
         return Ok(Exit::Done);
@@ -150,7 +156,8 @@ pub(super) fn require_no_gaps(gaps: usize, class: &Class, remedy: &str) -> Resul
     )))
 }
 
-/// Like [`require_no_gaps`], after a command that grades nothing.
+/// Like [`require_no_gaps`], for a command that grades nothing, such as `rescore`. The remedy is to
+/// run `cohort`.
 pub(super) fn require_graded(gaps: usize, class: &Class) -> Result<Exit, CliError> {
     let command = advise!("cohort --output {}", class.dir.display());
     let remedy = format!("fix the cause and run `{command}`");
@@ -166,15 +173,16 @@ fn summary(class: &Class, rows: &[Row<'_>]) -> String {
     )
 }
 
-/// Says how many students have a grade and how many passed.
+/// Returns a line that says how many students have a grade, with their mean mark.
 pub(super) fn count_grades(rows: &[Row<'_>]) -> String {
-    // An upload that is nobody's has a line, but is not a student.
+    // An upload that matches no student has a row too, which must not be counted.
     let rows: Vec<_> = rows.iter().filter(|row| !row.student.unmatched).collect();
     let marks: Vec<Points> = rows.iter().filter_map(|row| row.mark).collect();
     let automatic_parts: Vec<Points> = rows.iter().filter_map(|row| row.automatic_part).collect();
     let mut text = format!("{} of {} students have a grade", marks.len(), rows.len());
 
-    // The first final marks are often those of absentees, whose mean says nothing of the class.
+    // While hand marks are awaited, the few final marks are often those of absentees, so their mean
+    // would mislead. Show the mean of the automatic parts instead.
     if !automatic_parts.is_empty() {
         let awaiting = automatic_parts.len();
         let mean = mean(&automatic_parts);
@@ -190,7 +198,7 @@ fn mean(marks: &[Points]) -> f64 {
     marks.iter().copied().sum::<Points>().number() / marks.len() as f64
 }
 
-/// Describes what needs attention, after an empty line.
+/// Returns the section "Needs attention" of the output, which starts with an empty line.
 pub(super) fn attention(attention: &AttentionList<'_>) -> String {
     if attention.is_empty() {
         "\nNothing needs attention.".to_owned()
@@ -199,7 +207,8 @@ pub(super) fn attention(attention: &AttentionList<'_>) -> String {
     }
 }
 
-/// Lists the entries, each after a line break.
+/// Formats the entries of `attention`, each with the students that it concerns. Every entry starts
+/// with a line break.
 pub(super) fn list(attention: &AttentionList<'_>) -> String {
     let mut text = String::new();
     for (item, students) in attention {
@@ -213,7 +222,7 @@ pub(super) fn list(attention: &AttentionList<'_>) -> String {
     text
 }
 
-/// Returns a student's ID, followed by their name if that adds to it.
+/// Returns a student's ID, followed by their name if it is known and differs from the ID.
 fn label(student: &Student) -> String {
     if student.name.is_empty() || student.name == student.id.as_str() {
         student.id.to_string()

@@ -64,9 +64,10 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     let catalog = Catalog::read_with_extensions(&course, &selected)?;
     let mut machine = session::Machine::new(common, SandboxMode::Auto)?;
 
-    // An author who names an exercise or a case is waiting to try an edit.
-    let is_whole = selected.is_empty() && args.patterns.is_empty() && args.one_in == 1;
-    if is_whole || args.mutants || args.seeds.is_some() {
+    // Optimised judges take longer to build, which pays off only in a long run. An author who names
+    // an exercise or a case wants a quick answer.
+    let is_whole_course = selected.is_empty() && args.patterns.is_empty() && args.one_in == 1;
+    if is_whole_course || args.mutants || args.seeds.is_some() {
         machine = machine.with_optimised_judges();
     }
     let grader = machine.into_grader(
@@ -125,13 +126,11 @@ fn verify_exercises(
     let mut is_valid = true;
     let mut mutants = 0;
     let mut proven_tests = 0;
-    for (id, package) in &catalog.packages {
-        // The other tests of a crate that grows may have no solution yet.
+    for package in catalog.packages.values() {
+        // If `--assignment` counts only some tests of the exercise, verify only that part. The
+        // reference may not yet pass the tests of later assignments.
         if let Some(name) = &common.assignment
-            && package
-                .parts
-                .get(name)
-                .is_some_and(|it| !it.tests.is_empty())
+            && counts_only_some_tests(package, name)
         {
             let search = verify::find_leaks(grader, package);
             let leaks = session::run_interruptible(grader, search)??;
@@ -146,33 +145,22 @@ fn verify_exercises(
         proven_tests += verification.proven_tests;
 
         output::print(&summarize(package, &verification, selection))?;
-
-        // Mention functions that look like tests, but that the compiler did not list as such.
-        if let Some(unlisted) = package.suite.describe_unlisted(&grader.env.course, id) {
-            output::print(&format!("  note: {unlisted}"))?;
-        }
-        if let Some(drafts) = describe_drafts(&grader.env.course, id) {
-            output::print(&format!("  note: {drafts}"))?;
-        }
-        // The instructor has chosen all other files, so only an observation's decisions are news.
-        if package.suite.needs_observation() {
-            for line in leaks::describe_files(&grader.env.course, package) {
-                output::print(&format!("  {line}"))?;
-            }
-        }
+        print_notes(&grader.env.course, package)?;
         for problem in &verification.problems {
             output::print(&format!("  {problem}"))?;
         }
 
-        let verifies_parts = common.assignment.is_none() && args.patterns.is_empty();
-        for (name, part) in &package.parts {
-            if verifies_parts && !part.tests.is_empty() {
-                is_valid &= verify_part(grader, catalog, package, name, Vec::new())?;
+        // Unless the user narrowed the run, also verify the part that each assignment counts.
+        if common.assignment.is_none() && args.patterns.is_empty() {
+            for name in package.parts.keys() {
+                if counts_only_some_tests(package, name) {
+                    is_valid &= verify_part(grader, catalog, package, name, Vec::new())?;
+                }
             }
         }
 
-        // The mutants above are written by hand. `--mutants` also tries generated ones.
-        // A check that the reference fails would seem to catch them all.
+        // The mutants above are written by hand, and `--mutants` adds generated ones. They need a
+        // valid exercise, because a check that the reference fails would seem to catch them all.
         if args.mutants && verification.problems.is_empty() {
             is_valid &= verify_generated_mutants(grader, package)?;
         } else if args.mutants {
@@ -190,7 +178,35 @@ fn verify_exercises(
     Ok(is_valid)
 }
 
-/// Names the drafts of an exercise, since their author may have meant them to count.
+/// Returns whether `assignment` counts only some of the tests of the exercise.
+fn counts_only_some_tests(package: &Package, assignment: &str) -> bool {
+    let part = package.parts.get(assignment);
+    part.is_some_and(|part| !part.tests.is_empty())
+}
+
+/// Prints facts about an exercise that are no problems, but that its author may not expect.
+fn print_notes(course: &Course, package: &Package) -> Result<(), CliError> {
+    let id = &package.exercise.id;
+
+    // Mention functions that look like tests, but that the compiler did not list as such.
+    if let Some(unlisted) = package.suite.describe_unlisted(course, id) {
+        output::print(&format!("  note: {unlisted}"))?;
+    }
+    if let Some(drafts) = describe_drafts(course, id) {
+        output::print(&format!("  note: {drafts}"))?;
+    }
+
+    // If the grader chose the files to publish by observing the tests, show its choice.
+    if package.suite.needs_observation() {
+        for line in leaks::describe_files(course, package) {
+            output::print(&format!("  {line}"))?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns a note that names the drafts of an exercise, or `None` if it has no drafts. The author
+/// may have meant them to earn points.
 fn describe_drafts(course: &Course, id: &ExerciseId) -> Option<String> {
     let drafts = match course.draft_names(id)? {
         [] => "a draft in checks.rs has a syntax error".to_owned(),
@@ -201,8 +217,8 @@ fn describe_drafts(course: &Course, id: &ExerciseId) -> Option<String> {
     ))
 }
 
-/// Verifies the part of `package` that the assignment `name` counts, and prints the results with
-/// the `problems` that were found before. Returns whether it is valid.
+/// Verifies the tests of `package` that the assignment `name` counts, and prints the result. Returns
+/// whether that part of the exercise is valid. `problems` are those that the caller has found so far.
 fn verify_part(
     grader: &Grader,
     catalog: &Catalog,
@@ -284,8 +300,8 @@ fn verify_generated_mutants(grader: &Grader, package: &Package) -> Result<bool, 
     Ok(generated.is_enough())
 }
 
-/// Runs each exercise on the seeds 1 to `seeds`, and prints the results. Returns whether all are
-/// right.
+/// Runs each exercise on the seeds 1 to `seeds`, and prints the results. Returns whether every
+/// seed gave the expected results.
 fn verify_seeds(grader: &Grader, catalog: &Catalog, seeds: u64) -> Result<bool, CliError> {
     let mut is_valid = true;
     for (id, package) in &catalog.packages {
@@ -306,7 +322,8 @@ fn verify_concepts(catalog: &Catalog) -> Result<bool, CliError> {
     Ok(coverage.problems.is_empty())
 }
 
-/// Writes an exercise's new list of tests into the course's directory. Grading can do without it.
+/// Writes an exercise's updated `tests.lock` into the course's directory. A failure is only a
+/// warning, because grading can list the tests again.
 fn save_listing(course: &Course, id: &ExerciseId, common: &Common) -> Result<(), CliError> {
     let Origin::Directory(root) = course.origin() else {
         return Ok(());

@@ -10,6 +10,7 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressDrawTarget};
 
 use super::{CliError, Common, Exit, SandboxArg, output, progress, report, selection, session};
+use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::run::RunOptions;
 use moulinette_feedback::watch::{Watch, WatchError};
@@ -44,19 +45,12 @@ pub struct WatchArgs {
     poll: bool,
 }
 
-/// Watches until a signal arrives or standard output is closed.
+/// Grades the exercises after each change to their files, until a signal arrives or standard output is closed.
 pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     command_line::update_context(|context| context.submission = Some(args.dir.clone()));
     let path = canonical_folder(&args.dir)?;
     let course = session::course(common)?;
-    let mut catalog = selection::catalog(&course, &args.exercises, common)?;
-    let now = jiff::Timestamp::now();
-    if let Some(note) =
-        selection::retain_released_tests(&mut catalog, now, &args.exercises, common)?
-    {
-        output::warn(&note.text, common);
-    }
-    drop_withheld_checks(&mut catalog, common);
+    let catalog = select(&course, &args.exercises, common)?;
 
     let options = RunOptions {
         seed: args.seed,
@@ -113,6 +107,19 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     }
 }
 
+/// Returns the catalog of the exercises to watch, with only the checks that students may see now.
+fn select(course: &Course, named: &[ExerciseId], common: &Common) -> Result<Catalog, CliError> {
+    let mut catalog = selection::catalog(course, named, common)?;
+
+    let now = jiff::Timestamp::now();
+    if let Some(note) = selection::retain_released_tests(&mut catalog, now, named, common)? {
+        output::warn(&note.text, common);
+    }
+    drop_withheld_checks(&mut catalog, common);
+    Ok(catalog)
+}
+
+/// Returns the canonical path of `dir`. Fails if it is not a folder.
 fn canonical_folder(dir: &Path) -> Result<PathBuf, CliError> {
     match dir.canonicalize() {
         Ok(path) if path.is_dir() => Ok(path),
@@ -146,7 +153,8 @@ fn show_update(
     status.0.suspend(|| io::stdout().write_all(text.as_bytes()))
 }
 
-/// Removes the hidden checks whose results are withheld, and exercises that have no other points.
+/// Removes the hidden checks whose results are withheld until the due date. An exercise that has no
+/// points without its hidden checks is removed too.
 fn drop_withheld_checks(Catalog { packages, rules }: &mut Catalog, common: &Common) {
     let now = jiff::Timestamp::now();
     if packages
@@ -168,7 +176,7 @@ fn drop_withheld_checks(Catalog { packages, rules }: &mut Catalog, common: &Comm
     });
 }
 
-/// A spinner below the results, on terminals only.
+/// The status line below the results, which says what is running. Only a terminal shows it.
 #[derive(Clone)]
 struct Status(ProgressBar);
 
@@ -181,6 +189,7 @@ impl Status {
         Self(spinner)
     }
 
+    /// Shows `message` beside a spinner. `None` clears the line.
     fn set(&self, message: Option<String>) {
         let Some(message) = message else {
             return self.0.finish_and_clear();

@@ -7,7 +7,8 @@ use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressFinish, 
 
 use crate::Common;
 
-/// A bar on a terminal, a line per update elsewhere, nothing with `--quiet`.
+/// Shows how many uploads of a class are graded. A terminal gets a bar, and a log gets a line for
+/// each update. With `--quiet`, nothing is shown.
 pub(super) struct Progress {
     bar: ProgressBar,
     total: usize,
@@ -15,6 +16,7 @@ pub(super) struct Progress {
 }
 
 impl Progress {
+    /// Starts the display for `total` uploads.
     pub fn start(total: usize, common: &Common) -> Self {
         let style =
             ProgressStyle::with_template("{elapsed_precise} {wide_bar} {pos}/{len} uploads{msg}");
@@ -56,6 +58,7 @@ impl Progress {
         self.bar.set_message(estimate);
     }
 
+    /// Prints `line` above the bar.
     pub fn print(&self, line: &str) {
         if !self.quiet {
             // A closed standard error must not stop grading.

@@ -1,4 +1,5 @@
-//! Runs the drafts of a class's exercises. Whatever goes wrong here is only a warning.
+//! Runs the drafts of a class's exercises. Drafts have no points, so a failure to run them
+//! is only a warning.
 
 use super::engine::EngineArgs;
 use crate::{CliError, Common, output, session};
@@ -7,7 +8,8 @@ use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_report::sanitize;
 
-/// Stores the results of the drafts in `class`, where the class page finds them.
+/// Runs the drafts on all uploads, and stores the results in `class` for the class page. Prints each
+/// problem as a warning.
 pub(super) fn run(
     class: &Class,
     course: &Course,
@@ -25,7 +27,8 @@ pub(super) fn run(
     }
 }
 
-/// Returns the problems of single drafts and uploads.
+/// Does the work of [`run`]. Returns a message for each draft or upload that could not be run, and
+/// fails if no draft could be run at all.
 fn try_run(
     class: &Class,
     course: &Course,
@@ -34,7 +37,9 @@ fn try_run(
     common: &Common,
 ) -> Result<Vec<String>, CliError> {
     let mut ids = catalog.packages.keys();
-    if !ids.any(|id| course.draft_names(id).is_some()) {
+    let has_drafts = ids.any(|id| course.draft_names(id).is_some());
+    if !has_drafts {
+        // Remove the results of drafts that the course no longer has.
         class.forget_drafts().map_err(CohortError::Host)?;
         return Ok(Vec::new());
     }

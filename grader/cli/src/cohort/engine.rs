@@ -17,8 +17,9 @@ use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
 use moulinette_host::cache;
 
-/// The defaults of `--tasks`, and of `--jobs` in a Slurm task.
+/// The default of `--tasks`.
 const DEFAULT_TASKS: u16 = 32;
+/// The default of `--jobs` in a Slurm task.
 const DEFAULT_CPUS_PER_TASK: u16 = 2;
 
 #[derive(Debug, Args)]
@@ -67,6 +68,7 @@ pub struct TaskArgs {
 }
 
 impl EngineArgs {
+    /// Fails if options for Slurm are given without `--engine slurm`.
     pub(crate) fn validate(&self) -> Result<(), CliError> {
         if self.engine == Engine::Local && (self.tasks.is_some() || !self.sbatch.is_empty()) {
             return Err(CliError::Usage(
@@ -76,21 +78,23 @@ impl EngineArgs {
         Ok(())
     }
 
+    /// Returns whether the class is graded on this machine, and not with Slurm.
     pub(super) fn is_local(&self) -> bool {
         self.engine == Engine::Local
     }
 
+    /// Creates the grader of this process. With Slurm, each task creates a grader of its own.
     pub fn grader(&self, course: Course, seed: u64, common: &Common) -> Result<Grader, CliError> {
         // A login node runs no submissions, so it need not meet `strict`.
         let sandbox = match (self.engine, self.host.sandbox) {
             (Engine::Slurm, SandboxArg::Strict) => SandboxArg::Auto,
             (_, requested) => requested,
         };
-        HostArgs {
+        let host = HostArgs {
             sandbox,
             ..self.host
-        }
-        .grader(course, seed, common)
+        };
+        host.grader(course, seed, common)
     }
 
     /// Grades `uploads` on this machine or with Slurm. First builds the kit (the precompiled
@@ -164,6 +168,7 @@ impl EngineArgs {
 }
 
 impl HostArgs {
+    /// Creates a grader for a class, and warns if this host isolates submissions only weakly.
     fn grader(&self, course: Course, seed: u64, common: &Common) -> Result<Grader, CliError> {
         let machine = session::Machine::new(common, self.sandbox.into())?.with_optimised_judges();
         let options = RunOptions {
@@ -189,6 +194,7 @@ pub(crate) fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliErro
     class.state.rubrics.apply_own(&mut course, &class.dir);
     let catalog = Arc::new(selection::catalog(&course, &class.exercises(), common)?);
 
+    // A node with another compiler or course could give other marks than the rest of the class.
     let recorded = &class.state.settings;
     let mut grader = args.host.grader(course, recorded.seed, common)?;
     if let Some(difference) = recorded.difference(&Settings::of(&grader, &catalog)) {
@@ -204,7 +210,8 @@ pub(crate) fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliErro
     Ok(Exit::Done)
 }
 
-/// Grades `uploads` on this machine: first the new ones, then those that are graded again.
+/// Grades `uploads` on this machine. Those that `--regrade` selected come last, because they must
+/// bypass the result cache.
 fn grade_here(
     class: &Class,
     uploads: &[&Upload],
@@ -220,7 +227,8 @@ fn grade_here(
         let show_progress = |done| progress.set(done_before + done);
         let work = class.grade(batch, grader, catalog, show_progress);
         session::run_interruptible(grader, work)?.map_err(CohortError::Host)?;
-        // Uploads that are graded again must not get their earlier results back.
+
+        // From now on, replace cached results instead of reading them.
         if let Some(cache) = &mut grader.cache {
             cache.refresh();
         }

@@ -1,6 +1,7 @@
 //! The examples with which the help of each command starts.
 
-/// The arguments of each example. A command shows its own, or those of its subcommands.
+/// The example command lines, without the program's name. The help of a command shows the examples
+/// that start with the command's name.
 const EXAMPLES: &[&str] = &[
     "init work",
     "list --course my-course",

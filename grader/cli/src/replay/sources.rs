@@ -19,7 +19,8 @@ pub(super) fn class_of(card: &Path) -> Option<PathBuf> {
     class.join("class.json").exists().then(|| class.to_owned())
 }
 
-/// Returns the sources of an exercise that the class in `dir` graded for its scorecard `card`.
+/// Returns the stored sources of the exercise `id` that gave the scorecard `card`, a file in the
+/// class directory `dir`.
 pub(super) fn read_graded(
     dir: &Path,
     card: &Path,
@@ -46,7 +47,7 @@ pub(super) fn read_graded(
     )))
 }
 
-/// Returns the sources of an exercise and the path of its crate.
+/// Reads the exercise `id` from the submission `dir`. Returns its sources and the path of its crate.
 pub(super) fn read_exercise(
     dir: &Path,
     catalog: &Catalog,

@@ -21,14 +21,15 @@ const MAX_IGNORED: usize = 50;
 /// Maximum number of checks that a warning names.
 const MAX_CHECKS: usize = 5;
 
-/// Checks every rubric and assignment, whichever is selected. Prints warnings, and returns the
-/// report.
+/// Validates all rubrics and assignments, even if `--assignment` selects only one. Prints warnings,
+/// and returns the report, which lists the files that were read and the dates that apply.
 pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
     let (course, _) = selection::with_listings(&course, &[], common)?;
     let catalog = Catalog::read(&course, &[])?;
     let rules = &catalog.rules;
 
+    // Reading the catalog accepts unknown exercises in an assignment without dates. Refuse them here.
     let path = "rubrics/course.toml";
     let settings = course.text(path).unwrap_or_default();
     let known: Vec<String> = rules.exercises.iter().map(ToString::to_string).collect();
@@ -36,6 +37,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
 
     let mut warnings = point_warnings(&catalog);
     warnings.extend(date_warnings(rules));
+    warnings.extend(withholding_warning(rules));
     warnings.extend(drop_warnings(rules));
     warnings.extend(catalog.packages.values().filter_map(unassigned_warning));
     for warning in &warnings {
@@ -102,7 +104,8 @@ fn list_files(course: &Course, catalog: &Catalog, edited: Option<&Path>) -> Vec<
     lines
 }
 
-/// Names the first entries of `directories` that are not among `read`, and counts the others.
+/// Returns the paths in `directories` that are not among the files that were `read`. After
+/// [`MAX_IGNORED`] paths, a last entry counts the rest.
 fn list_ignored<'a>(directories: impl Iterator<Item = &'a Path>, read: &[String]) -> Vec<String> {
     let mut ignored = Vec::new();
     for path in directories.flat_map(list_entries) {
@@ -141,7 +144,8 @@ fn list_entries(directory: &Path) -> Vec<PathBuf> {
     paths
 }
 
-/// Lists the dates of `exercises`. Those with the same dates share an entry.
+/// Returns the entries of the report that give the release and due dates of `exercises` in
+/// `assignment`. Exercises with the same dates share one entry.
 fn list_dates(
     rules: &CourseRules,
     assignment: Option<&str>,
@@ -208,7 +212,8 @@ fn show_time(rules: &CourseRules, time: Timestamp) -> String {
         .to_string()
 }
 
-/// Counts the checks of each exercise of which the assignment `name` has only a part.
+/// Returns a line for each exercise of which the assignment `name` counts only some tests. The line
+/// says how many of the exercise's checks count.
 fn list_parts(catalog: &Catalog, name: &str) -> Vec<String> {
     let mut lines = Vec::new();
     for (id, package) in &catalog.packages {
@@ -224,8 +229,10 @@ fn list_parts(catalog: &Catalog, name: &str) -> Vec<String> {
     lines
 }
 
-/// Warns of each category of the term that drops one of several marks with unequal weights.
+/// Returns a warning for each category of the term that drops its lowest marks although they have
+/// different weights. A student could then skip the heaviest work for free.
 fn drop_warnings(rules: &CourseRules) -> Vec<String> {
+    // Collect the category and the weight of each mark of the term.
     let mut members = Vec::new();
     for assignment in &rules.assignments {
         members.push((&assignment.category, assignment.weight));
@@ -238,6 +245,7 @@ fn drop_warnings(rules: &CourseRules) -> Vec<String> {
     for category in rules.term.groups() {
         let mut weights = Vec::new();
         for (name, weight) in &members {
+            // A term without categories has one group, whose name is empty.
             if name.as_deref().unwrap_or_default() == category.name {
                 weights.push(*weight);
             }
@@ -247,7 +255,8 @@ fn drop_warnings(rules: &CourseRules) -> Vec<String> {
     warnings
 }
 
-/// Warns of the checks of a divided exercise that no assignment counts.
+/// Returns a warning if the exercise is divided among assignments, and some of its checks are in
+/// none of them.
 fn unassigned_warning(package: &Package) -> Option<String> {
     let mut unassigned = Vec::new();
     for check in &package.checks {
@@ -268,7 +277,7 @@ fn unassigned_warning(package: &Package) -> Option<String> {
     ))
 }
 
-/// Warns of each criterion in which some checks are worth no points.
+/// Returns a warning for each criterion in which the share of some checks rounds to 0 points.
 fn point_warnings(catalog: &Catalog) -> Vec<String> {
     let mut warnings = Vec::new();
     for (id, package) in &catalog.packages {
@@ -297,8 +306,7 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
 }
 
 /// Returns a warning where an exercise's entry in `[late.exercises]` replaces several due dates at
-/// once: those of several assignments, or those of the sections of a class. Also warns where hidden
-/// results cannot be withheld for lack of a due date.
+/// once: the dates of several assignments, or the dates of the sections of a class.
 fn date_warnings(rules: &CourseRules) -> Vec<String> {
     let mut warnings = Vec::new();
     for id in rules.late.exercises.keys() {
@@ -330,18 +338,26 @@ fn date_warnings(rules: &CourseRules) -> Vec<String> {
             ));
         }
     }
-
-    if rules.hidden_results == HiddenResults::AfterDue {
-        let undated = rules.exercises.iter().filter(|id| rules.due(id).is_none());
-        let undated: Vec<&str> = undated.map(ExerciseId::as_str).collect();
-        if !undated.is_empty() {
-            let ids = undated.join(", ");
-            warnings.push(format!(
-                "hidden results are shown at once where there is no due date: {ids}"
-            ));
-        }
-    }
     warnings
+}
+
+/// Returns a warning if the course withholds hidden results until the due date, but some exercises
+/// have no due date.
+fn withholding_warning(rules: &CourseRules) -> Option<String> {
+    if rules.hidden_results != HiddenResults::AfterDue {
+        return None;
+    }
+
+    let undated = rules.exercises.iter().filter(|id| rules.due(id).is_none());
+    let undated: Vec<&str> = undated.map(ExerciseId::as_str).collect();
+    if undated.is_empty() {
+        return None;
+    }
+
+    let ids = undated.join(", ");
+    Some(format!(
+        "hidden results are shown at once where there is no due date: {ids}"
+    ))
 }
 
 /// Indents a list, and breaks it only at spaces.
