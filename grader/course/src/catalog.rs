@@ -33,8 +33,11 @@ pub struct Catalog {
 }
 
 /// Everything that is wrong with a course's files.
+///
+/// Like any error, it displays without a leading `error:`, which the command line adds. Each
+/// further problem has that label of its own.
 #[derive(Debug, thiserror::Error)]
-#[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n\n"))]
+#[error("{}", .0.iter().map(Diagnostic::render_without_label).collect::<Vec<_>>().join("\n\nerror: "))]
 pub struct Invalid(pub Vec<Diagnostic>);
 
 impl Catalog {

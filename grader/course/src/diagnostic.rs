@@ -49,10 +49,15 @@ impl Diagnostic {
         self.location.as_ref().map_or(0, |location| location.line)
     }
 
-    /// Returns the problem as text, with its source line and its remedy. `renderer` sets the
-    /// colours.
-    pub fn render(&self, renderer: &Renderer) -> String {
-        let title = Level::ERROR.primary_title(&self.message);
+    /// Returns the text that `Display` writes, but without the leading `error:`.
+    pub(crate) fn render_without_label(&self) -> String {
+        self.render(Level::ERROR.no_name())
+    }
+
+    /// Returns the problem as text, with its source line and its remedy. The name of `level` comes
+    /// first.
+    fn render(&self, level: Level<'_>) -> String {
+        let title = level.primary_title(&self.message);
         let report = match &self.location {
             Some(location) => title.element(
                 Snippet::source(&location.text)
@@ -62,7 +67,7 @@ impl Diagnostic {
             ),
             None => title.element(Origin::path(&self.file)),
         };
-        renderer.render(&[report.element(Level::HELP.message(&self.remedy))])
+        Renderer::plain().render(&[report.element(Level::HELP.message(&self.remedy))])
     }
 }
 
@@ -92,7 +97,7 @@ impl Location {
 
 impl fmt::Display for Diagnostic {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.render(&Renderer::plain()))
+        f.write_str(&self.render(Level::ERROR))
     }
 }
 
