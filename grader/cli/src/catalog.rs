@@ -75,8 +75,8 @@ fn count_checks(package: &Package) -> String {
     )
 }
 
-/// Returns a line that names the topics of an exercise, in the order of its requirements. A topic is
-/// a group of concepts. Returns `None` if no requirement has a concept.
+/// Returns a line that names the topics of an exercise, in the order of its requirements. A topic
+/// is a group of concepts. Returns `None` if no requirement has a concept.
 fn topics(exercise: &Exercise, known: &Concepts) -> Option<String> {
     let mut names = Vec::new();
     for requirement in &exercise.requirements {

@@ -29,22 +29,25 @@ pub(super) use engine::run_task;
 /// The arguments of `moulinette cohort`.
 #[derive(Debug, Args)]
 pub struct CohortArgs {
-    /// A folder of submissions or git clones, or a download from Moodle, Canvas, Gradescope or Classroom 50
-    /// [default: only the uploads that DIR has]
+    /// A folder of submissions or git clones, or a download from Moodle, Canvas, Gradescope or
+    /// Classroom 50 [default: add no uploads to the class]
     input: Option<PathBuf>,
     /// The class directory to create or add to; finished work in it is not repeated
     #[arg(long, short, value_name = "DIR")]
     output: PathBuf,
-    /// A CSV file with identities, teams, submission times and extensions [default: the last one given]
+    /// A CSV file with identities, teams, submission times and extensions [default: the last one
+    /// given]
     #[arg(long, value_name = "FILE")]
     roster: Option<PathBuf>,
-    /// The zone of the times in the roster and the Moodle worksheet [default: as before, or the course's]
+    /// The zone of the times in the roster and the Moodle worksheet [default: the zone of the
+    /// earlier run, or the course's zone]
     #[arg(long, value_name = "ZONE")]
     time_zone: Option<String>,
     /// The layout of the input [default: detected]
     #[arg(long, value_name = "PLATFORM")]
     from: Option<Platform>,
-    /// Grade these exercises only [default: the assignment's, those of the earlier run, or all released ones]
+    /// Grade these exercises only [default: the exercises of the assignment or of the earlier run;
+    /// in a new class, all released exercises]
     #[arg(long = "exercise", short, value_name = "ID")]
     exercises: Vec<ExerciseId>,
     /// Seed for generated test cases [default: drawn once and recorded in DIR]
@@ -129,7 +132,8 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     update::require_no_gaps(students_without_mark, &update.class, remedy)
 }
 
-/// Saves this run's settings, uploads and roster in the class, and returns the grader for the class.
+/// Saves this run's settings, uploads and roster in the class, and returns the grader for the
+/// class.
 ///
 /// `update` is a transaction on the class directory. Changes are made to `update.class` in memory,
 /// and `update.save()` stores them.

@@ -148,8 +148,8 @@ impl Diagnosis {
         }
     }
 
-    /// Checks that the host's C library is new enough for the handout. The handout's judges may need
-    /// a newer version than this program does.
+    /// Checks that the host's C library is new enough for the handout. The handout's judges may
+    /// need a newer version than this program does.
     fn check_glibc(&mut self, course: &Course) {
         let Some(handout) = course.handout() else {
             return;

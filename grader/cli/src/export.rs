@@ -112,8 +112,8 @@ impl Exports {
         }
     }
 
-    /// Returns advice for each LMS that gets a term's total. Unless the instructor changes a setting
-    /// there, the LMS adds the total to the assignments, so that their marks count twice.
+    /// Returns advice for each LMS that gets a term's total. Unless the instructor changes a
+    /// setting there, the LMS adds the total to the assignments, so that their marks count twice.
     pub fn advise_on_total(&self) -> Vec<&'static str> {
         let mut advice = Vec::new();
         if self.worksheet.is_some() {

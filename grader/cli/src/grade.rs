@@ -24,7 +24,8 @@ use moulinette_score::scorecard::{Scorecard, State};
 /// The arguments of `moulinette grade`.
 #[derive(Debug, Args)]
 pub struct GradeArgs {
-    /// The submission: a folder, .zip or .tar.gz with a folder for each exercise, or with one exercise
+    /// The submission: a folder, .zip or .tar.gz with a folder for each exercise, or with one
+    /// exercise
     dir: PathBuf,
     /// Grade these exercises only [default: all of the course]
     #[arg(long = "exercise", short, value_name = "ID")]

@@ -37,8 +37,8 @@ pub struct HandoutArgs {
     /// instructor's
     #[arg(long)]
     full_rubrics: bool,
-    /// Also write the handout as a .tar.gz file, and its checksum as FILE.sha256; `{arch}` in the name
-    /// becomes x86_64 or aarch64
+    /// Also write the handout as a .tar.gz file, and its checksum as FILE.sha256; `{arch}` in the
+    /// name becomes x86_64 or aarch64
     #[arg(long, value_name = "FILE", value_parser = archive_path)]
     archive: Option<PathBuf>,
     /// Also write an autograder.py for Classroom 50 beside the archive, which you publish at URL
@@ -51,8 +51,8 @@ pub struct HandoutArgs {
     /// The autograder's private seed [default: a random one, which is printed]
     #[arg(long, value_name = "N", requires = "gradescope")]
     seed: Option<u64>,
-    /// The autograder's points for full marks [default: the assignment's total on Gradescope, or else the
-    /// course's scale]
+    /// The autograder's points for full marks [default: the assignment's total on Gradescope, or
+    /// else the course's scale]
     #[arg(long, value_name = "POINTS", requires = "autograder", value_parser = report::parse_max_score)]
     max_score: Option<Points>,
 }

@@ -84,7 +84,8 @@ fn heading(state: &ClassState) -> String {
     )
 }
 
-/// Makes the state `number` the current state of the class, and writes its grades and reports again.
+/// Makes the state `number` the current state of the class, and writes its grades and reports
+/// again.
 fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, CliError> {
     if common.rubrics.is_some() {
         return Err(CliError::Usage(

@@ -27,12 +27,12 @@ pub struct InitArgs {
     /// Add a workflow that grades every push; needs --handout-url
     #[arg(long, value_name = "SERVICE")]
     ci: Option<Ci>,
-    /// Address of the file written by `handout --archive`, for CI and the dev container; `{arch}` in
-    /// it stands for the machine's architecture
+    /// Address of the file written by `handout --archive`, for CI and the dev container; `{arch}`
+    /// in it stands for the machine's architecture
     #[arg(long, value_name = "URL", value_parser = parse_url)]
     handout_url: Option<String>,
-    /// Accept only the archive with this checksum; repeat it for each architecture [default: the one
-    /// published at URL.sha256]
+    /// Accept only the archive with this checksum; repeat it for each architecture [default: the
+    /// one published at URL.sha256]
     #[arg(long, value_name = "HEX", requires = "handout_url", value_parser = parse_checksum)]
     handout_sha256: Vec<String>,
 }

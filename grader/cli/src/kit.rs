@@ -32,7 +32,8 @@ pub enum KitAction {
     Build(selection::Named),
     /// List the exercises that are built
     Status,
-    /// Remove results older than 30 days, and the kits of other toolchains and other versions of the course
+    /// Remove results older than 30 days, and the kits of other toolchains and other versions of
+    /// the course
     Prune,
     /// Remove all kits; the next grading rebuilds the parts that it needs
     Clean,

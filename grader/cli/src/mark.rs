@@ -20,7 +20,7 @@ pub(super) struct MarkArgs {
     /// The port on 127.0.0.1 to listen on [default: a free one]
     #[arg(long, value_name = "N")]
     port: Option<u16>,
-    /// Your name among the markers, which no other may use [default: your login]
+    /// Your name as a marker; each marker needs a different name [default: your login]
     #[arg(long, value_name = "NAME")]
     marker: Option<MarkerName>,
     /// Never send the students' names to the page
@@ -79,14 +79,15 @@ fn open(class: Class, common: &Common) -> Result<Marking, CliError> {
     Ok(Marking::open(preview.into_class(), &course, catalog)?)
 }
 
-/// Reads the class in `dir` again. The server calls this when another command has changed the class.
+/// Reads the class in `dir` again. The server calls this when another command has changed the
+/// class.
 fn reopen(dir: &Path, common: &Common) -> Result<Marking, Box<dyn Error + Send + Sync>> {
     let marking = open(Class::open(dir)?, common);
     marking.map_err(|error| error.message().into())
 }
 
-/// Returns the user's login as the name of the marker. Fails if the login is unknown, or is no valid
-/// name for a marker.
+/// Returns the user's login as the name of the marker. Fails if the login is unknown, or is no
+/// valid name for a marker.
 fn login() -> Result<MarkerName, CliError> {
     let login = std::env::var("USER").ok().or_else(account_name);
     match login.map(|login| login.parse()) {

@@ -15,7 +15,8 @@ use moulinette_model::ids::ExerciseId;
 pub enum NewAction {
     /// Make a course from starter and solution crates, or start one with an example exercise
     Course {
-        /// The directory of the course. With --solutions, an existing course is extended and updated
+        /// The directory of the course. With --solutions, an existing course is extended and
+        /// updated
         dir: PathBuf,
         /// The ID of the example exercise
         #[arg(

@@ -158,7 +158,8 @@ fn is_archive(path: &Path) -> bool {
 }
 
 /// Returns the course's definition of the `stored` check, and warns if the exercise has changed.
-/// The report uses the course's description of the check, since anyone may have edited the scorecard.
+/// The report uses the course's description of the check, since anyone may have edited the
+/// scorecard.
 fn current_check(
     package: &Package,
     exercise: &ExerciseScore,
@@ -239,10 +240,11 @@ fn create_grader(
     Ok(machine.into_grader(course, common, None, options, false))
 }
 
-/// Finds the check that `--check` and `--exercise` name in `card`, and returns it with its exercise.
+/// Finds the check that `--check` and `--exercise` name in `card`, and returns it with its
+/// exercise.
 ///
-/// If several checks have the name, the one that failed is chosen. If that still leaves several, the
-/// error lists the options that select each.
+/// If several checks have the name, the one that failed is chosen. If that still leaves several,
+/// the error lists the options that select each.
 fn find_check<'c>(
     card: &'c Scorecard,
     args: &ReplayArgs,

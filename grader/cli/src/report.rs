@@ -29,7 +29,8 @@ pub struct OutputArgs {
     /// Reader of the reports; students do not see the points of hidden checks
     #[arg(long, value_name = "WHO", default_value = "student")]
     audience: AudienceArg,
-    /// Points that full marks are worth in the `gradescope` and `classroom50` formats [default: the course's scale]
+    /// Points that full marks are worth in the `gradescope` and `classroom50` formats [default: the
+    /// course's scale]
     #[arg(long, value_name = "POINTS", value_parser = parse_max_score)]
     max_score: Option<Points>,
 }
@@ -289,7 +290,8 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
     Ok(Exit::Done)
 }
 
-/// Reads the scorecard at the `given` path. Without a path, reads the scorecard of the last grading.
+/// Reads the scorecard at the `given` path. Without a path, reads the scorecard of the last
+/// grading.
 pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Scorecard, CliError> {
     let path = match given {
         Some(path) => path.to_owned(),
@@ -334,8 +336,8 @@ fn path_in_repository(directory: &Path) -> Option<String> {
     Some(relative.to_str()?.to_owned())
 }
 
-/// Returns the folder into which GitHub Actions or GitLab CI checked out the repository. Outside CI,
-/// returns the working directory.
+/// Returns the folder into which GitHub Actions or GitLab CI checked out the repository. Outside
+/// CI, returns the working directory.
 fn checkout_root() -> PathBuf {
     for variable in ["GITHUB_WORKSPACE", "CI_PROJECT_DIR"] {
         if let Some(root) = env::var_os(variable)

@@ -172,8 +172,9 @@ pub(super) fn to_publish(
     Ok(catalog)
 }
 
-/// Removes from `catalog` the tests that are not released at `time`, and returns a note for the user
-/// if any were removed. Does nothing if the user has `named` exercises or given `--assignment`.
+/// Removes from `catalog` the tests that are not released at `time`, and returns a note for the
+/// user if any were removed. Does nothing if the user has `named` exercises or given
+/// `--assignment`.
 pub(super) fn retain_released_tests(
     catalog: &mut Catalog,
     time: Timestamp,

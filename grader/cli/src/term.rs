@@ -14,7 +14,8 @@ use moulinette_report::sanitize;
 
 #[derive(Debug, Args)]
 pub(super) struct TermArgs {
-    /// The class directories that `cohort` wrote, one per assignment, and CSV files with external marks
+    /// The class directories that `cohort` wrote, one per assignment, and CSV files with external
+    /// marks
     #[arg(required = true, value_name = "CLASS|CSV")]
     classes: Vec<PathBuf>,
     /// The directory for the grades, the page and the statements

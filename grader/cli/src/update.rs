@@ -22,7 +22,8 @@ pub(super) struct UpdateArgs {
     /// Put a removed student back; can be repeated
     #[arg(long, value_name = "ID")]
     reinstate: Vec<String>,
-    /// Go ahead even if that undoes an applied change, withdraws marks, or reads adjustments on a new scale
+    /// Continue even if the run undoes an applied change, withdraws marks, or uses adjustments that
+    /// were written for another scale
     #[arg(long)]
     confirm: bool,
 }

@@ -217,8 +217,9 @@ fn describe_drafts(course: &Course, id: &ExerciseId) -> Option<String> {
     ))
 }
 
-/// Verifies the tests of `package` that the assignment `name` counts, and prints the result. Returns
-/// whether that part of the exercise is valid. `problems` are those that the caller has found so far.
+/// Verifies the tests of `package` that the assignment `name` counts, and prints the result.
+/// Returns whether that part of the exercise is valid. `problems` are those that the caller has
+/// found so far.
 fn verify_part(
     grader: &Grader,
     catalog: &Catalog,

@@ -45,7 +45,8 @@ pub struct WatchArgs {
     poll: bool,
 }
 
-/// Grades the exercises after each change to their files, until a signal arrives or standard output is closed.
+/// Grades the exercises after each change to their files, until a signal arrives or standard output
+/// is closed.
 pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     command_line::update_context(|context| context.submission = Some(args.dir.clone()));
     let path = canonical_folder(&args.dir)?;

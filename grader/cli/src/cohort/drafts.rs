@@ -8,8 +8,8 @@ use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_report::sanitize;
 
-/// Runs the drafts on all uploads, and stores the results in `class` for the class page. Prints each
-/// problem as a warning.
+/// Runs the drafts on all uploads, and stores the results in `class` for the class page. Prints
+/// each problem as a warning.
 pub(super) fn run(
     class: &Class,
     course: &Course,

@@ -47,7 +47,8 @@ pub(super) fn read_graded(
     )))
 }
 
-/// Reads the exercise `id` from the submission `dir`. Returns its sources and the path of its crate.
+/// Reads the exercise `id` from the submission `dir`. Returns its sources and the path of its
+/// crate.
 pub(super) fn read_exercise(
     dir: &Path,
     catalog: &Catalog,

@@ -29,7 +29,8 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let catalog = Catalog::read(&course, &[])?;
     let rules = &catalog.rules;
 
-    // Reading the catalog accepts unknown exercises in an assignment without dates. Refuse them here.
+    // Reading the catalog accepts unknown exercises in an assignment without dates. Refuse them
+    // here.
     let path = "rubrics/course.toml";
     let settings = course.text(path).unwrap_or_default();
     let known: Vec<String> = rules.exercises.iter().map(ToString::to_string).collect();
