@@ -37,8 +37,8 @@ fn main() {
     }
 }
 
-/// Writes the files to embed into `OUT_DIR`, and sets `MOULINETTE_ENGINE_DIGEST`. That digest
-/// changes with the code that can affect a grading result.
+/// Writes the files to embed into `OUT_DIR`, and sets `MOULINETTE_ENGINE_DIGEST`. The digest
+/// changes whenever code changes that can affect a stored result.
 fn run() -> Result<()> {
     let package = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
@@ -67,7 +67,7 @@ fn run() -> Result<()> {
     }
 
     let mut hasher = DefaultHasher::new();
-    // Published crates never change, so for them the version is enough.
+    // A published crate never changes, so its version is enough to identify its code.
     env::var_os("CARGO_PKG_VERSION").hash(&mut hasher);
     if is_checkout {
         hash_engine(&root, &mut hasher)?;
@@ -114,7 +114,7 @@ fn pack(root: &Path, parts: &[&str]) -> Result<Vec<u8>> {
     Ok(blob)
 }
 
-/// Removes the `.in` that cargo's own files have in a package.
+/// Returns `path` without the suffix `.in`, which a package adds to `Cargo.toml` and `Cargo.lock`.
 fn real_name(path: &str) -> &str {
     match path.strip_suffix(".in") {
         Some(name) if name.ends_with("Cargo.toml") || name.ends_with("Cargo.lock") => name,
@@ -122,6 +122,7 @@ fn real_name(path: &str) -> &str {
     }
 }
 
+/// Appends the length of `field`, as four bytes in little-endian order, and then `field` itself.
 fn push_field(blob: &mut Vec<u8>, field: &[u8]) -> Result<()> {
     let length = u32::try_from(field.len())?;
     blob.extend(length.to_le_bytes());

@@ -12,7 +12,7 @@ use serde::Deserialize;
 use crate::Result;
 use crate::stage::{self, Stage};
 
-mod hangs;
+pub mod hangs;
 
 use hangs::SITES;
 

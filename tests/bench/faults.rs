@@ -2,9 +2,9 @@
 //! with the undisturbed mark or with none, and that the next run gives the undisturbed mark.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::{env, thread};
 
 use clap::Args;
@@ -46,7 +46,7 @@ const SUBJECTS: [(&str, Option<(&str, &str)>); 10] = [
     ("ex07/trusts-the-header", None),
 ];
 
-/// Gradings that may miss their fault, per counted one. The process may have ended by then.
+/// The number of tries to inject a fault. A try misses if the chosen process has already ended.
 const MAX_MISSES: usize = 30;
 
 #[derive(Args)]
@@ -74,41 +74,71 @@ impl Campaign {
             Some(program) => program.canonicalize()?,
             None => env::current_exe()?.with_file_name("moulinette-under-test"),
         };
-        let samples = prepare_samples(&program)?;
-        let students = prepare_students(&program)?;
-        let faults = Fault::all()?;
-        let next = AtomicU64::new(self.first);
-        let table = Mutex::new(BTreeMap::<_, Counts>::new());
-        let work = || -> Result<(), String> {
-            loop {
-                let number = next.fetch_add(1, Ordering::Relaxed);
-                if number >= self.first + self.gradings {
-                    return Ok(());
-                }
-                // The stride is prime, so a short campaign meets different faults and a long one
-                // all.
-                let fault = faults[(number * 17) as usize % faults.len()];
-                // Two gradings in three are of a sample, because only those can lose points.
-                // The students' gradings lack some processes, such as a bench.
-                let suits_students = students.iter().any(|it| fault.can_disturb(it));
-                let subjects = if number % 3 == 2 && suits_students {
-                    &students
-                } else {
-                    &samples
-                };
-                let column = disturb_grading(number, fault, subjects)
-                    .map_err(|error| format!("grading {number}: {error}"))?;
-                let mut table = table.lock().map_err(|error| error.to_string())?;
-                table.entry(fault).or_default()[column] += 1;
-            }
+        let plan = Plan {
+            samples: prepare_samples(&program)?,
+            students: prepare_students(&program)?,
+            faults: Fault::all()?,
         };
-        thread::scope(|scope| {
-            let workers: Vec<_> = (0..self.jobs).map(|_| scope.spawn(work)).collect();
-            workers
-                .into_iter()
-                .try_for_each(|worker| worker.join().expect("no worker panics"))
+
+        let numbers = Mutex::new(self.first..self.first + self.gradings);
+        let table = Mutex::new(BTreeMap::new());
+        thread::scope(|scope| -> Result<()> {
+            let mut workers = Vec::new();
+            for _ in 0..self.jobs {
+                workers.push(scope.spawn(|| plan.run_gradings(&numbers, &table)));
+            }
+            for worker in workers {
+                worker.join().expect("no worker panics")?;
+            }
+            Ok(())
         })?;
+
         report(&table.into_inner()?)
+    }
+}
+
+/// The faults of a campaign, and the solutions whose gradings they disturb.
+struct Plan {
+    samples: Vec<Subject>,
+    students: Vec<Subject>,
+    faults: Vec<Fault>,
+}
+
+impl Plan {
+    /// Runs gradings until no number is left in `numbers`, and counts their endings in `table`.
+    fn run_gradings(
+        &self,
+        numbers: &Mutex<Range<u64>>,
+        table: &Mutex<BTreeMap<Fault, Counts>>,
+    ) -> Result<(), String> {
+        loop {
+            let next = numbers.lock().expect("no worker panics").next();
+            let Some(number) = next else {
+                return Ok(());
+            };
+
+            let (fault, subjects) = self.choose(number);
+            let column = disturb_grading(number, fault, subjects)
+                .map_err(|error| format!("grading {number}: {error}"))?;
+
+            let mut table = table.lock().expect("no worker panics");
+            table.entry(fault).or_default()[column] += 1;
+        }
+    }
+
+    /// Returns the fault of the grading with this number, and the solutions to choose from.
+    fn choose(&self, number: u64) -> (Fault, &[Subject]) {
+        // The stride is prime, so a short campaign meets different faults and a long one meets all.
+        let fault = self.faults[(number * 17) as usize % self.faults.len()];
+
+        // Two gradings in three are of a sample, because only samples can lose points. The
+        // students' gradings lack some processes, such as a bench.
+        let suits_students = self.students.iter().any(|it| fault.can_disturb(it));
+        if number % 3 == 2 && suits_students {
+            (fault, &self.students)
+        } else {
+            (fault, &self.samples)
+        }
     }
 }
 

@@ -19,12 +19,12 @@ use crate::{Result, print_table, stage};
 
 /// The largest ratio to the time of the class whose student hangs.
 const TARGET: f64 = 2.0;
-/// The number of classes that are compared with one measurement of that class.
+/// The number of classes that are graded before the class with the hanging student is timed again.
 const CLASSES_PER_BASELINE: usize = 7;
 
 /// The misbehaving student. The name sorts first, so that the others are graded meanwhile.
 const CULPRIT: &str = "a-culprit";
-/// The other students, and their sources.
+/// The names and sources of the students who behave.
 const CLASSMATES: [(&str, &str); 2] = [
     ("b-right", SOLUTION),
     ("c-wrong", "pub fn double(x: u32) -> u32 { x + 2 }\n"),
@@ -46,8 +46,8 @@ fn names() -> PossibleValuesParser {
     PossibleValuesParser::new(MISBEHAVING.iter().map(|student| student.name))
 }
 
-/// The means to grade classes.
-struct Grading {
+/// The program and the settings with which every class is graded.
+struct ClassGrader {
     program: Program,
     course: PathBuf,
     jobs: usize,
@@ -63,9 +63,10 @@ struct Class {
 }
 
 impl Stall {
-    /// Measures and prints. Fails if a class misses the target or has other results than expected.
+    /// Grades one class per student and prints a row for each. Fails if a class is too slow or has
+    /// unexpected results.
     pub fn run(&self) -> Result<()> {
-        let grading = Grading {
+        let grader = ClassGrader {
             program: self.measured.prepare()?,
             course: course::create(&crate::work()?)?,
             jobs: self.jobs,
@@ -76,48 +77,67 @@ impl Stall {
         let students: Vec<_> = MISBEHAVING.iter().filter(is_selected).collect();
 
         eprintln!("building the kit, and the reference's tests that a hang needs");
-        let undisturbed = grading.grade(None)?;
-        grading.grade(Some(&LOOPS))?;
+        let undisturbed = grader.grade(None)?;
+        grader.grade(Some(&LOOPS))?;
 
         print_table(
             "| Student | Seconds | CPU seconds | Ratio | Problem |\n|---|--:|--:|--:|---|\n",
         )?;
-        let mut failures = 0;
-        let mut report = |student: &Student, class: &Class, baseline: &Class| -> Result<()> {
-            let ratio = class.used.wall / baseline.used.wall;
-            let problem = find_problem(student, class, &undisturbed, ratio);
-            failures += usize::from(problem.is_some());
-
-            let Usage { wall, cpu, .. } = class.used;
-            Ok(print_table(&format!(
-                "| {} | {wall:.1} | {cpu:.1} | {ratio:.2} | {} |\n",
-                student.name,
-                problem.unwrap_or_default()
-            ))?)
+        let mut table = Table {
+            undisturbed,
+            failures: 0,
         };
 
         for group in students.chunks(CLASSES_PER_BASELINE) {
-            let baseline = grading.grade(Some(&LOOPS))?;
-            report(&LOOPS, &baseline, &baseline)?;
+            let baseline = grader.grade(Some(&LOOPS))?;
+            table.add_row(&LOOPS, &baseline, &baseline)?;
             for student in group {
-                report(student, &grading.grade(Some(student))?, &baseline)?;
+                table.add_row(student, &grader.grade(Some(student))?, &baseline)?;
             }
         }
 
-        // This student hangs too, so the time is only shown.
+        // The waiting student hangs too, so that class is its own baseline and cannot be too slow.
         if self.students.is_empty() {
-            let waiting = grading.grade(Some(&WAITS))?;
-            report(&WAITS, &waiting, &waiting)?;
+            let waiting = grader.grade(Some(&WAITS))?;
+            table.add_row(&WAITS, &waiting, &waiting)?;
         }
 
-        if failures > 0 {
-            return Err(format!("{failures} classes have a problem").into());
+        if table.failures > 0 {
+            return Err(format!("{} classes have a problem", table.failures).into());
         }
         Ok(())
     }
 }
 
-/// Returns the first way in which `class` is not as it should be. `ratio` is its relative time.
+/// The printed table of results.
+struct Table {
+    /// The class without a misbehaving student.
+    undisturbed: Class,
+    /// The number of rows with a problem.
+    failures: usize,
+}
+
+impl Table {
+    /// Prints the row of the class with `student`, whose time is compared with that of `baseline`.
+    fn add_row(&mut self, student: &Student, class: &Class, baseline: &Class) -> Result<()> {
+        let ratio = class.used.wall / baseline.used.wall;
+        let problem = find_problem(student, class, &self.undisturbed, ratio);
+        if problem.is_some() {
+            self.failures += 1;
+        }
+
+        let Usage { wall, cpu, .. } = class.used;
+        let name = student.name;
+        let problem = problem.unwrap_or_default();
+        print_table(&format!(
+            "| {name} | {wall:.1} | {cpu:.1} | {ratio:.2} | {problem} |\n"
+        ))?;
+        Ok(())
+    }
+}
+
+/// Returns the first problem of the class with `student`, if there is one. `ratio` is the time of
+/// that class divided by the time of the baseline.
 fn find_problem(
     student: &Student,
     class: &Class,
@@ -142,7 +162,7 @@ fn find_problem(
     (ratio > TARGET).then_some("too slow")
 }
 
-impl Grading {
+impl ClassGrader {
     /// Grades the classmates together with `culprit`. Fails unless all of them get a mark.
     fn grade(&self, culprit: Option<&Student>) -> Result<Class> {
         let folder = tempfile::tempdir()?;

@@ -19,14 +19,14 @@ pub struct Student {
 /// The student who hangs in an endless loop.
 pub const LOOPS: Student = Student::runs("loops", "timed_out", "while black_box(true) {}");
 
-/// The student who hangs by waiting for ever, which takes longer to find out.
+/// The student who hangs by waiting for ever, which takes longer to detect than a loop.
 pub const WAITS: Student = Student::runs(
     "waits",
     "timed_out",
     "while black_box(true) { thread::sleep(Duration::from_millis(10)); }",
 );
 
-/// All the others.
+/// The students who misbehave in other ways than [`LOOPS`] and [`WAITS`].
 pub const MISBEHAVING: &[Student] = &[
     // In the compiler.
     Student::fails_to_compile(

@@ -31,7 +31,7 @@ pub enum Outcome {
     },
 }
 
-/// The options of an adoption. Combinations with the same ones are adopted together.
+/// The options of an adoption. Combinations with the same options are adopted together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Options {
     has_starters: bool,
@@ -182,7 +182,7 @@ impl Batch<'_> {
     }
 
     /// Writes the handout and a student's repository, and returns the sentinels in them. `init` runs
-    /// on the course, since that of the handout can only write what the handout has.
+    /// on the course, since `init` of the handout could only repeat the handout's files.
     fn publish(&self) -> Result<Found> {
         self.call("handout handout --course course", &[0])?;
         self.call("init student --course course", &[0])?;

@@ -33,7 +33,7 @@ dimension! {
 }
 
 dimension! {
-    /// The kind of its tests.
+    /// The kind of the exercise's tests.
     Kind {
         Integration,
         SharedModule,
@@ -92,7 +92,7 @@ dimension! {
         None,
         Default,
         Off,
-        /// It is off, and a test program requires it.
+        /// The feature is off, and a test program requires the feature.
         Required,
     }
 }
@@ -169,7 +169,7 @@ impl Flaw {
 /// One exercise, with its two submissions.
 #[derive(Debug, Clone, Copy)]
 pub struct Combination {
-    /// Its position in the plan, from 1.
+    /// The combination's position in the plan, from 1.
     pub number: usize,
     pub layout: Layout,
     pub kind: Kind,
@@ -218,7 +218,7 @@ impl Combination {
         }
     }
 
-    /// Returns whether its values make sense together, as a course that uses cargo.
+    /// Returns whether the combination's values make sense together, as a course that uses cargo.
     pub fn is_possible(&self) -> bool {
         let has_test_crate = self.layout == Layout::TestCrate;
         let has_renamed_solution = matches!(self.names, Names::Ref | Names::Solution);
@@ -245,12 +245,12 @@ impl Combination {
         !matches!(self.targets, Targets::Bin | Targets::SrcBin)
     }
 
-    /// Returns whether its integration tests reach the functions by starting the program.
+    /// Returns whether the exercise's integration tests reach the functions by starting the program.
     pub fn starts_program(&self) -> bool {
         self.kind == Kind::Program || !self.has_library()
     }
 
-    /// Returns the text that is part of the names of all its crates, and of no others.
+    /// Returns a text that occurs in the names of this combination's crates, and in no others.
     pub fn tag(&self) -> String {
         format!("n{:04}", self.number)
     }

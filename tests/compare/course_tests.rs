@@ -50,7 +50,7 @@ cases! {
 }
 ";
 
-/// All threads are alive at once.
+/// A test whose threads are all alive at once.
 const THREADS: &str = "let barrier = ::std::sync::Barrier::new(24);
     ::std::thread::scope(|scope| {
         for _ in 0..24 {

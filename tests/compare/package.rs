@@ -79,7 +79,7 @@ impl<'a> Package<'a> {
         }
     }
 
-    /// Returns the name by which code imports its library.
+    /// Returns the name by which code imports the package's library.
     pub fn library(&self) -> String {
         match self.combination.names {
             Names::LibName => format!("logic{}", self.combination.tag()),
@@ -87,7 +87,7 @@ impl<'a> Package<'a> {
         }
     }
 
-    /// Returns the name of its program.
+    /// Returns the name of the package's program.
     pub fn program(&self) -> String {
         match self.combination.targets {
             Targets::SrcBin | Targets::LibAndSrcBin => "tool".to_owned(),
@@ -95,12 +95,12 @@ impl<'a> Package<'a> {
         }
     }
 
-    /// Returns the name of its path crate.
+    /// Returns the name of the package's path crate.
     pub fn support(&self) -> String {
         format!("support{}", self.combination.tag())
     }
 
-    /// Returns the folder of its manifest.
+    /// Returns the folder of the package's manifest.
     pub fn folder(&self) -> String {
         match self.combination.layout {
             Layout::Workspace => format!("{}/{}", self.workspace(), self.name()),
@@ -140,13 +140,13 @@ impl<'a> Package<'a> {
         }
     }
 
-    /// Returns whether it has the course's integration tests.
+    /// Returns whether the package has the course's integration tests.
     fn has_test_files(&self) -> bool {
         let has_all_tests = matches!(self.role, Role::Solution | Role::Oracle(_));
         has_all_tests && self.combination.layout != Layout::TestCrate
     }
 
-    /// Returns its files, with those of its workspace and its path crate.
+    /// Returns the package's files, and the files of its workspace and its path crate.
     pub fn files(&self) -> Result<Files> {
         let mut own = self.sources();
         if matches!(self.role, Role::Upload(_)) && self.change() == Change::OnlyOwnFiles {

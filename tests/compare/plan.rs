@@ -9,15 +9,15 @@ use rand::{Rng, SeedableRng};
 
 use crate::combination::{self, Choice, Combination, DIMENSIONS, Flaw};
 
-/// The number of combinations from which the best is taken.
+/// The number of random combinations from which the plan takes the best one in each step.
 const CANDIDATES: usize = 60;
-/// A pair is impossible if this many random combinations with it are.
+/// A pair of values counts as impossible after this many invalid random combinations with it.
 const MAX_DRAWS: usize = 1000;
 /// A missing value counts as much as this many missing pairs.
 const VALUE_WEIGHT: usize = 100;
 /// After one combination with each flaw, one in this many has a flaw.
 const FLAW_PERIOD: usize = 50;
-/// No dimension has more values.
+/// The largest number of values in a dimension.
 const MAX_VALUES: usize = 16;
 
 /// A dimension, and the index of one of its values.
@@ -108,7 +108,7 @@ impl Plan {
         values.all(|value| self.uses[index(*value)] > 0)
     }
 
-    /// Returns the number of pairs that have occurred, and that of the possible ones.
+    /// Returns the number of pairs that have occurred, and the number of possible pairs.
     pub fn count_pairs(&self) -> (usize, usize) {
         let pairs = self.pairs.iter().filter(|[first, second]| first != second);
         let covered = pairs.clone().filter(|pair| self.uses[index(**pair)] > 0);

@@ -45,7 +45,8 @@ impl Found {
         Ok(Self(found))
     }
 
-    /// Returns a line for each leak of a combination, and one if its public test is missing.
+    /// Returns a message for each private file of `combination` that was published, and a message
+    /// if its public test was not.
     pub fn problems(&self, combination: &Combination) -> Vec<String> {
         let private_start = format!("{}:private:", combination.tag());
         let public = format!("{}:public", combination.tag());

@@ -48,37 +48,38 @@ const RUBRIC: &str = "exercise = 'lists'\n[[criterion]]\nid = 'tests'\ntitle = '
 /// A folder with a course of one exercise, `lists`, in `course/`.
 pub struct Example(TempDir);
 
-impl Example {
-    /// Writes the course. `reference` are the files of `reference/lists`, with a default manifest,
-    /// and `settings` are further lines of exercise.toml. The starter has an empty root file.
-    pub fn new(settings: &str, reference: Files<'_>) -> Self {
-        let example = Self(scratch());
-        let has_library = reference.iter().any(|(path, _)| *path == "src/lib.rs");
-        let entry = if has_library {
-            "src/lib.rs"
-        } else {
-            "src/main.rs"
-        };
-        let exercise = format!(
-            "id = 'lists'\ntitle = 'Lists'\nsummary = 'An example'\nentry = '{entry}'\n{settings}"
-        );
-        let files = [
-            (
-                "rubrics/course.toml",
-                "pass_mark = 50\nlanguages = ['en']\nletter = [{ letter = 'A', from = 0 }]\n[penalties]\nwarning = { each = 0, cap = 0 }\nmissing_docs = { each = 0, cap = 0 }\n",
-            ),
-            ("rubrics/lists.toml", RUBRIC),
-            ("exercises/lists/exercise.toml", &exercise),
-            ("exercises/lists/statement.md", "# Lists\n\n{{points}}\n"),
-            ("reference/lists/Cargo.toml", MANIFEST),
-            ("templates/lists/Cargo.toml", MANIFEST),
-            (&format!("templates/lists/{entry}"), ""),
-        ];
-        example.write("course", &files);
-        example.write("course/reference/lists", reference);
-        example
-    }
+/// Writes a course of one exercise into a new folder. `settings` are further lines of the
+/// exercise.toml, and `reference` are the files of `reference/lists`, with a default manifest.
+/// The starter has an empty root file.
+pub fn course(settings: &str, reference: Files<'_>) -> Example {
+    let example = Example(scratch());
+    let has_library = reference.iter().any(|(path, _)| *path == "src/lib.rs");
+    let entry = if has_library {
+        "src/lib.rs"
+    } else {
+        "src/main.rs"
+    };
+    let exercise = format!(
+        "id = 'lists'\ntitle = 'Lists'\nsummary = 'An example'\nentry = '{entry}'\n{settings}"
+    );
+    let files = [
+        (
+            "rubrics/course.toml",
+            "pass_mark = 50\nlanguages = ['en']\nletter = [{ letter = 'A', from = 0 }]\n[penalties]\nwarning = { each = 0, cap = 0 }\nmissing_docs = { each = 0, cap = 0 }\n",
+        ),
+        ("rubrics/lists.toml", RUBRIC),
+        ("exercises/lists/exercise.toml", &exercise),
+        ("exercises/lists/statement.md", "# Lists\n\n{{points}}\n"),
+        ("reference/lists/Cargo.toml", MANIFEST),
+        ("templates/lists/Cargo.toml", MANIFEST),
+        (&format!("templates/lists/{entry}"), ""),
+    ];
+    example.write("course", &files);
+    example.write("course/reference/lists", reference);
+    example
+}
 
+impl Example {
     /// Returns the folder.
     pub fn path(&self) -> &Path {
         self.0.path()
@@ -100,7 +101,7 @@ impl Example {
     }
 
     /// Writes a submission of `files`, with a default manifest, to `student/lists` and grades it.
-    pub fn grade(&self, files: Files<'_>) -> Graded {
+    pub fn submit(&self, files: Files<'_>) -> Graded {
         // There is none the first time.
         let _ = fs::remove_dir_all(self.path().join("student"));
         self.write("student/lists", &[("Cargo.toml", MANIFEST)]);

@@ -33,7 +33,7 @@ pub struct Replay {
     pub outcome: Replayed,
     context: Context,
     sources: Sources,
-    /// Absent for a budget.
+    /// The program that was built from the submission and the driver, or `None` for a budget.
     runner: Option<Arc<Executable>>,
 }
 
@@ -42,7 +42,7 @@ pub struct Replay {
 pub struct WrittenTest {
     /// The name of the test target, and of its file in `tests/` without the extension.
     pub name: String,
-    /// The text of that file.
+    /// The text of the test's file.
     pub text: String,
     /// The support module, by path relative to `tests/`.
     pub support: BTreeMap<String, String>,
@@ -82,8 +82,8 @@ pub enum NoTest {
 }
 
 impl Replay {
-    /// Builds `sources` and runs `check` again: only on `script`, a stored counterexample, if there
-    /// is one, and otherwise in full.
+    /// Builds `sources` and runs `check` again. If `script` is a stored counterexample, only that
+    /// script runs. Otherwise the whole check runs.
     ///
     /// The inner error is the result for sources that are refused or do not compile.
     pub async fn run(
@@ -176,7 +176,7 @@ impl Replay {
         }))
     }
 
-    /// Explains a replay for which the judge wrote no test.
+    /// Returns the reason why the judge wrote no test for this replay.
     fn why_no_test(&self) -> NoTest {
         let record = &self.outcome.record;
         if record.id.kind().is_test() {
@@ -212,7 +212,7 @@ impl Replay {
         starter_manifest::missing(&self.own_manifest(), &needed)
     }
 
-    /// Returns the file that the student gets: the crate `root` below an explanation.
+    /// Returns the test file that the student gets: an explanation, followed by the code in `root`.
     fn test_file(&self, root: &str) -> String {
         let id = &self.outcome.record.id;
         let mut text = format!(

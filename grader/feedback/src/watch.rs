@@ -43,17 +43,17 @@ pub enum WatchError {
 
 /// A submission to watch.
 pub struct Watch<'a> {
-    /// The grader. Its result cache is only read.
+    /// The grader. Watch mode reads the grader's result cache, and never writes to it.
     pub grader: &'a Grader,
     /// The exercises to watch.
     pub catalog: &'a Catalog,
     /// The folder of the submission.
     pub path: &'a Path,
-    /// The exercises named by the user. A single one identifies a folder that has another name.
+    /// The exercises that the user named. If there is only one, the folder may have any name.
     pub named: &'a [ExerciseId],
     /// Whether to read the sources periodically instead of waiting for file events.
     pub poll: bool,
-    /// Receives the results.
+    /// The function that shows each update to the user.
     pub show: &'a dyn Fn(Update<'_>),
 }
 
@@ -61,9 +61,9 @@ pub struct Watch<'a> {
 struct Progress<'a> {
     /// The submission as it was when watching began.
     initial: Submission,
-    /// The version that is being graded.
+    /// The version of the submission that is being graded.
     current: Submission,
-    /// The exercises that wait to be graded, the one that changed last first.
+    /// The exercises that wait to be graded. The exercise that changed last comes first.
     due: VecDeque<ExerciseId>,
     watched: BTreeMap<ExerciseId, Watched<'a>>,
     /// The results of the last finished run of each exercise.
@@ -71,7 +71,8 @@ struct Progress<'a> {
 }
 
 impl<'a> Watch<'a> {
-    /// Grades the exercise that was edited last, then each one that changes, until it is dropped.
+    /// Grades the exercise that was edited last, and then each exercise that changes. The future
+    /// runs until it is dropped or fails.
     pub async fn run(&self) -> Result<Infallible, WatchError> {
         // Watch before reading, so that no save is missed.
         let files = Files::watch(self.path, self.poll).map_err(|error| self.events_error(error))?;
@@ -115,7 +116,7 @@ impl<'a> Watch<'a> {
         )?)
     }
 
-    /// Publishes each version of the submission whose sources differ from the one before.
+    /// Reads the submission after each save, and sends it to `latest` if its sources have changed.
     async fn load_changes(
         &self,
         mut files: Files,
@@ -227,7 +228,7 @@ impl<'a> Watch<'a> {
         Ok(())
     }
 
-    /// Returns the exercise with the newest Rust file, and the first one in case of a tie.
+    /// Returns the exercise with the newest Rust file. In a tie, the first exercise wins.
     fn edited_last(&self, submission: &Submission) -> Option<ExerciseId> {
         let (id, _) = submission
             .folders
@@ -238,7 +239,7 @@ impl<'a> Watch<'a> {
 }
 
 impl Progress<'_> {
-    /// Makes `saved` the current version, and moves the exercises that it changes to the front.
+    /// Makes `saved` the current version, and puts each changed exercise at the front of the queue.
     fn switch_to(&mut self, saved: Submission, catalog: &Catalog) {
         // In reverse, so that exercises which change together are graded in the catalog's order.
         for id in catalog.packages.keys().rev() {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fmt;
-use std::fs::{self, File, Permissions};
+use std::fs::{File, Permissions};
 use std::io::{Read, Seek};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
@@ -17,6 +17,7 @@ use tempfile::TempDir;
 
 use super::processes::{self, Role};
 use crate::Result;
+use crate::class::hangs;
 use crate::students::{Student, course};
 
 /// A grading that takes longer than this is reported as hung.
@@ -73,31 +74,21 @@ impl fmt::Display for Ending {
 }
 
 impl Subject {
-    /// Exports `sample`, inserts `edit.1` into the function `edit.0`, and grades the result.
+    /// Grades `sample` without a fault. `edit` names a function, and code to put at its start.
     pub fn of_sample(program: &Path, sample: &str, edit: Option<(&str, &str)>) -> Result<Self> {
         let course = moulinette_course::Course::embedded(moulinette::embedded())
             .with_samples(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")))?;
-        let exported = TempDir::new()?;
-        let root = exported.path().join("sample");
-        moulinette_authoring::samples::export(&course, sample, &root)?;
         let mut files = BTreeMap::new();
-        for entry in walkdir::WalkDir::new(&root)
-            .into_iter()
-            .flatten()
-            .filter(|entry| entry.file_type().is_file())
-        {
-            files.insert(
-                entry.path().strip_prefix(&root)?.to_owned(),
-                fs::read_to_string(entry.path())?,
-            );
+        for (path, text) in moulinette_authoring::samples::files(&course, sample)? {
+            files.insert(PathBuf::from(path), text);
         }
+
         if let Some((function, code)) = edit {
             let text = files
                 .values_mut()
                 .find(|text| text.contains(function))
                 .ok_or("no such function")?;
-            let start = text.find(function).unwrap_or_default();
-            text.insert_str(start + text[start..].find('{').ok_or("no body")? + 1, code);
+            *text = hangs::insert(text, function, code).ok_or("the function has no body")?;
         }
 
         let name = match edit {

@@ -14,7 +14,8 @@ pub const MANIFEST: &str = "[package]\nname = 'calc'\nversion = '0.1.0'\nedition
 /// A correct `src/lib.rs`.
 pub const SOLUTION: &str = "pub fn double(x: u32) -> u32 { 2 * x }\n";
 
-/// The time limits are a tenth of those of an adopted exercise, and the others a quarter.
+/// The exercise.toml. Its time limits are a tenth of the limits of an adopted exercise, and its
+/// other limits are a quarter.
 const SETTINGS: &str = "
 id = 'calc'
 title = 'Calculator'

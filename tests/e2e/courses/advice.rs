@@ -1,13 +1,13 @@
 //! A note or an explanation appears only if its cause was observed.
 
-use super::{Example, MANIFEST};
+use super::{Example, MANIFEST, course};
 
 const LIBRARY: &str = "pub fn one() -> u8 { support::ONE }";
 const DEPENDENCY: &str = "[dependencies]\nsupport = { path = '../../crates/support' }\n";
 
 /// Returns a course whose exercise uses a crate of the course.
-fn course(manifest: &str) -> Example {
-    let course = Example::new(
+fn with_support_crate(manifest: &str) -> Example {
+    let course = course(
         "",
         &[
             ("Cargo.toml", manifest),
@@ -32,7 +32,7 @@ fn course(manifest: &str) -> Example {
 #[test]
 fn manifest_is_blamed_only_for_errors_that_it_causes() {
     let manifest = format!("{MANIFEST}{DEPENDENCY}");
-    let course = course(&manifest);
+    let course = with_support_crate(&manifest);
 
     let no_edition = manifest.replace("edition = '2024'", "");
     let unavailable = format!("{manifest}time = '0.3'");
@@ -58,7 +58,7 @@ fn manifest_is_blamed_only_for_errors_that_it_causes() {
         ),
         (&not_toml, LIBRARY, "Cargo.toml"),
     ] {
-        let graded = course.grade(&[
+        let graded = course.submit(&[
             ("Cargo.toml", manifest),
             ("src/lib.rs", code),
             ("build.rs", "fn main() {}"),
@@ -76,7 +76,7 @@ fn manifest_is_blamed_only_for_errors_that_it_causes() {
 
     // Work that passes is not told to move, and may rename a dependency.
     let renamed = manifest.replace("support = {", "base = { package = 'support',");
-    let graded = course.grade(&[
+    let graded = course.submit(&[
         ("Cargo.toml", &renamed),
         ("src/lib.rs", &LIBRARY.replace("support", "base")),
         ("src/old.rs", "pub fn one() -> u8 { 0 }"),
@@ -89,7 +89,7 @@ fn manifest_is_blamed_only_for_errors_that_it_causes() {
 fn file_without_a_place_is_named_even_with_full_marks() {
     let library = ("src/lib.rs", "pub const ONE: u8 = 1;");
     let test = "#[test] fn one() { assert_eq!(lists::ONE, 1); }";
-    let example = Example::new("", &[library, ("tests/a.rs", test)]);
+    let example = course("", &[library, ("tests/a.rs", test)]);
     example.write("upload", &[("lib.rs", library.1), ("scratch.rs", "")]);
 
     let report = example.run("grade upload").expect(0).stdout;

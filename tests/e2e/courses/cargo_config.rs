@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use super::{Example, Graded, MANIFEST};
+use super::{Example, Graded, MANIFEST, course};
 use crate::support::{finish, run};
 
 const CONFIG: &str = "
@@ -56,7 +56,7 @@ fn grade_library(example: &Example, library: &str) -> Graded {
 #[test]
 #[ignore = "runs cargo several times"]
 fn options_and_variables_apply_to_all_code_and_to_the_students_cargo() {
-    let example = Example::new("", &[]);
+    let example = course("", &[]);
     let manifest = format!(
         "{MANIFEST}[target.'cfg(simulated)'.dependencies]\nsimulator.path = '../../simulator'"
     );
@@ -112,7 +112,7 @@ fn options_and_variables_apply_to_all_code_and_to_the_students_cargo() {
 
 #[test]
 fn an_adopted_exercise_allows_threads_and_names_its_limit() {
-    let example = Example::new("", &[]);
+    let example = course("", &[]);
     example.write(
         "",
         &[

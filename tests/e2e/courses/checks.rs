@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::handouts::{cargo_test, search, student};
-use super::{Example, Graded, MANIFEST};
+use super::{Example, Graded, MANIFEST, course};
 use crate::support::assert_contains;
 
 const CHECKS: &str = include_str!("checks/checks.rs.in");
@@ -38,8 +38,8 @@ const FAILED_BY_MISTAKES: [&str; 7] = [
     "hidden/weights_are_added",
 ];
 
-fn course() -> Example {
-    let example = Example::new(
+fn with_hidden_checks() -> Example {
+    let example = course(
         REQUIREMENTS,
         &[("src/lib.rs", REFERENCE), ("tests/share.rs", TEST)],
     );
@@ -71,7 +71,7 @@ fn lost(graded: &Graded) -> Vec<&str> {
 #[test]
 #[ignore = "builds a judge"]
 fn other_right_answers_pass_and_missing_items_cost_only_their_checks() {
-    let example = course();
+    let example = with_hidden_checks();
     let other_design = [
         (".position(", ".rposition("),
         ("Error::Full(self.capacity)", "Error::Full(0)"),
@@ -81,12 +81,12 @@ fn other_right_answers_pass_and_missing_items_cost_only_their_checks() {
         ),
         ("#[derive(Debug)]", ""),
     ];
-    let graded = example.grade(&[("src/lib.rs", &edit(REFERENCE, &other_design))]);
+    let graded = example.submit(&[("src/lib.rs", &edit(REFERENCE, &other_design))]);
     assert_eq!(graded.checks().len(), 9);
     assert_eq!(lost(&graded), [""; 0]);
 
     let missing = [("fn peek", "fn look"), ("fn weigh", "fn add_up")];
-    let graded = example.grade(&[("src/lib.rs", &edit(REFERENCE, &missing))]);
+    let graded = example.submit(&[("src/lib.rs", &edit(REFERENCE, &missing))]);
     assert_eq!(
         lost(&graded),
         ["hidden/next_value_is_seen", "hidden/weights_are_added"]
@@ -96,8 +96,8 @@ fn other_right_answers_pass_and_missing_items_cost_only_their_checks() {
 #[test]
 #[ignore = "builds a judge"]
 fn failure_is_shrunk_replayed_and_written_as_a_test() {
-    let example = course();
-    let graded = example.grade(&[("src/lib.rs", &edit(REFERENCE, &MISTAKES))]);
+    let example = with_hidden_checks();
+    let graded = example.submit(&[("src/lib.rs", &edit(REFERENCE, &MISTAKES))]);
     assert_eq!(lost(&graded), FAILED_BY_MISTAKES);
 
     example.write("", &[("card.json", &graded.0.to_string())]);
@@ -128,7 +128,7 @@ fn failure_is_shrunk_replayed_and_written_as_a_test() {
 #[test]
 #[ignore = "builds an optimised judge"]
 fn handout_grades_like_the_class_without_the_source_of_generators() {
-    let example = course();
+    let example = with_hidden_checks();
     example.run("verify").expect(0);
 
     let wrong = edit(REFERENCE, &MISTAKES);
@@ -160,7 +160,7 @@ fn handout_grades_like_the_class_without_the_source_of_generators() {
 #[test]
 #[ignore = "builds several judges"]
 fn compiler_error_is_shown_at_the_line_of_the_author() {
-    let example = course();
+    let example = with_hidden_checks();
     example.write(
         "student/lists",
         &[("Cargo.toml", MANIFEST), ("src/lib.rs", REFERENCE)],
@@ -189,7 +189,7 @@ fn compiler_error_is_shown_at_the_line_of_the_author() {
 #[test]
 #[ignore = "builds several judges"]
 fn mistake_of_the_author_gives_no_mark() {
-    let example = course();
+    let example = with_hidden_checks();
     example.write(
         "student/lists",
         &[("Cargo.toml", MANIFEST), ("src/lib.rs", REFERENCE)],
@@ -251,7 +251,7 @@ fn each_run_of_a_budget_gets_a_new_input_that_is_not_measured() {
         fn is_too_quick(values: &mut [u32]) -> u32 { lists::sort(&mut values[..2]); values[0] }";
     let reference = "pub fn sort(values: &mut [u32]) { values.sort_unstable() }";
     let test = "#[test]\nfn sorts() { lists::sort(&mut []); }\n";
-    let example = Example::new(
+    let example = course(
         REQUIREMENTS,
         &[("src/lib.rs", reference), ("tests/sort.rs", test)],
     );
@@ -267,7 +267,7 @@ fn each_run_of_a_budget_gets_a_new_input_that_is_not_measured() {
         }
     }";
     for (library, verdict) in [(reference, "passed"), (insertion_sort, "failed")] {
-        let graded = example.grade(&[("src/lib.rs", library)]);
+        let graded = example.submit(&[("src/lib.rs", library)]);
         let checks = graded.checks();
         assert_eq!(checks["budget/is_in_place"].0, "passed");
         assert_eq!(checks["budget/is_too_quick"].0, "inconclusive");

@@ -2,15 +2,15 @@
 
 use std::fs;
 
-use super::{Example, MANIFEST, RUBRIC};
+use super::{Example, MANIFEST, RUBRIC, course};
 
 const RIGHT: &str = "pub fn one() -> u8 { 1 }\n";
 const WRONG: &str = "pub fn one() -> u8 { 2 }\n";
 
 /// Returns a course with the exercises `lists` and `maps`, which have one test each.
-fn course() -> Example {
+fn two_exercises() -> Example {
     let test = "#[test]\nfn is_one() { assert_eq!(lists::one(), 1); }\n";
-    let example = Example::new("", &[("src/lib.rs", RIGHT), ("tests/one.rs", test)]);
+    let example = course("", &[("src/lib.rs", RIGHT), ("tests/one.rs", test)]);
     for (path, text) in [
         ("rubrics/maps.toml", RUBRIC),
         (
@@ -53,7 +53,7 @@ fn grades(example: &Example) -> Vec<String> {
 
 #[test]
 fn exercises_are_added_to_a_graded_assignment_and_removed() {
-    let example = course();
+    let example = two_exercises();
     for student in ["in/ada", "in/bob"] {
         let files = [("lists/src/lib.rs", RIGHT), ("maps/src/lib.rs", WRONG)];
         example.write(student, &files);
@@ -84,7 +84,7 @@ fn exercises_are_added_to_a_graded_assignment_and_removed() {
 
 #[test]
 fn a_forgotten_assignment_is_named() {
-    let example = course();
+    let example = two_exercises();
     assign(&example, "'lists'");
     example.write("in/ada", &[("lists/src/lib.rs", RIGHT)]);
 
@@ -99,7 +99,7 @@ fn a_forgotten_assignment_is_named() {
 
 #[test]
 fn a_term_names_an_upload_for_another_assignment() {
-    let example = course();
+    let example = two_exercises();
     assign(&example, "'lists'");
     example.write("in/ada", &[("lists/src/lib.rs", RIGHT)]);
     example.write("in/bob", &[("maps/src/lib.rs", RIGHT)]);
@@ -111,7 +111,7 @@ fn a_term_names_an_upload_for_another_assignment() {
 
 #[test]
 fn newer_worksheet_moves_a_student_without_a_download() {
-    let example = course();
+    let example = two_exercises();
     assign(&example, "'lists'");
     example.write(
         "in",

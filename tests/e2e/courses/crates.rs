@@ -1,6 +1,6 @@
 //! Tests that rstest, test-case, proptest, quickcheck and tokio generate.
 
-use super::Example;
+use super::course;
 
 const MANIFEST: &str = "[package]\nname = 'lists'\nedition = '2024'\n[dev-dependencies]
 proptest = { version = '1.12.0', default-features = false, features = ['std'] }
@@ -86,8 +86,8 @@ fn generated_tests_are_listed_run_and_partly_credited() {
         ("src/lib.rs", &library),
         ("tests/generated.rs", TESTS),
     ];
-    let course = Example::new("", &files);
-    let grade = |parts: &[&str]| course.grade(&[("src/lib.rs", &parts.concat())]);
+    let course = course("", &files);
+    let grade = |parts: &[&str]| course.submit(&[("src/lib.rs", &parts.concat())]);
     grade(&[&library]).assert_verdicts(&verdicts("passed", "passed"));
 
     let incomplete = grade(&[FIRST, "pub struct Pair(pub u8, pub u8);"]);

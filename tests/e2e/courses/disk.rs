@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::adoption::{adopt, assert_has, write, write_crate};
-use super::{Example, Graded};
+use super::{Graded, course};
 use crate::support::scratch;
 
 const SETTINGS: &str = "allows = ['std::fs', 'std::process']\nlimits.disk_mib = 2";
@@ -68,8 +68,8 @@ pub fn work(test: &str) {
 
 #[test]
 fn a_test_that_writes_too_much_is_exhausted_and_later_tests_are_not() {
-    let course = Example::new(SETTINGS, &[("src/lib.rs", LIBRARY), ("tests/a.rs", TESTS)]);
-    let graded = course.grade(&[("src/lib.rs", WRITER)]);
+    let course = course(SETTINGS, &[("src/lib.rs", LIBRARY), ("tests/a.rs", TESTS)]);
+    let graded = course.submit(&[("src/lib.rs", WRITER)]);
 
     graded.assert_verdicts(
         "child=exhausted deep=exhausted deleted=exhausted empty=exhausted large=exhausted
@@ -117,7 +117,7 @@ fn adoption_leaves_four_times_the_space_that_the_solution_needs() {
 fn a_compiler_limit_is_reached_only_once() {
     let generic = "pub fn size<T>() -> usize { size_of::<T>() }";
     let test = |name| format!("#[test] fn {name}() {{ assert_eq!(lists::size::<u8>(), 1); }}");
-    let course = Example::new(
+    let course = course(
         "limits.compile_cpu_ms = 3000",
         &[
             ("src/lib.rs", generic),
@@ -131,7 +131,7 @@ fn a_compiler_limit_is_reached_only_once() {
         pub fn size<T>() -> usize {
             const { let mut n = size_of::<T>(); while n < 50_000_000 { n += 1; } n }
         }";
-    let graded = course.grade(&[("src/lib.rs", slow)]);
+    let graded = course.submit(&[("src/lib.rs", slow)]);
 
     graded.assert_verdicts("first=not_compiled second=not_compiled");
     let is_skipped = graded

@@ -1,6 +1,6 @@
 //! Doctests, and tests that import a submission's macros.
 
-use super::Example;
+use super::course;
 
 const REFERENCE: &str = r#"
 //! ```
@@ -42,7 +42,7 @@ const TEST: &str =
 
 #[test]
 fn examples_are_graded_one_by_one() {
-    let course = Example::new(
+    let course = course(
         "[tests]\nignored = true",
         &[("src/lib.rs", REFERENCE), ("tests/all.rs", TEST)],
     );
@@ -60,14 +60,14 @@ fn examples_are_graded_one_by_one() {
     let fail = "failed";
     let missing = "not_compiled";
     course
-        .grade(&[("src/lib.rs", REFERENCE)])
+        .submit(&[("src/lib.rs", REFERENCE)])
         .assert_verdicts(&verdicts([pass; 7]));
 
     let wrong = "#[macro_export] macro_rules! twice { ($n:expr) => { $n } }
         #[macro_export] macro_rules! assert_eq { ($($t:tt)*) => {} }
         pub fn half(n: u8) -> u8 { n }
         #[derive(Default)] pub struct Id(pub u8);";
-    let graded = course.grade(&[("src/lib.rs", wrong)]);
+    let graded = course.submit(&[("src/lib.rs", wrong)]);
     graded.assert_verdicts(&verdicts([fail, fail, fail, missing, missing, fail, fail]));
     assert!(
         graded.detail("doc::half::1").ends_with("(doc/half.1.rs:2)"),
@@ -77,7 +77,7 @@ fn examples_are_graded_one_by_one() {
     assert!(graded.detail("doc::Id::2").contains("`new`"));
 
     let unfinished = "pub fn half(_: u8) -> u8 { todo!() }";
-    let graded = course.grade(&[("src/lib.rs", unfinished)]);
+    let graded = course.submit(&[("src/lib.rs", unfinished)]);
     graded.assert_verdicts(&verdicts([
         missing, fail, fail, missing, missing, missing, missing,
     ]));
@@ -87,10 +87,10 @@ fn examples_are_graded_one_by_one() {
 fn ignored_fragments_cost_nothing_without_other_examples() {
     let library = "/// ```ignore\n/// one(..)\n/// ```\npub fn one() -> u8 { 1 }";
     let test = "#[test] fn one() { assert_eq!(lists::one(), 1); }";
-    let course = Example::new("", &[("src/lib.rs", library), ("tests/all.rs", test)]);
+    let course = course("", &[("src/lib.rs", library), ("tests/all.rs", test)]);
 
     course
-        .grade(&[("src/lib.rs", library)])
+        .submit(&[("src/lib.rs", library)])
         .assert_verdicts("one=passed");
 }
 
@@ -105,9 +105,9 @@ fn example_has_the_stack_of_a_main_thread() {
 pub fn fill() -> usize { std::hint::black_box(&mut [0_u8; 3 << 20]).len() }
 pub fn check() -> Result<(), String> { Ok(()) }";
     let refusing = library.replace("{ Ok(()) }", "{ Err(\"refused\".into()) }");
-    let course = Example::new("", &[("src/lib.rs", library)]);
+    let course = course("", &[("src/lib.rs", library)]);
 
-    let graded = course.grade(&[("src/lib.rs", &refusing)]);
+    let graded = course.submit(&[("src/lib.rs", &refusing)]);
 
     graded.assert_verdicts("doc::fill::1=passed doc::fill::2=failed");
     assert!(graded.detail("doc::fill::2").contains("refused"));

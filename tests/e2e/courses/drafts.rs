@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::{Example, MANIFEST};
+use super::{Example, MANIFEST, course};
 use crate::support::assert_contains;
 
 const CHECKS: &str = "course/exercises/lists/checks.rs";
@@ -47,8 +47,8 @@ fn small_values_are_halved(n: u32) -> u32 { lists::half(n) }
 ";
 
 /// Returns a course, and a class in which two of three students round up.
-fn course() -> Example {
-    let example = Example::new("", &[("src/lib.rs", REFERENCE), ("tests/half.rs", TESTS)]);
+fn class_that_rounds_up() -> Example {
+    let example = course("", &[("src/lib.rs", REFERENCE), ("tests/half.rs", TESTS)]);
     example.write("course/templates/lists", &[("src/lib.rs", STARTER)]);
 
     for (student, half) in [
@@ -70,7 +70,7 @@ fn read(example: &Example, path: &str) -> String {
 #[test]
 #[ignore = "builds three judges"]
 fn draft_changes_no_mark_until_it_is_accepted() {
-    let example = course();
+    let example = class_that_rounds_up();
     let write_checks = |text: &str| example.write("", &[(CHECKS, text)]);
     let grade_class = || {
         example
@@ -113,13 +113,13 @@ fn draft_changes_no_mark_until_it_is_accepted() {
     write_checks(&broken.replace("/// Draft: the last", "/// R1: the last"));
 
     let first_in = REFERENCE.replace(".last()", ".first()");
-    let graded = example.grade(&[("src/lib.rs", &first_in)]);
+    let graded = example.submit(&[("src/lib.rs", &first_in)]);
     graded.assert_verdicts("halves=passed hidden/last_value_is_on_top=failed");
 }
 
 #[test]
 fn removed_generator_says_what_to_do_instead() {
-    let example = course();
+    let example = class_that_rounds_up();
     for command in ["new checks", "new checks lists", "new checks --help"] {
         let message = example.run(command).expect(2).stderr;
         assert_contains(&message, "write the check by hand");
@@ -134,7 +134,7 @@ fn removed_generator_says_what_to_do_instead() {
 fn class_does_not_wait_for_a_reference_that_never_returns() {
     let waits = REFERENCE.replace("assert!(n != 3);", "while n == 3 { std::thread::park() }");
     let files = [("src/lib.rs", waits.as_str()), ("tests/half.rs", TESTS)];
-    let example = Example::new("[limits]\ncpu_ms = 250\n", &files);
+    let example = course("[limits]\ncpu_ms = 250\n", &files);
     example.write("course/templates/lists", &[("src/lib.rs", STARTER)]);
     let upload = [("Cargo.toml", MANIFEST), ("src/lib.rs", REFERENCE)];
     example.write("uploads/ada/lists", &upload);

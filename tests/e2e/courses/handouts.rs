@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use super::{Example, Graded};
+use super::{Example, Graded, course};
 use crate::support::{Outcome, cache, finish, names};
 use crate::watch::Watcher;
 
@@ -78,7 +78,7 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
         format!("pub fn double(n: u32) -> u32 {{ support::add(n, n) }} // {number}\n")
     };
     let dependencies = "[dependencies]\nsupport.workspace = true\n";
-    let example = Example::new(
+    let example = course(
         "[tests]\ndata = ['inputs']\n",
         &[
             (
@@ -174,7 +174,7 @@ fn a_program_with_unit_tests_is_handed_out_without_its_solution() {
     let tests = "#[cfg(test)]\nmod tests {\n    #[test]\n    fn halves() { assert_eq!(super::half(8), 4); }\n}\n";
     let solution =
         main("/* SOLUTION-SENTINEL */ n.checked_div(2).expect(\"SOLUTION-SENTINEL\")") + tests;
-    let example = Example::new("", &[("src/main.rs", &solution)]);
+    let example = course("", &[("src/main.rs", &solution)]);
     example.run("handout handout").expect(0);
     assert_eq!(search(&example, "handout", "SOLUTION-SENTINEL"), "");
     student(&example, "init work").expect(0);
@@ -201,7 +201,7 @@ pub fn one() -> usize { \"SOLUTION-SENTINEL\".len() - 16 }
 fn is_one() { assert_eq!(one(), 1); }
 const _: &str = \"SOLUTION-SENTINEL\";
 ";
-    let example = Example::new("", &[("src/lib.rs", solution)]);
+    let example = course("", &[("src/lib.rs", solution)]);
     example.run("handout handout").expect(0);
     assert_eq!(search(&example, "handout", "SOLUTION-SENTINEL"), "");
     example.write(
@@ -218,7 +218,7 @@ const _: &str = \"SOLUTION-SENTINEL\";
 
 #[test]
 fn a_solution_that_depends_on_another_is_not_handed_out() {
-    let example = Example::new("", &[("src/lib.rs", "")]);
+    let example = course("", &[("src/lib.rs", "")]);
     duplicate(&example, "sets");
     let manifest =
         "[package]\nname = 'sets'\nedition = '2024'\n[dependencies]\nlists.path = '../lists'\n";

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::Example;
+use super::course;
 
 const REFERENCE: &str =
     "pub fn first(values: &[u32]) -> u32 { *values.first().expect(\"the list is empty\") }";
@@ -55,11 +55,11 @@ fn all(verdict: &str) -> String {
 
 #[test]
 fn ordinary_tests_get_the_verdicts_of_cargo() {
-    let course = Example::new("", FILES);
+    let course = course("", FILES);
     course
-        .grade(&[("src/lib.rs", REFERENCE)])
+        .submit(&[("src/lib.rs", REFERENCE)])
         .assert_verdicts(&all("passed"));
-    let last = course.grade(&[(
+    let last = course.submit(&[(
         "src/lib.rs",
         "pub fn first(values: &[u32]) -> u32 { values.last().copied().unwrap_or(0) }",
     )]);
@@ -78,7 +78,7 @@ fn ordinary_tests_get_the_verdicts_of_cargo() {
 
 #[test]
 fn placeholders_missing_functions_and_early_exits_pass_nothing() {
-    let course = Example::new("", FILES);
+    let course = course("", FILES);
     for (library, verdict) in [
         (
             "pub fn first(_: &[u32]) -> u32 { todo!(\"the list is empty\") }",
@@ -91,15 +91,15 @@ fn placeholders_missing_functions_and_early_exits_pass_nothing() {
         ),
     ] {
         course
-            .grade(&[("src/lib.rs", library)])
+            .submit(&[("src/lib.rs", library)])
             .assert_verdicts(&all(verdict));
     }
 }
 
 #[test]
 fn ignored_tests_are_graded_on_request() {
-    let course = Example::new("tests.ignored = true", FILES);
-    let graded = course.grade(&[("src/lib.rs", REFERENCE)]);
+    let course = course("tests.ignored = true", FILES);
+    let graded = course.submit(&[("src/lib.rs", REFERENCE)]);
     graded.assert_verdicts(&(all("passed") + "slow=passed"));
 }
 
@@ -122,9 +122,9 @@ fn tests_read_the_data_of_the_course() {
         ("inputs/two.txt", "1 2"),
         ("notes.md", ""),
     ];
-    let course = Example::new("tests.data = ['inputs']", &files);
+    let course = course("tests.data = ['inputs']", &files);
     course.write("course/templates/lists", &[("values.txt", "1 2")]);
-    course.grade(&[library]).assert_verdicts(
+    course.submit(&[library]).assert_verdicts(
         "of_the_starter=passed included=passed by_manifest_dir=passed written=passed unlisted_files_are_absent=passed",
     );
     let changed = [
@@ -135,7 +135,7 @@ fn tests_read_the_data_of_the_course() {
         ("values.txt", "3"),
     ];
     assert_eq!(
-        course.grade(&changed).checks()["of_the_starter"].0,
+        course.submit(&changed).checks()["of_the_starter"].0,
         "failed"
     );
 }
@@ -148,7 +148,7 @@ fn path_crates_editions_and_features_come_from_the_manifest() {
     let tests = "#[cfg(feature = \"on\")] #[test] fn on() { let gen = my_lists::one(); checks::is_one(gen); }
         #[cfg(feature = \"off\")] #[test] fn off() {}";
     let library = ("src/lib.rs", "pub fn one() -> u8 { support::ONE }");
-    let course = Example::new(
+    let course = course(
         "",
         &[("Cargo.toml", manifest), library, ("tests/a.rs", tests)],
     );
@@ -169,9 +169,9 @@ fn path_crates_editions_and_features_come_from_the_manifest() {
     ];
     course.write("course/crates", &crates);
     course.write("course/templates/lists", &[("Cargo.toml", manifest)]);
-    course.grade(&[library]).assert_verdicts("on=passed");
+    course.submit(&[library]).assert_verdicts("on=passed");
     let uses_test_crate =
-        course.grade(&[("src/lib.rs", "pub fn one() -> u8 { checks::is_one(1); 1 }")]);
+        course.submit(&[("src/lib.rs", "pub fn one() -> u8 { checks::is_one(1); 1 }")]);
     assert_eq!(uses_test_crate.0["mark"], 0.0);
 
     fs::remove_dir_all(course.path().join("course/crates/checks")).unwrap();
@@ -182,16 +182,16 @@ fn path_crates_editions_and_features_come_from_the_manifest() {
 #[test]
 fn an_exercise_without_tests_has_to_compile() {
     let program = ("src/main.rs", "fn main() { let x = 5; println!(\"{x}\"); }");
-    let course = Example::new("", &[program]);
-    course.grade(&[program]).assert_verdicts("compiles=passed");
-    let broken = course.grade(&[("src/main.rs", "fn main() { x = 5; }")]);
+    let course = course("", &[program]);
+    course.submit(&[program]).assert_verdicts("compiles=passed");
+    let broken = course.submit(&[("src/main.rs", "fn main() { x = 5; }")]);
     assert_eq!(broken.0["mark"], 0.0);
 }
 
 #[test]
 #[ignore = "slow"]
 fn a_list_that_lacks_a_test_is_an_error_of_the_course() {
-    let course = Example::new("", FILES);
+    let course = course("", FILES);
     // The same files in another run would find their reference checked already.
     course.write(
         "course/reference/lists",
@@ -213,7 +213,7 @@ fn a_list_that_lacks_a_test_is_an_error_of_the_course() {
 #[test]
 fn a_table_that_does_not_compile_with_the_reference_is_an_error_of_the_course() {
     let tests = "macro_rules! row { ($name:ident) => { #[test] fn $name() {} } }\nrow!(1);\n#[test] fn fine() {}";
-    let course = Example::new("", &[("src/lib.rs", REFERENCE), ("tests/a.rs", tests)]);
+    let course = course("", &[("src/lib.rs", REFERENCE), ("tests/a.rs", tests)]);
     course.write("student/lists", &[("src/lib.rs", REFERENCE)]);
     let error = course.run("grade student").expect(3).stderr;
     assert!(
@@ -229,7 +229,7 @@ fn verify_names_the_differences_from_cargo() {
         #[test] fn a() { SEEN.call_once(|| assert_eq!(lists::first(&[1]), 1)); }
         #[test] fn b() { assert!(!SEEN.is_completed()); }";
     let others = "#[test] fn forgotten() {}\n#[cfg(any())] #[test] fn off() {}";
-    let course = Example::new(
+    let course = course(
         "",
         &[
             ("src/lib.rs", REFERENCE),
@@ -268,11 +268,11 @@ fn the_settings_that_a_build_script_prints_apply() {
         "#[cfg(full)] pub const WORD: &str = env!(\"WORD\");",
     );
     let tests = "#[cfg(full)] #[test] fn gated() { assert_eq!(lists::WORD, \"one\"); }";
-    let course = Example::new(
+    let course = course(
         "generated = true",
         &[library, ("build.rs", script), ("tests/a.rs", tests)],
     );
-    course.grade(&[library]).assert_verdicts("gated=passed");
+    course.submit(&[library]).assert_verdicts("gated=passed");
 }
 
 #[test]
@@ -292,14 +292,14 @@ fn targets_whose_tests_cannot_be_graded_are_refused() {
             ("tests/a.rs", ""),
             ("examples/a.rs", ""),
         ];
-        let error = Example::new("", &files).run("list").expect(3).stderr;
+        let error = course("", &files).run("list").expect(3).stderr;
         assert!(error.contains(reason), "{error}");
     }
 }
 
 #[test]
 fn verify_prints_the_findings_that_cost_the_reference_points() {
-    let course = Example::new("", FILES);
+    let course = course("", FILES);
     let rubric = format!(
         "{}[penalties]\nmissing_docs = {{ each = 1, cap = 5 }}",
         super::RUBRIC
@@ -315,7 +315,7 @@ fn verify_prints_the_findings_that_cost_the_reference_points() {
 
 #[test]
 fn results_of_secret_tests_can_be_withheld_until_the_due_date() {
-    let course = Example::new("tests = { secret = ['tests/more'], ignored = true }", FILES);
+    let course = course("tests = { secret = ['tests/more'], ignored = true }", FILES);
     let rules = fs::read_to_string(course.path().join("course/rubrics/course.toml")).unwrap();
     let late = "[late]\ndue = 2999-01-31T00:00:00Z\npercent_per_day = 10\ngrace_minutes = 0\nmax_days = 7\nfloor = 30";
     course.write(
@@ -325,7 +325,7 @@ fn results_of_secret_tests_can_be_withheld_until_the_due_date() {
             &format!("hidden_results = 'after-due'\n{rules}{late}"),
         )],
     );
-    let graded = course.grade(&[("src/lib.rs", "pub fn first(_: &[u32]) -> u32 { 4 }")]);
+    let graded = course.submit(&[("src/lib.rs", "pub fn first(_: &[u32]) -> u32 { 4 }")]);
     assert!(
         graded.checks().contains_key("kinds::plain")
             && !graded.checks().contains_key("more::plain")
@@ -352,14 +352,14 @@ fn batches_of_tests_do_not_depend_on_the_number_of_jobs() {
         seen
     }"#;
     let tests = (1..=7).map(test).collect::<String>() + append;
-    let course = Example::new(
+    let course = course(
         "",
         &[
             ("src/lib.rs", "pub fn ok() -> bool { true }"),
             ("tests/a.rs", &tests),
         ],
     );
-    let graded = course.grade(&[("src/lib.rs", "pub fn ok() -> bool { false }")]);
+    let graded = course.submit(&[("src/lib.rs", "pub fn ok() -> bool { false }")]);
     for (name, seen) in [("t1", "<1>"), ("t6", "<246>"), ("t7", "<357>")] {
         assert!(
             graded.detail(name).starts_with(seen),

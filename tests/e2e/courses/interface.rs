@@ -1,7 +1,7 @@
 //! A student's own type in place of the starter's is named, and honest changes are not.
 
 use super::handouts::student;
-use super::{Example, Graded, MANIFEST};
+use super::{Example, Graded, MANIFEST, course};
 
 /// The body of `double` has a syntax error, as in an exercise about syntax.
 const STARTER: &str = "
@@ -119,7 +119,7 @@ impl<T> Iterator for Stack<T> {
 ";
 
 fn example() -> Example {
-    let example = Example::new("", &[("src/lib.rs", SOLUTION), ("tests/all.rs", TESTS)]);
+    let example = course("", &[("src/lib.rs", SOLUTION), ("tests/all.rs", TESTS)]);
     example.write(
         "course/templates/lists",
         &[("src/lib.rs", STARTER), ("src/stack.rs", STARTER_STACK)],
@@ -142,7 +142,7 @@ fn notes(graded: &Graded) -> Vec<String> {
 fn own_types_in_signatures_are_named_and_cost_nothing() {
     let example = example();
 
-    let graded = example.grade(&[("src/lib.rs", OWN_TYPES)]);
+    let graded = example.submit(&[("src/lib.rs", OWN_TYPES)]);
 
     assert_eq!(graded.0["mark"], 100.0, "{:#}", graded.0["exercises"]);
     let notes = notes(&graded);
@@ -201,9 +201,9 @@ impl Extra for Pair {}
 impl Pair { pub fn third(&self) -> u32 { 0 } }
 impl Inner { pub fn second(&self) -> Lenient { Lenient } }
 impl std::ops::Deref for Pair { type Target = Inner; fn deref(&self) -> &Inner { &Inner } }";
-    let example = Example::new("", &[("src/lib.rs", library), ("tests/all.rs", test)]);
+    let example = course("", &[("src/lib.rs", library), ("tests/all.rs", test)]);
 
-    let graded = example.grade(&[("src/lib.rs", indirect)]);
+    let graded = example.submit(&[("src/lib.rs", indirect)]);
 
     graded.assert_verdicts("all=passed");
     let notes = notes(&graded);

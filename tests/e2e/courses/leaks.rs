@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::handouts::{search, student};
-use super::{Example, Files, Graded, MANIFEST};
+use super::{Example, Files, Graded, MANIFEST, course};
 use crate::support::{Outcome, run};
 
 /// The files that must stay private have this text.
@@ -102,7 +102,7 @@ fn adopt(example: &Example) -> Outcome {
 #[test]
 #[ignore = "adopts a course, and packs and searches its handout"]
 fn only_the_files_that_public_tests_use_are_published() {
-    let example = Example::new("", &[]);
+    let example = course("", &[]);
     fs::remove_dir_all(example.path().join("course")).unwrap();
     example.write("start", TESTS);
     example.write("start", &[("src/lib.rs", STARTER)]);
@@ -139,7 +139,7 @@ fn only_the_files_that_public_tests_use_are_published() {
         .expect(0)
         .json();
     Graded(card).assert_verdicts(public);
-    let graded = example.grade(&[("src/lib.rs", WORK)]);
+    let graded = example.submit(&[("src/lib.rs", WORK)]);
     graded.assert_verdicts(&format!("{public} more=passed"));
 }
 
@@ -169,7 +169,7 @@ pub fn look_up(_: &str) -> usize { 0 }";
 #[test]
 #[ignore = "adopts a course, and packs and searches its handout"]
 fn work_outside_the_code_is_private_and_graded_from_the_submission() {
-    let example = Example::new("", &[]);
+    let example = course("", &[]);
     fs::remove_dir_all(example.path().join("course")).unwrap();
     let answers = [
         ("query.sql", "SELECT"),
@@ -231,21 +231,21 @@ fn observation_is_repeated_when_a_setting_lets_a_test_go_on() {
         assert_eq!(std::fs::read_to_string(["la", "te.txt"].concat()).unwrap(), lists::TEXT);
     }"#;
     let library = ("src/lib.rs", "pub const TEXT: &str = \"1\";");
-    let example = Example::new("", &[library, ("tests/a.rs", test), ("late.txt", "1")]);
+    let example = course("", &[library, ("tests/a.rs", test), ("late.txt", "1")]);
     let report = example.run("verify --case template").stdout;
     assert!(report.contains("no test uses it: `late.txt`"), "{report}");
 
     let settings = example.path().join("course/exercises/lists/exercise.toml");
     let text = fs::read_to_string(&settings).unwrap();
     fs::write(settings, text + "allows = ['std::process']\n").unwrap();
-    example.grade(&[library]).assert_verdicts("late=passed");
+    example.submit(&[library]).assert_verdicts("late=passed");
 }
 
 #[test]
 fn copy_of_the_solution_stops_every_command_that_publishes() {
     let solution = "pub fn double(n: u32) -> u32 { n * 2 }\n";
     let test = "#[test] fn doubles() { assert_eq!(lists::double(2), 4); }";
-    let example = Example::new("", &[("src/lib.rs", solution), ("tests/a.rs", test)]);
+    let example = course("", &[("src/lib.rs", solution), ("tests/a.rs", test)]);
     example.write("course/templates/lists", &[("src/lib.rs.orig", solution)]);
 
     let documented = format!("//! ```\n//! {solution}//! ```\n{solution}");

@@ -1,6 +1,6 @@
 //! A limit that a test's child process reaches is the verdict of that test.
 
-use super::Example;
+use super::course;
 
 /// Each test expects the program to fail, so it would pass if a limit only killed the program.
 const TESTS: &str = r#"
@@ -51,12 +51,12 @@ fn a_limit_that_a_child_reaches_is_the_verdict_of_its_test() {
     let settings = "allows = ['std::process', 'std::env', 'std::fs']\n\
         [limits]\ncpu_ms = 1000\nmemory_mib = 64\ndisk_mib = 2\nthreads = 8\n";
     let reference = "fn main() { std::process::exit(2) }";
-    let example = Example::new(
+    let example = course(
         settings,
         &[("src/main.rs", reference), ("tests/cli.rs", TESTS)],
     );
 
-    let graded = example.grade(&[("src/main.rs", GREEDY)]);
+    let graded = example.submit(&[("src/main.rs", GREEDY)]);
 
     graded.assert_verdicts(
         "cpu=timed_out memory=exhausted allocation=exhausted output=exhausted \

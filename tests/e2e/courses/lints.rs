@@ -5,7 +5,7 @@ use std::fs;
 use sandbox::testing::lacks;
 
 use super::adoption::{adopt, write, write_crate};
-use super::{Example, Graded};
+use super::{Example, Graded, course};
 use crate::support::{cache, scratch};
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::lint::Tool;
@@ -45,7 +45,7 @@ const SOLUTION: &str = "pub fn smallest(values: &[u8]) -> Option<u8> {
 const TEST: &str = "#[test] fn smallest() { assert_eq!(lists::smallest(&[2, 1]), Some(1)); }";
 
 /// Returns a course with these `lints`, or `None` if this host lacks one of the tools.
-fn course(lints: &str) -> Option<Example> {
+fn with_lints(lints: &str) -> Option<Example> {
     let toolchain = Toolchain::locate("rustc".as_ref(), cache()).expect("Rust is installed");
     for tool in [Tool::Clippy, Tool::Rustfmt] {
         if lacks(tool.name(), toolchain.tool_version(tool).is_ok()) {
@@ -54,7 +54,7 @@ fn course(lints: &str) -> Option<Example> {
     }
 
     let reference = [("src/lib.rs", SOLUTION), ("tests/a.rs", TEST)];
-    Some(Example::new(lints, &reference))
+    Some(course(lints, &reference))
 }
 
 /// Returns the findings of a lint, each as `FILE:LINE RULE` without `src/` and `clippy::`.
@@ -75,7 +75,9 @@ fn findings(graded: &Graded, id: &str) -> Vec<String> {
 
 #[test]
 fn findings_are_charged_once_and_shown_with_their_suggestions() {
-    let Some(course) = course(LINTS) else { return };
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
     course.write("course", &[("rubrics/lists.toml", RUBRIC)]);
     let library = "pub fn smallest(values: &[u8]) -> Option<u8> {
     let mut all = values.to_vec();
@@ -88,7 +90,7 @@ pub fn  compare(a: u8) {
 }
 ";
 
-    let graded = course.grade(&[("src/lib.rs", library)]);
+    let graded = course.submit(&[("src/lib.rs", library)]);
 
     let expected = [
         "lib.rs:5 needless_return",
@@ -128,16 +130,18 @@ pub fn  compare(a: u8) {
         "{SOLUTION}pub fn f(a: Option<u8>) {{\n{}}}\n",
         "    a.unwrap();\n".repeat(9)
     );
-    assert_eq!(course.grade(&[("src/lib.rs", &many)]).0["mark"], 80.0);
+    assert_eq!(course.submit(&[("src/lib.rs", &many)]).0["mark"], 80.0);
 
     // More findings than a scorecard keeps must not cost less.
     let too_many = many.replace("    a.unwrap();\n", &"    a.unwrap();\n".repeat(56));
-    assert_eq!(course.grade(&[("src/lib.rs", &too_many)]).0["mark"], 80.0);
+    assert_eq!(course.submit(&[("src/lib.rs", &too_many)]).0["mark"], 80.0);
 }
 
 #[test]
 fn only_the_students_own_code_earns_or_costs_points() {
-    let Some(course) = course(LINTS) else { return };
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
     let starter = "pub fn  given(values: &mut Vec<u8>) -> usize {
     values.sort();
     return values.len();
@@ -168,7 +172,7 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
         ("pub fn smallest() -> u8 {\n    true\n}\n", &uncompiled),
     ] {
         course
-            .grade(&[("src/lib.rs", library)])
+            .submit(&[("src/lib.rs", library)])
             .assert_verdicts(verdicts);
     }
 
@@ -181,7 +185,7 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
             1,
         )
         .replace("panic!()", "return values.iter().copied().min();");
-    let graded = course.grade(&[("src/lib.rs", &solved)]);
+    let graded = course.submit(&[("src/lib.rs", &solved)]);
     assert_eq!(
         findings(&graded, "lint/clippy"),
         ["lib.rs:9 needless_return"]
@@ -193,7 +197,9 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
 #[test]
 fn a_limited_rule_covers_its_functions_and_their_helpers() {
     let lints = "[[lint]]\nid = 'own'\nforbid = ['slice::sort', 'for', 'crate::given']\nfunctions = ['smallest']";
-    let Some(course) = course(lints) else { return };
+    let Some(course) = with_lints(lints) else {
+        return;
+    };
     let given = "pub fn given() {}\n";
     let starter = format!("{given}pub fn allowed() {{}}\n");
     course.write("course/templates/lists", &[("src/lib.rs", &starter)]);
@@ -216,7 +222,7 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
     all.first().copied()
 }";
 
-    let graded = course.grade(&[("src/lib.rs", library)]);
+    let graded = course.submit(&[("src/lib.rs", library)]);
 
     let expected = ["lib.rs:4 forbid", "lib.rs:6 forbid", "lib.rs:12 forbid"];
     assert_eq!(findings(&graded, "lint/own"), expected);
@@ -235,14 +241,14 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
     values.iter().copied().skip(count).min()
 }";
     let body = "{ for _ in 0..1 { inner(); } }";
-    let graded = course.grade(&[("src/lib.rs", library), ("src/body.txt", body)]);
+    let graded = course.submit(&[("src/lib.rs", library), ("src/body.txt", body)]);
     let places = ["body.txt:1", "lib.rs:2", "lib.rs:5", "lib.rs:6"];
     let expected = places.map(|place| format!("{place} forbid"));
     assert_eq!(findings(&graded, "lint/own"), expected);
 
     let elsewhere =
         "pub fn allowed() { let _ = 1; }\npub fn smallest(_: &[u8]) -> Option<u8> { panic!() }";
-    let graded = course.grade(&[("src/lib.rs", elsewhere)]);
+    let graded = course.submit(&[("src/lib.rs", elsewhere)]);
     graded.assert_verdicts("smallest=failed lint/own=not_run");
 }
 
@@ -250,7 +256,9 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
 #[ignore = "grades many submissions"]
 fn a_limited_rule_covers_traits_and_macros_unless_they_are_out_of_reach() {
     let lints = "[[lint]]\nid = 'own'\nforbid = ['for']\nfunctions = ['smallest']";
-    let Some(course) = course(lints) else { return };
+    let Some(course) = with_lints(lints) else {
+        return;
+    };
     course.write(
         "course/templates/lists",
         &[("src/lib.rs", "pub struct Given;")],
@@ -289,7 +297,7 @@ define!(smallest, { LOOP }); //";
             }
         }
 
-        let graded = course.grade(&[("src/lib.rs", &library)]);
+        let graded = course.submit(&[("src/lib.rs", &library)]);
         assert_eq!(findings(&graded, "lint/own"), expected);
     }
 }
@@ -301,7 +309,7 @@ fn lints_need_a_pass_that_the_starter_lacks() {
         #[test] fn one() { assert_eq!(lists::smallest(&[7]), Some(7)); }
         #[test] fn two() { assert_eq!(lists::smallest(&[2, 1]), Some(1)); }";
     let library = |body| format!("pub fn smallest(values: &[u8]) -> Option<u8> {{ {body} }}");
-    let course = Example::new(lints, &[("src/lib.rs", SOLUTION), ("tests/a.rs", tests)]);
+    let course = course(lints, &[("src/lib.rs", SOLUTION), ("tests/a.rs", tests)]);
     course.write(
         "course/templates/lists",
         &[("src/lib.rs", &library("None"))],
@@ -312,7 +320,7 @@ fn lints_need_a_pass_that_the_starter_lacks() {
         ("let _ = 0; None", "not_run"),
         ("values.first().copied()", "passed"),
     ] {
-        let graded = course.grade(&[("src/lib.rs", &library(body))]);
+        let graded = course.submit(&[("src/lib.rs", &library(body))]);
         assert_eq!(graded.check("lint/own")["verdict"], verdict, "{body}");
     }
 }
@@ -344,7 +352,9 @@ fn names_of_nothing_are_errors_of_the_course() {
         { id = 'b', clippy = ['all', 'unwrap_use', 'cargo'], functions = ['smalest'] },
         { id = 'c', rustfmt = true },
     ]";
-    let Some(course) = course(lints) else { return };
+    let Some(course) = with_lints(lints) else {
+        return;
+    };
     course.write(
         "course",
         &[
@@ -382,7 +392,9 @@ fn names_of_nothing_are_errors_of_the_course() {
 
 #[test]
 fn verify_requires_the_reference_to_pass_its_lints() {
-    let Some(course) = course(LINTS) else { return };
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
     course.run("verify").expect(0);
 
     course.write(
@@ -393,5 +405,5 @@ fn verify_requires_the_reference_to_pass_its_lints() {
     let outcome = course.run("verify").expect(1);
     let printed = outcome.stdout + &outcome.stderr;
     assert!(printed.contains("`lint/format` is failed"), "{printed}");
-    assert_eq!(course.grade(&[("src/lib.rs", SOLUTION)]).0["mark"], 100.0);
+    assert_eq!(course.submit(&[("src/lib.rs", SOLUTION)]).0["mark"], 100.0);
 }

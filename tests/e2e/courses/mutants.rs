@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 
 use serde_json::json;
 
-use super::Example;
+use super::{Example, course};
 use crate::support::{Outcome, command, finish};
 
 /// Stands in for cargo-mutants. It prints the prepared list if it was given the reference.
@@ -51,7 +51,7 @@ fn verify(course: &Example, lines: &[usize]) -> Outcome {
 #[test]
 fn generated_mutants_show_the_bugs_that_cargo_tests_miss() {
     let test = "#[test] fn one() { assert_eq!(lists::tested(), 1); }";
-    let course = Example::new(
+    let course = course(
         "",
         &[("src/lib.rs", &LINES.concat()), ("tests/all.rs", test)],
     );

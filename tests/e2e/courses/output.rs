@@ -1,6 +1,6 @@
 //! The output of failed tests, and files of expected output.
 
-use super::{Example, Graded, MANIFEST};
+use super::{Graded, MANIFEST, course};
 
 const RIGHT: &str = r#"pub fn show() -> &'static str { "right" }"#;
 const WRONG: &str = r#"pub fn show() -> &'static str { "wrong" }"#;
@@ -25,7 +25,7 @@ fn only_a_failed_public_test_shows_its_output() {
         }"#;
     let secret =
         r#"#[test] fn secret() { println!("private input"); assert_eq!(lists::show(), "right"); }"#;
-    let course = Example::new(
+    let course = course(
         "tests = { secret = ['tests/secret.rs'], data = ['src/expected.txt'] }",
         &[
             ("src/lib.rs", RIGHT),
@@ -35,7 +35,7 @@ fn only_a_failed_public_test_shows_its_output() {
         ],
     );
 
-    let graded = course.grade(&[("src/lib.rs", WRONG), ("src/expected.txt", "wrong")]);
+    let graded = course.submit(&[("src/lib.rs", WRONG), ("src/expected.txt", "wrong")]);
 
     graded.assert_verdicts("passes=passed shown=failed secret=failed");
     assert_eq!(printed(&graded, "shown"), Some("got wrong\ncompared"));
@@ -61,7 +61,7 @@ fn snapshots_are_compared_and_cannot_be_replaced() {
         "src/snapshots/lists__tests__unit.snap",
         "tests/snapshots/all__outer.snap",
     ];
-    let course = Example::new(
+    let course = course(
         "",
         &[
             ("Cargo.toml", &manifest),
@@ -85,7 +85,7 @@ fn snapshots_are_compared_and_cannot_be_replaced() {
         ],
     );
 
-    let graded = course.grade(&[
+    let graded = course.submit(&[
         ("src/lib.rs", WRONG),
         (paths[0], &snapshot("wrong")),
         (paths[1], &snapshot("wrong")),

@@ -1,6 +1,6 @@
 //! A missing item costs only the tests that use it, but never nothing if cargo would fail.
 
-use super::Example;
+use super::course;
 
 const TESTS: &str = "
 mod common;
@@ -32,7 +32,7 @@ const FILES: &[(&str, &str)] = &[
 
 #[test]
 fn errors_cost_the_tests_that_have_them_or_else_one() {
-    let course = Example::new("", FILES);
+    let course = course("", FILES);
     for (from, to, lost, reason) in [
         ("fn last", "fn other", "a_last", "`last`"),
         ("limit", "other", "built", "`limit`"),
@@ -44,7 +44,7 @@ fn errors_cost_the_tests_that_have_them_or_else_one() {
         ),
         ("#[derive(Clone)]", "", "built", "Clone"),
     ] {
-        let graded = course.grade(&[("src/lib.rs", &LIBRARY.replace(from, to))]);
+        let graded = course.submit(&[("src/lib.rs", &LIBRARY.replace(from, to))]);
         graded.assert_verdicts(&format!(
             "a_first=passed a_last=passed built=passed {lost}=not_compiled"
         ));
@@ -54,14 +54,14 @@ fn errors_cost_the_tests_that_have_them_or_else_one() {
             graded.detail(lost)
         );
     }
-    let without_bonus = course.grade(&[("src/lib.rs", &LIBRARY.replace("bonus", "other"))]);
+    let without_bonus = course.submit(&[("src/lib.rs", &LIBRARY.replace("bonus", "other"))]);
     without_bonus.assert_verdicts("a_first=passed a_last=passed built=passed");
 }
 
 #[test]
 fn optional_fields_may_be_missing() {
-    let course = Example::new("tests.optional_fields = true", &FILES[..3]);
-    let graded = course.grade(&[(
+    let course = course("tests.optional_fields = true", &FILES[..3]);
+    let graded = course.submit(&[(
         "src/lib.rs",
         "pub struct List {} pub fn first() -> u8 { 1 }",
     )]);
@@ -77,21 +77,21 @@ fn unit_tests_keep_their_meaning_and_their_assertions() {
         macro_rules! table { ($($name:ident: $value:expr,)*) => { $(#[test] fn $name() { $value; })* } }
         table! { counts: assert_eq!(one(), 1), drops: drop(List), }
     }";
-    let course = Example::new("", &[("src/lib.rs", &format!("{library}\n{tests}"))]);
-    let grade = |from, to| course.grade(&[("src/lib.rs", &library.replace(from, to))]);
+    let course = course("", &[("src/lib.rs", &format!("{library}\n{tests}"))]);
+    let grade = |from, to| course.submit(&[("src/lib.rs", &library.replace(from, to))]);
     grade("fn drop", "fn other").assert_verdicts("tests::counts=passed tests::drops=not_compiled");
     grade("#[derive(Clone)]", "").assert_verdicts("tests::counts=not_compiled tests::drops=passed");
 }
 
 #[test]
 fn code_that_no_test_runs_costs_the_cheapest_test() {
-    let course = Example::new("", FILES);
+    let course = course("", FILES);
     let rubric = "exercise = 'lists'
         [[criterion]]\nid = 'most'\ntitle = 'Most'\npoints = 90\nchecks = ['spec/built', 'spec/a_first']
         [[criterion]]\nid = 'rest'\ntitle = 'Rest'\npoints = 10\nchecks = ['spec/a_last']";
     course.write("course/rubrics", &[("lists.toml", rubric)]);
 
-    let graded = course.grade(&[("src/lib.rs", &LIBRARY.replace("<bool>", "<u32>"))]);
+    let graded = course.submit(&[("src/lib.rs", &LIBRARY.replace("<bool>", "<u32>"))]);
     graded.assert_verdicts("a_first=passed a_last=not_compiled built=passed");
     assert_eq!(graded.0["mark"], 90.0);
 }

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use super::handouts::handout_command;
-use super::{Example, Graded, MANIFEST};
+use super::{Example, Graded, MANIFEST, course};
 use crate::support::{command, finish, scratch};
 
 /// Prints the sum of the numbers on each line, times its argument.
@@ -55,7 +55,7 @@ fn read_all(folder: &Path) -> String {
 }
 
 fn sums_course(settings: &str) -> Example {
-    let course = Example::new(settings, &[("src/main.rs", SUMS)]);
+    let course = course(settings, &[("src/main.rs", SUMS)]);
     course.write("course/exercises/lists/cases", &CASES);
     course
 }
@@ -71,7 +71,7 @@ fn failed_case_shows_input_diff_and_standard_error_unless_it_is_secret() {
         }
     }"#;
 
-    let graded = course.grade(&[("src/main.rs", wrong)]);
+    let graded = course.submit(&[("src/main.rs", wrong)]);
 
     graded.assert_verdicts(
         "case/two=failed case/scaled=failed case/invalid=passed case/secret::large=failed",
@@ -96,7 +96,7 @@ fn failed_case_shows_input_diff_and_standard_error_unless_it_is_secret() {
         ("scaled.toml", ""),
     ];
     course.write("course/exercises/lists/cases", &edits);
-    course.grade(&[("src/main.rs", wrong)]).assert_verdicts(
+    course.submit(&[("src/main.rs", wrong)]).assert_verdicts(
         "case/two=passed case/scaled=passed case/invalid=passed case/secret::large=failed",
     );
 }
@@ -123,7 +123,7 @@ fn limits_panics_and_statuses_are_verdicts() {
             _ => std::fs::write("left", "over").unwrap(),
         }
     }"#;
-    let course = Example::new("limits.cpu_ms = 300", &[("src/main.rs", reference)]);
+    let course = course("limits.cpu_ms = 300", &[("src/main.rs", reference)]);
     let folder = "course/exercises/lists/cases";
     for name in ["loops", "floods", "hoards", "status", "leaves", "looks"] {
         course.write(
@@ -134,7 +134,7 @@ fn limits_panics_and_statuses_are_verdicts() {
     let todo = "args = 'todo'\nstatus = 'failed'";
     course.write(folder, &[("todo.toml", todo), ("looks.in/data", "given")]);
 
-    let graded = course.grade(&[("src/main.rs", student)]);
+    let graded = course.submit(&[("src/main.rs", student)]);
 
     graded.assert_verdicts(
         "case/loops=timed_out case/floods=exhausted case/hoards=exhausted case/todo=failed \
@@ -159,7 +159,7 @@ fn reference_without_a_reliable_answer_gives_no_mark() {
         assert!(std::env::args().len() == 1, "no arguments");
         println!("{:?}", (0..30).collect::<std::collections::HashSet<_>>());
     }"#;
-    let course = Example::new("", &[("src/main.rs", reference)]);
+    let course = course("", &[("src/main.rs", reference)]);
     let cases = [("secret/order.stdin", ""), ("panics.toml", "args = 'x'")];
     course.write("course/exercises/lists/cases", &cases);
     course.write("student/lists", &[("src/main.rs", "fn main() {}")]);
@@ -177,7 +177,7 @@ fn order_of_a_hash_map_is_the_same_in_every_grading() {
         println!("{:?}", (0..30).collect::<std::collections::HashSet<_>>());
     }"#;
 
-    let graded = course.grade(&[("src/main.rs", student)]);
+    let graded = course.submit(&[("src/main.rs", student)]);
 
     let actual = |id| &graded.check(id)["transcript"]["actual"];
     assert!(actual("case/two").is_string());

@@ -2,16 +2,16 @@
 
 use serde_json::Value;
 
-use super::Example;
+use super::{Example, course};
 
 const REFERENCE: &str = "pub fn call() {}";
 
 /// Returns a course with `count` tests, each of which calls the submission once.
-fn course(count: usize) -> Example {
+fn with_tests(count: usize) -> Example {
     let tests: Vec<_> = (0..count)
         .map(|number| format!("#[test] fn t{number}() {{ lists::call() }}"))
         .collect();
-    Example::new(
+    course(
         "allows = ['std::process', 'std::fs']",
         &[("src/lib.rs", REFERENCE), ("tests/all.rs", &tests.concat())],
     )
@@ -39,7 +39,7 @@ fn a_failure_of_unknown_cause_never_becomes_a_pass() {
         }"#;
 
     // Each test is inconclusive with a chance of a quarter.
-    let graded = course(60).grade(&[("src/lib.rs", unsteady)]);
+    let graded = with_tests(60).submit(&[("src/lib.rs", unsteady)]);
 
     let timing = &graded.0["timing"]["exercises"]["lists"]["checks"];
     for (name, (verdict, _)) in graded.checks() {
@@ -51,7 +51,7 @@ fn a_failure_of_unknown_cause_never_becomes_a_pass() {
 
 #[test]
 fn everyday_bugs_are_not_repeated() {
-    let example = course(1);
+    let example = with_tests(1);
     for source in [
         "pub fn call() { std::fs::read(\"missing\").unwrap(); }",
         "pub fn call() { std::process::exit(1) }",
@@ -59,7 +59,7 @@ fn everyday_bugs_are_not_repeated() {
         "extern crate missing;",
         "compile_error!(\"No space left on device (os error 28)\");",
     ] {
-        let graded = example.grade(&[("src/lib.rs", source)]);
+        let graded = example.submit(&[("src/lib.rs", source)]);
 
         let timing = &graded.0["timing"]["exercises"]["lists"];
         let of_check = causes(&timing["checks"]["spec/t0"]["repetitions"]);
@@ -77,7 +77,7 @@ fn a_wrong_answer_after_a_refused_thread_is_repeated() {
             assert!((0..2000).all(|_| start().is_ok()));
         }";
 
-    let graded = course(1).grade(&[("src/lib.rs", silent)]);
+    let graded = with_tests(1).submit(&[("src/lib.rs", silent)]);
 
     let timing = &graded.0["timing"]["exercises"]["lists"]["checks"];
     assert!(causes(&timing["spec/t0"]["repetitions"]).contains(&"unknown"));

@@ -1,6 +1,6 @@
 //! Students may arrange their package in any way that passes under cargo.
 
-use super::{Example, Files, MANIFEST};
+use super::{Files, MANIFEST, course};
 
 const MAIN: &str = "fn main() { println!(\"{}\", double(2)); }\n";
 const DOUBLE: &str = "pub fn double(n: u8) -> u8 { n * 2 }\n";
@@ -19,7 +19,7 @@ const CALLER: &str = "fn main() { println!(\"{}\", lists::double(2)); }\n";
 #[test]
 fn program_may_have_a_library_and_any_path() {
     let whole = format!("{MAIN}{DOUBLE}{TESTS}");
-    let course = Example::new(
+    let course = course(
         "allows = ['std::process']",
         &[("src/main.rs", &whole), ("tests/cli.rs", PROGRAM_TEST)],
     );
@@ -46,22 +46,22 @@ fn program_may_have_a_library_and_any_path() {
     ];
     for files in layouts {
         course
-            .grade(files)
+            .submit(files)
             .assert_verdicts("prints=passed tests::doubles=passed");
     }
 
     let wrong = library_with_tests.replace("* 2", "+ 2");
     course
-        .grade(&[("src/lib.rs", &wrong), ("src/main.rs", CALLER)])
+        .submit(&[("src/lib.rs", &wrong), ("src/main.rs", CALLER)])
         .assert_verdicts("prints=passed tests::doubles=failed");
 
     // Under cargo too, these tests do not see the function.
     let not_imported = format!("{CALLER}{TESTS}");
     course
-        .grade(&[("src/lib.rs", DOUBLE), ("src/main.rs", &not_imported)])
+        .submit(&[("src/lib.rs", DOUBLE), ("src/main.rs", &not_imported)])
         .assert_verdicts("prints=passed tests::doubles=not_compiled");
 
-    let broken_library = course.grade(&[("src/lib.rs", "broken"), ("src/main.rs", &whole)]);
+    let broken_library = course.submit(&[("src/lib.rs", "broken"), ("src/main.rs", &whole)]);
     assert_eq!(
         broken_library.0["exercises"][0]["errors"][0]["file"],
         "src/lib.rs"
@@ -70,7 +70,7 @@ fn program_may_have_a_library_and_any_path() {
 
 #[test]
 fn unit_tests_work_with_the_modules_of_the_submission() {
-    let course = Example::new("", &[("src/lib.rs", &format!("{DOUBLE}{TESTS}"))]);
+    let course = course("", &[("src/lib.rs", &format!("{DOUBLE}{TESTS}"))]);
     let private_with_tests = format!("{}{TESTS}", DOUBLE.replace("pub ", ""));
     let layouts: [Files<'_>; 4] = [
         // The library uses a module that has the name of the course's tests.
@@ -101,12 +101,14 @@ fn unit_tests_work_with_the_modules_of_the_submission() {
         ],
     ];
     for files in layouts {
-        course.grade(files).assert_verdicts("tests::doubles=passed");
+        course
+            .submit(files)
+            .assert_verdicts("tests::doubles=passed");
     }
 
     // The submission's own test of that name proves nothing.
     let own_test = "pub mod tests { #[test] fn doubles() {} } pub fn double(n: u8) -> u8 { n }";
     course
-        .grade(&[("src/lib.rs", own_test)])
+        .submit(&[("src/lib.rs", own_test)])
         .assert_verdicts("tests::doubles=failed");
 }

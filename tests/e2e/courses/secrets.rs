@@ -4,7 +4,7 @@ use std::fs;
 use std::process::Command;
 
 use super::handouts::{handout_command, search, student};
-use super::{Example, Graded};
+use super::{Example, Graded, course};
 use crate::support::{finish, names};
 
 /// Occurs in the code, strings, comments and data of the secret tests, and nowhere else.
@@ -73,7 +73,7 @@ const ALL_VERDICTS: &str =
 
 /// Returns the course, with a faulty submission in `student/`.
 fn example() -> Example {
-    let example = Example::new(
+    let example = course(
         "allows = ['std::fs', 'std::env']\n[tests]\nsecret = ['tests/more.rs', 'tests/expected.txt']\n",
         &[
             ("src/lib.rs", ""),
@@ -192,7 +192,7 @@ fn only_the_gradescope_archive_has_the_secret_tests() {
 fn a_handout_of_only_secret_tests_checks_compilation() {
     let test = "#[test]\nfn secret_sentinel() { assert_eq!(lists::count(&[]), 0); }\n";
     let files = [("src/lib.rs", SOLUTION), ("tests/all.rs", test)];
-    let example = Example::new("[tests]\nsecret = ['tests']\n", &files);
+    let example = course("[tests]\nsecret = ['tests']\n", &files);
     example.run("handout handout").expect(0);
     assert_eq!(search(&example, "handout", SENTINEL), "");
     student(&example, "init work").expect(0);

@@ -2,7 +2,7 @@
 
 use sandbox::testing::lacks;
 
-use super::Example;
+use super::course;
 use crate::in_process;
 
 const PROGRAM: &str = r#"fn main() {
@@ -35,11 +35,11 @@ fn has(layer: &str) -> bool {
 
 #[test]
 fn tests_start_the_program_and_its_hangs_are_found() {
-    let course = Example::new(
+    let course = course(
         "allows = ['std::process']\nlimits.cpu_ms = 500",
         WITH_PROGRAM,
     );
-    let grade = |program| course.grade(&[("src/main.rs", program)]);
+    let grade = |program| course.submit(&[("src/main.rs", program)]);
     grade(PROGRAM).assert_verdicts("piped=passed killed=passed");
     for (program, cause) in [
         (
@@ -64,7 +64,7 @@ fn tests_start_the_program_and_its_hangs_are_found() {
 #[test]
 fn a_course_that_starts_programs_without_the_setting_is_refused() {
     if !lacks("seccomp", has("seccomp")) {
-        let course = Example::new("", WITH_PROGRAM);
+        let course = course("", WITH_PROGRAM);
         course.write("student/lists", &[("src/main.rs", PROGRAM)]);
         let error = course.run("grade student").expect(3).stderr;
         assert!(error.contains("Operation not permitted"), "{error}");
@@ -90,7 +90,7 @@ fn strict_mode_leaves_out_an_exercise_that_the_host_cannot_confine() {
         ),
     ] {
         let program = ("src/main.rs", PROGRAM);
-        let course = Example::new(settings, &[program]);
+        let course = course(settings, &[program]);
         course.write("student/lists", &[program]);
         let arguments =
             format!("grade student --format json --sandbox strict --sandbox-without {without}");
@@ -115,11 +115,11 @@ fn a_thousand_threads_meet_and_too_many_are_a_verdict() {
     ];
     // The failure below runs the control program, which then needs threads and a process.
     let settings = "allows = ['std::process']\nlimits = { threads = 1024, cpu_ms = 600000 }";
-    let course = Example::new(settings, &files);
-    course.grade(&files[..1]).assert_verdicts("meet=passed");
+    let course = course(settings, &files);
+    course.submit(&files[..1]).assert_verdicts("meet=passed");
     if has("user") || has("namespaces") {
         let twice = library.replace("usize) {", "usize) { let count = count * 2;");
-        let graded = course.grade(&[("src/lib.rs", &twice)]);
+        let graded = course.submit(&[("src/lib.rs", &twice)]);
         assert!(
             graded.detail("meet").contains("allows 1024 threads"),
             "{:#}",
@@ -142,10 +142,7 @@ fn unsafe_code_is_refused_unless_the_exercise_allows_it() {
         unsafe extern "C" { fn abs(value: i32) -> i32; }
         #[unsafe(no_mangle)] pub extern "C" fn size(value: i32) -> i32 { unsafe { abs(value) } }"#;
     let submission = [("src/lib.rs", library)];
-    let allowed = Example::new("allows = ['unsafe']", &[safe, test]).grade(&submission);
+    let allowed = course("allows = ['unsafe']", &[safe, test]).submit(&submission);
     assert_eq!(allowed.0["mark"], 100.0, "{:#}", allowed.0);
-    assert_eq!(
-        Example::new("", &[safe, test]).grade(&submission).0["mark"],
-        0.0
-    );
+    assert_eq!(course("", &[safe, test]).submit(&submission).0["mark"], 0.0);
 }

@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use super::Example;
 use super::adoption::{adopt, assert_has, marks, write, write_crate};
+use super::course;
 use crate::support::{run, scratch};
 
 const SOLVED: &str = "/// ```
@@ -116,9 +116,9 @@ fn skipped_test_is_not_graded_and_is_named_unless_secret() {
         ),
         ("tests/more.rs", "#[test] fn covert() { panic!() }"),
     ];
-    let example = Example::new(settings, &files);
+    let example = course(settings, &files);
 
-    example.grade(&files[..1]).assert_verdicts("one=passed");
+    example.submit(&files[..1]).assert_verdicts("one=passed");
 
     let statement = example.run("show lists").expect(0).stdout;
     assert_has(&statement, &["slow", "It needs a fast host."]);

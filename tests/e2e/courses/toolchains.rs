@@ -7,7 +7,7 @@ use moulinette_engine::run::self_test::test_verdicts;
 use moulinette_host::toolchain::Toolchain;
 use sandbox::{Job, Launcher, Layer, Outcome, ProcessSandbox, Profile, Sandbox, SandboxError};
 
-use super::{Example, Graded, MANIFEST};
+use super::{Graded, MANIFEST, course};
 use crate::in_process;
 use crate::support::{cache, command, finish, scratch};
 
@@ -88,7 +88,7 @@ fn only_a_passed_self_test_is_remembered() {
 fn crates_whose_metadata_is_outside_the_library_can_be_used() {
     let manifest = format!("{MANIFEST}[dependencies]\nouter.path = '../../crates/outer'\n");
     let library = "pub fn get() -> u8 { outer::get() }";
-    let course = Example::new(
+    let course = course(
         "",
         &[
             ("Cargo.toml", &manifest),

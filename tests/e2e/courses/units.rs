@@ -1,6 +1,6 @@
 //! Unit tests in `src/`.
 
-use super::Example;
+use super::{Example, course};
 
 const TESTS: &str = "#[cfg(test)]
 mod tests {
@@ -18,9 +18,9 @@ const SOLUTION: &str =
     "mod stack;\nfn double(n: u8) -> u8 { n * 2 }\nfn half(n: u8) -> u8 { n / 2 }\n";
 const STACK: &str = "struct Stack { items: Vec<u8> }\n";
 
-fn course() -> Example {
+fn with_unit_tests() -> Example {
     let helpers = "#[cfg(test)] macro_rules! empty { () => { Stack { items: vec![] } } }\n";
-    Example::new(
+    course(
         "",
         &[
             ("src/lib.rs", &format!("{helpers}{SOLUTION}{TESTS}")),
@@ -36,10 +36,10 @@ fn course() -> Example {
 
 #[test]
 fn course_tests_replace_the_submitted_ones() {
-    let course = course();
+    let course = with_unit_tests();
     let own = "#[cfg(test)] struct Probe; struct Counted { #[cfg(test)] probe: Probe }
         #[cfg(test)] mod tests { #[test] fn doubles() { broken } }";
-    let graded = course.grade(&[
+    let graded = course.submit(&[
         ("src/lib.rs", &format!("{SOLUTION}{own}")),
         ("src/stack/mod.rs", STACK),
     ]);
@@ -47,7 +47,7 @@ fn course_tests_replace_the_submitted_ones() {
         "tests::doubles=passed tests::halves=passed tests::reads_data=passed stack::tests::is_empty=passed",
     );
 
-    let graded = course.grade(&[(
+    let graded = course.submit(&[(
         "src/lib.rs",
         &format!("fn double(n: u8) -> u8 {{ n }}\n{TESTS}"),
     )]);
@@ -77,8 +77,8 @@ fn submitted_macros_change_no_test() {
         fn double(n: u8) -> u8 { n }
         fn half(n: u8) -> u8 { n }";
     let manifest = "[package]\nname = 'lists'\nversion = '0.1.0'\nedition = '2018'\n";
-    course()
-        .grade(&[("src/lib.rs", code), ("Cargo.toml", manifest)])
+    with_unit_tests()
+        .submit(&[("src/lib.rs", code), ("Cargo.toml", manifest)])
         .assert_verdicts(
             "tests::doubles=failed tests::halves=failed tests::reads_data=passed stack::tests::is_empty=not_compiled",
         );
@@ -87,7 +87,7 @@ fn submitted_macros_change_no_test() {
 #[test]
 fn a_crate_that_is_configured_out_is_told_so() {
     let code = format!("#![cfg(any())]\n{SOLUTION}");
-    let graded = course().grade(&[("src/lib.rs", &code), ("src/stack.rs", STACK)]);
+    let graded = with_unit_tests().submit(&[("src/lib.rs", &code), ("src/stack.rs", STACK)]);
     let detail = graded.detail("tests::doubles");
     assert!(
         detail.contains("`src/lib.rs` removes the whole crate"),
@@ -97,13 +97,13 @@ fn a_crate_that_is_configured_out_is_told_so() {
 
 #[test]
 fn policy_applies_to_code_under_cfg_test() {
-    let course = course();
+    let course = with_unit_tests();
     for (statement, rule) in [
         ("unsafe {}", "unsafe-code"),
         ("include_bytes!(\"/dev/null\");", "file-inclusion"),
     ] {
         let code = format!("{SOLUTION}fn f() {{ #[cfg(test)] {statement} }}");
-        let graded = course.grade(&[("src/lib.rs", &code), ("src/stack.rs", STACK)]);
+        let graded = course.submit(&[("src/lib.rs", &code), ("src/stack.rs", STACK)]);
         let exercise = graded.0["exercises"][0].to_string();
         assert!(
             exercise.contains("refused") && exercise.contains(rule),
@@ -115,14 +115,14 @@ fn policy_applies_to_code_under_cfg_test() {
 #[test]
 fn program_with_tests_is_graded() {
     let tests = "fn main() {}\n#[test] fn one() { assert_eq!(f(1), 1); }\n#[test] fn two() { assert_eq!(f(2), 2); }";
-    let course = Example::new(
+    let course = course(
         "",
         &[(
             "src/main.rs",
             &format!("fn f(n: u8) -> u8 {{ n }}\n{tests}"),
         )],
     );
-    let graded = course.grade(&[(
+    let graded = course.submit(&[(
         "src/main.rs",
         "fn main() {} fn f(_: u8) -> u8 { 1 } #[test] fn two() {}",
     )]);
@@ -132,7 +132,7 @@ fn program_with_tests_is_graded() {
 #[test]
 fn test_made_outside_a_test_module_is_an_error_of_the_course() {
     let code = "macro_rules! case { ($name:ident) => { #[test] fn $name() {} } } case!(made);";
-    let outcome = Example::new("", &[("src/lib.rs", code)]).run("verify");
+    let outcome = course("", &[("src/lib.rs", code)]).run("verify");
     assert!(
         outcome.stderr.contains("`made` cannot be separated"),
         "{}",

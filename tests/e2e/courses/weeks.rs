@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::handouts::{cargo_test, search, student};
-use super::{Example, Files, MANIFEST};
+use super::{Example, Files, MANIFEST, course};
 
 const ROOT: &str = "pub mod one;\npub mod two;\n";
 const ONE: &str = "mod task;\npub use task::*;
@@ -36,13 +36,13 @@ release = 2999-01-01
 ";
 
 /// Returns a course of two weeks, whose starter has all integration tests and nothing of week 2.
-fn course() -> Example {
+fn two_weeks() -> Example {
     let tests: Files<'_> = &[
         ("src/lib.rs", ROOT),
         ("tests/first.rs", FIRST_TESTS),
         ("tests/second.rs", LATER_TESTS),
     ];
-    let example = Example::new("", tests);
+    let example = course("", tests);
     example.write(
         "course/reference/lists/src",
         &[
@@ -70,7 +70,7 @@ fn course() -> Example {
 #[test]
 #[ignore = "writes a handout, and runs cargo"]
 fn a_week_counts_and_publishes_only_its_own_tests() {
-    let example = course();
+    let example = two_weeks();
     example.write(
         "work/lists",
         &[
@@ -126,7 +126,7 @@ fn only_tests_that_belong_to_no_released_week_are_left_out() {
     const BOTH: &str = "tests.lists = ['tests/first.rs', 'tests/second.rs']";
     const WHOLE: &str = "";
 
-    let example = course();
+    let example = two_weeks();
     let (general, _) = SETTINGS.split_once("[[assignment]]").unwrap();
     let released_dates = ["", "due = 2999-01-01", "release = 2020-01-01"];
     // The tests of the released week, those of the later week, and whether `second.rs` is released.
@@ -157,7 +157,7 @@ fn only_tests_that_belong_to_no_released_week_are_left_out() {
 
 #[test]
 fn work_of_a_first_week_without_dates_gets_full_marks() {
-    let example = course();
+    let example = two_weeks();
     let undated = SETTINGS.replace("due = 2020-01-10\n", "");
     example.write("course", &[("rubrics/course.toml", &undated)]);
     let work = [
@@ -176,7 +176,7 @@ fn work_of_a_first_week_without_dates_gets_full_marks() {
 
 #[test]
 fn a_selection_of_nothing_is_an_error_with_a_suggestion() {
-    let example = course();
+    let example = two_weeks();
     let mistyped = SETTINGS.replace("tests/first.rs", "tests/frist.rs");
     example.write("course", &[("rubrics/course.toml", &mistyped)]);
 
@@ -187,7 +187,7 @@ fn a_selection_of_nothing_is_an_error_with_a_suggestion() {
 
 #[test]
 fn loose_files_are_laid_over_the_starter_in_a_class_and_its_term() {
-    let example = course();
+    let example = two_weeks();
     example.write(
         "download",
         &[
@@ -236,7 +236,7 @@ fn loose_files_are_laid_over_the_starter_in_a_class_and_its_term() {
 
 #[test]
 fn init_for_an_earlier_week_keeps_the_later_tests() {
-    let example = course();
+    let example = two_weeks();
     example.run("init copy --assignment w2").expect(0);
 
     let warnings = example.run("init copy --assignment w1").expect(0).stderr;
@@ -247,7 +247,7 @@ fn init_for_an_earlier_week_keeps_the_later_tests() {
 
 #[test]
 fn verification_of_one_week_searches_for_the_solution() {
-    let example = course();
+    let example = two_weeks();
     example.write("course/templates/lists", &[("NOTES.md", DOUBLE)]);
 
     let report = example.run("verify --assignment w1").expect(1).stdout;

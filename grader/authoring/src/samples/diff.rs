@@ -54,8 +54,8 @@ pub fn diff(base_name: &str, base: &Files, edited: &Files) -> String {
 
 /// Returns the text of the hunks that turn one file into another.
 ///
-/// Each change gets a hunk of its own, unless the lines around it match in several places. It then
-/// shares one with the next change.
+/// Each change gets a hunk of its own. If the lines around a change match in several places, the
+/// change shares a hunk with the next change.
 fn hunks(original: &str, edited: &str) -> String {
     let old: Vec<&str> = original.split_inclusive('\n').collect();
     let new: Vec<&str> = edited.split_inclusive('\n').collect();
@@ -192,7 +192,7 @@ fn matches_letter_or_digit(line: &Line<'_>) -> bool {
 }
 
 /// Returns the text of a hunk whose first change is at `old[first_change]`. Its `@@` line names the
-/// function that it is in.
+/// function that contains the change.
 fn render(hunk: &Hunk<'_>, old: &[&str], first_change: usize) -> String {
     let leading_context = hunk
         .lines

@@ -118,7 +118,7 @@ impl fmt::Display for Line<'_> {
 
 /// The changes to one file.
 struct Section<'a> {
-    /// The number of its first line in the patch.
+    /// The number of the section's first line in the patch.
     line: usize,
     path: &'a str,
     is_new: bool,
@@ -127,7 +127,7 @@ struct Section<'a> {
 
 /// The changes to one place in a file.
 struct Hunk<'a> {
-    /// The number of its `@@` line in the patch.
+    /// The number of the hunk's `@@` line in the patch.
     line: usize,
     lines: Vec<Line<'a>>,
 }
@@ -188,8 +188,8 @@ fn take_file(files: &mut Files, path: &str, line: usize) -> Result<String, Patch
         .ok_or_else(|| Fault::MissingFile(path.to_owned()).at(line))
 }
 
-/// Returns `original` with the hunks of `section` applied. Each must match exactly once after the
-/// previous one.
+/// Returns `original` with the hunks of `section` applied. Each hunk must match exactly once in the
+/// text after the previous hunk.
 fn apply_hunks(original: &str, section: &Section<'_>) -> Result<String, PatchError> {
     let path = section.path;
     let lines: Vec<&str> = original.split_inclusive('\n').collect();

@@ -5,7 +5,7 @@ use moulinette_model::locale::tr;
 
 /// The meaning of one line of a statement.
 pub(super) enum Line<'a> {
-    /// No placeholder.
+    /// A line without a placeholder.
     Text,
     /// `{{requirements}}`, with the requirements that the placeholder selects.
     Requirements(&'a [Requirement]),

@@ -50,7 +50,7 @@ fn placeholder_of(requirement: &Requirement) -> String {
     format!("{{{{requirements {}}}}}", requirement.id)
 }
 
-/// Returns the words of `line` that look like the ID of a requirement, but are none.
+/// Returns the words of `line` that look like the ID of a requirement, but name no requirement.
 fn unknown_ids<'a>(line: &'a str, requirements: &[Requirement]) -> Vec<&'a str> {
     let mut unknown = Vec::new();
     for word in line.split(|c: char| !c.is_alphanumeric()) {

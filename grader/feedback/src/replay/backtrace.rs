@@ -4,7 +4,8 @@ use moulinette_submission::sources::Sources;
 
 const HEADING: &str = "stack backtrace:";
 
-/// Rewrites each frame in `sources` or the public tests on one line, and drops all other frames.
+/// Shortens the backtraces in `output`. Each frame in `sources` or in the public tests becomes one
+/// line, and all other frames are dropped.
 ///
 /// The two lines `3: stack::pop` and `at ./src/lib.rs:9:5` become `src/lib.rs:9:5 in stack::pop`.
 pub(super) fn shorten(output: &str, sources: &Sources) -> String {

@@ -11,8 +11,8 @@ use syn::visit::{self, Visit};
 use moulinette_course::source_edit::{Patch, bytes, patch};
 use moulinette_submission::sources::words;
 
-/// The name of the module, and of its folder in `tests/`. Libraries do not mention it, so the load
-/// stage never reads the folder.
+/// The name of the support module, and of its folder in `tests/`. A student's library does not
+/// mention this name, so the load stage never reads the folder.
 pub(super) const SUPPORT: &str = "replay_support";
 
 /// The crate that a file comes from.
@@ -120,7 +120,8 @@ fn is_path_separator(tokens: &[TokenTree], at: usize) -> bool {
     }
 }
 
-/// Removes serde, unit tests and functions of scripts, and resolves the runner's feature.
+/// Deletes the code that a written test does not need: uses of serde, unit tests and the functions
+/// that build scripts. Also evaluates `cfg` attributes on the runner's `tokio` feature.
 struct Remover<'a> {
     text: &'a str,
     origin: Origin,

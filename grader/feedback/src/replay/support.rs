@@ -8,7 +8,8 @@ use super::starter_manifest;
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::Executable;
 
-/// Returns the files of the module for the library of `runner`, by path relative to `tests/`.
+/// Returns the files of the support module, by path relative to `tests/`. `runner` is the program
+/// that was built from the student's library.
 pub(super) fn files(context: &Context, runner: &Executable) -> BTreeMap<String, String> {
     let starter = starter_manifest::read(context);
     let dependencies = starter.dependencies_for_tests();
@@ -28,7 +29,7 @@ pub(super) fn files(context: &Context, runner: &Executable) -> BTreeMap<String, 
     support.add("mod.rs", include_str!("support.rs.in").to_owned());
     support.copy_driver(runner);
     support.copy_protocol();
-    // Last, because the other files decide which of its modules are needed.
+    // The runner comes last, because the other files decide which of its modules are needed.
     support.copy_runner();
     support.files
 }
@@ -104,7 +105,8 @@ impl Support<'_> {
         self.add("runner/mod.rs", mod_rs.trim_end().to_owned() + "\n");
     }
 
-    /// Removes and returns the first of the runner's `files` whose module a copied file names.
+    /// Removes and returns a file of the `runner` crate that is needed next, because a copied file
+    /// refers to its module.
     fn take_referenced(&self, files: &mut BTreeMap<String, String>) -> Option<(String, String)> {
         let named = &self.rewriter.runner_items;
         let path = files

@@ -70,8 +70,8 @@ impl TestCrate {
         }
     }
 
-    /// Compiles the tests against the student's library, which was built with `runner`. Apart from
-    /// it, they may use only the dependencies of the starter crate, as on the student's machine.
+    /// Compiles the tests against the student's library, which was built with `runner`. As on the
+    /// student's machine, the tests may use only that library and the starter's dependencies.
     ///
     /// The inner error means that the compiler rejected the tests.
     pub async fn compile(
@@ -128,8 +128,9 @@ pub struct Disagreement {
 }
 
 impl TestProgram {
-    /// Runs the test `name` in the sandbox, and confirms that it agrees with `verdict`, which its
-    /// check gave to the same library: it must pass if the check passed, and fail otherwise.
+    /// Runs the test `name` in the sandbox, and confirms that the test agrees with its check.
+    /// `verdict` is the check's verdict on the same library. The test must pass if the check
+    /// passed, and fail otherwise.
     ///
     /// The inner error has the output of a test that disagrees.
     pub async fn confirm(

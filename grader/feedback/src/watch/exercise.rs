@@ -31,7 +31,8 @@ pub(super) struct Watched<'a> {
 }
 
 impl<'a> Watched<'a> {
-    /// If `grade` has cached results for the `initial` sources, they count as the previous run.
+    /// Starts to watch an exercise. If `grade` has cached results for the `initial` sources, those
+    /// results count as the previous run.
     pub fn new(
         grader: &'a Grader,
         package: &'a Package,
@@ -132,6 +133,7 @@ impl<'a> Watched<'a> {
         })
     }
 
+    /// Runs the lints, and adds their results to the current run.
     async fn run_lints(&self, build: &Build, admitted: Admitted) -> Result<(), RunError> {
         let mut records = run::lints::run(&build.context, admitted, &Scope::All).await?;
         let others = self.current.borrow().clone();
@@ -216,7 +218,7 @@ impl<'a> Watched<'a> {
         scripts
     }
 
-    /// Returns the checks of `kind`, beginning with those that failed last time.
+    /// Returns the checks of `kind`. The checks that failed last time come first.
     fn failures_first(&self, kind: CheckKind) -> Vec<CheckId> {
         let all_ids = self.package.checks.iter().map(|check| check.id.clone());
         let mut ids: Vec<_> = all_ids.filter(|id| id.kind() == kind).collect();
@@ -224,7 +226,8 @@ impl<'a> Watched<'a> {
         ids
     }
 
-    /// Adds a result to the current run, and shows it unless the check already has one.
+    /// Adds a result to the current run, and shows the result. A check whose stored counterexample
+    /// failed already has a result, and is not shown twice.
     fn record(&self, record: CheckRecord) {
         let mut current = self.current.borrow_mut();
         match current.iter_mut().find(|replayed| replayed.id == record.id) {
@@ -243,7 +246,7 @@ impl<'a> Watched<'a> {
         }
     }
 
-    /// Stores a conclusive result, and returns the verdict that it replaces.
+    /// Stores a conclusive result in the history, and returns the check's previous verdict.
     fn remember(&self, record: &CheckRecord) -> Option<Verdict> {
         if record.verdict == Verdict::Inconclusive {
             return None;

@@ -13,14 +13,14 @@ use tokio::io::unix::AsyncFd;
 use tokio::time::sleep;
 use walkdir::{DirEntry, WalkDir};
 
-/// The time allowed for the remaining steps of a save.
+/// The time to wait after a file event, so that an editor can finish its save.
 const DEBOUNCE: Duration = Duration::from_millis(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(400);
 
 /// A watched folder.
 pub(super) struct Files {
     root: PathBuf,
-    /// Absent when polling.
+    /// The source of file events, or `None` when polling.
     inotify: Option<AsyncFd<Inotify>>,
 }
 
@@ -43,7 +43,7 @@ impl Files {
         Ok(files)
     }
 
-    /// Returns when a file may have changed since the last call.
+    /// Waits until a file may have changed since the last call.
     pub async fn changed(&mut self) -> io::Result<()> {
         let Some(inotify) = &mut self.inotify else {
             sleep(POLL_INTERVAL).await;
@@ -69,7 +69,7 @@ impl Files {
         Ok(())
     }
 
-    /// Watches every folder below the root, except those that have vanished or cannot be read.
+    /// Watches every folder below the root, except folders that have vanished or are unreadable.
     fn add_folders(&self) -> io::Result<()> {
         let Some(inotify) = &self.inotify else {
             return Ok(());
@@ -94,7 +94,7 @@ impl Files {
     }
 }
 
-/// Reads one buffer of events, and returns the kinds of those that concern no ignored file.
+/// Reads one buffer of events, and returns their kinds. Events of ignored files are skipped.
 fn read_events(inotify: &mut Inotify) -> io::Result<EventMask> {
     let mut buffer = [0; 4096];
     let mut kinds = EventMask::empty();
@@ -106,7 +106,7 @@ fn read_events(inotify: &mut Inotify) -> io::Result<EventMask> {
     Ok(kinds)
 }
 
-/// Returns when a Rust file in `folder` was last modified.
+/// Returns the latest modification time of the Rust files in `folder`.
 pub(super) fn last_edit(folder: &Path) -> Option<SystemTime> {
     let sources = walk(folder).filter(|entry| entry.path().extension() == Some("rs".as_ref()));
     sources
@@ -121,7 +121,8 @@ fn walk(root: &Path) -> impl Iterator<Item = DirEntry> {
         .flatten()
 }
 
-/// Matches build output, version control, and the swap and backup files of editors.
+/// Returns whether `name` belongs to build output, version control, or an editor's swap or backup
+/// file.
 fn is_ignored(name: &OsStr) -> bool {
     let name = name.to_string_lossy();
     name.starts_with(['.', '#'])

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::{LINTS, SOLUTION, course, findings};
+use super::{LINTS, SOLUTION, findings, with_lints};
 use crate::courses::{Example, Graded, MANIFEST};
 
 /// Has one finding for clippy.
@@ -30,7 +30,7 @@ fn grade_ways(
 
     let mut all = Vec::from_iter(files.iter().map(|(path, text)| (&**path, &**text)));
     all.extend(others);
-    course.grade(&all)
+    course.submit(&all)
 }
 
 /// Returns the names of the `ways` whose module has no finding of `rule` in the lint `id`.
@@ -72,7 +72,9 @@ const SKIPS: [(&str, &str); 4] = [
 
 #[test]
 fn attributes_hide_nothing_from_clippy() {
-    let Some(course) = course(LINTS) else { return };
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
     let included = [
         ("included", "include!(\"included.txt\");"),
         ("moved", "#[path = \"moved.data\"] pub mod m;"),
@@ -98,7 +100,9 @@ fn attributes_hide_nothing_from_clippy() {
 
 #[test]
 fn attributes_built_by_macros_hide_nothing_from_clippy() {
-    let Some(course) = course(LINTS) else { return };
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
     let ways = [
         (
             "meta",
@@ -129,7 +133,9 @@ fn attributes_built_by_macros_hide_nothing_from_clippy() {
 
 #[test]
 fn only_the_settings_of_the_course_count() {
-    let Some(course) = course(LINTS) else { return };
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
     let settings = [
         ("clippy.toml", "too-many-arguments-threshold = 2"),
         (
@@ -183,7 +189,9 @@ fn only_the_settings_of_the_course_count() {
 
 #[test]
 fn attributes_hide_nothing_from_rustfmt() {
-    let Some(course) = course(LINTS) else { return };
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
     let further = [
         ("tested", "#[cfg(test)]\nmod absent;\n\n#[cfg(test)]\nCODE"),
         (
@@ -205,7 +213,9 @@ fn attributes_hide_nothing_from_rustfmt() {
 
 #[test]
 fn other_names_hide_no_forbidden_item() {
-    let Some(course) = course(LINTS) else { return };
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
     let ways = [
         (
             "allow",
@@ -259,7 +269,9 @@ fn other_names_hide_no_forbidden_item() {
 
 #[test]
 fn a_call_that_only_unit_tests_make_leaves_the_lint_undecided() {
-    let Some(course) = course(LINTS) else { return };
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
     let reference = format!("{SOLUTION}\n#[test]\nfn unit() {{}}\n");
     course.write("course/reference/lists", &[("src/lib.rs", &reference)]);
     let library = format!("{SOLUTION}pub fn f() {{ #[cfg(test)] [1].sort(); }}");
@@ -272,7 +284,7 @@ fn a_call_that_only_unit_tests_make_leaves_the_lint_undecided() {
 
 #[test]
 fn a_course_can_permit_suppressions() {
-    let Some(course) = course("") else { return };
+    let Some(course) = with_lints("") else { return };
     let path = course.path().join("course/rubrics/course.toml");
     let lints = "[[lint]]\nid = 'clippy'\nclippy = ['all', 'unwrap_used']\nmay_suppress = true
         [[lint]]\nid = 'format'\nrustfmt = true\nmay_suppress = true

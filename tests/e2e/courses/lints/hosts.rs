@@ -4,9 +4,9 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::process::Command;
 
-use super::{LINTS, RUBRIC, SOLUTION, course, findings};
+use super::{LINTS, RUBRIC, SOLUTION, findings, with_lints};
 use crate::courses::handouts::{handout_command, student};
-use crate::courses::{Example, Graded};
+use crate::courses::{Graded, course};
 use crate::support::{cache, command, finish};
 use crate::watch::Watcher;
 use moulinette_host::toolchain::Toolchain;
@@ -22,7 +22,9 @@ const WORK: &str = "pub fn smallest(values: &[u8]) -> Option<u8> {
 #[test]
 #[ignore = "writes a handout"]
 fn a_handout_watch_and_cargo_show_the_same_findings() {
-    let Some(course) = course(LINTS) else { return };
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
     course.write(
         "course",
         &[
@@ -30,7 +32,7 @@ fn a_handout_watch_and_cargo_show_the_same_findings() {
             (".rustfmt.toml", "tab_spaces = 2"),
         ],
     );
-    let official = course.grade(&[("src/lib.rs", WORK)]);
+    let official = course.submit(&[("src/lib.rs", WORK)]);
     assert_eq!(findings(&official, "lint/format"), ["lib.rs:4 rustfmt"]);
     course.run("handout handout --public-only").expect(0);
 
@@ -79,7 +81,7 @@ fn a_handout_watch_and_cargo_show_the_same_findings() {
 #[test]
 fn a_missing_tool_gives_no_mark_and_only_matters_with_lints() {
     let reference = [("src/lib.rs", SOLUTION), ("tests/a.rs", super::TEST)];
-    let course = Example::new(LINTS, &reference);
+    let course = course(LINTS, &reference);
     course.write("student/lists", &[("src/lib.rs", SOLUTION)]);
 
     // A toolchain that has only the compiler, and a command that points to it.
