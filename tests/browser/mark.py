@@ -441,7 +441,7 @@ class TwoExercises(PageTest):
         self.give(page, 5)
 
         expect(page.locator(".given.disputed")).to_contain_text("hand-marks.csv for Cleo Example9")
-        expect(page.locator(".given .prose strong")).to_have_text("less")
+        expect(page.locator(".comment .prose strong")).to_have_text("less")
         self.screenshot(page, "team", scheme="dark")
         expect(self.open(self.serve("lee")).locator("#progress-text")).to_contain_text("1 disputed")
 

@@ -31,17 +31,22 @@ fn versions() -> Vec<(String, TempDir)> {
         versions.iter().any(|name| name.starts_with(current)),
         "run `tests/compatibility/record PROGRAM` for version {current}x"
     );
-    let unpack = |name: String| {
-        let folder = scratch();
-        let status = Command::new("tar")
-            .arg("-xzf")
-            .arg(root.join(&name))
-            .current_dir(&folder)
-            .status();
-        assert!(status.expect("tar starts").success(), "{name}");
+    let unpack_version = |name: String| {
+        let folder = unpack(&root.join(&name));
         (name, folder)
     };
-    versions.into_iter().map(unpack).collect()
+    versions.into_iter().map(unpack_version).collect()
+}
+
+fn unpack(archive: &Path) -> TempDir {
+    let folder = scratch();
+    let status = Command::new("tar")
+        .arg("-xzf")
+        .arg(archive)
+        .current_dir(&folder)
+        .status();
+    assert!(status.expect("tar starts").success(), "{archive:?}");
+    folder
 }
 
 /// Unpacks the versions that recorded `path`, which older ones lack. There is at least one.
@@ -236,4 +241,64 @@ fn a_class_of_version_1_0_is_refused_unchanged() {
             "{arguments}"
         );
     }
+}
+
+/// Unpacks the class that `tests/compatibility/hand-marks/record` wrote with version 1.1.
+fn hand_marked_class() -> TempDir {
+    unpack(&repository().join("tests/compatibility/hand-marks/1.1.0.tar.gz"))
+}
+
+/// Returns each student's ID, status, mark and attempt.
+fn read_marks(site: &TempDir) -> Vec<String> {
+    let mut lines = Vec::new();
+    let rows = read_rows(&site.path().join("class/grades.csv"));
+    for row in rows.as_array().unwrap() {
+        let cells = ["id", "status", "mark", "attempt"].map(|key| row[key].as_str().unwrap());
+        lines.push(cells.join(" "));
+    }
+    lines
+}
+
+#[test]
+fn hand_marks_and_adjustments_that_version_1_1_applied_stay() {
+    let site = hand_marked_class();
+    let recorded = read_marks(&site);
+    let last_state = names(&site.path().join("class/history")).len();
+
+    for arguments in [
+        "rescore class --course course --apply",
+        &format!("history class --course course --restore {last_state}"),
+        "merge class --course course --output class",
+    ] {
+        run(&site, arguments);
+        assert_eq!(read_marks(&site), recorded, "{arguments}");
+    }
+
+    for student in ["answer", "both", "confirmed", "member"] {
+        let path = site.path().join(format!("class/reports/{student}.html"));
+        let report = fs::read_to_string(path).unwrap();
+        assert!(
+            report.contains(&format!("Comment for {student}")),
+            "{student}"
+        );
+    }
+}
+
+#[test]
+fn hand_marks_of_version_1_1_wait_once_an_answer_changes_again() {
+    let site = hand_marked_class();
+    let mut expected = read_marks(&site);
+    let grade = "cohort uploads --course course --output class";
+    run(&site, grade);
+    assert_eq!(read_marks(&site), expected);
+
+    let answer = site.path().join("uploads/answer/alpha/ANSWER.md");
+    fs::write(answer, "A third answer").unwrap();
+    run(&site, grade);
+
+    let index = expected
+        .iter()
+        .position(|line| line.starts_with("answer graded"));
+    expected[index.unwrap()] = "answer awaiting  2".to_owned();
+    assert_eq!(read_marks(&site), expected);
 }

@@ -1,21 +1,24 @@
 //! The instructor's decisions in `adjustments.toml`, and the attempts that they apply to.
 //!
-//! Each adjustment and each choice of an attempt has a [judgement](crate::judgement). A `mark` is for
-//! the upload that counted when it was written, and `points` are for all that the student had then.
+//! Each adjustment, and each choice of an attempt, has a [judgement](crate::judgement). A `mark` is
+//! for the upload that counted when the adjustment was written. `points` are for all attempts that
+//! the student had then. Like a hand mark, an adjustment also applies to any other upload with the
+//! same text files.
 
 use std::path::Path;
 
-use super::judgement::{Judgement, NO_UPLOAD, Recorder, View};
+use super::files::WorkComparer;
+use super::judged_work::View;
+use super::judgement::{Judgements, Recorder};
 use super::layout::ADJUSTMENTS;
-use super::{Attention, Class, ClassState, CohortError, Concern, Student, work};
+use super::work::NO_UPLOAD;
+use super::{Attention, Class, ClassState, CohortError, Concern, Student};
 use moulinette_course::catalog::Invalid;
 use moulinette_course::config::{self, Member};
 use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
 use moulinette_model::scale::Scale;
 
 mod conversion;
-
-pub(super) use conversion::follow_conversions;
 
 /// The reason why `adjustments.toml` cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -26,7 +29,7 @@ pub enum AdjustmentsError {
     Invalid(Invalid),
 }
 
-/// Parses the text of `adjustments.toml` that the state holds, and validates it against the
+/// Parses the copy of `adjustments.toml` in the state of `class`, and validates it against the
 /// students and exercises of the class. `scale` is the mark for full points.
 pub(super) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortError> {
     parse_state(&class.dir, &class.state, scale)
@@ -58,45 +61,72 @@ fn parse_state(dir: &Path, state: &ClassState, scale: Scale) -> Result<Decisions
     .map_err(|problems| AdjustmentsError::Invalid(Invalid(problems)).into())
 }
 
-/// Gives each new adjustment and choice a judgement of the work that `view` shows.
-pub(super) fn record(decisions: &Decisions, view: View<'_>, recorder: &mut Recorder<'_>) {
-    let scale = view.now.rubrics.scale();
-    for student in view.now.everyone() {
+/// Returns the judgements of `class`, with a judgement added for each new adjustment and choice.
+/// `saved` is the state of the class before this run, which the instructor could have seen.
+pub(super) fn import(
+    class: &Class,
+    saved: &ClassState,
+    scale: Scale,
+) -> Result<Judgements, CohortError> {
+    let decisions = parse(class, scale)?;
+    let mut earlier = class.state.judgements.clone();
+    earlier.extend(conversion::inherit_judgements(class, saved, &decisions));
+
+    let view = View {
+        seen: saved,
+        saved,
+        now: &class.state,
+    };
+    let mut recorder = Recorder::new(ADJUSTMENTS, &earlier);
+    for student in class.state.everyone() {
         if let Some(&Choice::Attempt(number)) = decisions.choices.get(student.id.as_str()) {
-            let key = view.chosen(student, number).unwrap_or(NO_UPLOAD);
-            recorder.record_number(&name_choice(student), ADJUSTMENTS, number, key);
+            let versions = Vec::from_iter(view.chosen_version(student, number));
+            recorder.record_attempt(&name_choice(student), number, versions);
         }
-
-        for adjustment in adjustments_of(student, decisions) {
-            let name = identify(student, adjustment);
-            if let Some(number) = adjustment.attempt {
-                let key = view.numbered(student, number).unwrap_or(NO_UPLOAD);
-                recorder.record_number(&name, ADJUSTMENTS, number, key);
-                continue;
-            }
-
-            let mut judgement = Judgement::of(ADJUSTMENTS, view.counted(student));
-            judgement.maximum = Some(scale.maximum());
-            if !matches!(adjustment.change, Change::Set(_)) {
-                let others = view.attempts(student).into_iter();
-                judgement.uploads.extend(others.map(str::to_owned));
-                judgement.uploads.sort();
-                judgement.uploads.dedup();
-            }
-
-            // For somebody who joins a team, its adjustments are not new decisions.
-            if view.has_joined_team(student) {
-                let mut members = view.members(&student.team).into_iter();
-                let of_team = members.find_map(|it| recorder.earlier(&identify(it, adjustment)));
-                judgement = of_team.cloned().unwrap_or(judgement);
-            }
-            recorder.record(name, judgement);
+        for adjustment in adjustments_of(student, &decisions) {
+            record_adjustment(student, adjustment, scale, view, &mut recorder);
         }
     }
+    Ok(recorder.finish())
 }
 
-/// Returns the instructor's choice for `student`, unless it names an attempt whose number has
-/// passed to another upload.
+/// Records which work an `adjustment` of `student` is for, unless the class already knows it.
+fn record_adjustment(
+    student: &Student,
+    adjustment: &Adjustment,
+    scale: Scale,
+    view: View<'_>,
+    recorder: &mut Recorder<'_>,
+) {
+    let name = name_adjustment(student, adjustment);
+    if let Some(number) = adjustment.attempt {
+        let versions = Vec::from_iter(view.numbered_version(student, number));
+        recorder.record_attempt(&name, number, versions);
+        return;
+    }
+
+    // Somebody who joins a team gets the team's adjustment, for the work that it was made for.
+    if view.has_joined_team(student) {
+        for member in view.members(&student.team) {
+            if let Some(of_team) = recorder.earlier(&name_adjustment(member, adjustment)) {
+                recorder.record(name, of_team.versions.clone(), of_team.maximum);
+                return;
+            }
+        }
+    }
+
+    let mut versions = vec![view.counted_version(student)];
+    let replaces_mark = matches!(adjustment.change, Change::Set(_));
+    if !replaces_mark {
+        versions.extend(view.attempt_versions(student));
+        versions.sort();
+        versions.dedup();
+    }
+    recorder.record(name, versions, Some(scale.maximum()));
+}
+
+/// Returns the instructor's `[[choice]]` for `student`. Returns `None` if there is none, or if the
+/// number of the chosen attempt has passed to another upload.
 pub(super) fn choice(
     state: &ClassState,
     decisions: &Decisions,
@@ -104,22 +134,27 @@ pub(super) fn choice(
 ) -> Option<Choice> {
     let choice = *decisions.choices.get(student.id.as_str())?;
     if let Choice::Attempt(number) = choice {
-        state.named_upload(&name_choice(student), student, number)?;
+        let versions = state.judged_versions(&name_choice(student), Some(number), student);
+        if versions.is_empty() {
+            return None;
+        }
     }
     Some(choice)
 }
 
-/// Returns the adjustments that apply to the student's upload with this `key`.
+/// Returns the adjustments that apply to the student's attempt with this `number`, which counts
+/// from 1. The number is `None` for an absentee.
 ///
-/// Also returns a remark for the instructor on each decision that was made for other work, and has
-/// no `attempt` field to show that this is intended.
+/// Also returns a remark for the instructor on each decision that was made for other work, unless
+/// its `attempt` shows that this is intended.
 pub(super) fn select(
     class: &Class,
     decisions: &Decisions,
     student: &Student,
-    key: &str,
+    number: Option<usize>,
 ) -> Result<(Vec<Adjustment>, Vec<Attention>), CohortError> {
     let state = &class.state;
+    let version = state.version_of(student, number);
 
     let mut attention = Vec::new();
     let has_choice = decisions.choices.contains_key(student.id.as_str());
@@ -127,37 +162,23 @@ pub(super) fn select(
         attention.push(report_renumbered("the `[[choice]]`"));
     }
 
+    let mut comparer = WorkComparer::new(class);
     let mut applied = Vec::new();
     for adjustment in adjustments_of(student, decisions) {
-        let name = identify(student, adjustment);
-        let exercise = adjustment.exercise.as_ref();
-        let description = format!("the manual adjustment ({})", describe(adjustment));
-
-        if let Some(number) = adjustment.attempt {
-            match state.named_upload(&name, student, number) {
-                Some(named) if work::is_same(class, exercise, named, key)? => {
-                    applied.push(adjustment.clone());
-                }
-                Some(_) => {}
-                None => attention.push(report_renumbered(&description)),
-            }
+        let name = name_adjustment(student, adjustment);
+        let judged = state.judged_versions(&name, adjustment.attempt, student);
+        if comparer.is_unchanged(adjustment.exercise.as_ref(), &judged, &version)? {
+            applied.push(adjustment.clone());
             continue;
         }
 
-        let judgement = match state.judgements.get(&name) {
-            Some(judgement) if !judgement.covers(class, exercise, key)? => judgement,
-            _ => {
-                applied.push(adjustment.clone());
-                continue;
-            }
-        };
-
-        let text = format!(
-            "{description} was made for {}, and does not apply to the work that counts; add \
-             `attempt = N` to it in {ADJUSTMENTS} to say which attempt it is for",
-            describe_work(state, student, judgement, key),
-        );
-        attention.push(Attention::new(Concern::Adjustment, text));
+        let description = format!("the manual adjustment ({})", describe(adjustment));
+        if adjustment.attempt.is_none() {
+            let work = describe_work(state, student, &judged, number);
+            attention.push(report_other_work(&description, &work));
+        } else if judged.is_empty() {
+            attention.push(report_renumbered(&description));
+        }
     }
     Ok((applied, attention))
 }
@@ -169,43 +190,52 @@ fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) -> &'a [Adjus
     }
 }
 
-fn report_renumbered(decision: &str) -> Attention {
+fn report_other_work(adjustment: &str, work: &str) -> Attention {
     let text = format!(
-        "{decision} does not apply, because its `attempt` did not stand for this work when you wrote it; take it out of \
-         {ADJUSTMENTS}, apply that, and write it again if you mean that work"
+        "{adjustment} was made for {work}, and does not apply to the work that counts; add \
+         `attempt = N` to it in {ADJUSTMENTS} to say which attempt it is for"
     );
-    Attention::new(Concern::Adjustment, text)
+    Attention::new(Concern::Decision, text)
 }
 
-/// Names the work of `judgement` for the instructor, as an attempt of `student` if it is one.
-/// `counted` is the key of the upload that it does not cover.
+fn report_renumbered(decision: &str) -> Attention {
+    let text = format!(
+        "{decision} does not apply, because its `attempt` did not stand for this work when you \
+         wrote it; take it out of {ADJUSTMENTS}, apply that, and write it again if you mean that work"
+    );
+    Attention::new(Concern::Decision, text)
+}
+
+/// Names the work with the `judged` versions in a message, as an attempt of `student` if it is
+/// one. `counted_number` is the number of the attempt that counts, whose files differ.
 fn describe_work(
     state: &ClassState,
     student: &Student,
-    judgement: &Judgement,
-    counted: &str,
+    judged: &[String],
+    counted_number: Option<usize>,
 ) -> String {
-    let upload_at = |index: usize| state.upload_of(&student.attempts[index]);
     let index = student.attempts.iter().rposition(|attempt| {
         let upload = state.upload_of(attempt);
-        judgement.uploads.iter().any(|key| upload.has_key(key))
+        judged.iter().any(|version| upload.has_version(version))
     });
-    match index {
-        Some(index) if upload_at(index).key == counted => {
-            format!("attempt {} before the exercises changed", index + 1)
+    match index.map(|index| index + 1) {
+        Some(number) if Some(number) == counted_number => {
+            format!("attempt {number} before the exercises changed")
         }
-        Some(index) => format!("attempt {}", index + 1),
-        None if judgement.uploads == [NO_UPLOAD] => "an absentee".to_owned(),
+        Some(number) => format!("attempt {number}"),
+        None if judged == [NO_UPLOAD] => "an absentee".to_owned(),
         None => "other work".to_owned(),
     }
 }
 
+/// Returns the name under which the class records the judgement of the student's `[[choice]]`.
 fn name_choice(student: &Student) -> String {
     format!("{} choice", student.id)
 }
 
-/// Identifies an adjustment. Another mark is another judgement; another reason is not.
-fn identify(student: &Student, adjustment: &Adjustment) -> String {
+/// Returns the name under which the class records the judgement of an adjustment, such as
+/// `ada ex00 +5`. The name leaves out the reason, so rewording the reason is no new decision.
+fn name_adjustment(student: &Student, adjustment: &Adjustment) -> String {
     format!("{} {}", student.id, describe(adjustment))
 }
 

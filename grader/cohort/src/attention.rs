@@ -32,10 +32,10 @@ pub enum Concern {
     Signature,
     /// An upload contains no exercise.
     Empty,
-    /// An adjustment, a hand mark or a comment may have been made for other work.
-    Adjustment,
-    /// The entries of a marker disagree with others, or cannot be used as they are.
-    Marking,
+    /// A hand mark, a comment, an adjustment or a choice waits: it was made for other work,
+    /// disagrees with another marker's, or has a mistake.
+    #[serde(alias = "adjustment", alias = "marking")]
+    Decision,
     /// The work that counts may not be the one that the student meant.
     Attempts,
     /// A submission time is missing or questionable.
@@ -49,13 +49,6 @@ pub enum Concern {
     Ignored,
     /// A student has no upload.
     Absent,
-}
-
-impl Concern {
-    /// Returns whether a person's decision waits to be checked.
-    pub(crate) fn is_waiting_decision(self) -> bool {
-        matches!(self, Self::Adjustment | Self::Marking)
-    }
 }
 
 /// One entry of the list of things that need attention.

@@ -6,15 +6,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::change::{CLASS, Change, MATCHED, ROSTER};
-use super::layout::{ADJUSTMENTS, HAND_MARKS};
-use super::{ClassState, Student, StudentId, hand_marks};
+use super::layout::ADJUSTMENTS;
+use super::{ClassState, Student, StudentId};
 use moulinette_model::ids::ExerciseId;
 
 mod values;
 
 use values::Values;
 
-/// Returns the settings that differ.
+/// Returns the settings that differ between two states, apart from the hand marks.
 pub(super) fn between(old: &ClassState, new: &ClassState) -> Vec<Change> {
     let mut changes = compare(CLASS, &values::of_class(old), &values::of_class(new));
 
@@ -34,13 +34,6 @@ pub(super) fn between(old: &ClassState, new: &ClassState) -> Vec<Change> {
         changes.extend(compare(ADJUSTMENTS, &before, &after));
     }
 
-    if old.hand_marks != new.hand_marks {
-        let before = hand_marks::values(&old.hand_marks);
-        let after = hand_marks::values(&new.hand_marks);
-        changes.extend(compare(HAND_MARKS, &before, &after));
-    }
-
-    changes.extend(new.marks_files.changes_since(&old.marks_files));
     changes.extend(in_students(old, new));
     changes
 }

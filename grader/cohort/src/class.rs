@@ -122,10 +122,7 @@ impl Class {
             let dir = dir.to_owned();
             return Err(ClassError::ClassOfVersion1_0 { dir }.into());
         }
-        Ok(Some(Self {
-            dir: dir.to_owned(),
-            state,
-        }))
+        Ok(Some(Self::with_stored_state(dir, state)))
     }
 
     /// Creates `dir` for this user alone, and locks it until the returned file is closed.

@@ -75,7 +75,8 @@ impl Class {
         Ok(Upload {
             key: self.store_submission(submission)?,
             other_files: self.store_other_files(&submission.other_files)?,
-            work: work::of(submission, &self.exercises()),
+            work: work::digest_sources(submission, &self.exercises()),
+            other_texts: work::digest_other_texts(&submission.other_files, &self.exercises()),
             ..describe_upload(found)
         })
     }
@@ -283,13 +284,15 @@ impl Upload {
         if !self.found.fingerprint.is_empty() {
             newest.found.fingerprint.clone_from(&self.found.fingerprint);
         }
-        if self.key != newest.key && !self.earlier_keys.contains(&self.key) {
-            self.earlier_keys.push(self.key.clone());
+        let version = self.version();
+        if version != newest.version() && !self.earlier_versions.contains(&version) {
+            self.earlier_versions.push(version);
         }
         self.name = newest.name;
         self.key = newest.key;
         self.other_files = newest.other_files;
         self.work = newest.work;
+        self.other_texts = newest.other_texts;
         self.found = newest.found;
         self.is_current = true;
     }

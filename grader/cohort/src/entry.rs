@@ -104,10 +104,12 @@ impl<'a> Entry<'a> {
 
         // These keys name the stored sources and results. They stay empty if no attempt counts.
         let mut upload_key = String::new();
+        let mut other_files_key = String::new();
         let mut results_key = String::new();
         if let Some(number) = row.attempt {
             let upload = class.state.upload_of(row.student.attempt(number));
             upload_key = upload.key.clone();
+            other_files_key = upload.other_files.clone();
             results_key = class.results_key(upload);
         }
 
@@ -122,6 +124,7 @@ impl<'a> Entry<'a> {
             attempt: row.attempt,
             attempts: row.student.attempts.len(),
             upload: upload_key,
+            other_files: other_files_key,
             results: results_key,
             days_late: row.days_late,
             adjustments: self.card.as_ref().map_or(0, |card| card.adjustments.len()),

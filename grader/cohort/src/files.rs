@@ -1,84 +1,180 @@
-//! The files of an upload as people read them: the graded sources, and all other text.
+//! Reads the text files of an upload, and decides whether work has changed.
+//!
+//! Hand marks, comments and adjustments all follow the one rule in [`WorkComparer`]: the work on
+//! an exercise has changed if any of its text files has.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::judgement::NO_UPLOAD;
-use super::{Class, CohortError, Upload};
+use super::work::{self, NO_UPLOAD};
+use super::{Class, CohortError};
 use moulinette_model::ids::ExerciseId;
-use moulinette_submission::load::{LoadOutcome, Submission};
+use moulinette_submission::load::{FileSet, LoadOutcome, Submission};
 
-/// Texts by path.
+/// The contents of text files, by path.
 pub(super) type Texts = BTreeMap<String, String>;
 
-/// The files that bear on one exercise. Paths are relative to its folder, and those of files that
-/// belong to no exercise start with `../`.
+/// The files of an upload that concern one exercise. Paths are relative to the exercise's folder.
+/// The path of a file that belongs to no exercise starts with `../`.
 #[derive(Debug, Default)]
 pub(super) struct Files {
+    /// The graded sources and all other text files.
     pub texts: Texts,
     /// The paths of the texts that the compiler was given.
     pub graded: BTreeSet<String>,
-    /// The reason why each other file is not kept.
+    /// The paths of the files that the class does not keep, each with the reason.
     pub left_out: BTreeMap<String, String>,
+    /// Whether the upload has files for the exercise, but the class has stored none of them.
+    is_lost: bool,
 }
 
-/// Returns a name for the present contents of `upload`: its key, and that of its other files.
-pub(super) fn version(upload: Option<&Upload>) -> String {
-    match upload {
-        Some(upload) if !upload.other_files.is_empty() => {
-            format!("{}+{}", upload.key, upload.other_files)
+/// The files of one version of an upload, by exercise.
+type FilesByExercise = BTreeMap<ExerciseId, Files>;
+
+/// Compares versions of uploads by their text files, and reads each version only once.
+pub(super) struct WorkComparer<'a> {
+    class: &'a Class,
+    /// The versions read so far. A version that the class does not have maps to `None`.
+    files_by_version: BTreeMap<String, Option<FilesByExercise>>,
+}
+
+impl<'a> WorkComparer<'a> {
+    pub fn new(class: &'a Class) -> Self {
+        Self {
+            class,
+            files_by_version: BTreeMap::new(),
         }
-        Some(upload) if !upload.key.is_empty() => upload.key.clone(),
-        _ => NO_UPLOAD.to_owned(),
+    }
+
+    /// Returns whether any of the `judged` versions has the same text files for `exercise` as the
+    /// `current` version. Without an `exercise`, all exercises of the class are compared.
+    ///
+    /// A version that the class does not have differs from all others.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the stored files of one of the class's uploads are damaged or missing.
+    pub fn is_unchanged(
+        &mut self,
+        exercise: Option<&ExerciseId>,
+        judged: &[impl AsRef<str>],
+        current: &str,
+    ) -> Result<bool, CohortError> {
+        if judged.iter().any(|version| version.as_ref() == current) {
+            return Ok(true);
+        }
+
+        let exercises = match exercise {
+            Some(id) => vec![id.clone()],
+            None => self.class.exercises(),
+        };
+        for version in judged {
+            let version = version.as_ref();
+            self.read(version)?;
+            self.read(current)?;
+
+            let has_same_texts = |id: &ExerciseId| {
+                let judged_texts = self.texts(version, id);
+                judged_texts.is_some() && judged_texts == self.texts(current, id)
+            };
+            if exercises.iter().all(has_same_texts) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Reads the files of `version` into `self.files_by_version`, unless they are there already.
+    fn read(&mut self, version: &str) -> Result<(), CohortError> {
+        if self.files_by_version.contains_key(version) {
+            return Ok(());
+        }
+
+        let mut uploads = self.class.state.uploads.iter();
+        let files = match self.class.files(version) {
+            Ok(files) => Some(files),
+            Err(error) if uploads.any(|upload| upload.version() == version) => return Err(error),
+            // A marker with a copy of the class may have seen an upload that this class never had.
+            Err(_) => None,
+        };
+        self.files_by_version.insert(version.to_owned(), files);
+        Ok(())
+    }
+
+    /// Returns the texts that `version` has for `exercise`, or `None` if they are not known.
+    fn texts(&self, version: &str, exercise: &ExerciseId) -> Option<&Texts> {
+        let files = self.files_by_version[version].as_ref()?.get(exercise)?;
+        (!files.is_lost).then_some(&files.texts)
     }
 }
 
-/// Returns the two keys in a [`version`].
-pub(super) fn keys(version: &str) -> (&str, &str) {
-    version.split_once('+').unwrap_or((version, ""))
-}
-
 impl Class {
-    /// Reads the files of this [`version`] of an upload, for each exercise of the class.
-    pub(super) fn files(&self, version: &str) -> Result<BTreeMap<ExerciseId, Files>, CohortError> {
-        let (key, other_key) = keys(version);
-        let mut submission = match key {
+    /// Reads the files that this `version` of an upload has for each exercise of the class.
+    pub(super) fn files(&self, version: &str) -> Result<FilesByExercise, CohortError> {
+        let (sources_key, _) = work::split_version(version);
+        let mut submission = match sources_key {
             NO_UPLOAD => Submission::default(),
-            _ => self.submission(key)?,
+            _ => self.submission(sources_key)?,
         };
-        let mut other = self.other_files(other_key)?;
+        let other_files_key = self.find_other_files_key(version);
+        let mut other_files = self.other_files(other_files_key)?;
+        let lacks_other_files = other_files_key.is_empty() && sources_key != NO_UPLOAD;
 
-        let mut by_exercise = BTreeMap::new();
+        let mut by_exercise = FilesByExercise::new();
         for id in self.exercises() {
-            let own = other.exercises.remove(&id).unwrap_or_default();
-            let mut files = Files {
-                texts: own.texts,
-                graded: BTreeSet::new(),
-                left_out: own.left_out,
-            };
+            let mut files = Files::default();
+            files.add("", &other_files.exercises.remove(&id).unwrap_or_default());
+            files.add("../", &other_files.outside);
 
-            if let Some(LoadOutcome::Received(sources)) = submission.exercises.remove(&id) {
-                files.graded.extend(sources.files.keys().cloned());
-                files.texts.extend(sources.files);
-                if let Some(manifest) = sources.manifest {
-                    files
-                        .texts
-                        .entry("Cargo.toml".to_owned())
-                        .or_insert(manifest);
+            match submission.exercises.remove(&id) {
+                Some(LoadOutcome::Received(sources)) => {
+                    files.graded.extend(sources.files.keys().cloned());
+                    files.texts.extend(sources.files);
+                    if let Some(manifest) = sources.manifest {
+                        let path = "Cargo.toml".to_owned();
+                        files.texts.entry(path).or_insert(manifest);
+                    }
                 }
+                // A malformed exercise has no graded sources, only other files.
+                Some(LoadOutcome::Malformed(_)) => files.is_lost = lacks_other_files,
+                None => {}
             }
-            if other_key.is_empty() && key != NO_UPLOAD {
+
+            if lacks_other_files {
                 let reason = "only the graded files were stored; grade its download again";
                 files.left_out.insert("...".to_owned(), reason.to_owned());
-            }
-
-            for (path, text) in &other.outside.texts {
-                files.texts.insert(format!("../{path}"), text.clone());
-            }
-            for (path, reason) in &other.outside.left_out {
-                files.left_out.insert(format!("../{path}"), reason.clone());
             }
             by_exercise.insert(id, files);
         }
         Ok(by_exercise)
+    }
+
+    /// Returns the key of the other files of `version`, which is empty if none are stored.
+    ///
+    /// A class that began with release 1.0 has uploads without their other files. When a download
+    /// brings those files later, they also belong to the earlier version of the same attempt.
+    fn find_other_files_key<'a>(&'a self, version: &'a str) -> &'a str {
+        let (_, key) = work::split_version(version);
+        if !key.is_empty() {
+            return key;
+        }
+
+        let mut uploads = self.state.uploads.iter();
+        match uploads.find(|upload| upload.has_version(version)) {
+            Some(upload) => &upload.other_files,
+            None => "",
+        }
+    }
+}
+
+impl Files {
+    /// Adds the files of `set`, with `prefix` before each path.
+    fn add(&mut self, prefix: &str, set: &FileSet) {
+        for (path, text) in &set.texts {
+            self.texts.insert(format!("{prefix}{path}"), text.clone());
+        }
+        for (path, reason) in &set.left_out {
+            self.left_out
+                .insert(format!("{prefix}{path}"), reason.clone());
+        }
     }
 }

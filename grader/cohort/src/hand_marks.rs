@@ -1,131 +1,94 @@
-//! The points and comments in `hand-marks.csv`, and the work that they apply to.
+//! The sheet `hand-marks.csv`, which gives points and comments like one more marker.
 //!
-//! Each filled cell is a decision with a [judgement](crate::judgement) of its own.
+//! This module only turns the sheet into entries. [`marking`](crate::marking) treats those entries
+//! like the entries in the markers' files.
+//!
+//! | Step | Modules |
+//! |---|---|
+//! | Parse the text into rows | `parse`, `columns`, `owners`, `problem` |
+//! | Record which work each new cell is for | `import` |
+//! | Turn a student's cells into entries | `entries` |
+//! | Add rows for new students, and columns for new criteria | `extend` |
 
-use std::collections::BTreeMap;
-use std::fmt::Display;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use super::layout::HAND_MARKS;
-use super::marking::ManualCriterion;
+use super::manual_criterion::ManualCriterion;
+use super::sheet::{Sheet, SheetError};
 use super::{Class, CohortError, Student, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::points::Points;
 
 mod columns;
+mod entries;
 mod extend;
+mod import;
 mod owners;
 mod parse;
 mod problem;
-mod record;
-mod select;
 #[cfg(test)]
 mod tests;
 
 pub(super) use extend::extend;
-pub(super) use parse::values;
-pub(super) use problem::Problem;
+use problem::Problem;
 
-/// The validated contents of the sheet.
+/// The contents of `hand-marks.csv`.
+///
+/// The *owner* of a row is the student or team that the row is for. An owner is named by the
+/// student's ID, or by `team NAME`.
 #[derive(Debug, Default)]
 pub(super) struct HandSheet {
     criteria: Vec<ManualCriterion>,
-    /// For each criterion, the maximum in its heading.
-    stated_maxima: Vec<Option<Points>>,
-    /// The state of the class that this copy of the sheet was written for, if its heading says so.
-    pub state: Option<u32>,
-    /// The filled rows that do not count: those for nobody in the class, and repeated ones.
-    strays: Vec<Line>,
-    /// By student ID, or by `team NAME`.
-    lines: BTreeMap<String, Line>,
-    /// The filled columns that look like criteria, but are none that is marked by hand.
-    pub unused: Vec<String>,
+    /// The number of the class's state that this copy of the sheet was written for, if the heading
+    /// of the names gives it.
+    state_number: Option<u32>,
+    /// The rows that have points or comments, by owner. An owner has a row for each marked attempt.
+    filled_rows: BTreeMap<String, Vec<Row>>,
+    /// The owners in the class that have a row, whether it is filled or empty.
+    owners_with_rows: BTreeSet<String>,
+    /// The headings of the filled columns that name no manual criterion.
+    unused_columns: Vec<String>,
 }
 
-/// The row of a student or a team.
+/// A row of the sheet that has points or comments.
 #[derive(Debug)]
-struct Line {
-    /// A student ID, or `team NAME`.
+struct Row {
     owner: String,
-    /// Its number in a spreadsheet.
-    row: usize,
-    /// The number of the attempt that it is for, if the instructor gave one.
+    /// Whether the owner is in the class. Otherwise `owner` is the text of the cell.
+    has_known_owner: bool,
+    /// The number of the row, as a spreadsheet shows it.
+    number: usize,
+    /// The number in the column `attempt`, if any.
     attempt: Option<usize>,
-    /// One for each criterion of the sheet, in their order.
-    cells: Vec<Cells>,
-    /// The mistakes in it, which hold back the marks of its students.
+    /// The filled cells of the criteria's columns.
+    cells: Vec<Cell>,
+    /// The mistakes in the row. A row with a mistake gives no entries.
     mistakes: Vec<Problem>,
 }
 
-/// The two cells that a row has for one criterion.
-#[derive(Debug, PartialEq)]
-struct Cells {
-    points: Option<Points>,
-    /// The text of the points, valid or not, as [`values`] gives it.
-    written: String,
-    comment: String,
+/// A filled cell in one of the two columns of a criterion.
+#[derive(Debug)]
+struct Cell {
+    criterion: ManualCriterion,
+    /// The trimmed text. Equal points have the same text, however they were written.
+    text: String,
+    kind: CellKind,
 }
 
-impl HandSheet {
-    /// Parses and validates the sheet that the state holds.
-    pub fn of(class: &Class, catalog: &Catalog) -> Result<Self, CohortError> {
-        let criteria = ManualCriterion::list(catalog);
-        let students: Vec<&Student> = class.state.everyone().collect();
-        parse::parse(&class.state.hand_marks, criteria, &students)
-            .map_err(|problems| invalid(class, problems))
-    }
-
-    /// Returns whether any criterion is marked by hand.
-    pub(crate) fn has_criteria(&self) -> bool {
-        !self.criteria.is_empty()
-    }
-
-    /// Returns the problem of each filled row that is for nobody in the class.
-    pub(crate) fn unknown_owners(&self) -> impl Iterator<Item = &Problem> {
-        self.strays.iter().flat_map(|line| &line.mistakes)
-    }
-
-    /// Returns whether a row of the student or of their team has a mistake.
-    pub(crate) fn has_mistakes(&self, student: &Student) -> bool {
-        let lines = self.lines_of(student);
-        lines.iter().any(|line| !line.mistakes.is_empty())
-    }
-
-    /// Returns the student's own row and then that of the team, as far as they exist.
-    fn lines_of(&self, student: &Student) -> Vec<&Line> {
-        let mut lines = Vec::new();
-        if let Some(own) = self.lines.get(student.id.as_str()) {
-            lines.push(own);
-        }
-        if let Some(team) = owners::team_key(student)
-            && let Some(shared) = self.lines.get(&team)
-        {
-            lines.push(shared);
-        }
-        lines
-    }
+/// The column that a [`Cell`] is in.
+#[derive(Debug, Clone, Copy)]
+enum CellKind {
+    Points {
+        /// The points, or `None` if the text is invalid.
+        points: Option<Points>,
+        /// The maximum in the column's heading, as in `ex00/design (max 20)`.
+        stated_maximum: Option<Points>,
+    },
+    Comment,
 }
 
-impl Line {
-    /// Returns whether the marker has written anything for a criterion.
-    fn is_filled(&self) -> bool {
-        let is_filled = |cells: &Cells| cells.points.is_some() || !cells.comment.is_empty();
-        self.cells.iter().any(is_filled) || !self.mistakes.is_empty()
-    }
-
-    /// Names the decision to give these points.
-    fn name_points(&self, criterion: &ManualCriterion, points: impl Display) -> String {
-        format!("{} {criterion} {points}", self.owner)
-    }
-
-    /// Names the decision to write this comment.
-    fn name_comment(&self, criterion: &ManualCriterion, comment: &str) -> String {
-        let digest = storage::digest(comment.as_bytes());
-        format!("{} {criterion} comment {digest}", self.owner)
-    }
-}
-
-/// A sheet that cannot be applied.
+/// The error for a sheet whose headings or layout cannot be read.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "invalid hand marks in `{path}`:\n  {}\nNo mark was changed, and the sheet is as you left it.",
@@ -136,8 +99,120 @@ pub struct InvalidSheet {
     problems: Vec<Problem>,
 }
 
-/// Returns the error for a sheet that has these `problems`.
-pub(super) fn invalid(class: &Class, problems: Vec<Problem>) -> CohortError {
+impl HandSheet {
+    /// Parses the copy of the sheet in the state of `class`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the headings or the layout are invalid. A mistake in a row is no error.
+    pub fn of(class: &Class, catalog: &Catalog) -> Result<Self, CohortError> {
+        let criteria = ManualCriterion::list(catalog);
+        let students: Vec<&Student> = class.state.everyone().collect();
+        parse::parse(&class.state.hand_marks, criteria, &students)
+            .map_err(|problems| invalid_sheet(class, problems))
+    }
+
+    /// Parses the `text` of an earlier sheet with the present criteria and the present students of
+    /// `class`, so that its rows can be compared with those of `self`. An earlier sheet that no
+    /// longer fits the criteria counts as empty.
+    pub fn parse_earlier(&self, text: &str, class: &Class) -> Self {
+        let students: Vec<&Student> = class.state.everyone().collect();
+        parse::parse(text, self.criteria.clone(), &students).unwrap_or_default()
+    }
+
+    /// Returns whether any criterion is marked by hand.
+    pub fn has_criteria(&self) -> bool {
+        !self.criteria.is_empty()
+    }
+
+    /// Returns a remark on each filled row that is for nobody in the class, and on each filled
+    /// column that is for no manual criterion.
+    pub fn describe_unused(&self) -> Vec<String> {
+        let mut remarks = Vec::new();
+        for row in self.rows().filter(|row| !row.has_known_owner) {
+            remarks.extend(row.describe_mistakes());
+        }
+        for heading in &self.unused_columns {
+            remarks.push(format!(
+                "the column `{heading}` of {HAND_MARKS} is not a criterion with `manual = true`"
+            ));
+        }
+        remarks
+    }
+
+    /// Returns the heading and the text of the cell that a new row needs in order to count for
+    /// `student`, such as `("id", "ada")` or `("team", "red")`.
+    pub fn owner_cell<'a>(&self, student: &'a Student) -> (&'static str, &'a str) {
+        let has_own_row = !self.rows_of(student.id.as_str()).is_empty();
+        if owners::team_owner(student).is_some() && !has_own_row {
+            return ("team", &student.team);
+        }
+        ("id", student.id.as_str())
+    }
+
+    fn rows(&self) -> impl Iterator<Item = &Row> {
+        self.filled_rows.values().flatten()
+    }
+
+    fn rows_of(&self, owner: &str) -> &[Row] {
+        self.filled_rows.get(owner).map_or(&[], Vec::as_slice)
+    }
+}
+
+impl Row {
+    /// Returns the name under which the class records the judgement of `cell`, such as
+    /// `ada ex00/design 12`.
+    fn decision_name(&self, cell: &Cell) -> String {
+        let value = match cell.kind {
+            CellKind::Points { .. } => cell.text.clone(),
+            CellKind::Comment => format!("comment {}", storage::digest(cell.text.as_bytes())),
+        };
+        format!("{} {} {value}", self.owner, cell.criterion)
+    }
+
+    /// Returns the row's cell with points for `criterion`, if that cell is filled.
+    fn points_cell(&self, criterion: &ManualCriterion) -> Option<&Cell> {
+        let mut cells = self.cells.iter();
+        cells.find(|cell| cell.has_points() && cell.criterion.name == criterion.name)
+    }
+
+    fn describe_mistakes(&self) -> impl Iterator<Item = String> {
+        let mistakes = self.mistakes.iter();
+        mistakes.map(|mistake| format!("{HAND_MARKS}, {mistake}"))
+    }
+}
+
+impl Cell {
+    fn has_points(&self) -> bool {
+        matches!(self.kind, CellKind::Points { .. })
+    }
+}
+
+/// Copies the text of the file `hand-marks.csv` into the state of `class`. If the file is gone, the
+/// class keeps the text that it has.
+pub(super) fn read_file(class: &mut Class) -> Result<(), CohortError> {
+    let Some(bytes) = storage::read(&class.dir.join(HAND_MARKS))? else {
+        return Ok(());
+    };
+    let Ok(text) = String::from_utf8(bytes) else {
+        let problem = Problem::Unreadable(SheetError::NotUtf8);
+        return Err(invalid_sheet(class, vec![problem]));
+    };
+    class.state.hand_marks = text;
+    Ok(())
+}
+
+/// Returns whether the sheet with these `bytes` has any points or comments. Nothing is validated.
+pub(super) fn is_filled_in(bytes: &[u8]) -> bool {
+    let Ok(sheet) = Sheet::parse(String::from_utf8_lossy(bytes).as_bytes()) else {
+        return false;
+    };
+    sheet.header.iter().enumerate().any(|(column, heading)| {
+        columns::Heading::parse(heading).is_some() && columns::is_filled(&sheet, column)
+    })
+}
+
+fn invalid_sheet(class: &Class, problems: Vec<Problem>) -> CohortError {
     let path = class.dir.join(HAND_MARKS);
     InvalidSheet { path, problems }.into()
 }

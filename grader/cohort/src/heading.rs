@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use super::files::{self, Texts};
+use super::files::Texts;
 use super::{Class, Student};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
@@ -50,8 +50,10 @@ impl Class {
         card: &Scorecard,
         student: Option<&Student>,
     ) -> BTreeMap<ExerciseId, Texts> {
-        let version = files::version(student.and_then(|student| student.upload.as_ref()));
-        let mut stored = self.files(&version).unwrap_or_default();
+        let Some(student) = student else {
+            return BTreeMap::new();
+        };
+        let mut stored = self.files(&student.counted_version()).unwrap_or_default();
 
         let mut listed = BTreeMap::new();
         for exercise in &card.exercises {

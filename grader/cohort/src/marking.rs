@@ -1,68 +1,78 @@
-//! The points and comments that markers keep in the folder `marks/` of a class.
+//! Hand marks: the points and comments that markers give, on the marking page or in the sheet.
 //!
-//! Each marker adds entries to files of their own, and nobody else writes to those. An entry names
-//! the upload that its marker saw, and counts only for the same files. [`Marking`] reads and saves
-//! the entries at once. They reach grades and reports with the next [`Update`](crate::Update).
+//! Every hand mark is an *entry* that names its marker and the upload that the marker saw. The
+//! marking page saves entries in the markers' files, and the sheet `hand-marks.csv` is read as one
+//! more marker. An entry counts only for work with the same text files.
+//!
+//! [`Marking`] serves the marking page, and shows each entry at once. Entries reach grades and
+//! reports with the next [`Update`](crate::Update).
 //!
 //! | Step | Modules |
 //! |---|---|
-//! | Read and extend the files | `entry`, `logs`, `edit` |
-//! | Keep the entries on the work that counts | `standing` |
+//! | Collect all markers' entries | `store` |
+//! | Keep the entries on the work that counts, and compare the markers | `standing` |
 //! | Work out each marker's points | `tally`, `deductions` |
-//! | Compare them, and fill in the scorecard | `standing`, `scoring` |
-//! | Show the files, and what a resubmission changed | `work`, `earlier`, `lines` |
+//! | Fill in the scorecard, and report the marks that wait | `scoring`, `waiting` |
+//! | Announce changes, and notice lost marks | `changes` |
+//! | Show a student's files, and what a resubmission changed | `work`, `earlier`, `lines` |
+//! | Save an edit from the marking page | `edit`, `deduction_edit`, `validation` |
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::Arc;
 use std::time::SystemTime;
 
-use super::hand_marks::HandSheet;
+use super::hand_marks::{self, HandSheet};
 use super::layout::{HAND_MARKS, STATE_FILE};
+use super::marker_files::MarkerFiles;
 use super::matching::spellings::is_placeholder;
-use super::{Class, CohortError, Student, Update, files};
+use super::{Class, CohortError, Student};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
-use moulinette_model::adjustment::{HandMark, HandMarks};
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::points::Points;
 
+mod changes;
+mod deduction_edit;
 mod deductions;
 mod earlier;
 mod edit;
-mod entry;
 mod error;
 mod lines;
-mod logs;
 mod scoring;
 mod standing;
+mod store;
 mod tally;
+mod validation;
 mod views;
+mod waiting;
 mod work;
 
-pub use edit::{DeductionEdit, Edit};
-pub use entry::{InvalidName, MarkerName};
+pub use super::manual_criterion::ManualCriterion;
+pub use super::marker_files::entry::{InvalidName, MarkerName};
+pub(super) use changes::list_changes;
+pub use deduction_edit::DeductionEdit;
+pub use edit::{CommentEdit, Edit};
 pub use error::RequestError;
-pub(super) use logs::Logs;
 pub use moulinette_model::comment::Place;
 pub use moulinette_report::notes::{Note, NoteKind};
 pub(super) use standing::Standing;
-pub(super) use tally::Rules;
+pub(super) use store::Store;
 pub use views::{
-    Comment, CriterionMarks, Deduction, Earlier, Effect, FileChange, Given, ManualCriterion, Marks,
-    Progress, Stage,
+    Comment, CriterionMarks, Deduction, Earlier, Effect, FileChange, Given, Marks, Progress, Stage,
 };
 pub use work::{ExerciseFiles, File, LeftOut, Work};
 
 /// A class that is open for marking. It holds no lock, so the class can be graded meanwhile.
 ///
-/// The cost of the methods that take a student does not depend on the size of the class.
+/// The methods that take a student read only that student's files, however large the class is.
 pub struct Marking {
     class: Class,
     catalog: Catalog,
     criteria: Vec<ManualCriterion>,
-    sheet: HandSheet,
+    sheet: Arc<HandSheet>,
     starters: BTreeMap<ExerciseId, work::Starter>,
-    modified: [Option<SystemTime>; 2],
+    /// The modification times of `class.json` and of the sheet when the class was opened.
+    modification_times: [Option<SystemTime>; 2],
 }
 
 impl Marking {
@@ -70,10 +80,15 @@ impl Marking {
     ///
     /// # Errors
     ///
-    /// Fails if `hand-marks.csv` is not a sheet, or a translation of a starter is invalid.
-    pub fn open(class: Class, course: &Course, catalog: Catalog) -> Result<Self, CohortError> {
-        let modified = find_modification_times(&class.dir);
-        let (class, sheet) = Update::preview_sheet(class, &catalog)?;
+    /// Fails if `hand-marks.csv` cannot be read, or if a translation of a starter is invalid.
+    pub fn open(mut class: Class, course: &Course, catalog: Catalog) -> Result<Self, CohortError> {
+        let modification_times = read_modification_times(&class.dir);
+
+        // Import the sheet as the next run would, but only in memory.
+        let saved = class.state.clone();
+        hand_marks::read_file(&mut class)?;
+        let sheet = HandSheet::of(&class, &catalog)?;
+        class.state.judgements = sheet.import(&class, &saved)?;
 
         let mut starters = BTreeMap::new();
         for id in class.exercises() {
@@ -85,18 +100,18 @@ impl Marking {
             criteria: ManualCriterion::list(&catalog),
             class,
             catalog,
-            sheet,
+            sheet: Arc::new(sheet),
             starters,
-            modified,
+            modification_times,
         })
     }
 
-    /// Returns whether the class or its sheet has changed, so that it must be opened again.
+    /// Returns whether the class or its sheet has changed, so that the class must be opened again.
     pub fn is_outdated(&self) -> bool {
-        find_modification_times(&self.class.dir) != self.modified
+        read_modification_times(&self.class.dir) != self.modification_times
     }
 
-    /// Returns the class.
+    /// Returns the class that is being marked.
     pub fn class(&self) -> &Class {
         &self.class
     }
@@ -108,33 +123,40 @@ impl Marking {
 
     /// Reads the deductions, and returns them in the order of their creation.
     pub fn deductions(&self) -> Result<Vec<Deduction>, CohortError> {
-        Ok(Logs::read_for(&self.class.dir, None)?.deductions().list)
+        let files = MarkerFiles::read_for(&self.class.dir, None)?;
+        Ok(self.store(&files).rules.deductions.list)
     }
 
     /// Reads the marks of the whole class, and returns each student's progress, sorted by ID.
     pub fn overview(&self) -> Result<Vec<Progress>, CohortError> {
-        let logs = Logs::read(&self.class.dir)?;
-        let rules = Rules::new(&self.catalog, &logs);
+        let files = MarkerFiles::read(&self.class.dir)?;
+        let store = self.store(&files);
 
         let mut overview = Vec::new();
         for student in &self.class.state.students {
-            let history = logs.history(student);
-            let version = files::version(student.upload.as_ref());
-            let standing = Standing::new(&self.class, &rules, &history, &version);
-            let sheet = self.sheet_marks(student)?;
+            let version = student.counted_version();
+            let history = store.history(student);
+            let standing = store.standing(student, &history, &version)?;
 
-            let mut criteria = BTreeMap::new();
-            for criterion in &self.criteria {
-                let stage = judge(&standing, student, criterion, &sheet).stage;
-                criteria.insert(criterion.name.clone(), stage);
+            let mut stages = BTreeMap::new();
+            for (name, marks) in self.list_criterion_marks(student, &standing) {
+                stages.insert(name, marks.stage);
             }
-            let mut earlier = standing.earlier.iter();
+
+            // The page can carry over only the marks that the whole team shares.
+            let mut has_earlier = false;
+            if !standing.others.is_empty() {
+                let shared_history = store.shared_history(student);
+                let shared = store.standing(student, &shared_history, &version)?;
+                has_earlier = shared.others.iter().any(|group| shared.is_open(group));
+            }
+
             overview.push(Progress {
                 student: student.id.clone(),
                 name: student.name_or_id().to_owned(),
                 team: team_of(student),
-                criteria,
-                has_earlier: earlier.any(|group| standing.is_open(group, &sheet)),
+                criteria: stages,
+                has_earlier,
             });
         }
         Ok(overview)
@@ -143,99 +165,78 @@ impl Marking {
     /// Reads all markers' points and comments for the student with this ID.
     pub fn marks(&self, student: &str) -> Result<Marks, CohortError> {
         let student = self.student(student)?;
-        let logs = Logs::read_for(&self.class.dir, Some(student))?;
-        let rules = Rules::new(&self.catalog, &logs);
-        let history = logs.history(student);
-        let version = files::version(student.upload.as_ref());
-        let standing = Standing::new(&self.class, &rules, &history, &version);
-        let sheet = self.sheet_marks(student)?;
-        let commented = self.sheet_comments(student)?;
+        let files = MarkerFiles::read_for(&self.class.dir, Some(student))?;
+        let store = self.store(&files);
 
-        let mut criteria = BTreeMap::new();
-        for criterion in &self.criteria {
-            let mut marks = judge(&standing, student, criterion, &sheet);
-            if let Some(cell) = commented
-                .get(&criterion.exercise)
-                .and_then(|it| it.get(&criterion.id))
-            {
-                marks.sheet_comment.clone_from(&cell.comment);
-            }
-            criteria.insert(criterion.name.clone(), marks);
-        }
-        let comments = standing.current.values().flat_map(|tally| tally.comments());
+        let version = student.counted_version();
+        let history = store.history(student);
+        let standing = store.standing(student, &history, &version)?;
+
+        // The page can carry over only the marks that the whole team shares.
+        let shared_history = store.shared_history(student);
+        let shared = store.standing(student, &shared_history, &version)?;
+
+        let comments = standing.current_comments().into_iter();
         Ok(Marks {
-            criteria,
+            criteria: self.list_criterion_marks(student, &standing),
             comments: comments
                 .map(|(entry, remark)| Comment::new(entry, remark))
                 .collect(),
-            earlier: standing.describe_earlier(&self.class, &version, &sheet),
+            earlier: shared.describe_earlier(&self.class),
             problems: history.problems.clone(),
         })
     }
 
-    fn student(&self, id: &str) -> Result<&Student, CohortError> {
+    /// Returns the student's points for each criterion, by the criterion's name. The criteria of an
+    /// exercise that was not handed in need no points.
+    fn list_criterion_marks(
+        &self,
+        student: &Student,
+        standing: &Standing<'_>,
+    ) -> BTreeMap<String, CriterionMarks> {
+        let mut marks_by_name = BTreeMap::new();
+        for criterion in &self.criteria {
+            let mut marks = standing.criterion_marks(criterion);
+            if marks.stage == Stage::Unmarked && !has_handed_in(student, &criterion.exercise) {
+                marks.stage = Stage::Missing;
+            }
+            marks_by_name.insert(criterion.name.clone(), marks);
+        }
+        marks_by_name
+    }
+
+    /// Returns the store that has the entries of `files` and of the sheet.
+    fn store<'a>(&'a self, files: &'a MarkerFiles) -> Store<'a> {
+        Store::new(&self.class, &self.catalog, files, Arc::clone(&self.sheet))
+    }
+
+    fn student(&self, id: &str) -> Result<&Student, RequestError> {
         let students = &self.class.state.students;
         match students.binary_search_by(|student| student.id.as_str().cmp(id)) {
             Ok(index) => Ok(&students[index]),
-            Err(_) => Err(RequestError::UnknownStudent { id: id.to_owned() }.into()),
+            Err(_) => Err(RequestError::UnknownStudent { id: id.to_owned() }),
         }
     }
 
-    fn criterion(&self, name: &str) -> Result<&ManualCriterion, CohortError> {
+    fn criterion(&self, name: &str) -> Result<&ManualCriterion, RequestError> {
         let found = self.criteria.iter().find(|it| it.name == name);
-        found.ok_or_else(|| {
-            RequestError::UnknownCriterion {
-                name: name.to_owned(),
-            }
-            .into()
+        found.ok_or_else(|| RequestError::UnknownCriterion {
+            name: name.to_owned(),
         })
     }
-
-    /// Returns the points in `hand-marks.csv` that apply to the student's work.
-    fn sheet_marks(&self, student: &Student) -> Result<HandMarks, CohortError> {
-        self.select_cells(student, &HandMarks::new())
-    }
-
-    /// Returns the comments in `hand-marks.csv` that the student will read. Their points mean nothing.
-    fn sheet_comments(&self, student: &Student) -> Result<HandMarks, CohortError> {
-        // The sheet holds a comment back until its criterion has points.
-        let mut zeros = HandMarks::new();
-        for criterion in &self.criteria {
-            let zero = HandMark {
-                points: Points::ZERO,
-                comment: String::new(),
-            };
-            let of_exercise = zeros.entry(criterion.exercise.clone()).or_default();
-            of_exercise.insert(criterion.id.clone(), zero);
-        }
-        self.select_cells(student, &zeros)
-    }
-
-    fn select_cells(&self, student: &Student, given: &HandMarks) -> Result<HandMarks, CohortError> {
-        let version = files::version(student.upload.as_ref());
-        let (key, _) = files::keys(&version);
-        Ok(self.sheet.select(&self.class, student, key, given)?.marks)
-    }
 }
 
-/// Like [`Standing::judge`], but asks for no points on an exercise that was not handed in.
-fn judge(
-    standing: &Standing<'_>,
-    student: &Student,
-    criterion: &ManualCriterion,
-    sheet: &HandMarks,
-) -> CriterionMarks {
-    let is_missing = student.upload.as_ref().is_none_or(|upload| {
-        upload.key.is_empty() || upload.work.get(&criterion.exercise) == Some(&None)
-    });
-
-    let mut marks = standing.judge(criterion, sheet);
-    if is_missing && marks.stage == Stage::Unmarked {
-        marks.stage = Stage::Missing;
-    }
-    marks
+/// Returns whether the upload that counts for `student` may have files for `exercise`.
+fn has_handed_in(student: &Student, exercise: &ExerciseId) -> bool {
+    let Some(upload) = &student.upload else {
+        return false;
+    };
+    let is_readable = !upload.key.is_empty();
+    let lacks_exercise = upload.work.get(exercise) == Some(&None);
+    is_readable && !lacks_exercise
 }
 
+/// Returns the name of the student's team, which is empty for a placeholder such as `none`.
 fn team_of(student: &Student) -> String {
     if is_placeholder(&student.team) {
         return String::new();
@@ -243,6 +244,6 @@ fn team_of(student: &Student) -> String {
     student.team.clone()
 }
 
-fn find_modification_times(dir: &Path) -> [Option<SystemTime>; 2] {
+fn read_modification_times(dir: &Path) -> [Option<SystemTime>; 2] {
     [STATE_FILE, HAND_MARKS].map(|name| dir.join(name).metadata().ok()?.modified().ok())
 }

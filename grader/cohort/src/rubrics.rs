@@ -96,12 +96,6 @@ impl Rubrics {
         scale.and_then(|it| it.try_into().ok()).unwrap_or_default()
     }
 
-    /// Returns the number of exercises that are written for an assignment.
-    pub(super) fn count_exercises(&self, assignment: &str) -> Option<usize> {
-        let table = self.find_table("course.toml", "assignment", "name", assignment)?;
-        Some(table.get("exercises")?.as_array()?.len())
-    }
-
     /// Finds the table of `array` in `file` whose `key` has this `value`.
     fn find_table(&self, file: &str, array: &str, key: &str, value: &str) -> Option<Value> {
         let contents: Table = self.text(file).parse().ok()?;

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::change::Change;
 use super::judgement::Judgements;
-use super::marking::Logs;
+use super::marker_files::MarkerFiles;
 use super::rubrics::Rubrics;
 use super::storage::Format;
 use super::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
@@ -65,8 +65,8 @@ pub struct ClassState {
     #[serde(default)]
     pub(super) hand_marks: String,
     /// The texts of the files in `marks/`.
-    #[serde(default, skip_serializing_if = "Logs::is_empty")]
-    pub(super) marks_files: Logs,
+    #[serde(default, skip_serializing_if = "MarkerFiles::is_empty")]
+    pub(super) marks_files: MarkerFiles,
     /// The work that each human decision was made for.
     #[serde(default)]
     pub(super) judgements: Judgements,
@@ -77,6 +77,9 @@ pub struct ClassState {
     /// sets it to `false` when it brings a class up to date. Such a state is only ever refused.
     #[serde(rename = "has_old_rules", default = "is_old_by_default")]
     pub(super) is_of_version_1_0: bool,
+    /// Whether version 1.1, which did not write this key, saved the state. See `class/upgrade.rs`.
+    #[serde(default = "is_old_by_default")]
+    pub(super) is_of_version_1_1: bool,
     /// Values that settings no longer have. Returning to one needs confirmation.
     pub(super) superseded: BTreeSet<(String, Option<String>)>,
     /// The rubrics.
@@ -115,6 +118,9 @@ pub struct Outcome {
     pub attempts: usize,
     /// The key of its upload, or empty.
     pub upload: String,
+    /// The key of that upload's files that are not graded. It is empty if none are stored.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub other_files: String,
     /// The key of its results, or empty.
     pub results: String,
     /// The days by which the latest exercise was late.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::{Span, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::work::{self, Work};
+use super::work::{self, NO_UPLOAD, OtherTexts, Work};
 use super::{Attention, Concern, Found, Platform};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
@@ -117,6 +117,14 @@ impl Student {
         format!("reports/{}.html", self.id)
     }
 
+    /// Returns the [version](crate::work) of the upload that counts, or [`NO_UPLOAD`].
+    pub(super) fn counted_version(&self) -> String {
+        match &self.upload {
+            Some(upload) => upload.version(),
+            None => NO_UPLOAD.to_owned(),
+        }
+    }
+
     /// Returns the name, or the ID if the name is unknown.
     pub(super) fn name_or_id(&self) -> &str {
         if self.name.is_empty() {
@@ -177,12 +185,21 @@ pub struct Upload {
     /// The key of the stored copy of its files that are not graded. Empty if there is none.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub other_files: String,
-    /// The keys that it had when it was read for other exercises, or by another version.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub earlier_keys: Vec<String>,
+    /// The versions that the upload had when it was read for other exercises, or by another
+    /// release of moulinette.
+    #[serde(
+        rename = "earlier_keys",
+        default,
+        skip_serializing_if = "Vec::is_empty"
+    )]
+    pub earlier_versions: Vec<String>,
     /// For each exercise that it was read for, a digest of its files, if it has any.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub work: Work,
+    /// For each exercise that the upload was read for, a digest of the text files that are not
+    /// graded. The map is empty if those files are not known.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub other_texts: OtherTexts,
     /// The name of the team of its authors, if they have handed in together before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub team: Option<String>,
@@ -211,9 +228,29 @@ impl Upload {
         self.team.as_deref().unwrap_or(&self.name)
     }
 
-    /// Returns whether `key` is or was its key.
+    /// Returns the [version](crate::work) that names the upload's present contents.
+    pub(super) fn version(&self) -> String {
+        work::join_keys(&self.key, &self.other_files)
+    }
+
+    /// Returns whether `version` is, or once was, the upload's version.
+    pub(super) fn has_version(&self, version: &str) -> bool {
+        self.version() == version || self.earlier_versions.iter().any(|it| it == version)
+    }
+
+    /// Returns whether `key` is, or once was, the key of the upload's graded sources.
     pub(super) fn has_key(&self, key: &str) -> bool {
-        self.key == key || self.earlier_keys.iter().any(|earlier| earlier == key)
+        let mut earlier_versions = self.earlier_versions.iter();
+        self.key == key || earlier_versions.any(|it| work::split_version(it).0 == key)
+    }
+
+    /// Returns whether `other` has the same graded sources and the same other text files, in each
+    /// exercise that both uploads were read for.
+    pub(super) fn has_same_files(&self, other: &Self) -> bool {
+        let are_both_read = !self.work.is_empty() && !other.work.is_empty();
+        let has_same_sources =
+            self.key == other.key || (are_both_read && work::agree(&self.work, &other.work));
+        has_same_sources && work::agree(&self.other_texts, &other.other_texts)
     }
 
     /// Returns one of `exercises` that it was not read for, and whose files the class lacks.
@@ -235,6 +272,6 @@ impl Upload {
         if !has_same_origin || has_other_number {
             return false;
         }
-        self.key == other.key || work::agree(&self.work, &other.work)
+        self.has_same_files(other)
     }
 }

@@ -15,7 +15,6 @@ use moulinette_course::Course;
 mod error;
 mod finish;
 mod hand_marks;
-mod judgements;
 mod merge;
 mod prepare;
 mod restore;

@@ -1,70 +1,84 @@
-//! Compares uploads by the files that their authors wrote.
+//! Names the contents of uploads, so that uploads can be compared without reading their files.
 //!
-//! The key of an upload also depends on how it was read: for which exercises, with which starters,
-//! and by which version of moulinette.
+//! A class stores an upload in two parts, each under a key: the graded sources, and the other
+//! files. The two keys together are the upload's *version*. A key also depends on how the upload
+//! was read: for which exercises, with which starters, and by which release of moulinette. The
+//! digests in [`Work`] depend only on the files that the authors wrote.
 
 use std::collections::BTreeMap;
 
-use super::judgement::NO_UPLOAD;
-use super::{Class, CohortError, storage};
+use super::storage;
 use moulinette_model::ids::ExerciseId;
-use moulinette_submission::load::{LoadOutcome, Submission};
+use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
-/// For each exercise that an upload was read for, a digest of its files, if it has any.
+/// The version of the work of a student who has no upload.
+pub(super) const NO_UPLOAD: &str = "none";
+/// The version of work that cannot be identified. No upload has the same files.
+pub(super) const UNKNOWN_UPLOAD: &str = "unknown";
+
+/// A digest of an upload's graded sources for each exercise that the upload was read for. The
+/// digest is `None` if the upload lacks the exercise.
 pub(super) type Work = BTreeMap<ExerciseId, Option<String>>;
 
-/// Returns the work in `submission`, which was read for `exercises`.
-pub(super) fn of(submission: &Submission, exercises: &[ExerciseId]) -> Work {
+/// A digest of an upload's other text files, such as a written answer, for each exercise that the
+/// upload was read for. The files that belong to no exercise are part of every digest.
+pub(super) type OtherTexts = BTreeMap<ExerciseId, String>;
+
+/// Joins the keys of an upload's graded sources and of its other files into a version. An empty
+/// `sources_key` gives [`NO_UPLOAD`].
+pub(super) fn join_keys(sources_key: &str, other_files_key: &str) -> String {
+    if sources_key.is_empty() {
+        return NO_UPLOAD.to_owned();
+    }
+    if other_files_key.is_empty() {
+        return sources_key.to_owned();
+    }
+    format!("{sources_key}+{other_files_key}")
+}
+
+/// Splits a version into the key of the graded sources and the key of the other files. The second
+/// key is empty if no other files are stored.
+pub(super) fn split_version(version: &str) -> (&str, &str) {
+    version.split_once('+').unwrap_or((version, ""))
+}
+
+/// Returns the digests of the graded sources in `submission`, which was read for `exercises`.
+pub(super) fn digest_sources(submission: &Submission, exercises: &[ExerciseId]) -> Work {
     let mut work = Work::new();
     for id in exercises {
-        work.insert(id.clone(), submission.exercises.get(id).map(digest));
+        work.insert(id.clone(), submission.exercises.get(id).map(digest_outcome));
     }
     work
 }
 
-/// Returns whether two readings have the same files in each exercise that both looked for.
-pub(super) fn agree(first: &Work, second: &Work) -> bool {
-    let are_known = !first.is_empty() && !second.is_empty();
-    are_known
-        && first
-            .iter()
-            .all(|(id, files)| second.get(id).is_none_or(|other| other == files))
+/// Returns the digests of the text files in `other_files`, which were read for `exercises`.
+pub(super) fn digest_other_texts(other_files: &OtherFiles, exercises: &[ExerciseId]) -> OtherTexts {
+    let no_texts = BTreeMap::new();
+
+    let mut digests = OtherTexts::new();
+    for id in exercises {
+        let own_texts = match other_files.exercises.get(id) {
+            Some(files) => &files.texts,
+            None => &no_texts,
+        };
+        let bytes = serde_json::to_vec(&(own_texts, &other_files.outside.texts));
+        let digest = storage::digest(&bytes.expect("all keys are strings"));
+        digests.insert(id.clone(), digest);
+    }
+    digests
 }
 
-/// Returns whether two stored uploads have the same files for `exercise`, or else for all
-/// exercises of the class.
-pub(super) fn is_same(
-    class: &Class,
-    exercise: Option<&ExerciseId>,
-    key: &str,
-    other_key: &str,
-) -> Result<bool, CohortError> {
-    if key == other_key {
-        return Ok(true);
-    }
-
-    let exercises = match exercise {
-        Some(id) => vec![id.clone()],
-        None => class.exercises(),
-    };
-    let first = read(class, key)?;
-    let second = read(class, other_key)?;
-
-    // The files of a malformed exercise are not kept, so they may differ.
-    let is_malformed = exercises
+/// Returns whether two uploads have the same digest for each exercise that both were read for.
+pub(super) fn agree<Digest: PartialEq>(
+    first: &BTreeMap<ExerciseId, Digest>,
+    second: &BTreeMap<ExerciseId, Digest>,
+) -> bool {
+    first
         .iter()
-        .any(|id| matches!(first.exercises.get(id), Some(LoadOutcome::Malformed(_))));
-    Ok(!is_malformed && of(&first, &exercises) == of(&second, &exercises))
+        .all(|(id, digest)| second.get(id).is_none_or(|other| other == digest))
 }
 
-fn read(class: &Class, key: &str) -> Result<Submission, CohortError> {
-    if key == NO_UPLOAD {
-        return Ok(Submission::default());
-    }
-    class.submission(key)
-}
-
-fn digest(outcome: &LoadOutcome) -> String {
+fn digest_outcome(outcome: &LoadOutcome) -> String {
     let bytes = match outcome {
         LoadOutcome::Received(sources) => serde_json::to_vec(&(
             &sources.files,

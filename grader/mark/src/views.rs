@@ -4,12 +4,12 @@
 
 use std::collections::BTreeMap;
 
-use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::roster::Member;
-use moulinette_cohort::marking::{Deduction, ExerciseFiles, File, LeftOut, Marks, Work};
-use moulinette_model::points::Points;
+use moulinette_cohort::marking::{
+    CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, Marks, Work,
+};
 use moulinette_report::{escape, markup, results};
 use moulinette_score::scorecard::Scorecard;
 
@@ -93,17 +93,6 @@ fn file(file: &File) -> Value {
     })
 }
 
-/// The cells of `hand-marks.csv` for one criterion.
-#[derive(Serialize)]
-struct SheetRow<'a> {
-    /// Whether they are for only some members of a team.
-    is_partial: bool,
-    /// The names of those who have them, unless names are hidden.
-    names: Vec<&'a str>,
-    points: Option<Points>,
-    comment: &'a str,
-}
-
 /// Describes the marks of the student or the team with this `key`, from those of its `members`.
 /// `html` has each text of Markdown, rendered.
 pub(crate) fn review(
@@ -119,14 +108,11 @@ pub(crate) fn review(
             change.diff = escape_lines(&change.diff);
         }
     }
-    let names = marks.criteria.keys();
-    let sheet = BTreeMap::from_iter(names.map(|name| (name, sheet_rows(members, name))));
 
     let earlier_comments = marks.earlier.iter().flat_map(|earlier| &earlier.comments);
     let comments = marks.comments.iter().chain(earlier_comments);
     let mut texts = Vec::from_iter(comments.map(|comment| comment.text.as_str()));
     texts.extend(deductions.iter().map(|deduction| deduction.text.as_str()));
-    texts.extend(sheet.values().flatten().map(|row| row.comment));
 
     let mut html = BTreeMap::new();
     for text in texts {
@@ -137,55 +123,69 @@ pub(crate) fn review(
         "student": key,
         "version": version,
         "marks": marks,
-        "sheet": sheet,
+        "member_names": name_members(members),
         "deductions": deductions,
         "html": html,
     })
 }
 
-/// Returns the marks of a team. Each criterion is that of the member who needs the most attention.
+/// Returns the marks of a team. Its `members` differ only if they have rows of their own in the
+/// sheet, so the result has the team's points and comments together with those of each such row.
 fn combine(members: &[(&Member, Marks)]) -> Marks {
     let mut combined = members[0].1.clone();
-    for (name, shown) in &mut combined.criteria {
-        for (_, marks) in members {
-            let own = &marks.criteria[name];
-            if own.stage > shown.stage {
-                shown.clone_from(own);
-            }
+    for (_, marks) in &members[1..] {
+        for (name, own) in &marks.criteria {
+            let shown = combined.criteria.get_mut(name);
+            add_member(shown.expect("all members have the same criteria"), own);
         }
 
-        let points = shown.points;
-        if members
-            .iter()
-            .any(|(_, it)| it.criteria[name].points != points)
-        {
-            shown.points = None;
+        let own_comments = marks.comments.iter().filter(|it| it.is_for_one_member);
+        combined.comments.extend(own_comments.cloned());
+        for problem in &marks.problems {
+            if !combined.problems.contains(problem) {
+                combined.problems.push(problem.clone());
+            }
         }
     }
     combined
 }
 
-/// Returns the different cells that `members` have for the criterion `name`.
-fn sheet_rows<'a>(members: &'a [(&Member, Marks)], name: &str) -> Vec<SheetRow<'a>> {
-    let mut members_by_cells: BTreeMap<_, Vec<&Member>> = BTreeMap::new();
-    for (member, marks) in members {
-        let marks = &marks.criteria[name];
-        if marks.sheet.is_some() || !marks.sheet_comment.is_empty() {
-            let cells = (marks.sheet, marks.sheet_comment.as_str());
-            members_by_cells.entry(cells).or_default().push(member);
-        }
+/// Adds one member's `own` marks for a criterion to the marks that are `shown` for the team. The
+/// team gets the stage that needs the most attention, and has points only if all members have the
+/// same points.
+fn add_member(shown: &mut CriterionMarks, own: &CriterionMarks) {
+    shown.stage = shown.stage.max(own.stage);
+    if shown.points != own.points {
+        shown.points = None;
     }
 
-    let mut rows = Vec::new();
-    for ((points, comment), owners) in members_by_cells {
-        rows.push(SheetRow {
-            is_partial: owners.len() < members.len(),
-            names: owners.iter().filter_map(|it| it.name.as_deref()).collect(),
-            points,
-            comment,
-        });
+    for given in &own.given {
+        let mut shown_points = shown.given.iter();
+        if !shown_points.any(|other| other.marker == given.marker && other.row == given.row) {
+            shown.given.push(given.clone());
+        }
     }
-    rows
+}
+
+/// Returns the names of the `members` who have rows of their own in the sheet, unless names are
+/// hidden. The key is the number of a row with points, or the ID of a comment.
+fn name_members<'a>(members: &[(&'a Member, Marks)]) -> BTreeMap<String, &'a str> {
+    let mut names = BTreeMap::new();
+    for (member, marks) in members {
+        let Some(name) = member.name.as_deref() else {
+            continue;
+        };
+
+        for given in marks.criteria.values().flat_map(|marks| &marks.given) {
+            if let Some(row) = given.row.filter(|_| given.is_for_one_member) {
+                names.insert(row.to_string(), name);
+            }
+        }
+        for comment in marks.comments.iter().filter(|it| it.is_for_one_member) {
+            names.insert(comment.id.clone(), name);
+        }
+    }
+    names
 }
 
 /// Makes invisible and bidirectional characters visible.

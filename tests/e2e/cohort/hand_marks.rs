@@ -174,29 +174,42 @@ fn hand_marks_do_not_pass_to_other_work() {
 }
 
 #[test]
-fn attempts_that_may_differ_in_a_written_answer_are_listed() {
-    let site = Site::new();
-    site.write("rubrics/ex26.toml", RUBRIC);
-    site.submit("ada", &broken(1));
-    site.run("cohort in -o class -e ex00 -e ex26 --rubrics rubrics")
-        .expect(0);
+fn changed_answer_is_another_attempt_and_points_wait_for_it() {
+    let site = class();
     edit(&site, ",,,\n", ",,10,\n");
     site.run("rescore class --apply").expect(0);
-    site.write("in/ada/ex00/src/lib.rs", broken(1));
+
+    // A file that a tool made is no work of the student's.
+    site.write("in/red/ex26/target/log.txt", "Compiling");
     site.write("in/ada/ex26/ANSWER.md", "A better answer.");
     let listed = site.run("cohort in -o class").expect(0).stdout;
     assert!(
-        listed.contains("several attempts have the same Rust sources"),
+        listed.contains("writing 2 in the row's `attempt`"),
         "{listed}"
     );
-    edit(&site, "ada,,ada,,", "ada,,ada,2,");
-    assert!(
-        !site
-            .run("rescore class --apply")
-            .expect(0)
-            .stdout
-            .contains("several attempts")
+    assert_eq!(
+        marks(&site),
+        "awaiting| graded|10.00 graded|10.00 graded|10.00"
     );
+
+    edit(&site, "ada,,ada,,", "ada,,ada,2,");
+    site.run("rescore class --apply").expect(0);
+    assert!(marks(&site).starts_with("graded|10.00"));
+}
+
+#[test]
+fn lost_leading_zero_undoes_nothing() {
+    let site = Site::new();
+    site.write("rubrics/ex26.toml", RUBRIC);
+    site.submit("0429", &broken(1));
+    site.run("cohort in -o class -e ex26 --rubrics rubrics")
+        .expect(0);
+
+    for id in ["0429", "429"] {
+        site.write(SHEET, format!("id,ex26/design (max 20)\n{id},12\n"));
+        site.run("rescore class --apply").expect(0);
+        assert_eq!(marks(&site), "graded|12.00");
+    }
 }
 
 #[test]

@@ -1,77 +1,73 @@
-//! Recognises the adjustments that were converted to a new scale, which judge no newer work.
+//! Recognises adjustments whose numbers the instructor has converted to a new scale.
+//!
+//! When the scale goes from 100 to 20, the instructor rewrites `mark = 80` as `mark = 16`. That
+//! looks like a new decision about the newest upload, although nobody has read that upload. So the
+//! converted adjustment inherits the judgement of the adjustment that it replaces.
 
 use std::collections::BTreeSet;
 use std::mem;
 
-use super::{adjustments_of, identify, parse_state};
-use crate::judgement::{self, Judgements};
+use super::{adjustments_of, name_adjustment, parse_state};
+use crate::judgement::{Judgements, with_attempt};
 use crate::{Class, ClassState, Student};
 use moulinette_model::adjustment::{Adjustment, Change, Decisions};
 use moulinette_model::points::Points;
 
-/// An adjustment of the saved state, and one that may be its converted form.
+/// An adjustment of the saved state, and a present adjustment that may be its converted form.
 struct Pair<'a> {
     old: &'a Adjustment,
     new: &'a Adjustment,
-    /// The difference between their numbers, as a fraction of the full mark.
+    /// The difference between the two numbers, each as a fraction of its scale.
     distance: f64,
 }
 
-/// Gives each of the `decisions` of `class` that converts one of `saved` the judgement of that one.
-pub(crate) fn follow_conversions(
+/// The marks for full points in the saved state and in this run.
+struct Scales {
+    saved: Points,
+    current: Points,
+}
+
+/// Returns a judgement for each of the present `decisions` of `class` that is the converted form of
+/// an adjustment in the `saved` state. The judgement is a copy of that adjustment's judgement.
+pub(super) fn inherit_judgements(
     class: &Class,
     saved: &ClassState,
     decisions: &Decisions,
-    judgements: &mut Judgements,
-) {
+) -> Judgements {
+    let mut inherited = Judgements::new();
     if saved.adjustments == class.state.adjustments {
-        return;
+        return inherited;
     }
     let saved_scale = saved.rubrics.scale();
     let Ok(saved_decisions) = parse_state(&class.dir, saved, saved_scale) else {
-        return;
+        return inherited;
     };
     let scales = Scales {
         saved: saved_scale.maximum(),
-        now: class.state.rubrics.scale().maximum(),
+        current: class.state.rubrics.scale().maximum(),
     };
 
-    // The new name of one adjustment may be the old name of another.
-    let mut converted = Judgements::new();
+    let judgements = &class.state.judgements;
     for student in class.state.everyone() {
         let before = adjustments_of(student, &saved_decisions);
         let after = adjustments_of(student, decisions);
+        let pairs = scales.find_pairs(student, before, after, judgements);
 
-        let mut old_names = BTreeSet::new();
-        let mut new_names = BTreeSet::new();
-        for pair in scales.find_pairs(student, before, after, judgements) {
-            let old_name = name_judgement(student, pair.old);
-            let new_name = name_judgement(student, pair.new);
-            if old_names.contains(&old_name) || new_names.contains(&new_name) {
-                continue;
-            }
-            old_names.insert(old_name.clone());
-            new_names.insert(new_name.clone());
-
+        for (old_name, new_name) in choose_pairs(student, pairs) {
             if old_name != new_name
                 && let Some(mut judgement) = judgements.get(&old_name).cloned()
             {
-                judgement.maximum = Some(scales.now);
-                converted.insert(new_name, judgement);
+                judgement.maximum = Some(scales.current);
+                inherited.insert(new_name, judgement);
             }
         }
     }
-    judgements.extend(converted);
-}
-
-/// The full marks of the saved state and of this run.
-struct Scales {
-    saved: Points,
-    now: Points,
+    inherited
 }
 
 impl Scales {
-    /// Returns the possible conversions of a student's adjustments, the most exact first.
+    /// Lists every way in which one of the student's adjustments `before` this run may have been
+    /// converted into one of their adjustments `after` it.
     fn find_pairs<'a>(
         &self,
         student: &Student,
@@ -79,33 +75,58 @@ impl Scales {
         after: &'a [Adjustment],
         judgements: &Judgements,
     ) -> Vec<Pair<'a>> {
-        // The numbers may also be converted in a later run than the scale. Then only those that
-        // changed are candidates.
-        let is_candidate = |adjustment: &Adjustment, other_side: &[Adjustment]| {
-            let is_unchanged = other_side
-                .iter()
-                .any(|other| is_alike(other, adjustment) && other.change == adjustment.change);
-            self.saved != self.now || !is_unchanged
-        };
-
         let mut pairs = Vec::new();
-        for old in before.iter().filter(|old| is_candidate(old, after)) {
+        for old in before.iter().filter(|old| self.is_candidate(old, after)) {
+            // The scale may have changed in an earlier run, so ask the judgement for the old scale.
             let judgement = judgements.get(&name_judgement(student, old));
-            let old_maximum = judgement.and_then(|it| it.maximum).unwrap_or(self.saved);
-            if old_maximum == self.now {
+            let old_scale = judgement.and_then(|it| it.maximum).unwrap_or(self.saved);
+            if old_scale == self.current {
                 continue;
             }
 
             for new in after {
-                if is_alike(old, new) && is_candidate(new, before) {
-                    let distance = (share(old, old_maximum) - share(new, self.now)).abs();
+                if is_alike(old, new) && self.is_candidate(new, before) {
+                    let distance = (fraction(old, old_scale) - fraction(new, self.current)).abs();
                     pairs.push(Pair { old, new, distance });
                 }
             }
         }
-        pairs.sort_by(|a, b| a.distance.total_cmp(&b.distance));
         pairs
     }
+
+    /// Returns whether `adjustment` may be part of a conversion. `other_side` has the student's
+    /// adjustments on the other side of this run.
+    ///
+    /// If this run changes the scale, every adjustment may be. Otherwise an adjustment that is the
+    /// same on both sides has simply been left alone.
+    fn is_candidate(&self, adjustment: &Adjustment, other_side: &[Adjustment]) -> bool {
+        let is_unchanged = other_side
+            .iter()
+            .any(|other| is_alike(other, adjustment) && other.change == adjustment.change);
+        self.saved != self.current || !is_unchanged
+    }
+}
+
+/// Chooses among `pairs`, the closest first, so that each adjustment is in at most one pair.
+/// Returns the names of the old and the new judgement of each chosen pair.
+fn choose_pairs(student: &Student, mut pairs: Vec<Pair<'_>>) -> Vec<(String, String)> {
+    pairs.sort_by(|a, b| a.distance.total_cmp(&b.distance));
+
+    let mut taken_old_names = BTreeSet::new();
+    let mut taken_new_names = BTreeSet::new();
+    let mut chosen = Vec::new();
+    for pair in pairs {
+        let old_name = name_judgement(student, pair.old);
+        let new_name = name_judgement(student, pair.new);
+        if taken_old_names.contains(&old_name) || taken_new_names.contains(&new_name) {
+            continue;
+        }
+
+        taken_old_names.insert(old_name.clone());
+        taken_new_names.insert(new_name.clone());
+        chosen.push((old_name, new_name));
+    }
+    chosen
 }
 
 /// Returns whether two adjustments differ in nothing but their numbers and reasons.
@@ -114,15 +135,12 @@ fn is_alike(a: &Adjustment, b: &Adjustment) -> bool {
     is_same_operation && a.exercise == b.exercise && a.attempt == b.attempt
 }
 
-fn share(adjustment: &Adjustment, maximum: Points) -> f64 {
+/// Returns the number in `adjustment` as a fraction of `scale`.
+fn fraction(adjustment: &Adjustment, scale: Points) -> f64 {
     let (Change::Add(points) | Change::Subtract(points) | Change::Set(points)) = adjustment.change;
-    points.number() / maximum.number()
+    points.number() / scale.number()
 }
 
 fn name_judgement(student: &Student, adjustment: &Adjustment) -> String {
-    let name = identify(student, adjustment);
-    match adjustment.attempt {
-        Some(number) => judgement::numbered(&name, number),
-        None => name,
-    }
+    with_attempt(&name_adjustment(student, adjustment), adjustment.attempt)
 }

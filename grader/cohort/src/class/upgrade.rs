@@ -1,13 +1,21 @@
-//! Classes that earlier versions of moulinette wrote.
+//! Refuses classes of version 1.0, and converts those of version 1.1.
+//!
+//! Version 1.1 compared only the graded sources of uploads to decide whether a cell of the sheet or
+//! an adjustment still applied. The conversion keeps the marks that this gave, and makes every
+//! later change of a text file count.
 
 use std::path::Path;
 
 use serde::Deserialize;
 
 use super::{Class, ClassError};
-use crate::CohortError;
+use crate::judgement::{Judgement, Judgements};
 use crate::layout::STATE_FILE;
 use crate::storage::{self, Format};
+use crate::work::{self, NO_UPLOAD};
+use crate::{ClassState, CohortError, Concern, Student, Upload};
+use moulinette_model::ids::ExerciseId;
+use moulinette_submission::load::{LoadOutcome, Submission};
 
 /// The keys of `class.json` that tell version 1.0 from later versions.
 #[derive(Deserialize)]
@@ -35,4 +43,190 @@ impl Class {
         let dir = dir.to_owned();
         Err(ClassError::ClassOfVersion1_0 { dir }.into())
     }
+
+    /// Returns the class in `dir` with a `state` that was read from `class.json` or the history.
+    /// A state of version 1.1 is converted in memory, and is saved with the class's next change.
+    pub(crate) fn with_stored_state(dir: &Path, state: ClassState) -> Self {
+        let mut class = Self {
+            dir: dir.to_owned(),
+            state,
+        };
+        if class.state.is_of_version_1_1 {
+            class.add_digests_of_other_texts();
+            class.add_other_files_to_outcomes();
+            class.convert_judgements();
+            class.state.is_of_version_1_1 = false;
+        }
+        class
+    }
+
+    /// Gives each upload the digests by which a changed written answer is recognised.
+    fn add_digests_of_other_texts(&mut self) {
+        for index in 0..self.state.uploads.len() {
+            let upload = &self.state.uploads[index];
+            let exercises: Vec<ExerciseId> = upload.work.keys().cloned().collect();
+
+            // Without a stored copy the texts stay unknown, until a download brings them.
+            if !upload.other_files.is_empty()
+                && let Ok(files) = self.other_files(&upload.other_files)
+            {
+                self.state.uploads[index].other_texts =
+                    work::digest_other_texts(&files, &exercises);
+            }
+        }
+    }
+
+    /// Completes each recorded mark with the key of the other files of the upload that counted.
+    fn add_other_files_to_outcomes(&mut self) {
+        let state = &mut self.state;
+        for student in &state.students {
+            if let Some(outcome) = state.marks.get_mut(&student.id)
+                && let Some(upload) = &student.upload
+                && upload.has_key(&outcome.upload)
+            {
+                outcome.other_files.clone_from(&upload.other_files);
+            }
+        }
+    }
+
+    /// Makes each decision apply to the same attempts as in version 1.1, and to no later work.
+    ///
+    /// Version 1.1 recorded only the graded sources of the judged work, and applied a decision to
+    /// every attempt with those sources. The judgement now lists the versions of those attempts.
+    fn convert_judgements(&mut self) {
+        let mut converted = self.state.judgements.clone();
+        for student in self.state.everyone() {
+            for (name, decision, old) in list_judgements(&self.state.judgements, student) {
+                let new = converted
+                    .get_mut(name)
+                    .expect("both maps have the same names");
+                if self.was_set_aside(student, name, decision) {
+                    new.versions.clear();
+                    continue;
+                }
+
+                for upload in self.find_covered_uploads(student, decision, old) {
+                    new.versions.retain(|version| *version != upload.key);
+                    if !new.versions.contains(&upload.version()) {
+                        new.versions.push(upload.version());
+                    }
+                }
+            }
+        }
+        self.state.judgements = converted;
+    }
+
+    /// Returns the student's uploads to which version 1.1 applied a `decision` with this
+    /// `judgement`. The `decision` is a name without its owner, such as `ex00/design 12`.
+    fn find_covered_uploads(
+        &self,
+        student: &Student,
+        decision: &str,
+        judgement: &Judgement,
+    ) -> Vec<&Upload> {
+        let attempts = student.attempts.iter();
+        let mut uploads: Vec<&Upload> = attempts.map(|it| self.state.upload_of(it)).collect();
+
+        // A decision with a number was for that attempt as it was read last.
+        let mut judged_keys = judgement.versions.clone();
+        if let Some(number) = judgement.attempt {
+            match uploads.get(number - 1) {
+                Some(named) if judged_keys.iter().any(|key| named.has_key(key)) => {
+                    judged_keys = vec![named.key.clone()];
+                }
+                _ => return Vec::new(),
+            }
+        }
+
+        // A decision that starts with no exercise, such as `mark 80`, is about all of them.
+        let mut exercises = self.exercises();
+        let first_word = decision.split([' ', '/']).next();
+        if let Some(id) = exercises.iter().find(|id| Some(id.as_str()) == first_word) {
+            exercises = vec![id.clone()];
+        }
+
+        uploads.retain(|upload| {
+            let is_covered = |key: &String| self.has_same_sources(key, &upload.key, &exercises);
+            judged_keys.iter().any(is_covered)
+        });
+        uploads
+    }
+
+    /// Returns whether the uploads with these keys have the same graded sources for `exercises`.
+    fn has_same_sources(
+        &self,
+        first_key: &str,
+        second_key: &str,
+        exercises: &[ExerciseId],
+    ) -> bool {
+        if first_key == second_key {
+            return true;
+        }
+
+        let read = |key: &str| match key {
+            NO_UPLOAD => Ok(Submission::default()),
+            _ => self.submission(key),
+        };
+        let (Ok(first), Ok(second)) = (read(first_key), read(second_key)) else {
+            return false;
+        };
+
+        // The sources of a malformed exercise are not stored, so they may differ.
+        let is_malformed = |id| matches!(first.exercises.get(id), Some(LoadOutcome::Malformed(_)));
+        !exercises.iter().any(is_malformed)
+            && work::digest_sources(&first, exercises) == work::digest_sources(&second, exercises)
+    }
+
+    /// Returns whether the student got a mark without the points of the decision `name`, because
+    /// they are out of another maximum. Such points would now hold that mark back.
+    fn was_set_aside(&self, student: &Student, name: &str, decision: &str) -> bool {
+        let has_listed_mark = self.state.marks.get(&student.id).is_some_and(|outcome| {
+            outcome.status.has_mark() && outcome.concerns.contains(&Concern::Decision)
+        });
+        if !has_listed_mark {
+            return false;
+        }
+
+        // The maximum is recorded under the name without the attempt, `ada ex00/design 12`.
+        let name_of_points = name
+            .rsplit_once(", attempt ")
+            .map_or(name, |(start, _)| start);
+        let judgement = self.state.judgements.get(name_of_points);
+        let Some(marked_maximum) = judgement.and_then(|judgement| judgement.maximum) else {
+            return false;
+        };
+
+        let mut words = decision.split(['/', ' ']);
+        let exercise = words.next().and_then(|word| word.parse().ok());
+        let criterion = words.next().and_then(|word| word.parse().ok());
+        let (Some(exercise), Some(criterion)) = (exercise, criterion) else {
+            return false;
+        };
+        let current_maximum = self.state.rubrics.points(&exercise, &criterion);
+
+        // Zero is the same out of any maximum.
+        let is_zero = name_of_points.ends_with(" 0");
+        decision.contains('/') && !is_zero && current_maximum.is_some_and(|it| it != marked_maximum)
+    }
+}
+
+/// Lists the judgements of the decisions about `student` and their team. Each comes with its whole
+/// name, such as `ada ex00 +5`, and with the name without its owner, such as `ex00 +5`.
+fn list_judgements<'a>(
+    judgements: &'a Judgements,
+    student: &Student,
+) -> Vec<(&'a str, &'a str, &'a Judgement)> {
+    let mut found = Vec::new();
+    for owner in [
+        format!("{} ", student.id),
+        format!("team {} ", student.team),
+    ] {
+        for (name, judgement) in judgements.range(owner.clone()..) {
+            let Some(decision) = name.strip_prefix(&owner) else {
+                break;
+            };
+            found.push((name.as_str(), decision, judgement));
+        }
+    }
+    found
 }

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 
 use super::Entry;
 use crate::hand_marks::HandSheet;
-use crate::marking::Rules;
+use crate::marking::Store;
 use crate::{Class, CohortError, Record, Status, Student, adjustments, attempts};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grading;
@@ -20,31 +20,30 @@ pub(crate) struct Scorer<'a> {
     pub class: &'a Class,
     pub catalog: &'a Catalog,
     decisions: Decisions,
-    sheet: HandSheet,
-    marking: Rules,
+    hand_marks: Store<'a>,
 }
 
 impl<'a> Scorer<'a> {
-    /// Fails if the adjustments or the hand marks of `class` are invalid.
+    /// Creates a scorer for `class`. Fails if its adjustments or its sheet are invalid.
     pub fn new(class: &'a Class, catalog: &'a Catalog) -> Result<Self, CohortError> {
         Ok(Self {
             class,
             catalog,
             decisions: adjustments::parse(class, catalog.rules.scale)?,
-            sheet: HandSheet::of(class, catalog)?,
-            marking: Rules::new(catalog, &class.state.marks_files),
+            hand_marks: Store::of(class, catalog)?,
         })
     }
 
-    /// Returns the instructor's choice for `student`, or else the course's rule.
+    /// Returns how the attempt that counts is selected for `student`: by the instructor's
+    /// `[[choice]]` if there is one, and otherwise by the course's rule.
     pub(crate) fn choice(&self, student: &Student) -> Choice {
         let own = adjustments::choice(&self.class.state, &self.decisions, student);
         own.unwrap_or(Choice::Rule(self.catalog.rules.attempts))
     }
 
-    /// Returns whether the student's rows in the sheet of hand marks have a mistake.
-    pub(crate) fn has_mistakes(&self, student: &Student) -> bool {
-        self.sheet.has_mistakes(student)
+    /// Returns the class's sheet of hand marks.
+    pub(crate) fn sheet(&self) -> &HandSheet {
+        &self.hand_marks.sheet
     }
 
     /// Scores the attempt that counts. Fails if stored results cannot be read.
@@ -52,7 +51,7 @@ impl<'a> Scorer<'a> {
         self.mark_with_free_days(student, 0)
     }
 
-    /// Like [`Self::mark`], but the first `free_days` days late cost nothing.
+    /// Scores the attempt that counts if the first `free_days` days late cost nothing.
     pub(crate) fn mark_with_free_days<'s>(
         &self,
         student: &'s Student,
@@ -65,6 +64,18 @@ impl<'a> Scorer<'a> {
 
         let rules = self.rules_of(student, free_days);
         let automatic = self.mark_automatically(student, &rules)?;
+        self.add_hand_marks(automatic, &rules)
+    }
+
+    /// Scores attempt `number` as if it counted, with `free_days` days late that cost nothing.
+    pub(crate) fn mark_given_attempt<'s>(
+        &self,
+        student: &'s Student,
+        number: usize,
+        free_days: u32,
+    ) -> Result<Entry<'s>, CohortError> {
+        let rules = self.rules_of(student, free_days);
+        let automatic = self.mark_attempt(student, number, &rules)?;
         self.add_hand_marks(automatic, &rules)
     }
 
@@ -113,8 +124,8 @@ impl<'a> Scorer<'a> {
         }
     }
 
-    /// Scores attempt `number` with its adjustments. Without usable results it is pending or
-    /// failed.
+    /// Scores attempt `number` with its adjustments, but without hand marks. If the attempt has no
+    /// usable results, the entry's status is `pending` or `failed`.
     fn mark_attempt<'s>(
         &self,
         student: &'s Student,
@@ -131,7 +142,7 @@ impl<'a> Scorer<'a> {
             Entry::unmarked(student, Status::Failed, reason)
         } else if let Some(Record::Graded(grading)) = record {
             let (applied, attention) =
-                adjustments::select(self.class, &self.decisions, student, &upload.key)?;
+                adjustments::select(self.class, &self.decisions, student, Some(number))?;
             let hand_marks = None;
             let card = self.score(rules, attempt.submitted_at, *grading, hand_marks, &applied);
             let mut graded = Entry::marked(student, card);
@@ -147,8 +158,8 @@ impl<'a> Scorer<'a> {
 
     /// Says why attempt `number` has no mark, if it was stored before an exercise was added.
     ///
-    /// An attempt that a later one follows may be gone from the LMS. When the best one is sought, it
-    /// therefore counts with the exercises that it has.
+    /// An earlier attempt may be gone from the LMS, so that it can never be read again. Under the
+    /// rule `best`, such an attempt therefore competes with the exercises that it has.
     pub(crate) fn describe_unread(&self, student: &Student, number: usize) -> Option<String> {
         let state = &self.class.state;
         let upload = state.upload_of(student.attempt(number));
@@ -229,8 +240,8 @@ fn have_same_marks(entries: &[Entry<'_>]) -> bool {
     })
 }
 
-/// Returns the candidate with the highest mark; of equal ones, the last. It becomes provisional if
-/// the upper bound of another candidate is higher still.
+/// Returns the candidate with the highest mark, or the last of several with that mark. The result
+/// is provisional if another candidate's provisional mark could still turn out higher.
 fn take_highest_mark(candidates: Vec<Entry<'_>>) -> Option<Entry<'_>> {
     let highest_bound = candidates
         .iter()

@@ -1,78 +1,72 @@
 //! Finds the columns of `hand-marks.csv` that belong to a criterion, and reads points.
 
-use super::ManualCriterion;
+use crate::manual_criterion::ManualCriterion;
 use crate::sheet::{Sheet, normalize};
 use moulinette_model::points::Points;
 
-/// The heading of a column about a criterion.
+/// The heading of a column that has the points or the comments for a criterion.
 pub(super) struct Heading {
     /// The criterion's name, such as `ex00/design`.
     pub criterion: String,
-    pub kind: Kind,
-}
-
-/// The contents of a column about a criterion.
-pub(super) enum Kind {
-    Points { stated_maximum: Option<Points> },
-    Comment,
+    is_comment: bool,
+    /// The maximum that a heading such as `ex00/design (max 20)` gives.
+    stated_maximum: Option<Points>,
 }
 
 impl Heading {
-    /// Parses `ex00/design`, `ex00/design (max 20)` or `ex00/design comment`. A heading without a
-    /// slash is about no criterion.
+    /// Parses `ex00/design`, `ex00/design (max 20)` or `ex00/design comment`. Returns `None` for a
+    /// heading without a slash, which is about no criterion.
     pub fn parse(text: &str) -> Option<Self> {
-        let heading = normalize(text);
-        if !heading.contains('/') {
+        let text = normalize(text);
+        if !text.contains('/') {
             return None;
         }
 
-        if let Some(criterion) = heading.strip_suffix(" comment") {
-            return Some(Self {
-                criterion: criterion.to_owned(),
-                kind: Kind::Comment,
-            });
-        }
-
-        if let Some(unclosed) = heading.strip_suffix(')')
+        let mut heading = Self {
+            criterion: text.clone(),
+            is_comment: false,
+            stated_maximum: None,
+        };
+        if let Some(criterion) = text.strip_suffix(" comment") {
+            heading.criterion = criterion.to_owned();
+            heading.is_comment = true;
+        } else if let Some(unclosed) = text.strip_suffix(')')
             && let Some((criterion, maximum)) = unclosed.split_once(" (max ")
         {
-            let stated_maximum = parse_points(maximum);
-            return Some(Self {
-                criterion: criterion.to_owned(),
-                kind: Kind::Points { stated_maximum },
-            });
+            heading.criterion = criterion.to_owned();
+            heading.stated_maximum = parse_points(maximum);
         }
-
-        Some(Self {
-            criterion: heading,
-            kind: Kind::Points {
-                stated_maximum: None,
-            },
-        })
+        Some(heading)
     }
 }
 
-/// The positions of the two columns of a criterion, as far as the sheet has them.
+/// The two columns of a criterion. A position counts from 0, and is `None` if the sheet lacks the
+/// column.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Columns {
     pub points: Option<usize>,
     pub comment: Option<usize>,
+    /// The maximum in the heading of the column of points, if the heading gives one.
+    pub stated_maximum: Option<Points>,
 }
 
 impl Columns {
-    /// Finds the first column of each kind for `criterion`.
+    /// Finds the first column of points and the first column of comments for `criterion`.
     pub fn find(sheet: &Sheet, criterion: &ManualCriterion) -> Self {
-        let name = criterion.to_string();
-
         let mut columns = Self::default();
         for (column, text) in sheet.header.iter().enumerate() {
-            if let Some(heading) = Heading::parse(text)
-                && heading.criterion == name
-            {
-                match heading.kind {
-                    Kind::Points { .. } => columns.points.get_or_insert(column),
-                    Kind::Comment => columns.comment.get_or_insert(column),
-                };
+            let Some(heading) = Heading::parse(text) else {
+                continue;
+            };
+            if heading.criterion != criterion.name {
+                continue;
+            }
+
+            if heading.is_comment {
+                columns.comment.get_or_insert(column);
+            } else if columns.points.is_none() {
+                columns.points = Some(column);
+                columns.stated_maximum = heading.stated_maximum;
             }
         }
         columns
@@ -83,8 +77,8 @@ impl Columns {
     }
 }
 
-/// Finds the column `name`. Also returns the state of the class that its heading gives, as in
-/// `name (state 3)`.
+/// Returns the position of the column `name`. Also returns the number of the class's state, if the
+/// heading gives one, as in `name (state 3)`.
 pub(super) fn find_names(sheet: &Sheet) -> Option<(usize, Option<u32>)> {
     for (column, text) in sheet.header.iter().enumerate() {
         let heading = normalize(text);
@@ -106,7 +100,7 @@ pub(super) fn is_filled(sheet: &Sheet, column: usize) -> bool {
         .any(|line| !line[column].trim().is_empty())
 }
 
-/// Parses digits with up to two decimals after a point or a comma.
+/// Parses points that have up to two decimals, after a point or a comma.
 pub(super) fn parse_points(text: &str) -> Option<Points> {
     let (whole, decimals) = text.split_once(['.', ',']).unwrap_or((text, ""));
     if !has_only_digits(whole) || !has_only_digits(decimals) || decimals.len() > 2 {

@@ -3,25 +3,26 @@
 use std::collections::BTreeMap;
 use std::io;
 
+use super::HandSheet;
 use super::columns::{Columns, find_names, is_filled};
-use super::owners::has_team;
-use super::{HandSheet, ManualCriterion};
+use super::owners::team_owner;
+use crate::manual_criterion::ManualCriterion;
 use crate::sheet::Sheet;
 use crate::{Student, safe_cell};
 
-/// Excel needs the byte order mark to read UTF-8.
+/// The text of a new sheet. Excel needs the byte order mark in order to read UTF-8.
 const NEW_SHEET: &str = "\u{feff}id,team,name,attempt\n";
 
-/// Returns `text`, which gave `parsed`, with columns for all criteria and rows for all `students`.
-/// The heading of the names gets the number of the `state` whose work is to be marked, by which an
-/// older copy of the sheet is recognised.
+/// Returns the `text` of the sheet with columns for all criteria, and rows for all `students`.
+/// `parsed` is the parsed form of `text`. No cell is changed.
 ///
-/// Unless a heading changes, the new rows are appended and `text` stays as it is, byte for byte.
+/// The heading of the names gets `state_number`, the state whose work is to be marked. That number
+/// later shows which work the author of an old copy of the sheet had seen.
 pub(crate) fn extend(
     text: &str,
     parsed: &HandSheet,
     students: &[Student],
-    state: u32,
+    state_number: u32,
 ) -> io::Result<String> {
     let text = if text.is_empty() { NEW_SHEET } else { text };
     let original = Sheet::parse(text.as_bytes()).map_err(io::Error::other)?;
@@ -33,14 +34,16 @@ pub(crate) fn extend(
     }
     add_rows(&mut sheet, parsed, students);
     if let Some((column, _)) = find_names(&sheet) {
-        sheet.header[column] = format!("name (state {state})");
+        sheet.header[column] = format!("name (state {state_number})");
     }
 
+    // New or changed headings need the whole sheet to be written again.
     let rendered = render(&sheet)?;
     if sheet.header != original.header {
         return Ok(rendered.replace('\n', newline));
     }
 
+    // Otherwise the instructor's text stays byte for byte, and only the new rows are appended.
     let new_rows = &rendered[render(&original)?.len()..];
     let mut extended = text.to_owned();
     if !new_rows.is_empty() && !text.ends_with(['\n', '\r']) {
@@ -50,7 +53,8 @@ pub(crate) fn extend(
     Ok(extended)
 }
 
-/// Adds the columns that `criterion` lacks. An empty column of points gets the current maximum.
+/// Adds the columns of `criterion` that the sheet lacks. The heading of a column of points gets the
+/// current maximum only while the column is empty, since it says what the points are out of.
 fn add_columns(sheet: &mut Sheet, criterion: &ManualCriterion) {
     let columns = Columns::find(sheet, criterion);
     let heading = format!("{criterion} (max {})", criterion.maximum);
@@ -73,11 +77,15 @@ fn add_rows(sheet: &mut Sheet, parsed: &HandSheet, students: &[Student]) {
     // The owner of a row is a column and its value, such as `("id", "ada")` or `("team", "red")`.
     let mut names_by_owner: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
     for student in students {
+        let team = team_owner(student);
+        let has_own_row = parsed.owners_with_rows.contains(student.id.as_str());
+        let has_team_row = team.iter().any(|it| parsed.owners_with_rows.contains(it));
+
         // An `unmatched` student only stands for an upload that fits nobody on the roster.
-        if student.unmatched || !parsed.lines_of(student).is_empty() {
+        if student.unmatched || has_own_row || has_team_row {
             continue;
         }
-        let heading_and_key = if has_team(student) {
+        let heading_and_key = if team.is_some() {
             ("team", student.team.as_str())
         } else {
             ("id", student.id.as_str())

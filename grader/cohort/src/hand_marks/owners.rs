@@ -1,144 +1,148 @@
-//! Tells whom a row of `hand-marks.csv` is for.
+//! Finds the owner of a row of `hand-marks.csv`: the student or team that the row is for.
 //!
-//! The key of a row is a student's ID, or `team NAME`.
+//! An owner is named by the student's ID, or by `team NAME`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::Student;
 use crate::matching::spellings::{fold, is_placeholder};
-use crate::sheet::Sheet;
-use crate::{Student, safe_cell};
+use crate::sheet::normalize;
 
+/// The start of the name of an owner that is a team.
 pub(super) const TEAM_PREFIX: &str = "team ";
-
-/// A student or a team that may have a row.
-#[derive(Clone, Copy)]
-pub(super) struct Owner<'a> {
-    pub key: &'a str,
-    /// For a team, the most attempts that a member has.
-    pub attempts: usize,
-}
 
 /// The students and teams of a class.
 #[derive(Default)]
 pub(super) struct Owners {
-    attempts_by_key: BTreeMap<String, usize>,
-    /// The keys that a spreadsheet may save as each text.
-    keys_by_alias: BTreeMap<String, BTreeSet<String>>,
-    /// The keys of the rows in which each folded name may stand.
-    keys_by_name: BTreeMap<String, BTreeSet<String>>,
+    /// The number of attempts of each owner. For a team, it is the most that any member has.
+    attempt_counts: BTreeMap<String, usize>,
+    /// The owners whose names have each [plain spelling](plain_spelling).
+    owners_by_spelling: BTreeMap<String, BTreeSet<String>>,
+    /// The owners in whose rows each folded text may appear in the column `name`.
+    owners_by_full_name: BTreeMap<String, BTreeSet<String>>,
 }
 
 impl Owners {
     pub fn of(students: &[&Student]) -> Self {
         let mut owners = Self {
-            keys_by_name: keys_by_name(students),
+            owners_by_full_name: index_by_full_name(students),
             ..Self::default()
         };
         for student in students {
-            owners.add("", student.id.as_str(), student.attempts.len());
-            if has_team(student) {
-                owners.add(TEAM_PREFIX, &student.team, student.attempts.len());
+            owners.add(student.id.to_string(), student.attempts.len());
+            if let Some(team) = team_owner(student) {
+                owners.add(team, student.attempts.len());
             }
         }
         owners
     }
 
-    fn add(&mut self, prefix: &str, name: &str, attempts: usize) {
-        let key = format!("{prefix}{name}");
-        let most_attempts = self.attempts_by_key.entry(key.clone()).or_default();
-        *most_attempts = attempts.max(*most_attempts);
+    fn add(&mut self, owner: String, attempt_count: usize) {
+        let most_attempts = self.attempt_counts.entry(owner.clone()).or_default();
+        *most_attempts = attempt_count.max(*most_attempts);
 
-        // Spreadsheets drop the leading zeros of a number.
-        let saved_name = match name.parse::<u128>() {
-            Ok(number) => number.to_string(),
-            Err(_) => safe_cell(name),
-        };
-        let alias = format!("{prefix}{saved_name}");
-        self.keys_by_alias.entry(alias).or_default().insert(key);
+        let spelling = plain_spelling(&owner);
+        self.owners_by_spelling
+            .entry(spelling)
+            .or_default()
+            .insert(owner);
     }
 
-    /// Finds the owner whose key is `written`, or else the only one whose key a spreadsheet saves
-    /// so.
-    pub fn find(&self, written: &str) -> Option<Owner<'_>> {
-        if let Some((key, &attempts)) = self.attempts_by_key.get_key_value(written) {
-            return Some(Owner { key, attempts });
+    /// Returns the owner that a row names as `written`: the owner with exactly that name, or else
+    /// the only owner whose name a spreadsheet may have changed into `written`.
+    pub fn find(&self, written: &str) -> Option<&str> {
+        if let Some((owner, _)) = self.attempt_counts.get_key_value(written) {
+            return Some(owner);
         }
 
-        let keys = self.keys_by_alias.get(written)?;
-        if keys.len() > 1 {
+        let candidates = self.owners_by_spelling.get(&plain_spelling(written))?;
+        if candidates.len() > 1 {
             return None;
         }
-        let key = keys.first()?;
-        Some(Owner {
-            key,
-            attempts: self.attempts_by_key[key],
-        })
+        candidates.first().map(String::as_str)
     }
 
-    /// Returns whether `name` is known in the class, but does not belong in the row of `owner`.
-    pub(crate) fn is_name_of_other(&self, name: &str, owner: Owner<'_>) -> bool {
-        match self.keys_by_name.get(&fold(name)) {
-            Some(keys) => !keys.contains(owner.key),
+    /// Returns the number of attempts of `owner`, or `None` if the class has no such owner.
+    pub fn attempt_count(&self, owner: &str) -> Option<usize> {
+        self.attempt_counts.get(owner).copied()
+    }
+
+    /// Returns whether `full_name` is known in the class, but belongs to another owner than `owner`.
+    pub fn is_name_of_other(&self, full_name: &str, owner: &str) -> bool {
+        match self.owners_by_full_name.get(&fold(full_name)) {
+            Some(owners) => !owners.contains(owner),
             None => false,
         }
     }
 }
 
-/// Maps each valid text of a `name` cell to the keys of the rows in which it may appear. Names are
-/// folded, that is, stripped of case, accents and punctuation.
+/// Returns the name of `owner` without the details that a spreadsheet may change: case, spacing,
+/// the apostrophe that guards a text such as `=red`, and the zeros in `0429` or `429.0`.
+fn plain_spelling(owner: &str) -> String {
+    let (prefix, name) = match owner.strip_prefix(TEAM_PREFIX) {
+        Some(team) => (TEAM_PREFIX, team),
+        None => ("", owner),
+    };
+
+    let name = normalize(name.trim_start_matches('\''));
+    match parse_whole_number(&name) {
+        Some(number) => format!("{prefix}{number}"),
+        None => format!("{prefix}{name}"),
+    }
+}
+
+/// Parses a whole number, which a spreadsheet may have saved as `7`, `007`, `7.0` or `7,00`.
+pub(super) fn parse_whole_number(text: &str) -> Option<u128> {
+    let (whole, decimals) = text.split_once(['.', ',']).unwrap_or((text, ""));
+
+    // With three zeros, as in `7,000`, the separator may be that of thousands.
+    if !["", "0", "00"].contains(&decimals) {
+        return None;
+    }
+    whole.parse().ok()
+}
+
+/// Maps each valid text of a `name` cell to the owners in whose rows the text may appear. The texts
+/// are folded, that is, stripped of case, accents and punctuation.
 ///
-/// A student's name may appear in their own row and in their team's. The list of all names of a
-/// team may appear in the team's row and in each member's.
-fn keys_by_name(students: &[&Student]) -> BTreeMap<String, BTreeSet<String>> {
-    let mut keys_by_name: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    let mut teams: BTreeMap<String, Vec<&Student>> = BTreeMap::new();
+/// A student's name may appear in their own row and in their team's row. The list of all names of a
+/// team may appear in the team's row and in each member's row.
+fn index_by_full_name(students: &[&Student]) -> BTreeMap<String, BTreeSet<String>> {
+    let mut owners_by_name: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    let mut members_by_team: BTreeMap<String, Vec<&Student>> = BTreeMap::new();
     for &student in students {
         if student.unmatched {
             continue;
         }
-        let keys = keys_by_name.entry(fold(student.name_or_id())).or_default();
-        keys.insert(student.id.to_string());
-        if let Some(team) = team_key(student) {
-            keys.insert(team.clone());
-            teams.entry(team).or_default().push(student);
+        let owners = owners_by_name
+            .entry(fold(student.name_or_id()))
+            .or_default();
+        owners.insert(student.id.to_string());
+        if let Some(team) = team_owner(student) {
+            owners.insert(team.clone());
+            members_by_team.entry(team).or_default().push(student);
         }
     }
 
-    for (team, members) in teams {
+    for (team, members) in members_by_team {
         // Folding drops commas and spaces, so this equals the folded form of `Ada Lee, Bo Kim`.
         let all_names: String = members
             .iter()
             .map(|member| fold(member.name_or_id()))
             .collect();
-        let keys = keys_by_name.entry(all_names).or_default();
-        keys.insert(team);
-        keys.extend(members.iter().map(|member| member.id.to_string()));
+        let owners = owners_by_name.entry(all_names).or_default();
+        owners.insert(team);
+        owners.extend(members.iter().map(|member| member.id.to_string()));
     }
 
-    // An empty `name` cell is valid in every row, so it must not be tied to particular ones.
-    keys_by_name.remove("");
-    keys_by_name
+    // An empty `name` cell is valid in every row, so it must not be tied to particular owners.
+    owners_by_name.remove("");
+    owners_by_name
 }
 
-/// Returns whether the student is in a team. A cell such as `none` names no team.
-pub(super) fn has_team(student: &Student) -> bool {
-    !is_placeholder(&student.team)
-}
-
-/// Returns the key of the row of the student's team, if they have one.
-pub(super) fn team_key(student: &Student) -> Option<String> {
-    has_team(student).then(|| format!("{TEAM_PREFIX}{}", student.team))
-}
-
-/// Returns the key of a row as it is written, or `None` if the row names nobody.
-pub(super) fn row_key(sheet: &Sheet, line: &[String]) -> Option<String> {
-    let id = sheet.cell(line, &["id"]);
-    let team = sheet.cell(line, &["team"]);
-    if !id.is_empty() {
-        Some(id.to_owned())
-    } else if !team.is_empty() {
-        Some(format!("{TEAM_PREFIX}{team}"))
-    } else {
-        None
-    }
+/// Returns the name of the student's team as an owner, such as `team red`. Returns `None` if the
+/// student has no team, or if the roster has a placeholder such as `none` in its place.
+pub(super) fn team_owner(student: &Student) -> Option<String> {
+    let has_team = !is_placeholder(&student.team);
+    has_team.then(|| format!("{TEAM_PREFIX}{}", student.team))
 }

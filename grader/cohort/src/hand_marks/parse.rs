@@ -1,113 +1,98 @@
 //! Reads and validates the text of `hand-marks.csv`, in any dialect that a spreadsheet saves.
 
-use std::collections::BTreeMap;
-use std::mem;
-
-use super::columns::{
-    Columns, Heading, Kind, find_names, is_filled, is_split_number, parse_points,
-};
-use super::owners::{Owner, Owners, row_key};
+use super::columns::{Columns, Heading, find_names, is_filled, is_split_number, parse_points};
+use super::owners::{Owners, TEAM_PREFIX, parse_whole_number};
 use super::problem::{Mistake, Problem};
-use super::{Cells, HandSheet, Line, ManualCriterion};
+use super::{Cell, CellKind, HandSheet, Row};
 use crate::Student;
-use crate::sheet::{Sheet, normalize};
-use moulinette_model::points::Points;
+use crate::manual_criterion::ManualCriterion;
+use crate::sheet::Sheet;
 
 /// The number of the row of headings in a spreadsheet.
 const HEADER_ROW: usize = 1;
 
-/// Parses the sheet, which may be empty. Fails if its headings or its layout are wrong. A
-/// mistake in a row stays with that row.
+/// Parses the `text` of the sheet, which may be empty, for these manual `criteria` and `students`.
 ///
-/// `criteria` are those that are marked by hand.
+/// Fails if the headings or the layout are wrong. A mistake in a row is kept with that row.
 pub(super) fn parse(
     text: &str,
     criteria: Vec<ManualCriterion>,
     students: &[&Student],
 ) -> Result<HandSheet, Vec<Problem>> {
+    let mut parsed = HandSheet::default();
     if text.is_empty() {
-        return Ok(HandSheet {
-            criteria,
-            ..HandSheet::default()
-        });
+        parsed.criteria = criteria;
+        return Ok(parsed);
     }
+
     let sheet = Sheet::parse_strictly(text).map_err(|error| vec![Problem::Unreadable(error)])?;
-    let Some(key_column) = sheet.column(&["id"]).or(sheet.column(&["team"])) else {
-        return Err(vec![Problem::NoKeyColumn]);
-    };
+    let reader = Reader::new(&sheet, &criteria, students)?;
+    parsed.unused_columns = reader.check_headings()?;
+    parsed.state_number = find_names(&sheet).and_then(|(_, state_number)| state_number);
 
-    let mut reader = Reader {
-        sheet: &sheet,
-        criteria: &criteria,
-        columns: criteria
-            .iter()
-            .map(|criterion| Columns::find(&sheet, criterion))
-            .collect(),
-        stated_maxima: vec![None; criteria.len()],
-        key_column,
-        names: find_names(&sheet),
-        problems: Vec::new(),
-    };
+    for (number, texts) in (HEADER_ROW + 1..).zip(&sheet.lines) {
+        let mut row = reader.read_row(number, texts);
+        if row.has_known_owner {
+            parsed.owners_with_rows.insert(row.owner.clone());
+        }
+        if row.cells.is_empty() {
+            continue;
+        }
 
-    let unused = reader.check_headings();
-    if !reader.problems.is_empty() {
-        return Err(reader.problems);
+        let rows_of_owner = parsed.filled_rows.entry(row.owner.clone()).or_default();
+        reader.check_repetition(&mut row, texts, rows_of_owner);
+        rows_of_owner.push(row);
+
+        // The order of the rows in the file must not matter.
+        rows_of_owner.sort_by_key(|row| row.attempt);
     }
 
-    let (lines, strays) = reader.read_rows(&Owners::of(students));
-    let state = reader.names.and_then(|(_, state)| state);
-    let stated_maxima = reader.stated_maxima;
-    Ok(HandSheet {
-        criteria,
-        stated_maxima,
-        state,
-        strays,
-        lines,
-        unused,
-    })
+    parsed.criteria = criteria;
+    Ok(parsed)
 }
 
-/// Reads the cells of a sheet, and collects their problems.
+/// Reads the rows of a sheet whose columns have been found.
 struct Reader<'a> {
     sheet: &'a Sheet,
-    criteria: &'a [ManualCriterion],
-    /// The columns of each of the `criteria`.
-    columns: Vec<Columns>,
-    /// The maximum in the heading of each of the `criteria`.
-    stated_maxima: Vec<Option<Points>>,
-    /// The column `id`, or else `team`.
-    key_column: usize,
-    /// The column `name`, and the state in its heading.
-    names: Option<(usize, Option<u32>)>,
-    /// The problems of the headings, or of the row that is being read.
-    problems: Vec<Problem>,
+    /// Each manual criterion with its columns.
+    criteria: Vec<(&'a ManualCriterion, Columns)>,
+    owners: Owners,
+    /// The column `id`, or else the column `team`.
+    first_owner_column: usize,
+    team_column: Option<usize>,
+    name_column: Option<usize>,
+    attempt_column: Option<usize>,
 }
 
-/// A row of the sheet, before it is validated.
-#[derive(Clone, Copy)]
-struct Row<'a> {
-    /// Its number in a spreadsheet.
-    number: usize,
-    cells: &'a [String],
-}
+impl<'a> Reader<'a> {
+    /// Finds the columns of `sheet`. Fails if no column says whom the rows are for.
+    fn new(
+        sheet: &'a Sheet,
+        criteria: &'a [ManualCriterion],
+        students: &[&Student],
+    ) -> Result<Self, Vec<Problem>> {
+        let team_column = sheet.column(&["team"]);
+        let Some(first_owner_column) = sheet.column(&["id"]).or(team_column) else {
+            return Err(vec![Problem::NoOwnerColumn]);
+        };
 
-impl<'a> Row<'a> {
-    /// Returns the trimmed text in `column`, which is empty if the sheet lacks that column.
-    fn text(self, column: Option<usize>) -> &'a str {
-        match column {
-            Some(column) => self.cells[column].trim(),
-            None => "",
-        }
+        let with_columns = |criterion| (criterion, Columns::find(sheet, criterion));
+        Ok(Self {
+            sheet,
+            criteria: criteria.iter().map(with_columns).collect(),
+            owners: Owners::of(students),
+            first_owner_column,
+            team_column,
+            name_column: find_names(sheet).map(|(column, _)| column),
+            attempt_column: sheet.column(&["attempt"]),
+        })
     }
-}
 
-impl Reader<'_> {
-    /// Checks the headings of the form `EXERCISE/CRITERION`, for the columns that have any text.
-    ///
-    /// Reports a column that repeats an earlier one, and reads each `(max N)`.
-    /// Returns the headings that name no criterion that is marked by hand.
-    fn check_headings(&mut self) -> Vec<String> {
+    /// Checks the filled columns whose headings have the form `EXERCISE/CRITERION`. Returns the
+    /// headings that name no manual criterion. Fails if a column repeats an earlier column.
+    fn check_headings(&self) -> Result<Vec<String>, Vec<Problem>> {
         let mut unused = Vec::new();
+        let mut problems = Vec::new();
         for (column, text) in self.sheet.header.iter().enumerate() {
             let Some(heading) = Heading::parse(text) else {
                 continue;
@@ -115,259 +100,198 @@ impl Reader<'_> {
             if !is_filled(self.sheet, column) {
                 continue;
             }
-            let index = self
-                .criteria
-                .iter()
-                .position(|criterion| criterion.to_string() == heading.criterion);
-            let Some(index) = index else {
-                unused.push(text.clone());
-                continue;
-            };
 
-            // `self.columns` has the columns that are read for each criterion. Any other is a
-            // duplicate.
-            if !self.columns[index].contains(column) {
-                self.report(HEADER_ROW, column, Mistake::DuplicateColumn);
-            } else if let Kind::Points { stated_maximum } = heading.kind {
-                self.stated_maxima[index] = stated_maximum;
+            let mut criteria = self.criteria.iter();
+            match criteria.find(|(criterion, _)| criterion.name == heading.criterion) {
+                Some((_, columns)) if columns.contains(column) => {}
+                Some(_) => problems.push(self.locate(HEADER_ROW, column, Mistake::DuplicateColumn)),
+                None => unused.push(text.clone()),
             }
         }
-        unused
+
+        if problems.is_empty() {
+            Ok(unused)
+        } else {
+            Err(problems)
+        }
     }
 
-    /// Parses each row of the sheet into a `Line`. Returns the lines by the key of their owner,
-    /// the student or team that they are for: a student's ID, or `team NAME`.
-    ///
-    /// Also returns the rows with points or comments that repeat an owner, or have none.
-    fn read_rows(&mut self, owners: &Owners) -> (BTreeMap<String, Line>, Vec<Line>) {
-        let mut lines: BTreeMap<String, Line> = BTreeMap::new();
-        let mut strays = Vec::new();
-        for (index, cells) in self.sheet.lines.iter().enumerate() {
-            let row = Row {
-                number: HEADER_ROW + 1 + index,
-                cells,
-            };
-            let key_column = self.key_column_of(row);
-            let key = row_key(self.sheet, cells).unwrap_or_default();
-            let is_filled = self.has_points_or_comments(row);
-            let Some(owner) = owners.find(&key) else {
-                if is_filled {
-                    let unknown = Owner {
-                        key: &key,
-                        attempts: usize::MAX,
-                    };
-                    let mut stray = self.read_row(row, unknown, owners);
-                    self.report(row.number, key_column, Mistake::UnknownOwner { key });
-                    stray.mistakes = mem::take(&mut self.problems);
-                    strays.push(stray);
-                }
-                continue;
-            };
+    /// Reads the row with this `number`, whose cells have these `texts`.
+    fn read_row(&self, number: usize, texts: &[String]) -> Row {
+        let (owner_column, written_owner) = self.find_written_owner(texts);
+        let known_owner = self.owners.find(&written_owner);
+        let mut row = Row {
+            owner: known_owner.unwrap_or(&written_owner).to_owned(),
+            has_known_owner: known_owner.is_some(),
+            number,
+            attempt: None,
+            cells: Vec::new(),
+            mistakes: Vec::new(),
+        };
 
-            if let Some(earlier) = lines.get_mut(owner.key)
-                && earlier.is_filled()
-            {
-                if is_filled {
-                    let mistake = Mistake::DuplicateRow {
-                        owner: earlier.owner.clone(),
-                        earlier_row: earlier.row,
-                    };
-                    self.report(row.number, key_column, mistake);
-                    earlier.mistakes.append(&mut self.problems);
+        if row.has_known_owner {
+            self.check_name(&mut row, texts);
+        } else {
+            let owner = written_owner;
+            self.report(&mut row, owner_column, Mistake::UnknownOwner { owner });
+        }
 
-                    let mut stray = self.read_row(row, owner, owners);
-                    stray.mistakes.clear();
-                    strays.push(stray);
-                }
-                continue;
+        self.read_attempt(&mut row, texts);
+        for &(criterion, columns) in &self.criteria {
+            self.check_decimal_comma(&mut row, texts, columns);
+            self.read_points(&mut row, texts, criterion, columns);
+
+            let comment = text_in(texts, columns.comment);
+            if !comment.is_empty() {
+                row.cells.push(Cell {
+                    criterion: criterion.clone(),
+                    text: comment.to_owned(),
+                    kind: CellKind::Comment,
+                });
             }
-            lines.insert(owner.key.to_owned(), self.read_row(row, owner, owners));
         }
-        (lines, strays)
+        row
     }
 
-    /// Reads the row of `owner`. Mistakes count only if it has points or comments.
-    fn read_row(&mut self, row: Row<'_>, owner: Owner<'_>, owners: &Owners) -> Line {
-        self.check_name(row, owner, owners);
-        let attempt = self.read_attempt(row, owner);
-        let cells = self.read_cells(row, owner);
+    /// Returns the column that says whom a row is for, and the owner as the row spells it. A row
+    /// with an `id` is for that student, even if the row also has a `team`.
+    fn find_written_owner(&self, texts: &[String]) -> (usize, String) {
+        let id = self.sheet.cell(texts, &["id"]);
+        let Some(team_column) = self.team_column.filter(|_| id.is_empty()) else {
+            return (self.first_owner_column, id.to_owned());
+        };
 
-        let mut mistakes = mem::take(&mut self.problems);
-        if !self.has_points_or_comments(row) {
-            mistakes.clear();
+        match texts[team_column].trim() {
+            "" => (team_column, String::new()),
+            team => (team_column, format!("{TEAM_PREFIX}{team}")),
         }
-        Line {
-            owner: owner.key.to_owned(),
-            row: row.number,
-            attempt,
-            cells,
-            mistakes,
-        }
-    }
-
-    /// Returns the column that says whom `row` is for: `team` if the row has no `id`.
-    fn key_column_of(&self, row: Row<'_>) -> usize {
-        let has_id = !self.sheet.cell(row.cells, &["id"]).is_empty();
-        match self.sheet.column(&["team"]) {
-            Some(team_column) if !has_id => team_column,
-            _ => self.key_column,
-        }
-    }
-
-    fn has_points_or_comments(&self, row: Row<'_>) -> bool {
-        self.columns.iter().any(|columns| {
-            !row.text(columns.points).is_empty() || !row.text(columns.comment).is_empty()
-        })
     }
 
     /// Reports the name of another student, which shows that only some columns were sorted.
-    fn check_name(&mut self, row: Row<'_>, owner: Owner<'_>, owners: &Owners) {
-        let Some((column, _)) = self.names else {
+    fn check_name(&self, row: &mut Row, texts: &[String]) {
+        let name = text_in(texts, self.name_column);
+        if let Some(column) = self.name_column
+            && self.owners.is_name_of_other(name, &row.owner)
+        {
+            let mistake = Mistake::OtherName {
+                name: name.to_owned(),
+                owner: row.owner.clone(),
+            };
+            self.report(row, column, mistake);
+        }
+    }
+
+    /// Reports `row` if one of the owner's `earlier_rows` is for the same attempt.
+    fn check_repetition(&self, row: &mut Row, texts: &[String], earlier_rows: &[Row]) {
+        let mut earlier_rows = earlier_rows.iter();
+        if let Some(earlier) = earlier_rows.find(|earlier| earlier.attempt == row.attempt)
+            && row.has_known_owner
+        {
+            let mistake = Mistake::DuplicateRow {
+                owner: row.owner.clone(),
+                earlier_row: earlier.number,
+            };
+            let (owner_column, _) = self.find_written_owner(texts);
+            self.report(row, owner_column, mistake);
+        }
+    }
+
+    /// Sets the attempt of `row` to the number in the column `attempt`, if there is one.
+    ///
+    /// A number that is too high is reported, but kept. The class then records that the number
+    /// stood for no upload, so that the number does not pass to the owner's next upload.
+    fn read_attempt(&self, row: &mut Row, texts: &[String]) {
+        let text = text_in(texts, self.attempt_column);
+        let Some(column) = self.attempt_column.filter(|_| !text.is_empty()) else {
             return;
         };
 
-        let name = &row.cells[column];
-        if owners.is_name_of_other(name, owner) {
-            let mistake = Mistake::OtherName {
-                name: name.trim().to_owned(),
-                owner: owner.key.to_owned(),
-            };
-            self.report(row.number, column, mistake);
-        }
-    }
+        let number = parse_whole_number(text).and_then(|number| usize::try_from(number).ok());
+        row.attempt = number.filter(|&number| number > 0);
 
-    /// Returns the points and the comment that `row` has for each criterion.
-    fn read_cells(&mut self, row: Row<'_>, owner: Owner<'_>) -> Vec<Cells> {
-        let mut cells = Vec::new();
-        for (index, criterion) in self.criteria.iter().enumerate() {
-            let columns = self.columns[index];
-            let maximum = self.stated_maxima[index].unwrap_or(criterion.maximum);
-            self.check_decimal_comma(row, columns);
-            cells.push(Cells {
-                points: self.read_points(row, columns, maximum, owner),
-                written: normalize_value(row.text(columns.points)),
-                comment: row.text(columns.comment).to_owned(),
-            });
+        let attempt_count = self.owners.attempt_count(&row.owner).unwrap_or(usize::MAX);
+        if row.attempt.is_none_or(|number| number > attempt_count) {
+            let mistake = Mistake::UnknownAttempt {
+                text: text.to_owned(),
+                owner: row.owner.clone(),
+            };
+            self.report(row, column, mistake);
         }
-        cells
     }
 
     /// Reports points such as `17,5` that were typed without quotes, and so spill into the comment.
-    fn check_decimal_comma(&mut self, row: Row<'_>, columns: Columns) {
+    fn check_decimal_comma(&self, row: &mut Row, texts: &[String], columns: Columns) {
         let Some(points_column) = columns.points else {
             return;
         };
         let can_spill = self.sheet.delimiter == b',' && columns.comment == Some(points_column + 1);
 
-        let points = row.text(columns.points);
-        let comment = row.text(columns.comment);
+        let points = text_in(texts, columns.points);
+        let comment = text_in(texts, columns.comment);
         if can_spill && is_split_number(points, comment) {
             let mistake = Mistake::SplitNumber {
                 points: points.to_owned(),
                 comment: comment.to_owned(),
             };
-            self.report(row.number, points_column, mistake);
+            self.report(row, points_column, mistake);
         }
     }
 
-    /// Returns the points in `row`, or `None` if the cell is empty or is reported as invalid.
+    /// Adds the cell with the points for `criterion` to `row`, unless the cell is empty. Reports
+    /// points that are no number, or exceed the maximum.
     fn read_points(
-        &mut self,
-        row: Row<'_>,
+        &self,
+        row: &mut Row,
+        texts: &[String],
+        criterion: &ManualCriterion,
         columns: Columns,
-        maximum: Points,
-        owner: Owner<'_>,
-    ) -> Option<Points> {
-        let column = columns.points?;
-        let text = row.cells[column].trim();
-        if text.is_empty() {
-            return None;
-        }
-        if let Some(points) = parse_points(text)
-            && points <= maximum
-        {
-            return Some(points);
-        }
-
-        let mistake = Mistake::InvalidPoints {
-            text: text.to_owned(),
-            owner: owner.key.to_owned(),
-            maximum,
+    ) {
+        let text = text_in(texts, columns.points);
+        let Some(column) = columns.points.filter(|_| !text.is_empty()) else {
+            return;
         };
-        self.report(row.number, column, mistake);
-        None
-    }
 
-    /// Returns the attempt that `row` names, or `None` if the cell has no such number.
-    ///
-    /// A number that the owner lacks is reported, but returned. It may be that of an upload which
-    /// they had before changing teams, and must not pass to a later one.
-    fn read_attempt(&mut self, row: Row<'_>, owner: Owner<'_>) -> Option<usize> {
-        let column = self.sheet.column(&["attempt"])?;
-        let text = row.cells[column].trim();
-        if text.is_empty() {
-            return None;
-        }
-        let number = text.parse().ok().filter(|&number: &usize| number > 0);
-        if number.is_some_and(|number| number <= owner.attempts) {
-            return number;
+        let number = parse_points(text);
+        let maximum = columns.stated_maximum.unwrap_or(criterion.maximum);
+        let points = number.filter(|&points| points <= maximum);
+        if points.is_none() {
+            let mistake = Mistake::InvalidPoints {
+                text: text.to_owned(),
+                owner: row.owner.clone(),
+                maximum,
+            };
+            self.report(row, column, mistake);
         }
 
-        let mistake = Mistake::UnknownAttempt {
-            text: text.to_owned(),
-            owner: owner.key.to_owned(),
-        };
-        self.report(row.number, column, mistake);
-        number
-    }
-
-    fn report(&mut self, row: usize, column: usize, mistake: Mistake) {
-        let heading = self.sheet.header[column].trim().to_owned();
-        self.problems.push(Problem::Cell {
-            row,
-            column,
-            heading,
-            mistake,
+        row.cells.push(Cell {
+            criterion: criterion.clone(),
+            text: number.map_or_else(|| text.to_owned(), |number| number.to_string()),
+            kind: CellKind::Points {
+                points,
+                stated_maximum: columns.stated_maximum,
+            },
         });
     }
-}
 
-/// Returns the filled cells of the sheet `text`, so that two versions of it can be compared. Their
-/// keys are such as `ada ex00/design`, `ada ex00/design comment` and `ada attempt`.
-///
-/// Nothing is validated.
-pub(crate) fn values(text: &str) -> BTreeMap<String, String> {
-    let mut values = BTreeMap::new();
-    let Ok(sheet) = Sheet::parse(text.as_bytes()) else {
-        return values;
-    };
+    fn report(&self, row: &mut Row, column: usize, mistake: Mistake) {
+        row.mistakes.push(self.locate(row.number, column, mistake));
+    }
 
-    for (column, heading) in sheet.header.iter().enumerate() {
-        let setting = match Heading::parse(heading) {
-            Some(Heading {
-                criterion,
-                kind: Kind::Points { .. },
-            }) => criterion,
-            Some(comment) => format!("{} comment", comment.criterion),
-            _ if normalize(heading) == "attempt" => "attempt".to_owned(),
-            _ => continue,
-        };
-        for line in &sheet.lines {
-            let text = line[column].trim();
-            if !text.is_empty()
-                && let Some(owner) = row_key(&sheet, line)
-            {
-                values.insert(format!("{owner} {setting}"), normalize_value(text));
-            }
+    /// Returns `mistake` together with the place of its cell.
+    fn locate(&self, row: usize, column: usize, mistake: Mistake) -> Problem {
+        Problem::Cell {
+            row,
+            column,
+            heading: self.sheet.header[column].trim().to_owned(),
+            mistake,
         }
     }
-    values
 }
 
-/// Gives equal points the same text, however they were written.
-fn normalize_value(text: &str) -> String {
-    match parse_points(text) {
-        Some(points) if !text.is_empty() => points.to_string(),
-        _ => text.to_owned(),
+/// Returns the trimmed text that a row has in `column`. It is empty if the sheet lacks the column.
+fn text_in(texts: &[String], column: Option<usize>) -> &str {
+    match column {
+        Some(column) => texts[column].trim(),
+        None => "",
     }
 }

@@ -10,8 +10,8 @@ pub(crate) enum Problem {
     #[error(transparent)]
     Unreadable(SheetError),
     #[error("row 1: no column is headed `id` or `team`; restore the headings")]
-    NoKeyColumn,
-    /// `row` counts from 1, and `column` from 0.
+    NoOwnerColumn,
+    /// A mistake in the cell at `row`, which counts from 1, and `column`, which counts from 0.
     #[error("row {row}, column {} (`{heading}`): {mistake}", letters(*column))]
     Cell {
         row: usize,
@@ -28,9 +28,9 @@ pub(crate) enum Mistake {
     DuplicateColumn,
     #[error(
         "the class has no {}; write an `id` or a `team` from grades.csv, as text",
-        quote_owner(key)
+        quote_owner(owner)
     )]
-    UnknownOwner { key: String },
+    UnknownOwner { owner: String },
     #[error(
         "`{name}` is the name of someone other than `{owner}`; if only some columns were sorted, undo that, or \
          else correct the name"
@@ -51,14 +51,14 @@ pub(crate) enum Mistake {
     },
     #[error("`{owner}` has no attempt `{text}`; empty the cell, or see grades.csv")]
     UnknownAttempt { text: String, owner: String },
-    #[error("`{owner}` is in row {earlier_row} too; keep one")]
+    #[error("`{owner}` is in row {earlier_row} too; keep one row, or give each its own `attempt`")]
     DuplicateRow { owner: String, earlier_row: usize },
 }
 
-fn quote_owner(key: &str) -> String {
-    match key.strip_prefix(TEAM_PREFIX) {
+fn quote_owner(owner: &str) -> String {
+    match owner.strip_prefix(TEAM_PREFIX) {
         Some(team) => format!("team `{team}`"),
-        None => format!("`{key}`"),
+        None => format!("`{owner}`"),
     }
 }
 

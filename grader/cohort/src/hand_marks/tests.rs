@@ -43,8 +43,8 @@ fn parse(text: &str, criterion_ids: &[&str]) -> Result<HandSheet, Vec<String>> {
         .map_err(|problems| describe(&problems))?;
 
     let mut mistakes = Vec::new();
-    for line in sheet.lines.values().chain(&sheet.strays) {
-        mistakes.extend(describe(&line.mistakes));
+    for row in sheet.rows() {
+        mistakes.extend(describe(&row.mistakes));
     }
     if mistakes.is_empty() {
         Ok(sheet)
@@ -85,15 +85,9 @@ fn extending_keeps_every_cell_and_the_dialect() {
         "{wider}"
     );
 
-    let cell = Cells {
-        points: Some(Points::from_hundredths(1250)),
-        written: "12.5".to_owned(),
-        comment: "Clear;\n\"short\"".to_owned(),
-    };
-    assert_eq!(
-        parse(&wider, &["design"]).unwrap().lines["007"].cells,
-        [cell]
-    );
+    let parsed = parse(&wider, &["design"]).unwrap();
+    let texts = parsed.rows_of("007")[0].cells.iter().map(|cell| &cell.text);
+    assert_eq!(Vec::from_iter(texts), ["12.5", "Clear;\n\"short\""]);
 }
 
 #[test]
@@ -151,12 +145,17 @@ fn headings_give_the_maximum_and_the_state() {
         &["design"],
     )
     .unwrap();
-    assert_eq!(sheet.stated_maxima, [Some(Points::from_hundredths(3000))]);
-    assert_eq!(sheet.state, Some(2));
+    let CellKind::Points { stated_maximum, .. } = sheet.rows_of("ada")[0].cells[0].kind else {
+        panic!("the cell has points");
+    };
+    assert_eq!(stated_maximum, Some(Points::from_hundredths(3000)));
+    assert_eq!(sheet.state_number, Some(2));
     assert!(extend("id,ex00/design (max 10)\nada,", &["design"]).contains("(max 20)"));
     assert!(parse("id,ex00/design,ex00/design\nada,1,2", &["design"]).is_err());
     assert_eq!(
-        parse("id,ex00/desing\nada,8", &["design"]).unwrap().unused,
+        parse("id,ex00/desing\nada,8", &["design"])
+            .unwrap()
+            .unused_columns,
         ["ex00/desing"]
     );
 }
@@ -193,4 +192,23 @@ fn unquoted_decimal_comma_is_rejected() {
         assert!(check(cells).is_ok(), "{cells}");
     }
     assert!(parse("id;ex00/design;ex00/design comment\nada;17;5", &["design"]).is_ok());
+}
+
+#[test]
+fn spelling_and_order_do_not_change_the_values() {
+    let values = |text: &str| {
+        let sheet = parse(text, &["design"]).unwrap();
+        sheet.values(&crate::ClassState::default())
+    };
+    let original = values(&format!(
+        "{HEADER}007,,1,12.5,\nada,,,3,\"A\nB\"\n,'=red,,0,"
+    ));
+    assert_eq!(original.len(), 4);
+
+    for respelled in [
+        format!("{HEADER},=RED,,0.00,\nAda,,,03,\" A\r\nB \"\n7.0,,1.0,\"12,50\","),
+        "\u{feff}EX00/Design Comment;team;ex00/design;ID\r\n;=red;0;\r\n;;12,5;7\r\n\"A\nB\";;3;ada".to_owned(),
+    ] {
+        assert_eq!(values(&respelled), original, "{respelled}");
+    }
 }

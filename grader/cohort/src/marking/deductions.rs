@@ -1,98 +1,96 @@
-//! The reusable deductions, which all markers share and any of them may change.
+//! The reusable deductions, which all markers share and any marker may change.
 //!
-//! A change names the versions that it replaces. Two changes that know nothing of each other both
-//! stay current, so neither is lost.
+//! Each deduction is a *multi-value register* (Shapiro et al., "A comprehensive study of
+//! Convergent and Commutative Replicated Data Types", 2011, section 3.2.2). A new definition names
+//! the definitions that its marker saw, and replaces only those. If two markers change a deduction
+//! without seeing each other's change, both definitions stay current, so neither is lost. The next
+//! change replaces both.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Deduction;
-use super::entry::{Action, Definition, Entry};
-use super::logs::History;
-use crate::change::{Change, DEDUCTIONS};
+use super::views::Deduction;
+use crate::marker_files::entry::{Action, Definition, Entry, History};
 use moulinette_report::escape;
 
-/// The characters of a deduction's text that name it in a message.
+/// The number of characters of a deduction's text that name the deduction in a message.
 const MAX_NAME_CHARS: usize = 50;
 
-/// The current deductions.
+/// The current deductions of a class.
 pub(super) struct Deductions {
-    /// In the order of their creation.
+    /// The deductions in the order of their creation.
     pub list: Vec<Deduction>,
+    /// The entries that define the deductions.
     pub history: History,
 }
 
+/// A definition of a deduction, with the entry that holds the definition.
+type Defining<'a> = (&'a Entry, &'a Definition);
+
 impl Deductions {
+    /// Works out the current deductions from all markers' definitions.
     pub fn new(history: History) -> Self {
-        let mut versions: BTreeMap<&str, Vec<(&Entry, &Definition)>> = BTreeMap::new();
+        let mut definitions_by_id: BTreeMap<&str, Vec<Defining<'_>>> = BTreeMap::new();
         for entry in &history.entries {
             if let Action::Deduction(definition) = &entry.action {
-                let known = versions.entry(&definition.deduction).or_default();
-                known.push((entry, definition));
+                let definitions = definitions_by_id.entry(&definition.deduction).or_default();
+                definitions.push((entry, definition));
             }
         }
 
-        let mut oldest_first = Vec::from_iter(versions.into_values());
-        oldest_first.sort_by_key(|versions| versions.iter().map(|(entry, _)| entry.time).min());
-        let list = oldest_first.into_iter().filter_map(combine).collect();
+        let mut oldest_first = Vec::from_iter(definitions_by_id.into_values());
+        oldest_first.sort_by_key(|all| all.iter().map(|(entry, _)| entry.time).min());
+        let list = oldest_first.into_iter().filter_map(merge).collect();
         Self { list, history }
     }
 
+    /// Returns the deduction with this `id`.
     pub fn get(&self, id: &str) -> Option<&Deduction> {
         self.list.iter().find(|deduction| deduction.id == id)
     }
-
-    /// Returns a change for each deduction that is new or differs.
-    pub fn changes_since(&self, old: &Self) -> Vec<Change> {
-        let mut changes = Vec::new();
-        for deduction in &self.list {
-            let earlier = old.get(&deduction.id);
-            if earlier != Some(deduction) {
-                changes.push(Change {
-                    source: DEDUCTIONS.to_owned(),
-                    key: deduction.criterion.clone(),
-                    old: earlier.map(Deduction::describe),
-                    new: Some(deduction.describe()),
-                });
-            }
-        }
-        changes
-    }
 }
 
-/// Returns the deduction that has these `versions`.
-fn combine(mut versions: Vec<(&Entry, &Definition)>) -> Option<Deduction> {
-    let replaced: BTreeSet<&String> = versions.iter().flat_map(|(it, _)| &it.replaces).collect();
-    versions.retain(|(entry, _)| !replaced.contains(&entry.reference()));
-    let &(entry, first) = versions.first()?;
+/// Merges all `definitions` of one deduction into its current value. Returns `None` if each
+/// definition has been replaced by another.
+fn merge(mut definitions: Vec<Defining<'_>>) -> Option<Deduction> {
+    // The current definitions are those that no other definition replaces.
+    let entries = definitions.iter().map(|&(entry, _)| entry);
+    let replaced: BTreeSet<&String> = entries.flat_map(|entry| &entry.replaces).collect();
+    definitions.retain(|(entry, _)| !replaced.contains(&entry.reference()));
+    let &(first_entry, first) = definitions.first()?;
 
+    // Different texts are all shown. Different points leave the deduction without points.
     let mut texts = Vec::new();
-    for (_, version) in &versions {
-        if !texts.contains(&version.text.as_str()) {
-            texts.push(version.text.as_str());
+    let mut references = Vec::new();
+    let mut agreed_points = Some(first.points);
+    for (entry, definition) in &definitions {
+        references.push(entry.reference());
+        if !texts.contains(&definition.text.as_str()) {
+            texts.push(definition.text.as_str());
+        }
+        if definition.points != first.points || definition.maximum != first.maximum {
+            agreed_points = None;
         }
     }
-    let is_agreed = versions
-        .iter()
-        .all(|(_, other)| (other.points, other.maximum) == (first.points, first.maximum));
 
     Some(Deduction {
         id: first.deduction.clone(),
-        criterion: format!("{}/{}", entry.exercise, first.criterion),
-        points: is_agreed.then_some(first.points),
+        criterion: format!("{}/{}", first_entry.exercise, first.criterion),
+        points: agreed_points,
         maximum: first.maximum,
         text: texts.join("\n\n"),
-        versions: versions.iter().map(|(it, _)| it.reference()).collect(),
+        versions: references,
     })
 }
 
 impl Deduction {
-    /// Returns the start of its text, in quotes.
+    /// Returns the start of the deduction's text in quotes, which names it in a message.
     pub(super) fn name(&self) -> String {
         let first_line = self.text.lines().next().unwrap_or_default();
         format!("\"{}\"", escape::truncate(first_line, MAX_NAME_CHARS))
     }
 
-    fn describe(&self) -> String {
+    /// Returns the deduction's points and name, as in `3 for "Unclear names"`.
+    pub(super) fn describe(&self) -> String {
         match self.points {
             Some(points) => format!("{points} for {}", self.name()),
             None => format!("disputed points for {}", self.name()),

@@ -2,61 +2,66 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::entry::{Action, MarkerName, Remark};
-use super::standing::{Standing, Superseded};
-use super::{Comment, Earlier, FileChange, Stage, lines};
+use super::lines;
+use super::standing::{OtherWork, Standing};
+use super::views::{Comment, Earlier, FileChange, Stage};
 use crate::files::Texts;
+use crate::manual_criterion::ManualCriterion;
+use crate::marker_files::entry::{Action, MarkerName, Remark};
 use crate::{Class, storage};
-use moulinette_model::adjustment::HandMarks;
 use moulinette_model::comment::Place;
 use moulinette_model::ids::ExerciseId;
 
-/// The files of an exercise when it was marked, and now.
-struct Revision {
+/// The text files of one exercise in an upload that was marked, and in the current upload.
+struct Resubmission {
     old: Texts,
     new: Texts,
 }
 
-impl Revision {
-    /// An upload that the class lacks counts as having no files.
-    fn read(class: &Class, group: &Superseded<'_>, version: &str) -> Self {
+impl Resubmission {
+    /// Reads the files that `group` was made for, and the files of the `current_version`. An upload
+    /// that the class lacks counts as having no files.
+    fn read(class: &Class, group: &OtherWork<'_>, current_version: &str) -> Self {
         let read = |version: &str| {
             let mut files = class.files(version).unwrap_or_default();
             files.remove(group.exercise).unwrap_or_default().texts
         };
         Self {
-            old: read(group.upload),
-            new: read(version),
+            old: read(group.version),
+            new: read(current_version),
         }
     }
 
-    /// Returns where the lines of `place` are now, unless their file is gone.
+    /// Returns where the lines of `place` are in the new files, or `None` if their file is gone.
     fn follow(&self, place: Option<&Place>) -> Option<Place> {
         let place = place?;
-        let old = self.old.get(&place.file)?;
+        let old_text = self.old.get(&place.file)?;
 
         // A file that was only renamed keeps its comments.
-        let renamed = || self.new.iter().find(|(_, text)| *text == old);
-        let (file, new) = self.new.get_key_value(&place.file).or_else(renamed)?;
-        let line = lines::follow(old, new, place.line);
+        let find_renamed = || self.new.iter().find(|(_, text)| *text == old_text);
+        let (file, new_text) = self.new.get_key_value(&place.file).or_else(find_renamed)?;
+
+        let line = lines::follow(old_text, new_text, place.line);
+        let end_line = lines::follow(old_text, new_text, place.end_line);
         Some(Place {
             file: file.clone(),
             line,
-            end_line: lines::follow(old, new, place.end_line).max(line),
+            end_line: end_line.max(line),
         })
     }
 
+    /// Returns a diff for each file that was added, changed or removed.
     fn changes(&self) -> Vec<FileChange> {
         let paths: BTreeSet<&String> = self.old.keys().chain(self.new.keys()).collect();
 
         let mut changes = Vec::new();
         for path in paths {
-            let [old, new] =
-                [&self.old, &self.new].map(|texts| texts.get(path).map(String::as_str));
-            if old != new {
+            let old_text = self.old.get(path).map(String::as_str);
+            let new_text = self.new.get(path).map(String::as_str);
+            if old_text != new_text {
                 changes.push(FileChange {
                     path: path.clone(),
-                    diff: lines::unified_diff(old.unwrap_or_default(), new.unwrap_or_default()),
+                    diff: lines::unified_diff(old_text.unwrap_or(""), new_text.unwrap_or("")),
                 });
             }
         }
@@ -64,31 +69,26 @@ impl Revision {
     }
 }
 
-impl Standing<'_> {
-    /// Describes the open marks on other work than the upload with this `version`.
-    pub(super) fn describe_earlier(
-        &self,
-        class: &Class,
-        version: &str,
-        sheet: &HandMarks,
-    ) -> Vec<Earlier> {
+impl<'a> Standing<'a> {
+    /// Describes the marks on other work that a marker should carry over or dismiss.
+    pub(super) fn describe_earlier(&self, class: &Class) -> Vec<Earlier> {
         let mut described = Vec::new();
-        for group in self.earlier.iter().filter(|it| self.is_open(it, sheet)) {
-            let revision = Revision::read(class, group, version);
+        for group in self.others.iter().filter(|group| self.is_open(group)) {
+            let resubmission = Resubmission::read(class, group, &self.version);
 
             let mut points = BTreeMap::new();
             for criterion in &self.rules.criteria {
-                if self.has_open_points(group, criterion)
-                    && let Some((_, given)) = group.tally.agreed(criterion, self.rules)
+                if !self.unreviewed_points(group, criterion).is_empty()
+                    && let Some((_, agreed)) = group.tally.agreed(criterion, self.rules)
                 {
-                    points.insert(criterion.name.clone(), given);
+                    points.insert(criterion.name.clone(), agreed);
                 }
             }
 
             let mut comments = Vec::new();
-            for (entry, remark) in self.open_comments(group) {
+            for (entry, remark) in self.unreviewed_comments(group) {
                 comments.push(Comment {
-                    place: revision.follow(remark.place.as_ref()),
+                    place: resubmission.follow(remark.place.as_ref()),
                     ..Comment::new(entry, remark)
                 });
             }
@@ -97,67 +97,94 @@ impl Standing<'_> {
                 exercise: group.exercise.clone(),
                 points,
                 comments,
-                changes: revision.changes(),
+                changes: resubmission.changes(),
             });
         }
         described
     }
 
-    /// Returns the actions that copy the open marks on `exercise` to the upload with this `version`.
+    /// Returns the actions by which `marker` copies the marks on other versions of `exercise` to
+    /// the current upload. Marks that somebody has already carried over or dismissed are left out.
     ///
-    /// Points are copied only if the markers agreed, and the criterion has none yet. The deductions
-    /// that are not part of such points become plain comments. `marker` carries them over, and
-    /// the comments of others keep their author.
+    /// A criterion that has no points yet gets the points of the newest work that has any, if the
+    /// markers of that work agreed. All comments are copied.
     pub(super) fn carry_over(
         &self,
         class: &Class,
         marker: &MarkerName,
-        version: &str,
         exercise: &ExerciseId,
-        sheet: &HandMarks,
     ) -> Vec<Action> {
-        let mut unmarked = Vec::from_iter(self.rules.criteria.iter().filter(|criterion| {
-            let marks = self.judge(criterion, sheet);
-            marks.stage == Stage::Outdated && marks.given.is_empty()
-        }));
-
-        let mut actions = Vec::new();
-        for group in self.earlier.iter().filter(|it| it.exercise == exercise) {
-            let mut carried = BTreeSet::new();
-            for criterion in unmarked.extract_if(.., |it| self.has_open_points(group, it)) {
-                let Some((verdict, _)) = group.tally.agreed(criterion, self.rules) else {
-                    continue;
-                };
-                carried.extend(verdict.entries.iter().map(|entry| entry.reference()));
-                actions.extend(verdict.start.map(|(start, maximum)| Action::Points {
-                    criterion: criterion.id.clone(),
-                    start: Some(start),
-                    maximum,
-                }));
-            }
-
-            let revision = Revision::read(class, group, version);
-            for (entry, remark) in group.tally.comments() {
-                let reference = entry.reference();
-                let is_carried = carried.contains(&reference);
-                if !is_carried && self.is_reviewed(entry) {
-                    continue;
-                }
-
-                let author = remark.author.as_ref().unwrap_or(&entry.marker);
-                let mut copy = Remark {
-                    author: (author != marker).then(|| author.clone()),
-                    comment: storage::digest(reference.as_bytes()),
-                    place: revision.follow(remark.place.as_ref()),
-                    ..remark.clone()
-                };
-                if !is_carried {
-                    copy.text = self.full_text(remark);
-                    copy.deduction = None;
-                }
-                actions.push(Action::Comment(copy));
+        let mut criteria_without_points: Vec<&ManualCriterion> = Vec::new();
+        for criterion in &self.rules.criteria {
+            let marks = self.criterion_marks(criterion);
+            if marks.stage == Stage::Outdated && marks.given.is_empty() {
+                criteria_without_points.push(criterion);
             }
         }
+
+        let mut actions = Vec::new();
+        for group in self.others.iter().filter(|it| it.exercise == exercise) {
+            // The references of the entries that make up the points which are copied from `group`.
+            let mut copied_points = BTreeSet::new();
+
+            // The groups are newest first, so older groups no longer see an extracted criterion.
+            let has_points =
+                |it: &mut &ManualCriterion| !self.unreviewed_points(group, it).is_empty();
+            for criterion in criteria_without_points.extract_if(.., has_points) {
+                let Some((assessment, _)) = group.tally.agreed(criterion, self.rules) else {
+                    continue;
+                };
+                copied_points.extend(assessment.entries.iter().map(|entry| entry.reference()));
+                if let Some(start) = assessment.start {
+                    actions.push(Action::Points {
+                        criterion: criterion.id.clone(),
+                        start: Some(start.points),
+                        maximum: start.marked_maximum,
+                    });
+                }
+            }
+
+            let comments = self.copy_comments(class, marker, group, &copied_points);
+            actions.extend(comments.into_iter().map(Action::Comment));
+        }
         actions
+    }
+
+    /// Returns the copies that `marker` makes of the comments in `group`, moved with their lines.
+    /// Another marker's comment keeps the name of its author.
+    ///
+    /// `copied_points` has the references of the entries whose points are carried over too. Any
+    /// other deduction becomes a plain comment, so that it costs nothing.
+    fn copy_comments(
+        &self,
+        class: &Class,
+        marker: &MarkerName,
+        group: &OtherWork<'a>,
+        copied_points: &BTreeSet<String>,
+    ) -> Vec<Remark> {
+        let resubmission = Resubmission::read(class, group, &self.version);
+
+        let mut copies = Vec::new();
+        for (entry, remark) in group.tally.comments() {
+            let reference = entry.reference();
+            let is_part_of_points = copied_points.contains(&reference);
+            if !is_part_of_points && self.is_reviewed(entry) {
+                continue;
+            }
+
+            let author = remark.author.as_ref().unwrap_or(&entry.marker);
+            let mut copy = Remark {
+                author: (author != marker).then(|| author.clone()),
+                comment: storage::digest(reference.as_bytes()),
+                place: resubmission.follow(remark.place.as_ref()),
+                ..remark.clone()
+            };
+            if !is_part_of_points {
+                copy.text = self.full_text(remark);
+                copy.deduction = None;
+            }
+            copies.push(copy);
+        }
+        copies
     }
 }

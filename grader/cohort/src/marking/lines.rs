@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use similar::{DiffOp, DiffTag, TextDiff};
 
-/// After this time, a comparison settles for a longer diff than necessary.
+/// The time after which a comparison stops looking for the shortest diff, and returns a longer one.
 const TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Returns, for each line of `new`, whether it is an unchanged line of `old`.
@@ -18,24 +18,24 @@ pub(super) fn find_unchanged(old: &str, new: &str) -> Vec<bool> {
     is_unchanged
 }
 
-/// Returns the line of `new` that `line` of `old` has become, or else the one that took its place.
-/// Lines count from 1.
+/// Returns the number that `line` of the text `old` has in the text `new`. If the line was changed
+/// or deleted, returns the number of the line that took its place. Lines count from 1.
 pub(super) fn follow(old: &str, new: &str, line: u32) -> u32 {
     let index = line.saturating_sub(1) as usize;
     let last = new.lines().count().saturating_sub(1);
 
     let mut moved = last;
     for operation in compare(old, new) {
-        let (_, before, after) = operation.as_tag_tuple();
-        if before.contains(&index) {
-            let offset = (index - before.start).min(after.len().saturating_sub(1));
-            moved = last.min(after.start + offset);
+        let (_, old_range, new_range) = operation.as_tag_tuple();
+        if old_range.contains(&index) {
+            let offset = (index - old_range.start).min(new_range.len().saturating_sub(1));
+            moved = last.min(new_range.start + offset);
         }
     }
     moved as u32 + 1
 }
 
-/// Returns a unified diff without a header.
+/// Returns the changes from `old` to `new` as a unified diff without a header.
 pub(super) fn unified_diff(old: &str, new: &str) -> String {
     let diff = TextDiff::configure().timeout(TIMEOUT).diff_lines(old, new);
     diff.unified_diff().missing_newline_hint(false).to_string()

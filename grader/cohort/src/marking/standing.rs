@@ -1,162 +1,225 @@
-//! Sorts the entries about a student into those on the work that counts and those on other work,
-//! and decides the stage of each criterion.
+//! Separates the entries on the work that counts from the entries on other work, and decides how
+//! far each criterion is marked.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::entry::{Action, Entry, Remark};
-use super::logs::History;
-use super::tally::{Rules, Tally, Verdict};
-use super::{CriterionMarks, ManualCriterion, Stage};
-use crate::Class;
-use moulinette_model::adjustment::HandMarks;
-use moulinette_model::ids::ExerciseId;
+use super::tally::{Assessment, Rules, Tally};
+use super::views::{CriterionMarks, Stage};
+use crate::files::WorkComparer;
+use crate::manual_criterion::ManualCriterion;
+use crate::marker_files::entry::{Action, Entry, History, Remark};
+use crate::{Class, CohortError, Student};
+use moulinette_model::ids::{CriterionId, ExerciseId};
 use moulinette_model::points::Points;
 
-/// The state of the markers' work on one upload of one student.
+/// The hand marks of one student, as they stand for one upload: the *current* upload.
 pub(crate) struct Standing<'a> {
     pub(super) rules: &'a Rules,
     pub(super) history: &'a History,
-    /// The entries on the files of this upload, by exercise.
+    /// The version of the current upload.
+    pub(super) version: String,
+    /// The entries on the files of the current upload, by exercise.
     pub(super) current: BTreeMap<&'a ExerciseId, Tally<'a>>,
-    /// The entries on each other version of an exercise, the newest first.
-    pub(super) earlier: Vec<Superseded<'a>>,
+    /// The entries on other files, grouped by exercise and files. The newest group is first.
+    pub(super) others: Vec<OtherWork<'a>>,
 }
 
-/// The entries on files that an exercise no longer has.
-pub(super) struct Superseded<'a> {
+/// The entries on files of one exercise that differ from the files of the current upload.
+pub(super) struct OtherWork<'a> {
     pub exercise: &'a ExerciseId,
     /// The version of an upload that has those files.
-    pub upload: &'a str,
+    pub version: &'a str,
+    /// The number of the student's last attempt with that version, if they have such an attempt.
+    pub attempt: Option<usize>,
     pub tally: Tally<'a>,
 }
 
 impl<'a> Standing<'a> {
-    /// Sorts `history` for the upload with this [`version`](crate::files::version).
-    ///
-    /// An entry counts if its upload has the same text files for its exercise. The files of an
-    /// upload that the class lacks are the same as no others.
-    pub fn new(class: &Class, rules: &'a Rules, history: &'a History, version: &str) -> Self {
-        let mut versions: BTreeSet<&str> = history.entries.iter().map(|it| &*it.upload).collect();
-        versions.insert(version);
-        let mut files = BTreeMap::new();
-        if versions.len() > 1 {
-            files.extend(versions.into_iter().map(|it| (it, class.files(it).ok())));
-        }
-        let is_same = |first: &str, second: &str, exercise: &ExerciseId| {
-            let texts = |version: &str| Some(&files.get(version)?.as_ref()?.get(exercise)?.texts);
-            first == second || texts(first).is_some_and(|it| texts(second) == Some(it))
-        };
-
-        let mut current: BTreeMap<&ExerciseId, Tally<'_>> = BTreeMap::new();
-        let mut earlier: Vec<Superseded<'_>> = Vec::new();
-        for entry in &history.entries {
-            let exercise = &entry.exercise;
-            if is_same(&entry.upload, version, exercise) {
-                current.entry(exercise).or_default().entries.push(entry);
-                continue;
-            }
-
-            let known = earlier.iter_mut().find(|group| {
-                group.exercise == exercise && is_same(group.upload, &entry.upload, exercise)
-            });
-            match known {
-                Some(group) => group.tally.entries.push(entry),
-                None => earlier.push(Superseded {
-                    exercise,
-                    upload: &entry.upload,
-                    tally: Tally {
-                        entries: vec![entry],
-                    },
-                }),
-            }
-        }
-        earlier.sort_by_key(|group| group.tally.entries.iter().map(|entry| entry.time).max());
-        earlier.reverse();
-
-        Self {
+    /// Sorts the `history` of `student` for the upload with this `version`. An entry counts if the
+    /// upload that its marker saw has the same text files for the entry's exercise.
+    pub(super) fn new(
+        class: &Class,
+        rules: &'a Rules,
+        student: &Student,
+        history: &'a History,
+        version: &str,
+    ) -> Result<Self, CohortError> {
+        let mut standing = Self {
             rules,
             history,
-            current,
-            earlier,
-        }
-    }
+            version: version.to_owned(),
+            current: BTreeMap::new(),
+            others: Vec::new(),
+        };
 
-    /// Returns the markers' points for `criterion`, and compares them with those of the `sheet`.
-    pub(super) fn judge(&self, criterion: &ManualCriterion, sheet: &HandMarks) -> CriterionMarks {
-        let sheet = sheet
-            .get(&criterion.exercise)
-            .and_then(|marks| Some(marks.get(&criterion.id)?.points));
-        let tally = self.current.get(&criterion.exercise);
-        let verdicts = tally.map(|tally| tally.verdicts(&criterion.id));
-
-        let mut given = Vec::new();
-        let mut distinct = BTreeSet::from_iter(sheet);
-        let mut obstacles = Vec::new();
-        for (marker, verdict) in verdicts.unwrap_or_default() {
-            given.push(verdict.describe(marker, criterion, self.rules));
-            match verdict.points(criterion, self.rules) {
-                _ if verdict.is_overruled() => {}
-                Ok(points) => drop(distinct.insert(points)),
-                Err(obstacle) => obstacles.push(obstacle.stage()),
+        let mut comparer = WorkComparer::new(class);
+        for entry in &history.entries {
+            if comparer.is_unchanged(Some(&entry.exercise), &entry.versions(), version)? {
+                let tally = standing.current.entry(&entry.exercise).or_default();
+                tally.entries.push(entry);
+            } else {
+                standing.add_to_other_work(entry, &mut comparer)?;
             }
         }
 
-        let has_earlier_points = || {
-            let mut groups = self.earlier.iter();
-            groups.any(|group| self.has_open_points(group, criterion))
+        for group in &mut standing.others {
+            let mut attempts = student.attempts.iter();
+            let index =
+                attempts.rposition(|it| class.state.upload_of(it).has_version(group.version));
+            group.attempt = index.map(|index| index + 1);
+        }
+
+        // The sheet records no times, so the order of the attempts comes first.
+        standing.others.sort_by_key(|group| {
+            let times = group.tally.entries.iter().filter_map(|it| it.known_time());
+            (group.attempt, times.max())
+        });
+        standing.others.reverse();
+        Ok(standing)
+    }
+
+    /// Adds `entry` to the group in `self.others` that is on the same files, or to a new group.
+    fn add_to_other_work(
+        &mut self,
+        entry: &'a Entry,
+        comparer: &mut WorkComparer<'_>,
+    ) -> Result<(), CohortError> {
+        let exercise = &entry.exercise;
+        for group in &mut self.others {
+            if group.exercise == exercise
+                && comparer.is_unchanged(Some(exercise), &entry.versions(), group.version)?
+            {
+                group.tally.entries.push(entry);
+                return Ok(());
+            }
+        }
+
+        self.others.push(OtherWork {
+            exercise,
+            version: &entry.version,
+            attempt: None,
+            tally: Tally {
+                entries: vec![entry],
+            },
+        });
+        Ok(())
+    }
+
+    /// Compares all markers' points for `criterion` on the current upload.
+    pub(super) fn criterion_marks(&self, criterion: &ManualCriterion) -> CriterionMarks {
+        let mut given = Vec::new();
+        let mut distinct_points = BTreeSet::new();
+        let mut first_obstacle = None;
+        for assessment in self.current_assessments(criterion) {
+            given.push(assessment.describe(criterion, self.rules));
+            if assessment.is_overruled() {
+                continue;
+            }
+            match assessment.points(criterion, self.rules) {
+                Ok(points) => {
+                    distinct_points.insert(points);
+                }
+                Err(obstacle) => {
+                    first_obstacle.get_or_insert(obstacle);
+                }
+            }
+        }
+
+        // A line or a row that cannot be read may hold other points for any criterion.
+        let is_disputed = distinct_points.len() > 1 || !self.history.problems.is_empty();
+        let mut other_work = self.others.iter();
+        let stage = if is_disputed {
+            Stage::Disputed
+        } else if let Some(obstacle) = first_obstacle {
+            obstacle.stage()
+        } else if distinct_points.len() == 1 {
+            Stage::Marked
+        } else if other_work.any(|group| !self.unreviewed_points(group, criterion).is_empty()) {
+            Stage::Outdated
+        } else {
+            Stage::Unmarked
         };
-        let stage = match (obstacles.first(), distinct.len()) {
-            _ if !self.history.problems.is_empty() => Stage::Disputed,
-            (_, 2..) => Stage::Disputed,
-            (Some(&stage), _) => stage,
-            (None, 1) => Stage::Marked,
-            (None, _) if has_earlier_points() => Stage::Outdated,
-            (None, _) => Stage::Unmarked,
-        };
-        let points = distinct.pop_first().filter(|_| stage == Stage::Marked);
+
+        let points = distinct_points.pop_first();
         CriterionMarks {
             stage,
-            points,
+            points: points.filter(|_| stage == Stage::Marked),
             given,
-            sheet,
-            sheet_comment: String::new(),
         }
     }
 
-    /// Returns the verdict on the present work that all markers agree with, and its points.
-    pub(super) fn agreed(&self, criterion: &ManualCriterion) -> Option<(Verdict<'a>, Points)> {
-        self.current
-            .get(&criterion.exercise)?
-            .agreed(criterion, self.rules)
+    /// Returns each marker's assessment of `criterion` on the current upload.
+    pub(super) fn current_assessments(&self, criterion: &ManualCriterion) -> Vec<Assessment<'a>> {
+        match self.current.get(&criterion.exercise) {
+            Some(tally) => tally.assessments(&criterion.id),
+            None => Vec::new(),
+        }
     }
 
-    /// Returns the comments of `group` that nobody has carried over or dismissed.
-    pub(super) fn open_comments(&self, group: &Superseded<'a>) -> Vec<(&'a Entry, &'a Remark)> {
+    /// Returns the comments on the current upload, for all exercises.
+    pub(super) fn current_comments(&self) -> Vec<(&'a Entry, &'a Remark)> {
+        self.current.values().flat_map(Tally::comments).collect()
+    }
+
+    /// Returns the points for `criterion` on which all markers agree, with the assessment that
+    /// explains them in the report.
+    pub(super) fn agreed(&self, criterion: &ManualCriterion) -> Option<(Assessment<'a>, Points)> {
+        let tally = self.current.get(&criterion.exercise)?;
+        tally.agreed(criterion, self.rules)
+    }
+
+    /// Returns the comments in `group` that nobody has carried over or dismissed.
+    pub(super) fn unreviewed_comments(
+        &self,
+        group: &OtherWork<'a>,
+    ) -> Vec<(&'a Entry, &'a Remark)> {
         let mut comments = group.tally.comments();
         comments.retain(|(entry, _)| !self.is_reviewed(entry));
         comments
     }
 
-    /// Returns whether `group` has points for `criterion` that nobody has carried over or dismissed.
-    pub(super) fn has_open_points(
+    /// Returns the entries in `group` that give points for `criterion`, and that nobody has carried
+    /// over or dismissed.
+    pub(super) fn unreviewed_points(
         &self,
-        group: &Superseded<'a>,
+        group: &OtherWork<'a>,
         criterion: &ManualCriterion,
-    ) -> bool {
-        let verdicts = group.tally.verdicts(&criterion.id);
-        let mut entries = verdicts.values().flat_map(|verdict| &verdict.entries);
-        *group.exercise == criterion.exercise && entries.any(|entry| !self.is_reviewed(entry))
+    ) -> Vec<&'a Entry> {
+        if *group.exercise != criterion.exercise {
+            return Vec::new();
+        }
+        let assessments = group.tally.assessments(&criterion.id).into_iter();
+        let entries = assessments.flat_map(|assessment| assessment.entries);
+        entries.filter(|entry| !self.is_reviewed(entry)).collect()
     }
 
-    /// Returns whether `group` has comments to deal with, or points that are still needed.
-    pub(super) fn is_open(&self, group: &Superseded<'a>, sheet: &HandMarks) -> bool {
-        let is_needed = |criterion: &ManualCriterion| {
-            self.has_open_points(group, criterion)
-                && self.judge(criterion, sheet).stage == Stage::Outdated
-        };
-        !self.open_comments(group).is_empty() || self.rules.criteria.iter().any(is_needed)
+    /// Returns the entries in `group` with points that are still needed, because the current upload
+    /// has no points to take their place.
+    pub(super) fn needed_points(&self, group: &OtherWork<'a>) -> Vec<&'a Entry> {
+        let mut needed = Vec::new();
+        for criterion in &self.rules.criteria {
+            let mut entries = self.unreviewed_points(group, criterion);
+            if entries.is_empty() {
+                continue;
+            }
+
+            // New points for the whole team do not take the place of one member's own points.
+            if self.criterion_marks(criterion).stage != Stage::Outdated {
+                let current = self.current_assessments(criterion);
+                let has_own_points = current.iter().any(Assessment::is_for_one_member);
+                entries.retain(|entry| entry.is_for_one_member() && !has_own_points);
+            }
+            needed.extend(entries);
+        }
+        needed
     }
 
+    /// Returns whether `group` has comments to carry over or dismiss, or points that are needed.
+    pub(super) fn is_open(&self, group: &OtherWork<'a>) -> bool {
+        !self.unreviewed_comments(group).is_empty() || !self.needed_points(group).is_empty()
+    }
+
+    /// Returns whether a marker has carried `entry` over or dismissed it, and not taken that back.
     pub(super) fn is_reviewed(&self, entry: &Entry) -> bool {
         let reference = entry.reference();
         self.history.entries.iter().any(|other| {
@@ -169,5 +232,26 @@ impl<'a> Standing<'a> {
         let reference = review.reference();
         let mut entries = self.history.entries.iter();
         entries.any(|it| matches!(it.action, Action::Reopen) && it.replaces.contains(&reference))
+    }
+
+    /// Returns the text of the deduction that `remark` applies, if any, followed by the remark's
+    /// own text.
+    pub(super) fn full_text(&self, remark: &Remark) -> String {
+        let id = remark.deduction.as_deref();
+        match id.and_then(|id| self.rules.deductions.get(id)) {
+            Some(deduction) if remark.text.is_empty() => deduction.text.clone(),
+            Some(deduction) => format!("{}\n\n{}", deduction.text, remark.text),
+            None => remark.text.clone(),
+        }
+    }
+
+    /// Returns the manual criterion of `exercise` that has this `id`.
+    pub(super) fn find_criterion(
+        &self,
+        exercise: &ExerciseId,
+        id: &CriterionId,
+    ) -> Option<&'a ManualCriterion> {
+        let mut criteria = self.rules.criteria.iter();
+        criteria.find(|criterion| criterion.exercise == *exercise && criterion.id == *id)
     }
 }

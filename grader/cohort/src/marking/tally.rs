@@ -3,29 +3,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::deductions::Deductions;
-use super::entry::{Action, Entry, MarkerName, Remark};
-use super::logs::Logs;
-use super::{Given, ManualCriterion, Stage};
-use moulinette_course::catalog::Catalog;
+use super::views::{Given, Stage};
+use crate::manual_criterion::ManualCriterion;
+use crate::marker_files::entry::{Action, Entry, MarkerName, Remark};
 use moulinette_model::ids::CriterionId;
 use moulinette_model::points::Points;
 
-/// The things that turn entries into points, and are the same for all students.
-pub(crate) struct Rules {
-    pub(super) criteria: Vec<ManualCriterion>,
-    pub(super) deductions: Deductions,
+/// The criteria and deductions by which entries become points. They are the same for all students.
+pub(super) struct Rules {
+    pub criteria: Vec<ManualCriterion>,
+    pub deductions: Deductions,
 }
 
-impl Rules {
-    pub fn new(catalog: &Catalog, logs: &Logs) -> Self {
-        Self {
-            criteria: ManualCriterion::list(catalog),
-            deductions: logs.deductions(),
-        }
-    }
-}
-
-/// The entries on one exercise that were made for the same files.
+/// All markers' entries on one exercise of one student that were made for the same files.
 #[derive(Default)]
 pub(super) struct Tally<'a> {
     pub entries: Vec<&'a Entry>,
@@ -33,26 +23,49 @@ pub(super) struct Tally<'a> {
 
 /// The entries that make up one marker's points for one criterion.
 #[derive(Default)]
-pub(super) struct Verdict<'a> {
-    /// The points before deductions and the maximum that the marker saw, if they set any.
-    pub start: Option<(Points, Points)>,
-    /// The IDs of the deductions that they applied.
+pub(super) struct Assessment<'a> {
+    /// The starting points, if the marker set any.
+    pub start: Option<Start>,
+    /// The IDs of the deductions that the marker applied.
     pub deductions: BTreeSet<&'a str>,
+    /// The entries that set the starting points, apply the deductions, or overrule other markers.
+    /// There is at least one.
     pub entries: Vec<&'a Entry>,
     /// The markers whose points count instead.
     pub overruled_by: BTreeSet<&'a MarkerName>,
 }
 
-/// A reason why a [`Verdict`] gives no points.
+/// The points from which a marker's deductions are subtracted.
+#[derive(Clone, Copy)]
+pub(super) struct Start {
+    pub points: Points,
+    /// The criterion's maximum, as the marker saw it.
+    pub marked_maximum: Points,
+}
+
+/// Assessments by their marker, and by their row if the marker is the sheet. Two rows for the same
+/// work can disagree just as two people can.
+type Assessments<'a> = BTreeMap<(&'a MarkerName, Option<usize>), Assessment<'a>>;
+
+/// A reason why an [`Assessment`] gives no points. The message ends with the remedy.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Obstacle {
-    #[error("they are out of {seen}, but the rubric now gives {now}; give them again")]
-    OtherMaximum { seen: Points, now: Points },
-    #[error("the deduction {name} is out of {seen}, but the rubric now gives {now}; save it again")]
+    #[error(
+        "they are out of {marked_maximum}, but the rubric now gives {current_maximum}; {remedy}"
+    )]
+    OtherMaximum {
+        marked_maximum: Points,
+        current_maximum: Points,
+        remedy: String,
+    },
+    #[error(
+        "the deduction {name} is out of {marked_maximum}, but the rubric now gives \
+         {current_maximum}; save it again"
+    )]
     DeductionForOtherMaximum {
         name: String,
-        seen: Points,
-        now: Points,
+        marked_maximum: Points,
+        current_maximum: Points,
     },
     #[error("two markers gave the deduction {name} different points; save it again")]
     DisputedDeduction { name: String },
@@ -63,6 +76,7 @@ pub(super) enum Obstacle {
 }
 
 impl Obstacle {
+    /// Returns the stage of a criterion whose points have this obstacle.
     pub fn stage(&self) -> Stage {
         match self {
             Self::OtherMaximum { .. } | Self::DeductionForOtherMaximum { .. } => Stage::Outdated,
@@ -72,32 +86,33 @@ impl Obstacle {
 }
 
 impl<'a> Tally<'a> {
-    /// Returns the last version of each comment that was not removed, in the order of creation.
+    /// Returns the latest text of each comment that was not removed, in the order of creation.
     pub fn comments(&self) -> Vec<(&'a Entry, &'a Remark)> {
         let mut comments: Vec<(&Entry, &Remark)> = Vec::new();
         for &entry in &self.entries {
-            let (Action::Comment(Remark { comment: id, .. }) | Action::Remove { comment: id }) =
-                &entry.action
-            else {
-                continue;
+            let has_id = |(other, remark): &(&Entry, &Remark), id: &str| {
+                other.marker == entry.marker && remark.comment == id
             };
-            let known = comments
-                .iter()
-                .position(|(other, remark)| other.marker == entry.marker && remark.comment == *id);
-
-            match (&entry.action, known) {
-                (Action::Comment(remark), Some(index)) => comments[index] = (entry, remark),
-                (Action::Comment(remark), None) => comments.push((entry, remark)),
-                (_, Some(index)) => drop(comments.remove(index)),
-                (_, None) => {}
+            match &entry.action {
+                Action::Comment(remark) => {
+                    match comments.iter_mut().find(|old| has_id(old, &remark.comment)) {
+                        Some(old) => *old = (entry, remark),
+                        None => comments.push((entry, remark)),
+                    }
+                }
+                Action::Remove { comment } => comments.retain(|old| !has_id(old, comment)),
+                _ => {}
             }
         }
         comments
     }
 
-    /// Returns the verdict of each marker who has set points for `criterion` or applied a deduction.
-    pub fn verdicts(&self, criterion: &CriterionId) -> BTreeMap<&'a MarkerName, Verdict<'a>> {
-        let mut verdicts: BTreeMap<&MarkerName, Verdict<'_>> = BTreeMap::new();
+    /// Returns an assessment for each marker who has set points for `criterion`, or has applied one
+    /// of its deductions. The assessments are sorted by the marker's name.
+    pub fn assessments(&self, criterion: &CriterionId) -> Vec<Assessment<'a>> {
+        let mut assessments = Assessments::new();
+
+        // A marker's last starting points replace their earlier ones.
         for &entry in &self.entries {
             if let Action::Points {
                 criterion: id,
@@ -106,51 +121,69 @@ impl<'a> Tally<'a> {
             } = &entry.action
                 && id == criterion
             {
-                let verdict = verdicts.entry(&entry.marker).or_default();
-                verdict.start = start.map(|start| (start, *maximum));
-                verdict.entries = vec![entry];
+                let assessment = assessments.entry((&entry.marker, entry.row())).or_default();
+                assessment.entries = vec![entry];
+                assessment.start = start.map(|points| Start {
+                    points,
+                    marked_maximum: *maximum,
+                });
             }
         }
+
+        // A deduction counts for as long as a comment of the marker applies it.
         for (entry, remark) in self.comments() {
             if let Some(deduction) = &remark.deduction
                 && remark.criterion.as_ref() == Some(criterion)
             {
-                let verdict = verdicts.entry(&entry.marker).or_default();
-                verdict.deductions.insert(deduction);
-                verdict.entries.push(entry);
+                let assessment = assessments.entry((&entry.marker, entry.row())).or_default();
+                assessment.deductions.insert(deduction);
+                assessment.entries.push(entry);
             }
         }
-        verdicts.retain(|_, verdict| verdict.start.is_some() || !verdict.deductions.is_empty());
 
-        // Overruling is part of a verdict, so two markers who do it at once still disagree.
-        let mut replaced = BTreeMap::new();
-        for &entry in &self.entries {
-            if matches!(&entry.action, Action::Overrule { criterion: id } if id == criterion)
-                && let Some(verdict) = verdicts.get_mut(&entry.marker)
-            {
-                verdict.entries.push(entry);
-                replaced.extend(entry.replaces.iter().map(|it| (it, &entry.marker)));
-            }
-        }
-        for verdict in verdicts.values_mut() {
-            // A verdict is overruled only if all its entries are.
-            let entries = verdict.entries.iter();
-            let markers: Option<_> = entries
-                .map(|it| replaced.get(&it.reference()).copied())
-                .collect();
-            verdict.overruled_by = markers.unwrap_or_default();
-        }
-        verdicts
+        // A marker who withdrew their points, and has no deduction left, gives no points.
+        assessments.retain(|_, it| it.start.is_some() || !it.deductions.is_empty());
+
+        self.find_overruled(criterion, &mut assessments);
+        assessments.into_values().collect()
     }
 
-    /// Returns the first verdict on `criterion` that counts and its points, if all that count agree.
+    /// Sets `overruled_by` in those of the `assessments` for `criterion` that others overrule.
+    fn find_overruled(&self, criterion: &CriterionId, assessments: &mut Assessments<'a>) {
+        // The entry that overrules becomes part of its marker's assessment. If two markers overrule
+        // each other at once, neither has seen the other's entry, so they still disagree.
+        let mut overruler_by_reference = BTreeMap::new();
+        for &entry in &self.entries {
+            if matches!(&entry.action, Action::Overrule { criterion: id } if id == criterion)
+                && let Some(assessment) = assessments.get_mut(&(&entry.marker, entry.row()))
+            {
+                assessment.entries.push(entry);
+                for reference in &entry.replaces {
+                    overruler_by_reference.insert(reference, &entry.marker);
+                }
+            }
+        }
+
+        // An assessment is overruled only if all its entries are. So it counts again as soon as its
+        // marker changes it.
+        for assessment in assessments.values_mut() {
+            let entries = assessment.entries.iter();
+            let overrulers: Option<BTreeSet<&MarkerName>> = entries
+                .map(|entry| overruler_by_reference.get(&entry.reference()).copied())
+                .collect();
+            assessment.overruled_by = overrulers.unwrap_or_default();
+        }
+    }
+
+    /// Returns the first assessment of `criterion` that is not overruled, and its points. Returns
+    /// `None` unless all assessments that are not overruled give those same points.
     pub fn agreed(
         &self,
         criterion: &ManualCriterion,
         rules: &Rules,
-    ) -> Option<(Verdict<'a>, Points)> {
-        let verdicts = self.verdicts(&criterion.id).into_values();
-        let mut counting = verdicts.filter(|verdict| !verdict.is_overruled());
+    ) -> Option<(Assessment<'a>, Points)> {
+        let assessments = self.assessments(&criterion.id).into_iter();
+        let mut counting = assessments.filter(|assessment| !assessment.is_overruled());
 
         let first = counting.next()?;
         let points = first.points(criterion, rules).ok()?;
@@ -159,55 +192,96 @@ impl<'a> Tally<'a> {
     }
 }
 
-impl Verdict<'_> {
+impl<'a> Assessment<'a> {
+    /// Returns the marker who gives these points.
+    pub fn marker(&self) -> &'a MarkerName {
+        &self.entries[0].marker
+    }
+
     pub fn is_overruled(&self) -> bool {
         !self.overruled_by.is_empty()
     }
 
-    /// Returns the start, or else the maximum, less each deduction.
+    /// Returns whether the points are from the sheet's row for one member of a team.
+    pub fn is_for_one_member(&self) -> bool {
+        self.entries[0].is_for_one_member()
+    }
+
+    /// Returns the marker's points for the criterion: the starting points minus all deductions,
+    /// but at least 0. The starting points default to the criterion's maximum.
     pub fn points(&self, criterion: &ManualCriterion, rules: &Rules) -> Result<Points, Obstacle> {
-        let now = criterion.maximum;
-        let (mut points, seen) = self.start.unwrap_or((now, now));
-
-        // Zero is the same out of any maximum.
-        if points > now || (seen != now && points > Points::ZERO) {
-            return Err(Obstacle::OtherMaximum { seen, now });
-        }
-
+        let mut points = self.starting_points(criterion.maximum)?;
         for id in &self.deductions {
-            // The damaged line may be a change to this deduction.
-            if let Some(problem) = rules.deductions.history.problems.first() {
-                return Err(Obstacle::DamagedDeductions(problem.clone()));
-            }
-            let deduction = rules.deductions.get(id).ok_or(Obstacle::UnknownDeduction)?;
-            let name = deduction.name();
-            let Some(deducted) = deduction.points else {
-                return Err(Obstacle::DisputedDeduction { name });
-            };
-            if deduction.maximum != now {
-                let seen = deduction.maximum;
-                return Err(Obstacle::DeductionForOtherMaximum { name, seen, now });
-            }
-            points = points.less(deducted);
+            points = points.less(find_cost(id, criterion.maximum, &rules.deductions)?);
         }
         Ok(points)
     }
 
-    pub fn describe(
-        &self,
-        marker: &MarkerName,
-        criterion: &ManualCriterion,
-        rules: &Rules,
-    ) -> Given {
+    /// Returns the starting points. Fails if they were given out of another maximum.
+    fn starting_points(&self, current_maximum: Points) -> Result<Points, Obstacle> {
+        let Some(start) = self.start else {
+            return Ok(current_maximum);
+        };
+
+        // Zero is the same out of any maximum.
+        let has_valid_maximum =
+            start.marked_maximum == current_maximum || start.points == Points::ZERO;
+        if has_valid_maximum && start.points <= current_maximum {
+            return Ok(start.points);
+        }
+
+        let remedy = match self.entries[0].row() {
+            Some(_) => {
+                format!("convert them, and end their heading with `(max {current_maximum})`")
+            }
+            None => "give them again".to_owned(),
+        };
+        Err(Obstacle::OtherMaximum {
+            marked_maximum: start.marked_maximum,
+            current_maximum,
+            remedy,
+        })
+    }
+
+    /// Returns the assessment in the form that the marking page shows.
+    pub fn describe(&self, criterion: &ManualCriterion, rules: &Rules) -> Given {
         let points = self.points(criterion, rules);
-        let times = self.entries.iter().map(|entry| entry.time);
+        let times = self.entries.iter().filter_map(|entry| entry.known_time());
         Given {
-            marker: marker.clone(),
-            time: times.max().unwrap_or_default(),
-            start: self.start.map(|(start, _)| start),
+            marker: self.marker().clone(),
+            row: self.entries[0].row(),
+            is_for_one_member: self.is_for_one_member(),
+            time: times.max(),
+            start: self.start.map(|start| start.points),
             problem: points.as_ref().err().map(Obstacle::to_string),
             points: points.ok(),
             overruled_by: self.overruled_by.iter().copied().cloned().collect(),
         }
     }
+}
+
+/// Returns the points that the deduction `id` costs, in a criterion with this `current_maximum`.
+fn find_cost(
+    id: &str,
+    current_maximum: Points,
+    deductions: &Deductions,
+) -> Result<Points, Obstacle> {
+    // A damaged line of any marker may be a change to this deduction.
+    if let Some(problem) = deductions.history.problems.first() {
+        return Err(Obstacle::DamagedDeductions(problem.clone()));
+    }
+
+    let deduction = deductions.get(id).ok_or(Obstacle::UnknownDeduction)?;
+    let name = deduction.name();
+    let Some(cost) = deduction.points else {
+        return Err(Obstacle::DisputedDeduction { name });
+    };
+    if deduction.maximum != current_maximum {
+        return Err(Obstacle::DeductionForOtherMaximum {
+            name,
+            marked_maximum: deduction.maximum,
+            current_maximum,
+        });
+    }
+    Ok(cost)
 }

@@ -1,169 +1,132 @@
-//! The data that a marker sees. A criterion is named `ex00/design`, and points are the rubric's as
-//! written.
+//! The data that the marking page shows.
+//!
+//! A criterion is named by its exercise and its ID, as in `ex00/design`. Points are on the scale
+//! of the rubric, as it is written.
 
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use serde::Serialize;
 
-use super::entry::{Entry, MarkerName, Remark};
 use crate::StudentId;
-use moulinette_course::catalog::Catalog;
+use crate::marker_files::entry::{Entry, MarkerName, Remark};
 use moulinette_model::comment::Place;
-use moulinette_model::ids::{CriterionId, ExerciseId};
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
-use moulinette_model::rubric::Visibility;
 
-/// A criterion that is marked by hand.
-#[derive(Debug, Clone, Serialize, derive_more::Display)]
-#[display("{name}")]
-pub struct ManualCriterion {
-    /// Its exercise and its ID, as `ex00/design`.
-    pub name: String,
-    /// The exercise.
-    pub exercise: ExerciseId,
-    /// Its ID in the rubric.
-    pub id: CriterionId,
-    /// Its heading.
-    pub title: String,
-    /// The most points that it gives.
-    pub maximum: Points,
-    /// Whether students see neither it nor its comments.
-    pub is_hidden: bool,
-}
-
-impl ManualCriterion {
-    /// Lists those of `catalog`, in the order of the exercises and their rubrics.
-    pub(crate) fn list(catalog: &Catalog) -> Vec<Self> {
-        let mut criteria = Vec::new();
-        for (exercise, package) in &catalog.packages {
-            for criterion in package.rubric.criteria().iter().filter(|it| it.manual) {
-                criteria.push(Self {
-                    name: format!("{exercise}/{}", criterion.id),
-                    exercise: exercise.clone(),
-                    id: criterion.id.clone(),
-                    title: criterion.title.base().to_owned(),
-                    maximum: criterion.points,
-                    is_hidden: criterion.visibility != Visibility::Public,
-                });
-            }
-        }
-        criteria
-    }
-}
-
-/// How far one student is marked.
+/// The progress of marking one student.
 #[derive(Debug, Clone, Serialize)]
 pub struct Progress {
-    /// The student.
+    /// The student's ID.
     pub student: StudentId,
-    /// Their name, or else their ID.
+    /// The student's name, or their ID if the name is unknown.
     pub name: String,
-    /// Their team, whose members share their marks. Empty if they have none.
+    /// The student's team, whose members share their marks. It is empty if they have no team.
     pub team: String,
-    /// The stage of each criterion.
+    /// The stage of each criterion, by the criterion's name.
     pub criteria: BTreeMap<String, Stage>,
     /// Whether there are marks on other work to carry over or dismiss.
     pub has_earlier: bool,
 }
 
-/// How far one criterion of one student is marked. A later stage needs more attention.
+/// The progress of marking one criterion of one student. A later stage needs more attention.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Stage {
-    /// Nobody has given points, and none are needed, since the exercise was not handed in.
+    /// The exercise was not handed in, so the criterion needs no points, and has none.
     Missing,
-    /// All who have given points agree.
+    /// All markers who have given points agree.
     Marked,
     /// Nobody has given points.
     Unmarked,
     /// The points were given for other work, or out of another maximum.
     Outdated,
-    /// The points differ, or a file that they depend on is damaged.
+    /// The markers' points differ, or a line or row that may hold points cannot be read.
     Disputed,
 }
 
 /// All markers' points and comments for one student.
 #[derive(Debug, Clone, Serialize)]
 pub struct Marks {
-    /// The points for each criterion.
+    /// The points for each criterion, by the criterion's name.
     pub criteria: BTreeMap<String, CriterionMarks>,
-    /// The comments on the work that counts, the oldest of each marker first.
+    /// The comments on the work that counts. Each marker's oldest comment is first.
     pub comments: Vec<Comment>,
-    /// The marks on other work that are neither carried over nor dismissed.
+    /// The marks on other work that nobody has carried over or dismissed.
     pub earlier: Vec<Earlier>,
-    /// The lines of the markers' files that cannot be used.
+    /// A message for each line of a marker's file, and each row of the sheet, that cannot be used.
     pub problems: Vec<String>,
 }
 
-/// The points for one criterion.
+/// All markers' points for one criterion of one student.
 #[derive(Debug, Clone, Serialize)]
 pub struct CriterionMarks {
-    /// How far it is marked.
+    /// The progress of marking the criterion.
     pub stage: Stage,
-    /// The points, if it is marked.
+    /// The agreed points, if the stage is [`Stage::Marked`].
     pub points: Option<Points>,
-    /// The points of each marker.
+    /// The points of each marker, including the sheet.
     pub given: Vec<Given>,
-    /// The points in `hand-marks.csv`, if they apply.
-    pub sheet: Option<Points>,
-    /// The comment in `hand-marks.csv`, in Markdown. Empty if none applies.
-    pub sheet_comment: String,
 }
 
 /// One marker's points for one criterion.
 #[derive(Debug, Clone, Serialize)]
 pub struct Given {
-    /// The marker.
+    /// The marker who gave the points.
     pub marker: MarkerName,
-    /// The time of their last entry.
-    pub time: Timestamp,
-    /// The points before deductions, if they set any. Otherwise those are the maximum.
+    /// The number of the row that has the points, if the marker is the sheet.
+    pub row: Option<usize>,
+    /// Whether the points are from the sheet's row for one member of a team.
+    pub is_for_one_member: bool,
+    /// The time of the marker's last change to the points. The sheet records no times.
+    pub time: Option<Timestamp>,
+    /// The starting points, if the marker set any. They default to the criterion's maximum.
     pub start: Option<Points>,
-    /// The start, less each deduction that this marker applied. Absent if there is a problem.
+    /// The starting points minus the marker's deductions, or `None` if there is a `problem`.
     pub points: Option<Points>,
-    /// The reason why the points wait.
+    /// The reason why the points cannot be used, if there is one.
     pub problem: Option<String>,
     /// The markers whose points count instead, if any.
     pub overruled_by: Vec<MarkerName>,
 }
 
-/// A comment, or the use of a deduction.
+/// A marker's comment, which may apply a deduction.
 #[derive(Debug, Clone, Serialize)]
 pub struct Comment {
-    /// Its ID among the comments of its marker.
+    /// The comment's ID, which is unique among the comments of its marker.
     pub id: String,
-    /// The marker in whose file it is, who alone can remove it.
+    /// The marker who saved the comment. Only that marker can remove it.
     pub marker: MarkerName,
-    /// The marker who wrote it, if another one carried it over. Its text is then final.
+    /// The marker who wrote the comment, if `marker` only carried it over and so cannot edit it.
     pub author: Option<MarkerName>,
-    /// The time of the last change.
-    pub time: Timestamp,
-    /// The exercise.
+    /// Whether the comment is from the sheet's row for one member of a team.
+    pub is_for_one_member: bool,
+    /// The time of the last change to the comment. The sheet records no times.
+    pub time: Option<Timestamp>,
+    /// The exercise that the comment is about.
     pub exercise: ExerciseId,
-    /// The criterion that it is about, if any.
+    /// The name of the criterion that the comment is about, if any.
     pub criterion: Option<String>,
-    /// Its lines. Absent for a general comment.
+    /// The lines that the comment is about, or `None` for a general comment.
     pub place: Option<Place>,
-    /// Markdown. Students see it after the text of the deduction.
+    /// The marker's words in Markdown. Students see them after the text of the deduction.
     pub text: String,
-    /// The ID of the deduction that it applies, if any.
+    /// The ID of the deduction that the comment applies, if any.
     pub deduction: Option<String>,
 }
 
 impl Comment {
     pub(super) fn new(entry: &Entry, remark: &Remark) -> Self {
         let exercise = &entry.exercise;
+        let criterion = remark.criterion.as_ref();
         Self {
             id: remark.comment.clone(),
             marker: entry.marker.clone(),
             author: remark.author.clone(),
-            time: entry.time,
+            is_for_one_member: entry.is_for_one_member(),
+            time: entry.known_time(),
             exercise: exercise.clone(),
-            criterion: remark
-                .criterion
-                .as_ref()
-                .map(|id| format!("{exercise}/{id}")),
+            criterion: criterion.map(|id| format!("{exercise}/{id}")),
             place: remark.place.clone(),
             text: remark.text.clone(),
             deduction: remark.deduction.clone(),
@@ -171,54 +134,55 @@ impl Comment {
     }
 }
 
-/// The marks on another version of one exercise.
+/// The marks that were given for other files of one exercise than the student has now.
 #[derive(Debug, Clone, Serialize)]
 pub struct Earlier {
-    /// The exercise.
+    /// The exercise whose files have changed.
     pub exercise: ExerciseId,
-    /// The points on which the markers agreed, by criterion.
+    /// The points on which the markers agreed, by the criterion's name.
     pub points: BTreeMap<String, Points>,
-    /// The comments, at the lines that they would get in the present files.
+    /// The comments, at the lines that they would get if they were carried over.
     pub comments: Vec<Comment>,
-    /// The files that have changed since.
+    /// The files that have changed since the marks were given.
     pub changes: Vec<FileChange>,
 }
 
 /// A file that was added, changed or removed.
 #[derive(Debug, Clone, Serialize)]
 pub struct FileChange {
-    /// The file.
+    /// The file's path, relative to the exercise's folder.
     pub path: String,
-    /// A unified diff without a header.
+    /// The change as a unified diff without a header.
     pub diff: String,
 }
 
-/// A comment with points, which markers can apply to any student.
+/// A reusable comment with a cost in points, which markers can apply to any student.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Deduction {
-    /// Its ID.
+    /// The deduction's ID, which all markers share.
     pub id: String,
-    /// The criterion.
+    /// The name of the criterion from which the points are deducted.
     pub criterion: String,
-    /// The points that it costs. Absent if markers changed them in different ways at once.
+    /// The cost in points, or `None` if two markers gave it different costs at the same time.
     pub points: Option<Points>,
-    /// The points that the criterion had when it was saved.
+    /// The criterion's maximum when the deduction was saved.
     pub maximum: Points,
-    /// Markdown. After changes at once, it has the text of each.
+    /// The explanation in Markdown. If two markers changed it at the same time, it has both texts.
     pub text: String,
-    /// Its current versions, which a change must name.
+    /// The references of the deduction's current definitions, which an edit must name to replace
+    /// them.
     pub versions: Vec<String>,
 }
 
-/// The effect of changing a deduction on the criterion of one student.
+/// The effect that changing a deduction would have on one student's points for its criterion.
 #[derive(Debug, Clone, Serialize)]
 pub struct Effect {
-    /// The student.
+    /// The student's ID.
     pub student: StudentId,
-    /// Their name, or else their ID.
+    /// The student's name, or their ID if the name is unknown.
     pub name: String,
-    /// The present points, unless they wait.
+    /// The student's present points, or `None` if the points wait.
     pub before: Option<Points>,
-    /// The points after the change, unless they would wait.
+    /// The student's points after the change, or `None` if the points would wait.
     pub after: Option<Points>,
 }

@@ -6,7 +6,7 @@ use std::io;
 use serde::Serialize;
 
 use super::{Marking, lines};
-use crate::files::{self, Files};
+use crate::files::Files;
 use crate::{CohortError, StudentId, storage};
 use moulinette_course::Course;
 use moulinette_course::translation::Translation;
@@ -15,21 +15,22 @@ use moulinette_model::language::Language;
 use moulinette_report::notes::{self, Note};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
-/// The texts that students were given for each path: the original, and its translations.
+/// The files that students were given for one exercise. Each path has the original text, followed
+/// by its translations.
 pub(super) type Starter = BTreeMap<String, Vec<String>>;
 
-/// The upload that counts for one student.
+/// The upload that counts for one student, with its files and automatic results.
 #[derive(Debug, Clone, Serialize)]
 pub struct Work {
-    /// The student.
+    /// The student's ID.
     pub student: StudentId,
-    /// Their name, or else their ID.
+    /// The student's name, or their ID if the name is unknown.
     pub name: String,
-    /// Their team; empty if they have none.
+    /// The student's team. It is empty if they have no team.
     pub team: String,
-    /// Names these files when an edit is saved.
+    /// The version of the upload. An edit repeats it, to say which files the marker saw.
     pub upload: String,
-    /// The number of the attempt, from 1.
+    /// The number of the attempt, which counts from 1. It is `None` for an absentee.
     pub attempt: Option<usize>,
     /// The instructor's scorecard from the last run, if there is one.
     pub card: Option<Scorecard>,
@@ -37,38 +38,40 @@ pub struct Work {
     pub exercises: Vec<ExerciseFiles>,
 }
 
-/// The files that bear on one exercise.
+/// The files of an upload that concern one exercise.
 #[derive(Debug, Clone, Serialize)]
 pub struct ExerciseFiles {
-    /// The exercise.
+    /// The exercise's ID.
     pub exercise: ExerciseId,
-    /// The graded files, then the other text files of the exercise, then those of no exercise.
+    /// The graded files, then the exercise's other text files, and then the text files that belong
+    /// to no exercise.
     pub files: Vec<File>,
     /// The files that cannot be shown.
     pub left_out: Vec<LeftOut>,
 }
 
-/// A text file.
+/// A text file of an upload.
 #[derive(Debug, Clone, Serialize)]
 pub struct File {
-    /// Its path in the exercise's folder, or else `../` and its path in the upload.
+    /// The path in the exercise's folder. A file that belongs to no exercise has `../` followed by
+    /// its path in the upload.
     pub path: String,
-    /// The unescaped contents.
+    /// The contents of the file, which the caller must escape before showing them.
     pub text: String,
-    /// Whether the compiler was given it.
+    /// Whether the compiler was given the file.
     pub is_graded: bool,
-    /// For each line, whether the student was given it.
+    /// For each line, whether the line is unchanged from the starter.
     pub is_starter: Vec<bool>,
-    /// The automatic results at its lines.
+    /// The compiler errors, findings and panics at the file's lines.
     pub notes: Vec<Note>,
 }
 
 /// A file or folder of the upload that the class does not keep.
 #[derive(Debug, Clone, Serialize)]
 pub struct LeftOut {
-    /// Its path, like that of a [`File`]. `...` stands for any others.
+    /// The path, in the same form as [`File::path`]. The path `...` stands for all further files.
     pub path: String,
-    /// The reason.
+    /// The reason why the class does not keep the file.
     pub reason: String,
 }
 
@@ -76,7 +79,7 @@ impl Marking {
     /// Reads the files and the results of the student with this ID.
     pub fn work(&self, student: &str) -> Result<Work, CohortError> {
         let student = self.student(student)?;
-        let upload = files::version(student.upload.as_ref());
+        let upload = student.counted_version();
         let card: Option<Scorecard> =
             match storage::read(&self.class.dir.join(student.scorecard_path()))? {
                 Some(json) => Some(serde_json::from_slice(&json).map_err(io::Error::from)?),
@@ -103,6 +106,8 @@ impl Marking {
     }
 }
 
+/// Returns the `stored` files of `exercise` in the form that the marking page shows. `score` is the
+/// exercise's part of the scorecard, if the student has one.
 fn describe(
     exercise: ExerciseId,
     stored: Files,
@@ -113,7 +118,7 @@ fn describe(
     for (path, text) in stored.texts {
         let is_graded = stored.graded.contains(&path);
 
-        // The student had the translation that fits best.
+        // The student had the translation with which their file shares the most lines.
         let originals = starter.get(&path).into_iter().flatten();
         let is_starter = originals
             .map(|original| lines::find_unchanged(original, &text))
@@ -132,6 +137,8 @@ fn describe(
             notes,
         });
     }
+
+    // Graded files come first, and files that belong to no exercise come last.
     files.sort_by_key(|file| (!file.is_graded, file.path.starts_with("../")));
 
     let left_out = stored.left_out.into_iter();

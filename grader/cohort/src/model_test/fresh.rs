@@ -31,6 +31,8 @@ const AWAITED: &str = "calm totals that need hand marks for another attempt";
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Event {
     Upload,
+    /// A resubmission that changes only a written answer.
+    RewriteAnswer,
     Move,
     AddOrRemoveExercise,
     Reweight,
@@ -109,12 +111,15 @@ impl Sequence {
         }
     }
 
-    /// Lets the course staff write something, or nothing.
+    /// Lets the course staff write something, or only save the sheet again.
     fn decide(&mut self) {
         let student = self.dice.pick(&STUDENTS);
         let choices = if self.is_calm { 4 } else { 13 };
         match self.dice.below(choices) {
-            0 => {}
+            0 => {
+                self.count("sheet saved again");
+                self.desk.respell();
+            }
             1 | 2 => self.mark(student),
             3 => STUDENTS.into_iter().for_each(|student| self.mark(student)),
             4 => self.desk.keep_copy(),
@@ -165,6 +170,8 @@ impl Sequence {
             Upload,
             Upload,
             Upload,
+            RewriteAnswer,
+            RewriteAnswer,
             Move,
             Move,
             AddOrRemoveExercise,
@@ -182,7 +189,7 @@ impl Sequence {
 
         let event = self.dice.pick(&events);
         let is_possible = match event {
-            Upload | Reweight | Rescale | Nothing => true,
+            Upload | RewriteAnswer | Reweight | Rescale | Nothing => true,
             // On Gradescope, a student who moves keeps the earlier submissions of their old group.
             Move if source == Source::Gradescope && is_calm => !self.lms.has_resubmissions(),
             Move => source != Source::Anonymous,
@@ -204,6 +211,7 @@ impl Sequence {
 
         match event {
             Event::Upload => self.lms.hand_in(group, &mut self.dice),
+            Event::RewriteAnswer => self.lms.rewrite_answer(group, &mut self.dice),
             Event::Move => {
                 self.lms.move_student(self.dice.below(STUDENTS.len()));
                 if is_heads && self.lms.source.names_teams() {
@@ -275,7 +283,7 @@ impl Sequence {
         self.desk.correct_points();
         for student in STUDENTS {
             let concerns = &self.outcome(student).concerns;
-            if concerns.contains(&Concern::Awaiting) || concerns.contains(&Concern::Adjustment) {
+            if concerns.contains(&Concern::Awaiting) || concerns.contains(&Concern::Decision) {
                 self.mark(student);
             }
         }
@@ -366,7 +374,7 @@ fn changed_classes_agree_with_new_ones() {
     eprintln!("No mark differs unless it is listed. Listed in calm sequences: {listed} of {calm}.");
     assert!(100 * listed <= calm, "more than 1 % are listed");
     assert!(
-        seeds.count() < 200 || tally.len() == 30,
+        seeds.count() < 200 || tally.len() == 32,
         "a kind of step never ran"
     );
 }

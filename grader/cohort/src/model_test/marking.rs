@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::fs;
 
+use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
 use super::fixture::{self, Fixture};
 use crate::marking::{DeductionEdit, Marking, Stage};
-use crate::{Author, Class, CohortError, Download, Found, Settings, Update};
+use crate::{Author, Class, CohortError, Download, Found, Roster, Settings, Update};
 use moulinette_course::Course;
 use moulinette_score::testing::exercise_id;
 use moulinette_submission::load::{LoadOutcome, Sources, Submission};
@@ -19,6 +20,10 @@ const BOBS_FILE: &str = "class/marks/bob/students/ada.jsonl";
 struct Site {
     fixture: Fixture,
     course: Course,
+    /// The written answer in every upload of the next download.
+    answer: &'static str,
+    /// The roster of the next download, if it has one.
+    roster: Option<&'static str>,
 }
 
 fn course(maximum: u32, visibility: &str) -> Course {
@@ -40,6 +45,8 @@ impl Site {
         let site = Self {
             fixture: Fixture::new(),
             course: course(20, visibility),
+            answer: "First answer",
+            roster: None,
         };
         site.run(&[("ada", CODE), ("cy", CODE)], false).unwrap();
         site
@@ -65,10 +72,14 @@ impl Site {
                 manifest: Some("1 15".to_owned()),
                 ..Sources::default()
             };
-            let submission = Submission {
+            let mut submission = Submission {
                 exercises: [(id.clone(), LoadOutcome::Received(sources))].into(),
                 ..Submission::default()
             };
+            let other_files = submission.other_files.exercises.entry(id.clone());
+            let texts = &mut other_files.or_default().texts;
+            texts.insert("ANSWER.md".to_owned(), self.answer.to_owned());
+
             let author = Author {
                 name: name.to_owned(),
                 ..Author::default()
@@ -83,7 +94,9 @@ impl Site {
                 .push(update.class.store_upload(found, &submission)?);
         }
         if !uploads.is_empty() {
-            update.class.state.take_in(Some(download), None);
+            let parse = |text: &str| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap();
+            let roster = self.roster.map(parse);
+            update.class.state.take_in(Some(download), roster);
         }
 
         update.prepare(&course, &catalog)?;
@@ -377,4 +390,75 @@ fn invalid_edits_are_rejected() {
         let result = site.try_save("eve", "1", "ada", edit);
         assert!(matches!(result, Err(CohortError::Marking(_))), "{result:?}");
     }
+}
+
+impl Site {
+    fn fill(&self, rows: &str) {
+        let text = format!("id,team,ex/design,ex/design comment\n{rows}");
+        self.fixture.write("class/hand-marks.csv", &text);
+    }
+
+    fn stage(&self, student: &str) -> Stage {
+        self.open().marks(student).unwrap().criteria["ex/design"].stage
+    }
+}
+
+#[test]
+fn changed_answer_has_the_same_effect_on_the_sheet_and_on_the_page() {
+    let mut site = Site::new("public");
+    site.fill("ada,,12,From the sheet");
+    site.save("bob", "1", "cy", points(12));
+    assert_eq!(site.rescore(), ["ada 92.00", "cy 92.00"]);
+
+    site.answer = "Second answer";
+    site.run(&[("ada", CODE), ("cy", CODE)], false).unwrap();
+    assert_eq!(site.fixture.grades(), ["ada ", "cy "]);
+
+    for student in ["ada", "cy"] {
+        assert_eq!(site.stage(student), Stage::Outdated);
+        let earlier = site.open().marks(student).unwrap().earlier;
+        assert!(earlier[0].changes[0].diff.contains("+Second answer"));
+
+        let carry_over = json!({ "kind": "carry_over", "exercise": "ex" });
+        site.save("eve", student, student, carry_over);
+    }
+    assert_eq!(site.rescore(), ["ada 92.00", "cy 92.00"]);
+    assert!(site.report().contains("From the sheet"));
+    assert_eq!(site.fixture.columns(&["attention"]), ["", ""]);
+}
+
+#[test]
+fn overruled_points_of_the_sheet_count_again_only_when_they_change() {
+    let site = Site::new("public");
+    site.fill("ada,,11,\ncy,,20,");
+    site.save("bob", "1", "ada", points(12));
+    let overrule = json!({ "kind": "overrule", "criterion": "ex/design" });
+    site.save("bob", "2", "ada", overrule);
+    assert_eq!(site.rescore()[0], "ada 92.00");
+
+    site.fill("cy,,20,\nAda,,11.0,");
+    assert_eq!(site.rescore()[0], "ada 92.00");
+    site.fill("cy,,20,\nada,,10,");
+    assert_eq!(site.rescore()[0], "ada ");
+}
+
+#[test]
+fn row_of_one_member_is_neither_carried_over_to_the_team_nor_forgotten() {
+    let mut site = Site::new("public");
+    site.roster = Some("id,team\nada,red\ncy,red");
+    site.run(&[("ada", CODE), ("cy", CODE)], true).unwrap();
+    site.fill("ada,,5,Only for Ada\n,red,12,");
+    assert_eq!(site.rescore(), ["ada 85.00", "cy 92.00"]);
+
+    site.answer = "Second answer";
+    site.run(&[("ada", CODE), ("cy", CODE)], false).unwrap();
+    let carry_over = json!({ "kind": "carry_over", "exercise": "ex" });
+    site.save("eve", "1", "ada", carry_over);
+
+    assert_eq!(site.rescore()[1], "cy 92.00");
+    assert!(site.open().marks("cy").unwrap().comments.is_empty());
+    assert!(
+        site.attention()
+            .contains("row 2 of hand-marks.csv were given for other work")
+    );
 }

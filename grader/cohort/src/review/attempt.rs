@@ -28,7 +28,7 @@ impl<'a> Numbered<'a> {
         let mut alternatives = Vec::new();
         for number in 1..=student.attempts.len() {
             let other = Self::new(state, student, number);
-            if other.upload.key != self.upload.key {
+            if other.upload.key != self.upload.key || !other.upload.has_same_files(self.upload) {
                 alternatives.push(other);
             }
         }

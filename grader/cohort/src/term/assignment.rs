@@ -9,9 +9,8 @@ use jiff::Timestamp;
 use super::TermError;
 use crate::adjustments;
 use crate::export::{self, Dispute};
-use crate::judgement::NO_UPLOAD;
 use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS, MARKS};
-use crate::marking::Logs;
+use crate::marker_files::MarkerFiles;
 use crate::{Attention, Class, CohortError, Concern, Status, Student, storage};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
@@ -125,7 +124,7 @@ impl Graded {
         if sheet.is_some_and(|sheet| sheet != self.class.state.hand_marks.as_bytes()) {
             files.push(HAND_MARKS.to_owned());
         }
-        if Logs::read(&self.class.dir)? != self.class.state.marks_files {
+        if MarkerFiles::read(&self.class.dir)? != self.class.state.marks_files {
             files.push(format!("{MARKS}/"));
         }
         Ok(files)
@@ -137,15 +136,8 @@ impl Graded {
         student: &Student,
         attempt: Option<usize>,
     ) -> Result<Vec<Adjustment>, CohortError> {
-        let upload_key = match attempt {
-            Some(number) => {
-                let upload = student.attempts[number - 1].upload;
-                &self.class.state.uploads[upload].key
-            }
-            None => NO_UPLOAD,
-        };
         let (applied, _remarks) =
-            adjustments::select(&self.class, &self.decisions, student, upload_key)?;
+            adjustments::select(&self.class, &self.decisions, student, attempt)?;
         Ok(applied)
     }
 

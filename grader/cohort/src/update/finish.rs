@@ -174,7 +174,7 @@ impl Update {
     }
 
     /// Scores every student, and returns their outcomes by ID. Also returns an indented line for
-    /// each decision that waits, and for each mistake in the sheet.
+    /// each decision that waits.
     ///
     /// Without `--confirm`, fails if a recorded mark would be withdrawn: the work had a mark, and
     /// now has none because its results are missing.
@@ -198,9 +198,7 @@ impl Update {
                 let (outcome, row) = scored?;
                 let id = &row.student.id;
                 for item in &row.attention {
-                    let is_mistake =
-                        item.concern == Concern::Awaiting && scorer.has_mistakes(row.student);
-                    if is_mistake || item.concern.is_waiting_decision() {
+                    if item.concern == Concern::Decision {
                         doubts.push(format!("  {}: {id}: {}", item.concern, item.text));
                     }
                 }

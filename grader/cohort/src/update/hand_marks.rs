@@ -3,21 +3,20 @@
 use std::io;
 
 use super::Update;
-use crate::hand_marks::{self, HandSheet, Problem};
+use crate::hand_marks::{self, HandSheet};
 use crate::layout::{HAND_MARKS, MARKS};
-use crate::marking::Logs;
-use crate::sheet::SheetError;
-use crate::{Class, CohortError, Concern, ledger, storage};
+use crate::marker_files::MarkerFiles;
+use crate::{ClassState, CohortError, Concern, adjustments, ledger, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 
-/// Restoring a state writes its sheet here, and leaves the instructor's alone.
+/// The file to which a restored state's sheet is written, so that the instructor's sheet stays.
 const RESTORED: &str = "restored-hand-marks.csv";
 
 impl Update {
-    /// Reads the markers' files into the state. A restored state keeps its own.
-    pub(super) fn read_marks_files(&mut self) -> io::Result<()> {
-        let on_disk = Logs::read(&self.class.dir)?;
+    /// Copies the markers' files into the state. A restored state keeps the copies that it has.
+    pub(super) fn read_marker_files(&mut self) -> io::Result<()> {
+        let on_disk = MarkerFiles::read(&self.class.dir)?;
         if self.is_restoring() {
             if on_disk != self.class.state.marks_files {
                 let text = format!("the next run applies the files in {MARKS}/ again");
@@ -26,47 +25,43 @@ impl Update {
             return Ok(());
         }
 
-        for text in on_disk.describe_unused(&self.class)? {
+        for text in on_disk.describe_unused(&self.class.dir, self.class.state.everyone())? {
             self.note(Concern::Ignored, text);
         }
         self.class.state.marks_files = on_disk;
         Ok(())
     }
 
-    /// Returns `class` with the sheet that is on disk, as the next run would read it.
-    pub(crate) fn preview_sheet(
-        class: Class,
-        catalog: &Catalog,
-    ) -> Result<(Class, HandSheet), CohortError> {
-        let mut update = Self::begin_preview(class);
-        let sheet = update.read_hand_marks(catalog)?;
-        update.record_judgements(&sheet, catalog)?;
-        Ok((update.class, sheet))
-    }
-
-    /// Reads the sheet into the state. If the file is gone, the class keeps the applied one.
-    pub(super) fn read_hand_marks(&mut self, catalog: &Catalog) -> Result<HandSheet, CohortError> {
-        if !self.is_restoring()
-            && let Some(bytes) = storage::read(&self.class.dir.join(HAND_MARKS))?
-        {
-            let Ok(text) = String::from_utf8(bytes) else {
-                let problem = Problem::Unreadable(SheetError::NotUtf8);
-                return Err(hand_marks::invalid(&self.class, vec![problem]));
-            };
-            self.class.state.hand_marks = text;
+    /// Copies the sheet into the state, and parses it. A restored state keeps the copy that it has.
+    pub(super) fn read_sheet(&mut self, catalog: &Catalog) -> Result<HandSheet, CohortError> {
+        if !self.is_restoring() {
+            hand_marks::read_file(&mut self.class)?;
         }
 
         let sheet = HandSheet::of(&self.class, catalog)?;
-        for problem in sheet.unknown_owners() {
-            self.note(Concern::Ignored, format!("{HAND_MARKS}, {problem}"));
-        }
-        for heading in &sheet.unused {
-            let text = format!(
-                "the column `{heading}` of {HAND_MARKS} is not a criterion with `manual = true`"
-            );
+        for text in sheet.describe_unused() {
             self.note(Concern::Ignored, text);
         }
         Ok(sheet)
+    }
+
+    /// Records which work each new adjustment, and each new cell of `sheet`, is for.
+    pub(super) fn record_judgements(
+        &mut self,
+        sheet: &HandSheet,
+        catalog: &Catalog,
+    ) -> Result<(), CohortError> {
+        // The authors of the decisions cannot have seen what this run brings.
+        let before_this_run = match &self.saved {
+            Some(_) if self.is_restoring() => &self.class.state.clone(),
+            Some(saved) => saved,
+            None => &ClassState::default(),
+        };
+
+        let class = &mut self.class;
+        class.state.judgements = adjustments::import(class, before_this_run, catalog.rules.scale)?;
+        class.state.judgements = sheet.import(class, before_this_run)?;
+        Ok(())
     }
 
     /// Adds the rows and columns that `hand-marks.csv` lacks.

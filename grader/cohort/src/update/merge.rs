@@ -6,7 +6,7 @@ use std::io;
 
 use super::{Update, UpdateError};
 use crate::layout::{ADJUSTMENTS, HAND_MARKS, MARKS};
-use crate::marking::Logs;
+use crate::marker_files::MarkerFiles;
 use crate::{Class, ClassState, CohortError, Concern, Download, Upload};
 use crate::{announce, changes, hand_marks, storage};
 use moulinette_course::Course;
@@ -85,7 +85,7 @@ impl Update {
     fn note_unused_files(&mut self, part: &Class) -> io::Result<()> {
         let sheet_path = part.dir.join(HAND_MARKS);
         let their_sheet = storage::read(&sheet_path)?.unwrap_or_default();
-        let is_filled_in = !hand_marks::values(&String::from_utf8_lossy(&their_sheet)).is_empty();
+        let is_filled_in = hand_marks::is_filled_in(&their_sheet);
         let has_unmerged_marks =
             is_filled_in && storage::read(&self.class.dir.join(HAND_MARKS))? != Some(their_sheet);
 
@@ -101,7 +101,7 @@ impl Update {
             self.note(Concern::Ignored, text);
         }
 
-        if Logs::read(&self.class.dir)?.lacks_entries_of(&Logs::read(&part.dir)?) {
+        if MarkerFiles::read(&self.class.dir)?.lacks_entries_of(&MarkerFiles::read(&part.dir)?) {
             let text = format!(
                 "`{}` is not used; copy its folders to that of the merged class",
                 part.dir.join(MARKS).display()

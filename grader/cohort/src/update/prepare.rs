@@ -5,7 +5,9 @@ use super::Update;
 use super::error::{Unconfirmed, UpdateError};
 use crate::adjustments::AdjustmentsError;
 use crate::change::Change;
+use crate::hand_marks::HandSheet;
 use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
+use crate::marking;
 use crate::{Attention, CohortError, Concern, announce, changes, renumbering, storage};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
@@ -35,11 +37,11 @@ impl Update {
         if !self.is_restoring() {
             self.read_adjustments()?;
         }
-        self.read_marks_files()?;
-        let sheet = self.read_hand_marks(catalog)?;
+        self.read_marker_files()?;
+        let sheet = self.read_sheet(catalog)?;
         self.record_judgements(&sheet, catalog)?;
 
-        self.compare_with_saved(course);
+        self.compare_with_saved(course, &sheet);
         let is_preview = self.lock.is_none();
         if self.confirmed || self.is_restoring() || is_preview {
             return Ok(());
@@ -136,12 +138,13 @@ impl Update {
     /// Stores the changes in `self.changes`, and those that need `--confirm` in `self.undone` and
     /// `self.unconverted`. Adds the replaced values to the state's `superseded`, so that a later
     /// return to one of them is noticed.
-    fn compare_with_saved(&mut self, course: &Course) {
+    fn compare_with_saved(&mut self, course: &Course, sheet: &HandSheet) {
         let state = &self.class.state;
-        let new_changes = match &self.saved {
-            Some(saved) => changes::between(saved, state),
-            None => Vec::new(),
-        };
+        let mut new_changes = Vec::new();
+        if let Some(saved) = &self.saved {
+            new_changes.extend(changes::between(saved, state));
+            new_changes.extend(marking::list_changes(saved, &self.class, sheet));
+        }
 
         // Two things need confirmation. The first is a change that undoes an earlier one, for
         // example by returning to a `superseded` value, which the setting had before.

@@ -18,6 +18,7 @@ impl Update {
         if earlier.is_of_version_1_0 {
             return Err(ClassError::StateOfVersion1_0 { number }.into());
         }
+        let earlier = Class::with_stored_state(dir, earlier).state;
         let lock = Class::lock(dir, on_wait)?;
         let current = match Class::open(dir) {
             Ok(class) => class.state,
@@ -80,7 +81,8 @@ fn recover_state(dir: &Path, fallback: &ClassState) -> io::Result<ClassState> {
 
     let mut newest_first = state_numbers(dir)?.into_iter().rev();
     let latest = newest_first.find_map(|number| history::read(dir, number).ok());
-    let mut state = latest.unwrap_or_else(|| fallback.clone());
+    let latest = latest.unwrap_or_else(|| fallback.clone());
+    let mut state = Class::with_stored_state(dir, latest).state;
 
     // No finished state has this, so finishing writes `class.json` even if nothing else changes.
     state.unannounced = Some(Vec::new());

@@ -6,9 +6,7 @@ import { closeEditor, startCriterionComment } from "./editor.js";
 import { comments, save, savePoints, startOf, toggleDeduction, usesOf, withdraw } from "./edits.js";
 import { isTypingPoints, renderPointsField } from "./points.js";
 import { selection } from "./selection.js";
-import {
-  activeCriterion, deductionsOf, findCriterion, isMine, isOverruled, marksOf, on, state, takenCriteria, titleOf,
-} from "./state.js";
+import { activeCriterion, deductionsOf, describeMember, findCriterion, isMine, isOverruled, marksOf, on, state, takenCriteria, titleOf } from "./state.js";
 import { offerUndo, remember } from "./undo.js";
 
 const isMissing = (criterion) => marksOf(criterion).stage === "missing";
@@ -107,18 +105,12 @@ function renderDeduction(deduction, at) {
     h("button.quiet.change", change, "Edit"));
 }
 
-function renderSheetRow({ is_partial, names, points, comment }) {
-  const owners = state.settings.hideNames || names.length === 0 ? "part of the team" : names.join(", ");
-  return h("li", {},
-    h("span", {}, h("code", {}, "hand-marks.csv"), is_partial && h("small.faint", {}, ` for ${owners}`)),
-    points !== null && h("strong", {}, `${points}`),
-    comment && markup("div.prose", state.review.html[comment]));
-}
-
-function renderMarkerRow({ marker, time, points, problem, overruled_by }) {
+function renderMarkerRow({ marker, row, is_for_one_member, time, points, problem, overruled_by }) {
   const call = (name) => (name === state.class.marker ? "you" : name);
   const isVoid = overruled_by.length > 0;
-  const remark = isVoid ? `overruled by ${overruled_by.map(call).join(", ")}` : formatTime(time);
+  const overruling = isVoid && `overruled by ${overruled_by.map(call).join(", ")}`;
+  const facts = [is_for_one_member && describeMember(row), overruling || (time && formatTime(time))];
+  const remark = facts.filter(Boolean).join(", ");
   return h("li", {},
     h("span", {}, isMine({ marker }) ? "You" : marker, h("small.faint", {}, ` ${remark}`)),
     h(isVoid ? "strong.overruled" : "strong", {}, `${points ?? "?"}`),
@@ -126,21 +118,22 @@ function renderMarkerRow({ marker, time, points, problem, overruled_by }) {
 }
 
 /** Lists the points of everyone else who gave some, and the ways out of a disagreement. */
-function renderGiven(criterion, { stage, given, sheet }) {
-  const cells = state.review.sheet[criterion.name] ?? [];
-  const isNews = stage === "disputed" || cells.length > 0 || given.some((entry) => !isMine(entry) || entry.problem);
+function renderGiven(criterion, { stage, given }) {
+  const isNews = stage === "disputed" || given.some((entry) => !isMine(entry) || entry.problem);
   if (!isNews) return null;
 
-  const rows = [...given.map(renderMarkerRow), ...cells.map(renderSheetRow)];
+  const rows = given.map(renderMarkerRow);
   if (stage !== "disputed") return h("div.given", {}, h("ul", {}, rows));
 
   const mine = given.find(isMine);
-  const hasRival = given.some((entry) => !isMine(entry) && !isOverruled(criterion, entry.marker) && entry.points !== mine?.points);
+  const canBeOverruled = (entry) => !isMine(entry) && !entry.is_for_one_member && entry.overruled_by.length === 0;
+  const hasRival = given.some((entry) => canBeOverruled(entry) && entry.points !== mine?.points);
+  const hasMemberRow = given.some((entry) => entry.is_for_one_member);
   const overrule = () => save({ kind: "overrule", criterion: criterion.name });
   return h("div.given.disputed", {},
     h("p", {}, "The points differ, so the student waits."),
     h("ul", {}, rows),
-    sheet != null && h("p", {}, h("small", {}, "The sheet's points can be changed only in the sheet.")),
+    hasMemberRow && h("p", {}, h("small", {}, "The points of a single member can be changed only in the sheet.")),
     mine && h("footer", {},
       hasRival && h("button", { "onclick": overrule, "data-focus": `keep ${criterion.name}` }, "Keep mine"),
       h("button", { "onclick": () => withdraw(criterion), "data-focus": `withdraw ${criterion.name}` }, "Withdraw mine")));

@@ -5,11 +5,9 @@ use std::path::Path;
 use super::Scorer;
 use crate::class::ResultsError;
 use crate::entry::Entry;
-use crate::judgement::NO_UPLOAD;
 use crate::layout::HAND_MARKS;
 use crate::marking::Standing;
-use crate::{Attention, CohortError, Concern, Record, Row, Status, Student};
-use crate::{adjustments, files};
+use crate::{Attention, CohortError, Concern, Record, Row, Status, Student, adjustments};
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, HandMarks};
 use moulinette_model::advise;
@@ -17,11 +15,11 @@ use moulinette_model::rules::CourseRules;
 use moulinette_score::scorecard::Scorecard;
 
 impl Scorer<'_> {
-    /// Completes `automatic`, the entry that the checks alone give, with the points that the
-    /// instructor entered in `hand-marks.csv`, and the points and comments in `marks/`.
+    /// Completes `automatic`, the entry that the checks alone give, with all markers' points and
+    /// comments.
     ///
-    /// If some are still missing, the entry has no mark and says which. A student without an upload
-    /// gets a mark only if there are hand marks or adjustments for them.
+    /// If points are missing or cannot be used, the entry has no mark and says why. A student
+    /// without an upload gets a mark only if there are hand marks or adjustments for them.
     pub(super) fn add_hand_marks<'s>(
         &self,
         automatic: Entry<'s>,
@@ -29,51 +27,32 @@ impl Scorer<'_> {
     ) -> Result<Entry<'s>, CohortError> {
         let student = automatic.row.student;
         let attempt = automatic.row.attempt;
+        let history = self.hand_marks.history(student);
+
         let is_absent = automatic.row.status == Status::Absent;
-        let history = self.class.state.marks_files.history(student);
-        let is_marked_by_hand = self.sheet.has_criteria() || !history.is_empty();
+        let is_marked_by_hand = self.sheet().has_criteria() || !history.is_empty();
         let needs_hand_marks = automatic.card.is_some() && is_marked_by_hand;
         if !is_absent && !needs_hand_marks {
             return Ok(automatic);
         }
 
-        // Select the hand marks and adjustments that were given for the upload that counts.
-        // Each selection also returns remarks for the instructor on entries that are in doubt.
-        let upload = attempt.map(|number| self.class.state.upload_of(student.attempt(number)));
-        let upload_key = upload.map_or(NO_UPLOAD, |upload| &upload.key);
-        let standing = Standing::new(self.class, &self.marking, &history, &files::version(upload));
-        let selection = self
-            .sheet
-            .select(self.class, student, upload_key, &standing.points())?;
-        let marks = selection.marks;
+        // Find the hand marks and adjustments that were given for the upload that counts, and
+        // report the others.
+        let version = self.class.state.version_of(student, attempt);
+        let standing = self.hand_marks.standing(student, &history, &version)?;
+        let marks = standing.hand_marks();
         let (applied, mut attention) =
-            adjustments::select(self.class, &self.decisions, student, upload_key)?;
-        attention.extend(selection.attention);
-        attention.extend(standing.review(&marks));
+            adjustments::select(self.class, &self.decisions, student, attempt)?;
+        attention.extend(standing.review(attempt));
 
-        // List the criteria that still lack hand marks.
-        let awaited = match &automatic.card {
-            Some(card) => awaited_criteria(card, &marks, &applied),
-            None => Vec::new(),
-        };
-
-        let mut entry = if !selection.mistakes.is_empty() {
-            let mistakes = selection.mistakes.join("; ");
-            withhold_mark(automatic, format!("{HAND_MARKS}, {mistakes}"))
-        } else if standing.is_disputed(&marks, &applied) {
-            let reason = "awaiting hand marks: some points disagree, or must be given again";
-            withhold_mark(automatic, reason.to_owned())
-        } else if !awaited.is_empty() {
-            let reason = describe_awaited(&awaited, &selection.waiting, &self.class.dir);
+        let reason_to_wait = self.find_reason_to_wait(&automatic, &standing, &marks, &applied);
+        let mut entry = if let Some(reason) = reason_to_wait {
             withhold_mark(automatic, reason)
         } else if !is_absent {
             let card = self.score_attempt_again(&automatic.row, rules, marks, &applied)?;
-
-            // If the best attempt counts, and another one with an inconclusive check may still
-            // score higher, `automatic` is provisional. The new entry must be so too.
             carry_over_provisional_status(Entry::marked(student, card), automatic)
         } else if marks.is_empty() && applied.is_empty() {
-            // The student is absent, and the instructor entered nothing for them.
+            // The student is absent, and nobody has entered anything for them.
             automatic
         } else {
             let text = "no upload, so the mark is the one that you gave";
@@ -81,21 +60,43 @@ impl Scorer<'_> {
             self.mark_absentee(student, rules, marks, &applied)
         };
 
-        // Comments reach the student together with the points that they explain.
-        match &mut entry.card {
-            _ if entry.row.status == Status::Awaiting => {}
-            Some(card) => standing.add_comments(card),
-            None if standing.has_comments() => {
+        // Comments reach the student only together with the points that they explain.
+        if entry.row.status != Status::Awaiting {
+            if let Some(card) = &mut entry.card {
+                standing.add_comments(card);
+            } else if standing.has_comments() {
                 let text =
                     "there is no upload and no mark, so the markers' comments are in no report";
-                attention.push(Attention::new(Concern::Marking, text));
+                attention.push(Attention::new(Concern::Decision, text));
             }
-            None => {}
         }
 
         entry.row.attempt = attempt;
         entry.row.attention = attention;
         Ok(entry)
+    }
+
+    /// Returns why the student of `automatic` can have no mark yet, if hand marks are missing or
+    /// cannot be used. `marks` are the usable points in `standing`.
+    fn find_reason_to_wait(
+        &self,
+        automatic: &Entry<'_>,
+        standing: &Standing<'_>,
+        marks: &HandMarks,
+        adjustments: &[Adjustment],
+    ) -> Option<String> {
+        if standing.has_unusable_points(adjustments) {
+            let reason =
+                "awaiting hand marks: some points disagree, have a mistake, or must be given again";
+            return Some(reason.to_owned());
+        }
+
+        let awaited = awaited_criteria(automatic.card.as_ref()?, marks, adjustments);
+        if awaited.is_empty() {
+            return None;
+        }
+        let outdated = standing.outdated_criteria();
+        Some(describe_awaited(&awaited, &outdated, &self.class.dir))
     }
 
     /// Reads the results of the attempt of `row` again, and scores them with hand marks.
@@ -146,7 +147,8 @@ impl Scorer<'_> {
     }
 }
 
-/// Names the criteria of `card` that lack hand marks, unless an adjustment replaces their mark.
+/// Returns the names of the manual criteria in `card` that have no points in `marks`. An exercise
+/// whose mark one of the `adjustments` replaces needs no points.
 fn awaited_criteria(
     card: &Scorecard,
     marks: &HandMarks,
@@ -172,25 +174,24 @@ fn awaited_criteria(
     names
 }
 
-/// Says what to do about the awaited `criteria`. The points of those in `waiting` are filled in.
-fn describe_awaited(criteria: &[String], waiting: &[String], dir: &Path) -> String {
-    let (filled, empty): (Vec<String>, Vec<String>) = criteria
+/// Says what to do about the `awaited` criteria of the class in `dir`. Those that are also
+/// `outdated` already have points, but for other work.
+fn describe_awaited(awaited: &[String], outdated: &[&str], dir: &Path) -> String {
+    let (to_check, to_fill_in): (Vec<&str>, Vec<&str>) = awaited
         .iter()
-        .cloned()
-        .partition(|name| waiting.contains(name));
+        .map(String::as_str)
+        .partition(|name| outdated.contains(name));
 
     let mut tasks = Vec::new();
-    if !empty.is_empty() {
+    if !to_fill_in.is_empty() {
+        let names = to_fill_in.join(", ");
         tasks.push(format!(
-            "fill in {} on the marking page or in {HAND_MARKS}",
-            empty.join(", ")
+            "fill in {names} on the marking page or in {HAND_MARKS}"
         ));
     }
-    if !filled.is_empty() {
-        tasks.push(format!(
-            "check the points that wait for {} in {HAND_MARKS}",
-            filled.join(", ")
-        ));
+    if !to_check.is_empty() {
+        let names = to_check.join(", ");
+        tasks.push(format!("check the points that wait for {names}"));
     }
     format!(
         "awaiting hand marks: {}, then run `{}`",
@@ -199,7 +200,8 @@ fn describe_awaited(criteria: &[String], waiting: &[String], dir: &Path) -> Stri
     )
 }
 
-/// Takes the mark away from `automatic` for this `reason`. It keeps its scorecard.
+/// Returns an entry with the status `awaiting` for this `reason`. The entry has no mark, but keeps
+/// the scorecard of `automatic`, so that the student still gets feedback from the checks.
 fn withhold_mark(automatic: Entry<'_>, reason: String) -> Entry<'_> {
     let mut row = Row::unmarked(automatic.row.student, Status::Awaiting, reason);
     row.days_late = automatic.row.days_late;
@@ -209,7 +211,8 @@ fn withhold_mark(automatic: Entry<'_>, reason: String) -> Entry<'_> {
     }
 }
 
-/// Makes `entry` provisional if another attempt than that of `automatic` may still be the best.
+/// Returns `entry`, made provisional if `automatic` was provisional because another attempt with an
+/// inconclusive check may still turn out to be the best.
 fn carry_over_provisional_status<'s>(mut entry: Entry<'s>, automatic: Entry<'s>) -> Entry<'s> {
     // The row's upper bound exceeds the scorecard's only if it comes from another attempt.
     let own_bound = automatic.card.and_then(|card| card.mark_at_most);

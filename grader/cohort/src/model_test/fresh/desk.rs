@@ -97,7 +97,9 @@ impl Desk {
             let uploads = student.attempts.iter().map(|it| state.upload_of(it));
             let shown = Shown {
                 team: student.team.clone(),
-                attempts: uploads.map(|upload| class.works[&upload.key]).collect(),
+                attempts: uploads
+                    .map(|upload| class.works[&upload.version()])
+                    .collect(),
                 counted: state.marks[&student.id].attempt,
             };
             self.current.shown.insert(student.id.to_string(), shown);
@@ -234,6 +236,18 @@ impl Desk {
             find_row(&mut sheet, owner)[POINTS] = show(cell.hundredths);
         }
         copy.replace(&sheet);
+    }
+
+    /// Saves the sheet as another spreadsheet might: in reverse order, and without needless zeros.
+    pub fn respell(&mut self) {
+        let mut sheet = self.current.sheet();
+        sheet.lines.reverse();
+        for line in &mut sheet.lines {
+            if let Some(whole) = line[POINTS].strip_suffix(".00") {
+                line[POINTS] = whole.to_owned();
+            }
+        }
+        self.current.replace(&sheet);
     }
 
     /// Takes the rubric's `maximum` out of the heading of the points.

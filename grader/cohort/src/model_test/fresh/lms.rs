@@ -39,6 +39,8 @@ pub enum Stage {
 #[derive(Debug, Clone, Copy)]
 pub struct Work {
     pub id: u32,
+    /// The ID of the work that first had this code. Only the written answers of the two differ.
+    pub code: u32,
     /// A bit for each check that passes. The second exercise may be missing.
     pub alpha: u8,
     pub beta: Option<u8>,
@@ -153,8 +155,22 @@ impl Lms {
         let beta = dice.below(20) as u8;
         self.groups[group].works.push(Work {
             id: self.clock,
+            code: self.clock,
             alpha: dice.below(16) as u8,
             beta: (beta < 16).then_some(beta),
+        });
+        self.set_stage(group, Stage::Submitted);
+    }
+
+    /// Hands in the group's last code again, with another written answer.
+    pub fn rewrite_answer(&mut self, group: usize, dice: &mut Dice) {
+        let Some(&last) = self.groups[group].works.last() else {
+            return self.hand_in(group, dice);
+        };
+        self.clock += 1;
+        self.groups[group].works.push(Work {
+            id: self.clock,
+            ..last
         });
         self.set_stage(group, Stage::Submitted);
     }

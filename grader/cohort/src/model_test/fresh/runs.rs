@@ -32,7 +32,7 @@ pub struct Directory {
     pub fixture: Fixture,
     /// The state after the last run.
     pub state: ClassState,
-    /// The ID of the work in each stored upload, by its key.
+    /// The ID of the work in each stored upload, by its version.
     pub works: BTreeMap<String, u32>,
 }
 
@@ -176,7 +176,7 @@ impl Directory {
         let mut download = Download::default();
         for (found, work) in uploads {
             let upload = class.store_upload(found.clone(), &read(*work, &class.exercises()))?;
-            self.works.insert(upload.key.clone(), work.id);
+            self.works.insert(upload.version(), work.id);
             download.uploads.push(upload);
         }
         Ok(Some(download))
@@ -221,12 +221,16 @@ fn read(work: Work, exercises: &[ExerciseId]) -> Submission {
         };
         if let Some(passes) = passes {
             let sources = Sources {
-                manifest: Some(format!("{} {passes}", work.id)),
+                manifest: Some(format!("{} {passes}", work.code)),
                 ..Sources::default()
             };
             let outcome = LoadOutcome::Received(sources);
             submission.exercises.insert(id.clone(), outcome);
         }
     }
+
+    let answer = ("ANSWER.md".to_owned(), format!("Answer {}", work.id));
+    let files = submission.other_files.exercises.entry(exercise_id("alpha"));
+    files.or_default().texts.extend([answer]);
     submission
 }

@@ -4,7 +4,7 @@ use super::lms::{Delivery, Lms, Source, Work};
 use super::runs::{Directory, Plan};
 use crate::entry::Scorer;
 use crate::model_test::Dice;
-use crate::{Class, CohortError, Concern, Update};
+use crate::{Class, CohortError, Concern, StudentId, Update};
 
 const PLAN: Plan = Plan {
     has_beta: false,
@@ -38,6 +38,12 @@ impl Scene {
         }
         let download = self.lms.download(None, true);
         self.class.run(PLAN, &download, true).unwrap();
+    }
+
+    /// Grades a download in which `group` has changed only its written answer.
+    fn rewrite_answer(&mut self, group: usize) {
+        self.lms.rewrite_answer(group, &mut self.dice);
+        self.upload(&[]);
     }
 
     fn fill(&self, rows: &str) {
@@ -85,7 +91,7 @@ fn mistake_in_a_row_holds_back_only_its_students() {
         scene.rescore().unwrap();
         assert_eq!(
             scene.summary(),
-            ["awaiting", "graded", "graded", "graded"],
+            ["awaiting decision", "graded", "graded", "graded"],
             "{mistake}"
         );
     }
@@ -110,7 +116,7 @@ fn comment_on_earlier_work_waits_although_the_points_are_new() {
 
     scene.fill(",red,,9,Clear types.");
     scene.rescore().unwrap();
-    assert_eq!(scene.summary()[0], "graded adjustment");
+    assert_eq!(scene.summary()[0], "graded decision");
     assert!(!scene.first_card().contains("Clear types."));
 
     scene.fill(",red,2,9,Clear types.");
@@ -132,7 +138,7 @@ fn comment_without_points_is_listed() {
     let mut scene = Scene::new(Source::Roster, &[0]);
     scene.fill("13,,,,Come and see me.");
     scene.rescore().unwrap();
-    assert_eq!(scene.summary()[2], "absent adjustment absent");
+    assert_eq!(scene.summary()[2], "absent decision absent");
 }
 
 #[test]
@@ -150,7 +156,7 @@ fn numbered_decisions_do_not_follow_a_student_to_another_team() {
     scene.upload(&[]);
     assert_eq!(
         scene.summary(),
-        ["graded adjustment", "graded", "graded adjustment", "graded"]
+        ["graded decision", "graded", "graded decision", "graded"]
     );
 }
 
@@ -163,7 +169,7 @@ fn number_that_the_new_team_lacks_does_not_pass_to_its_next_upload() {
     scene.lms.move_student(0);
     scene.upload(&[]);
     scene.upload(&[1]);
-    assert_eq!(scene.summary()[0], "awaiting adjustment");
+    assert_eq!(scene.summary()[0], "awaiting decision");
 }
 
 #[test]
@@ -180,7 +186,7 @@ fn converting_points_does_not_pass_their_number_to_other_work() {
     let converted = "id,attempt,alpha/design (max 40)\n11,1,10";
     scene.class.fixture.write("class/hand-marks.csv", converted);
     scene.class.run(plan, &Delivery::default(), false).unwrap();
-    assert_eq!(scene.summary()[0], "awaiting adjustment");
+    assert_eq!(scene.summary()[0], "awaiting decision");
 }
 
 #[test]
@@ -203,7 +209,7 @@ fn number_of_an_attempt_that_does_not_exist_does_not_pass_to_the_next_upload() {
             scene.rescore().unwrap();
         }
         scene.upload(&[1]);
-        assert_eq!(scene.summary()[2], "awaiting adjustment");
+        assert_eq!(scene.summary()[2], "awaiting decision");
 
         scene.fill("13,,1,12,");
         scene.upload(&[]);
@@ -214,7 +220,7 @@ fn number_of_an_attempt_that_does_not_exist_does_not_pass_to_the_next_upload() {
 #[test]
 fn correcting_a_mistake_does_not_mark_newer_work() {
     for mistake in ["11,,,55,", "11,,,five,", "11,,,17,5"] {
-        for (resubmitters, expected) in [([0], "awaiting adjustment"), ([1], "graded")] {
+        for (resubmitters, expected) in [([0], "awaiting decision"), ([1], "graded")] {
             let mut scene = Scene::new(Source::Roster, &[0, 1]);
             scene.fill(mistake);
             scene.upload(&resubmitters);
@@ -241,7 +247,7 @@ fn correcting_a_mistake_keeps_the_maximum_that_the_marker_saw() {
         let result = scene.class.run(reweighted, &Delivery::default(), true);
         result.unwrap();
     }
-    assert_eq!(scene.summary()[0], "awaiting adjustment");
+    assert_eq!(scene.summary()[0], "awaiting decision");
 }
 
 #[test]
@@ -286,7 +292,7 @@ fn converting_adjustments_does_not_pass_them_to_newer_work() {
             .class
             .run(rescaled, &Delivery::default(), false)
             .unwrap();
-        let waits = "awaiting adjustment";
+        let waits = "awaiting decision";
         assert_eq!(scene.summary()[..3], [waits, waits, "graded"]);
     }
 }
@@ -351,4 +357,121 @@ fn joint_authors_keep_their_row_when_they_resubmit() {
     scene.fill(",submission_1,,5,");
     scene.rescore().unwrap();
     assert_eq!(scene.summary()[..2], ["graded", "graded"]);
+}
+
+#[test]
+fn changed_answer_makes_points_and_adjustments_wait_until_they_are_confirmed() {
+    let adjustment = |attempt: &str| {
+        format!("adjustment = [{{ student = '12', points = -5, reason = 'Example'{attempt} }}]")
+    };
+    for source in [Source::Roster, Source::Worksheet] {
+        let mut scene = Scene::new(source, &[0, 1]);
+        scene.fill(",red,,5,\n,blue,,5,");
+        scene.adjust(&adjustment(""));
+        scene.rescore().unwrap();
+
+        scene.rewrite_answer(0);
+        let waits = "awaiting decision";
+        assert_eq!(scene.summary(), [waits, waits, "graded", "graded"]);
+
+        scene.fill(",red,2,5,\n,blue,,5,");
+        scene.rescore().unwrap();
+        assert_eq!(scene.summary()[..2], ["graded", "graded decision"]);
+
+        scene.adjust(&adjustment(", attempt = 2"));
+        scene.rescore().unwrap();
+        assert_eq!(scene.summary(), ["graded"; 4]);
+
+        // The confirmation is for that answer alone.
+        scene.rewrite_answer(0);
+        assert_eq!(scene.summary()[0], waits);
+    }
+}
+
+#[test]
+fn saving_the_sheet_in_another_way_undoes_nothing() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.fill("11,,1,9,Your part.\n,red,,5,\n,blue,,7.5,");
+    scene.rescore().unwrap();
+    let marks = scene.class.state.marks.clone();
+
+    scene.fill(",Blue,1,7.50,\n,red,,05,\n011,,,9.0, Your part.");
+    scene.rescore().unwrap();
+    assert_eq!(scene.class.state.marks, marks);
+    assert!(scene.class.state.revision.summary.starts_with("0 settings"));
+}
+
+#[test]
+fn two_rows_for_the_same_work_must_agree() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.fill(",red,,5,\n,red,1,6,\n,blue,,5,\n,blue,1,5,");
+    scene.rescore().unwrap();
+    let waits = "awaiting decision";
+    assert_eq!(scene.summary(), [waits, waits, "graded", "graded"]);
+}
+
+#[test]
+fn dropping_the_row_for_one_attempt_needs_confirmation() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.upload(&[0]);
+    scene.fill(",red,1,5,\n,red,2,6,");
+    scene.rescore().unwrap();
+
+    scene.fill(",red,2,6,");
+    let error = scene.rescore().unwrap_err().to_string();
+    assert!(
+        error.contains("team red alpha/design: 5 -> none"),
+        "{error}"
+    );
+}
+
+#[test]
+fn attempt_that_is_best_only_with_free_days_is_marked_in_a_row_of_its_own() {
+    let plan = Plan {
+        is_best: true,
+        ..PLAN
+    };
+    let total = |scene: &Scene| {
+        let (total, _) = scene.class.term(plan)[&StudentId::new("11")];
+        total.map(|total| total.number())
+    };
+
+    // The second attempt of `red` has the same code, and is a day late.
+    let mut scene = Scene::new(Source::Roster, &[0, 1, 1]);
+    scene.rewrite_answer(0);
+    let apply = |scene: &mut Scene, rows: &str| {
+        scene.class.run(plan, &Delivery::default(), false).unwrap();
+        scene.fill(rows);
+        scene.class.run(plan, &Delivery::default(), false).unwrap();
+        assert_eq!(scene.summary()[0], "graded");
+    };
+    apply(&mut scene, ",red,,10,First.");
+    assert_eq!(total(&scene), None);
+    let outcome = &scene.class.state.marks[&StudentId::new("11")];
+    let class_mark = outcome.marks.overall.unwrap().number();
+
+    apply(&mut scene, ",red,,10,First.\n,red,2,15,Second.");
+    assert_eq!(total(&scene), Some(class_mark + 5.0));
+
+    // Free days never lower a mark.
+    apply(&mut scene, ",red,,10,First.\n,red,2,3,Second.");
+    assert_eq!(total(&scene), Some(class_mark));
+}
+
+#[test]
+fn restoring_a_state_keeps_points_with_their_answer() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.fill(",red,,5,");
+    scene.rescore().unwrap();
+    let marked_state = scene.class.state.revision.number;
+    scene.rewrite_answer(0);
+
+    let dir = scene.class.fixture.path("class");
+    let update = Update::restore(&dir, marked_state, || {}).unwrap();
+    let nothing = Delivery::default();
+    scene.class.update(update, PLAN, &nothing, false).unwrap();
+    assert_eq!(scene.summary()[0], "graded");
+
+    scene.upload(&[]);
+    assert_eq!(scene.summary()[0], "awaiting decision");
 }

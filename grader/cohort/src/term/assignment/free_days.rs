@@ -2,10 +2,13 @@
 
 use super::{Graded, final_mark, is_replaced, wrong_course};
 use crate::entry::{Entry, Scorer};
+use crate::layout::{ADJUSTMENTS, HAND_MARKS};
 use crate::term::{ReadCatalog, TermError};
 use crate::{Attention, CohortError, Concern, Student};
+use crate::{Row, Status};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::Choice;
+use moulinette_model::advise;
 use moulinette_model::attempts::AttemptRule;
 use moulinette_model::term::Work;
 
@@ -100,10 +103,7 @@ impl Graded {
         let row = &entry.row;
         let Some(mark) = final_mark(row.status, row.mark, row.mark_at_most) else {
             *work = Work::Pending;
-            let text = format!(
-                "with free late days, the status is `{}`: {}",
-                row.status, row.reason
-            );
+            let text = self.describe_pending(scorer, row);
             return Ok(Some(self.note(Concern::Pending, &text)));
         };
 
@@ -120,6 +120,27 @@ impl Graded {
             adjustments: self.applied_adjustments(student, row.attempt)?,
         };
         Ok(None)
+    }
+
+    /// Says why `row`, which was scored with free late days, has no final mark.
+    fn describe_pending(&self, scorer: &Scorer<'_>, row: &Row<'_>) -> String {
+        let recorded_attempt = self.class.state.marks[&row.student.id].attempt;
+        let other_attempt = row.attempt.filter(|_| row.attempt != recorded_attempt);
+        let (Status::Awaiting, Some(number)) = (row.status, other_attempt) else {
+            let Row { status, reason, .. } = row;
+            return format!("with free late days, the status is `{status}`: {reason}");
+        };
+
+        // The marking page shows only the attempt that counts in the class.
+        let (heading, owner) = scorer.sheet().owner_cell(row.student);
+        let dir = self.class.dir.display();
+        format!(
+            "with free late days, attempt {number} is the best, but it awaits hand marks; give its \
+             points in another row of `{dir}/{HAND_MARKS}`, with `{owner}` as `{heading}` and \
+             {number} as `attempt`, or fix the attempt with a `[[choice]]` in \
+             `{dir}/{ADJUSTMENTS}`; then run `{}`",
+            advise!("rescore {} --apply", dir)
+        )
     }
 
     /// Scores the student's work with free late days. Returns the result, and the number of free
@@ -141,7 +162,18 @@ impl Graded {
             return Ok((with_all_days, days_left));
         }
 
-        // Another attempt counts now. Find out whether fewer free days give the same mark.
+        // Another attempt has the best automatic part now. With its hand marks it may still earn
+        // less than the recorded attempt, and free days must never lower a mark.
+        if let Some(number) = recorded_attempt
+            && row_with_all_days.mark.is_some()
+        {
+            let recorded = scorer.mark_given_attempt(student, number, days_left)?;
+            if recorded.row.mark > row_with_all_days.mark_at_most.or(row_with_all_days.mark) {
+                return Ok((recorded, days_left));
+            }
+        }
+
+        // Find out whether fewer free days give the same mark.
         let without_free_days = scorer.mark_with_free_days(student, 0)?;
         let fewest_days = self.charged_days(&without_free_days)?;
         let most_days = row_with_all_days.days_late.min(days_left);

@@ -34,7 +34,7 @@ enum NotFinal {
          `{dir}/{ADJUSTMENTS}`"
     )]
     Reopened { dir: PathBuf },
-    #[error("a decision of yours may be for other work; see `{page}`")]
+    #[error("a hand mark or an adjustment waits; for the reason and the remedy, see `{page}`")]
     WaitingDecision { page: PathBuf },
     #[error("the status is `{status}`; see `{page}`")]
     OtherStatus { status: Status, page: PathBuf },
@@ -144,8 +144,7 @@ impl Graded {
         }
 
         let status = outcome.status;
-        let is_waiting = outcome.concerns.iter().any(|it| it.is_waiting_decision());
-        if status != Status::Awaiting && is_waiting {
+        if outcome.concerns.contains(&Concern::Decision) {
             return Err(NotFinal::WaitingDecision { page });
         }
 

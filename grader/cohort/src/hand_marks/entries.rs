@@ -1,0 +1,158 @@
+//! Turns the cells of `hand-marks.csv` into the entries of a marker.
+
+use std::collections::BTreeMap;
+
+use super::owners::team_owner;
+use super::{Cell, CellKind, HandSheet, Row};
+use crate::judgement::with_attempt;
+use crate::marker_files::entry::{Action, Entry, History, MarkerName, Remark, SheetOrigin};
+use crate::work::UNKNOWN_UPLOAD;
+use crate::{ClassState, Student, storage};
+
+impl HandSheet {
+    /// Returns the sheet's entries about `student`, and the mistakes in the rows that concern them.
+    ///
+    /// A member of a team gets the entries of the team's rows, and then those of their own rows.
+    /// Their own points for a criterion replace the team's points.
+    pub fn history(&self, state: &ClassState, student: &Student) -> History {
+        let own_rows = self.rows_of(student.id.as_str());
+        let Some(team) = team_owner(student) else {
+            return self.shared_history(state, student);
+        };
+
+        let is_replaced = |cell: &Cell| {
+            let has_own_points = |row: &Row| row.points_cell(&cell.criterion).is_some();
+            cell.has_points() && own_rows.iter().any(has_own_points)
+        };
+        let mut history = History::default();
+        for row in self.rows_of(&team) {
+            let cells = row.cells.iter().filter(|cell| !is_replaced(cell));
+            row.add_entries(cells, state, student, &mut history);
+        }
+        for row in own_rows {
+            row.add_entries(row.cells.iter(), state, student, &mut history);
+        }
+        history
+    }
+
+    /// Returns the sheet's entries about the team of `student`, without the rows of single members.
+    /// For a student without a team, returns the entries of their own rows.
+    pub fn shared_history(&self, state: &ClassState, student: &Student) -> History {
+        let owner = team_owner(student).unwrap_or_else(|| student.id.to_string());
+
+        let mut history = History::default();
+        for row in self.rows_of(&owner) {
+            row.add_entries(row.cells.iter(), state, student, &mut history);
+        }
+        history
+    }
+
+    /// Returns the values that the sheet gives, by the name of their column and owner, such as
+    /// `ada ex00/design` or `team red ex00/design comment`. An owner has a value for each row.
+    ///
+    /// The values do not depend on the order of the rows, or on how owners and numbers are spelled.
+    /// A value names its attempt only if the number makes the value count for other work than it
+    /// otherwise would, as in `12 for attempt 2`.
+    pub fn values(&self, state: &ClassState) -> BTreeMap<String, Vec<String>> {
+        let mut values: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for row in self.rows().filter(|row| row.has_known_owner) {
+            for cell in &row.cells {
+                let mut key = format!("{} {}", row.owner, cell.criterion);
+                if !cell.has_points() {
+                    key += " comment";
+                }
+
+                let mut value = cell.text.clone();
+                if let Some(number) = row.attempt
+                    && row.is_moved_by_attempt(cell, state)
+                {
+                    value += &format!(" for attempt {number}");
+                }
+                values.entry(key).or_default().push(value);
+            }
+        }
+        values
+    }
+}
+
+impl Row {
+    /// Adds an entry about `student` to `history` for each of `cells`, which are in this row. A row
+    /// with mistakes adds only their descriptions.
+    fn add_entries<'a>(
+        &self,
+        cells: impl Iterator<Item = &'a Cell>,
+        state: &ClassState,
+        student: &Student,
+        history: &mut History,
+    ) {
+        if self.mistakes.is_empty() {
+            let entries = cells.map(|cell| self.to_entry(cell, state, student));
+            history.entries.extend(entries);
+        } else {
+            history.problems.extend(self.describe_mistakes());
+        }
+    }
+
+    /// Returns the entry that a marker would have saved in order to give the value of `cell`.
+    fn to_entry(&self, cell: &Cell, state: &ClassState, student: &Student) -> Entry {
+        let name = self.decision_name(cell);
+        let mut versions = state.judged_versions(&name, self.attempt, student);
+        if versions.is_empty() {
+            versions.push(UNKNOWN_UPLOAD.to_owned());
+        }
+        let version = versions.remove(0);
+
+        // Other markers overrule or dismiss an entry by its ID, so sorting the rows must keep it.
+        let id = storage::digest(format!("{name} {version}").as_bytes());
+        let action = cell.to_action(&id, state, &name);
+
+        let origin = SheetOrigin {
+            row: self.number,
+            attempt: self.attempt,
+            is_for_one_member: team_owner(student).is_some_and(|team| team != self.owner),
+            other_versions: versions,
+        };
+        let exercise = &cell.criterion.exercise;
+        Entry {
+            sheet_origin: Some(origin),
+            ..Entry::new(&MarkerName::of_sheet(), &id, &version, exercise, action)
+        }
+    }
+
+    /// Returns whether the row's attempt number makes `cell` count for other work than the work
+    /// that the cell was first written for.
+    fn is_moved_by_attempt(&self, cell: &Cell, state: &ClassState) -> bool {
+        let name = self.decision_name(cell);
+        let versions_of = |name: &str| state.judgements.get(name).map(|it| &it.versions);
+        versions_of(&with_attempt(&name, self.attempt)) != versions_of(&name)
+    }
+}
+
+impl Cell {
+    /// Returns the action of the entry `id`, which gives the value of this cell. The class has the
+    /// cell's judgement under `decision_name`.
+    fn to_action(&self, id: &str, state: &ClassState, decision_name: &str) -> Action {
+        let criterion = self.criterion.id.clone();
+        match self.kind {
+            CellKind::Points {
+                points,
+                stated_maximum,
+            } => {
+                let judgement = state.judgements.get(decision_name);
+                let recorded_maximum = judgement.and_then(|judgement| judgement.maximum);
+                let marked_maximum = stated_maximum.or(recorded_maximum);
+                Action::Points {
+                    criterion,
+                    start: points,
+                    maximum: marked_maximum.unwrap_or(self.criterion.maximum),
+                }
+            }
+            CellKind::Comment => Action::Comment(Remark {
+                comment: id.to_owned(),
+                criterion: Some(criterion),
+                text: self.text.clone(),
+                ..Remark::default()
+            }),
+        }
+    }
+}

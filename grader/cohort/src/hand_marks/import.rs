@@ -1,0 +1,214 @@
+//! Records which work each new cell of `hand-marks.csv` is for.
+//!
+//! The marking page knows which upload it shows. A spreadsheet does not, so a new cell is taken to
+//! be about the work that counted when the class wrote that copy of the sheet.
+
+use super::owners::TEAM_PREFIX;
+use super::{Cell, CellKind, HandSheet, Row};
+use crate::files::WorkComparer;
+use crate::judged_work::View;
+use crate::judgement::{Judgement, Judgements, Recorder, with_attempt};
+use crate::layout::HAND_MARKS;
+use crate::work::NO_UPLOAD;
+use crate::{Class, ClassState, CohortError, Student, history};
+use moulinette_model::points::Points;
+
+impl HandSheet {
+    /// Returns the judgements of `class`, with a judgement added for each new cell of this sheet.
+    /// `saved` is the state of the class before this run.
+    pub fn import(&self, class: &Class, saved: &ClassState) -> Result<Judgements, CohortError> {
+        let state_of_old_copy = self.read_state_of_old_copy(class, saved);
+        let mut importer = Importer {
+            sheet: self,
+            applied_sheet: self.parse_earlier(&saved.hand_marks, class),
+            view: View {
+                seen: state_of_old_copy.as_ref().unwrap_or(saved),
+                saved,
+                now: &class.state,
+            },
+            comparer: WorkComparer::new(class),
+            recorder: Recorder::new(HAND_MARKS, &class.state.judgements),
+        };
+
+        // Rows with a mistake or an unknown owner are recorded too. They may count after a later
+        // run, and must not pass for new rows then.
+        for row in self.rows() {
+            importer.record_row(row)?;
+        }
+        Ok(importer.recorder.finish())
+    }
+
+    /// Returns the state that this copy of the sheet was written for, if the work to mark has
+    /// changed since then.
+    fn read_state_of_old_copy(&self, class: &Class, saved: &ClassState) -> Option<ClassState> {
+        let number = self.state_number?;
+        if number == saved.same_work_since {
+            return None;
+        }
+        let state = history::read(&class.dir, number).ok()?;
+        Some(Class::with_stored_state(&class.dir, state).state)
+    }
+}
+
+/// Records the judgements of the cells of one sheet.
+struct Importer<'a> {
+    sheet: &'a HandSheet,
+    /// The sheet that the previous run applied.
+    applied_sheet: HandSheet,
+    view: View<'a>,
+    comparer: WorkComparer<'a>,
+    recorder: Recorder<'a>,
+}
+
+/// The work that a new cell is for.
+#[derive(Clone)]
+struct MarkedWork {
+    /// The versions that the cell is for while its row has no attempt number.
+    versions: Vec<String>,
+    /// The versions that the row's attempt number stands for, if the row has one.
+    numbered_versions: Vec<String>,
+}
+
+impl<'a> Importer<'a> {
+    fn record_row(&mut self, row: &Row) -> Result<(), CohortError> {
+        let work = self.find_marked_work(row);
+        for cell in &row.cells {
+            match cell.kind {
+                CellKind::Points { stated_maximum, .. } => {
+                    self.record_points(row, cell, stated_maximum, work.clone())?;
+                }
+                CellKind::Comment => {
+                    self.record(row, cell, work.clone(), None);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Records the points in `cell`, which are for `work` unless they only rewrite earlier points.
+    /// `stated_maximum` is the maximum in the heading of the cell's column.
+    fn record_points(
+        &mut self,
+        row: &Row,
+        cell: &Cell,
+        stated_maximum: Option<Points>,
+        mut work: MarkedWork,
+    ) -> Result<(), CohortError> {
+        let mut maximum = stated_maximum.or_else(|| self.find_seen_maximum(row, cell));
+
+        // Somebody who corrects a mistake, or converts points to another maximum, has not read any
+        // newer work. The new points then count only if the work is still that of the old points.
+        if let Some((old_name, old)) = self.find_replaced_points(row, cell)
+            && (old.has_mistake || old.maximum != maximum)
+        {
+            let exercise = Some(&cell.criterion.exercise);
+            let seen_version = &work.versions[0];
+            if !self
+                .comparer
+                .is_unchanged(exercise, &old.versions, seen_version)?
+            {
+                work.versions.clear();
+            }
+            if let Some(numbered) = self.recorder.earlier(&with_attempt(&old_name, row.attempt)) {
+                work.numbered_versions.clone_from(&numbered.versions);
+            }
+
+            // A correction is out of the same maximum, unless the heading says otherwise.
+            if old.has_mistake && stated_maximum.is_none() {
+                maximum = old.maximum;
+            }
+        }
+
+        let rows_of_owner = self.sheet.rows_of(&row.owner);
+        let judgement = self.record(row, cell, work, maximum);
+        judgement.maximum = stated_maximum.or(judgement.maximum);
+        judgement.has_mistake = rows_of_owner.iter().any(|row| !row.mistakes.is_empty());
+        Ok(())
+    }
+
+    /// Records that `cell` is for `work`, unless the class already knows the cell. Returns the
+    /// cell's judgement.
+    fn record(
+        &mut self,
+        row: &Row,
+        cell: &Cell,
+        work: MarkedWork,
+        maximum: Option<Points>,
+    ) -> &mut Judgement {
+        let name = row.decision_name(cell);
+        if let Some(number) = row.attempt {
+            self.recorder
+                .record_attempt(&name, number, work.numbered_versions);
+        }
+        self.recorder.record(name, work.versions, maximum)
+    }
+
+    /// Returns the criterion's maximum in the rubric that the author of `cell` had.
+    fn find_seen_maximum(&self, row: &Row, cell: &Cell) -> Option<Points> {
+        if let Some(known) = self.recorder.earlier(&row.decision_name(cell)) {
+            return known.maximum;
+        }
+
+        let criterion = &cell.criterion;
+        let seen_maximum = self
+            .view
+            .seen
+            .rubrics
+            .points(&criterion.exercise, &criterion.id);
+        Some(seen_maximum.unwrap_or(criterion.maximum))
+    }
+
+    /// Returns the name and the judgement of the points that the applied sheet has in the place of
+    /// `cell`, if it has any there.
+    fn find_replaced_points(&self, row: &Row, cell: &Cell) -> Option<(String, &'a Judgement)> {
+        let old_rows = self.applied_sheet.rows_of(&row.owner);
+        let new_rows = self.sheet.rows_of(&row.owner);
+
+        // The old row is the one for the same attempt, or else a row whose attempt was edited.
+        let has_same_attempt = |old: &&Row| old.attempt == row.attempt;
+        let is_edited = |old: &&Row| new_rows.iter().all(|new| new.attempt != old.attempt);
+        let same_row = old_rows.iter().find(has_same_attempt);
+        let old_row = same_row.or_else(|| old_rows.iter().find(is_edited))?;
+
+        let old_name = old_row.decision_name(old_row.points_cell(&cell.criterion)?);
+        let old = self.recorder.earlier(&old_name)?;
+        Some((old_name, old))
+    }
+
+    /// Returns the work that the author of `row` saw: the attempt that the row names, or else the
+    /// attempt that counted. For a team, this is the work of the first member who had any.
+    fn find_marked_work(&self, row: &Row) -> MarkedWork {
+        let students = self.find_students(&row.owner);
+
+        let numbered_version = row.attempt.and_then(|number| {
+            let mut students = students.iter();
+            students.find_map(|student| self.view.numbered_version(student, number))
+        });
+        let counted_version = students
+            .iter()
+            .map(|student| self.view.counted_version(student))
+            .find(|version| version != NO_UPLOAD);
+
+        let version = numbered_version.clone().or(counted_version);
+        MarkedWork {
+            versions: vec![version.unwrap_or_else(|| NO_UPLOAD.to_owned())],
+            numbered_versions: Vec::from_iter(numbered_version),
+        }
+    }
+
+    /// Returns the present students whom the author meant by `owner`.
+    fn find_students(&self, owner: &str) -> Vec<&'a Student> {
+        let ids: Vec<&str> = match owner.strip_prefix(TEAM_PREFIX) {
+            Some(team) => {
+                let members = self.view.members(team).into_iter();
+                members.map(|member| member.id.as_str()).collect()
+            }
+            None => vec![owner],
+        };
+
+        let everyone = self.view.now.everyone();
+        everyone
+            .filter(|student| ids.contains(&student.id.as_str()))
+            .collect()
+    }
+}

@@ -1,0 +1,49 @@
+//! The criteria whose points are given by hand.
+
+use serde::Serialize;
+
+use moulinette_course::catalog::Catalog;
+use moulinette_model::ids::{CriterionId, ExerciseId};
+use moulinette_model::points::Points;
+use moulinette_model::rubric::Visibility;
+
+/// A criterion with `manual = true`. It is displayed as its name.
+#[derive(Debug, Clone, Serialize, derive_more::Display)]
+#[display("{name}")]
+pub struct ManualCriterion {
+    /// The IDs of the exercise and the criterion, such as `ex00/design`.
+    pub name: String,
+    /// The exercise whose rubric has the criterion.
+    pub exercise: ExerciseId,
+    /// The criterion's ID in the rubric.
+    pub id: CriterionId,
+    /// The criterion's heading in reports.
+    pub title: String,
+    /// The criterion's points, as the rubric has them.
+    pub maximum: Points,
+    /// Whether the criterion and its comments are hidden from students.
+    pub is_hidden: bool,
+}
+
+impl ManualCriterion {
+    /// Lists the manual criteria of `catalog`, in the order of the exercises and their rubrics.
+    pub(crate) fn list(catalog: &Catalog) -> Vec<Self> {
+        let mut criteria = Vec::new();
+        for (exercise, package) in &catalog.packages {
+            for criterion in package.rubric.criteria() {
+                if !criterion.manual {
+                    continue;
+                }
+                criteria.push(Self {
+                    name: format!("{exercise}/{}", criterion.id),
+                    exercise: exercise.clone(),
+                    id: criterion.id.clone(),
+                    title: criterion.title.base().to_owned(),
+                    maximum: criterion.points,
+                    is_hidden: criterion.visibility != Visibility::Public,
+                });
+            }
+        }
+        criteria
+    }
+}

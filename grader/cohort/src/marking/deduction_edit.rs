@@ -1,0 +1,133 @@
+//! Creates and changes deductions, and previews whose points a change would move.
+
+use serde::Deserialize;
+
+use super::Marking;
+use super::deductions::Deductions;
+use super::error::RequestError;
+use super::tally::Rules;
+use super::validation::{require_at_most, require_id, require_text};
+use super::views::Effect;
+use crate::CohortError;
+use crate::marker_files::entry::{Action, Definition, Entry, MarkerName};
+use crate::marker_files::{self, DEDUCTIONS_FILE, MarkerFiles};
+use moulinette_model::points::Points;
+
+/// A new deduction, or a change to an existing deduction.
+#[derive(Debug, Clone, Deserialize)]
+pub struct DeductionEdit {
+    /// The deduction's ID, which the caller chooses for a new deduction.
+    pub deduction: String,
+    /// The name of the criterion, such as `ex00/design`. It cannot change.
+    pub criterion: String,
+    /// The points that the deduction costs.
+    pub points: Points,
+    /// The criterion's maximum, as the marker saw it.
+    pub maximum: Points,
+    /// The explanation for the student, in Markdown.
+    pub text: String,
+    /// The [definitions](super::Deduction::versions) that the marker saw and replaces. The list is
+    /// empty for a new deduction.
+    #[serde(default)]
+    pub replaces: Vec<String>,
+}
+
+impl Marking {
+    /// Creates a deduction, or changes it for every student who has it. The edit is on disk when
+    /// this returns. A second call with the same `id` does nothing, so a caller may safely retry.
+    ///
+    /// # Errors
+    ///
+    /// Fails with [`CohortError::Marking`] if the edit is invalid. Nothing is saved then.
+    pub fn save_deduction(
+        &self,
+        marker: &MarkerName,
+        id: &str,
+        edit: DeductionEdit,
+    ) -> Result<(), CohortError> {
+        require_id(id)?;
+        let dir = &self.class.dir;
+
+        let _lock = marker_files::lock(dir, marker)?;
+        let files = MarkerFiles::read_for(dir, None)?;
+        let deductions = Deductions::new(files.deduction_history());
+        if deductions.history.find(marker, id).is_some() {
+            return Ok(());
+        }
+
+        let entry = self.define_deduction(marker, id, edit, &deductions)?;
+        Ok(files.append(dir, DEDUCTIONS_FILE, &[entry])?)
+    }
+
+    /// Lists the students whose present work has the deduction, with their points before and after
+    /// `edit`. This reads the marks of the whole class, and writes nothing.
+    pub fn preview_deduction(&self, edit: &DeductionEdit) -> Result<Vec<Effect>, CohortError> {
+        let files = MarkerFiles::read(&self.class.dir)?;
+        let store = self.store(&files);
+        let criterion = self.criterion(&edit.criterion)?;
+
+        // Work out the deductions as they would be if some marker saved the edit.
+        let any_marker = "preview".parse().expect("it is a name");
+        let entry =
+            self.define_deduction(&any_marker, "", edit.clone(), &store.rules.deductions)?;
+        let mut edited_history = files.deduction_history();
+        edited_history.entries.push(entry);
+        let edited_rules = Rules {
+            criteria: self.criteria.clone(),
+            deductions: Deductions::new(edited_history),
+        };
+
+        let mut effects = Vec::new();
+        for student in &self.class.state.students {
+            let history = store.history(student);
+            let mut standing = store.standing(student, &history, &student.counted_version())?;
+
+            let mut comments = standing.current_comments().into_iter();
+            if !comments.any(|(_, remark)| remark.deduction.as_ref() == Some(&edit.deduction)) {
+                continue;
+            }
+
+            let before = standing.criterion_marks(criterion).points;
+            standing.rules = &edited_rules;
+            let after = standing.criterion_marks(criterion).points;
+            effects.push(Effect {
+                student: student.id.clone(),
+                name: student.name_or_id().to_owned(),
+                before,
+                after,
+            });
+        }
+        Ok(effects)
+    }
+
+    /// Validates `edit` against the `known` deductions, and returns the entry `id` that records it.
+    fn define_deduction(
+        &self,
+        marker: &MarkerName,
+        id: &str,
+        edit: DeductionEdit,
+        known: &Deductions,
+    ) -> Result<Entry, RequestError> {
+        let criterion = self.criterion(&edit.criterion)?;
+        require_id(&edit.deduction)?;
+        require_text(&edit.text)?;
+        require_at_most(edit.points, edit.maximum)?;
+        if let Some(existing) = known.get(&edit.deduction)
+            && existing.criterion != edit.criterion
+        {
+            return Err(RequestError::MovedDeduction);
+        }
+
+        let action = Action::Deduction(Definition {
+            deduction: edit.deduction,
+            criterion: criterion.id.clone(),
+            points: edit.points,
+            maximum: edit.maximum,
+            text: edit.text.trim_end().to_owned(),
+        });
+        Ok(Entry {
+            replaces: edit.replaces,
+            ..Entry::new(marker, id, "", &criterion.exercise, action)
+        })
+    }
+}
