@@ -40,16 +40,16 @@ pub struct Message {
     pub spans: Vec<Span>,
     /// Spans of the notes below the message.
     pub related: Vec<Span>,
-    /// The texts of its `help:` lines.
+    /// The texts of the message's `help:` lines.
     pub help: Vec<String>,
-    /// The first change to the code that it suggests.
+    /// The first change to the code that the compiler suggests.
     pub suggestion: Option<Suggestion>,
 }
 
 /// A change to the code.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Suggestion {
-    /// The text of its `help:` line.
+    /// The text of the `help:` line that proposes the change.
     pub help: String,
     /// The spans to replace, each with its new text, which is not escaped.
     pub edits: Vec<(Span, String)>,
@@ -108,7 +108,7 @@ pub(crate) struct Place<'a> {
 }
 
 impl Message {
-    /// Whether this stops the build.
+    /// Returns whether the message is an error, which stops the build.
     pub fn is_error(&self) -> bool {
         self.level == Level::Error
     }
@@ -121,7 +121,7 @@ impl Message {
 }
 
 impl Span {
-    /// Returns the place of this span, then that of each enclosing macro call.
+    /// Returns the place of this span, followed by the place of each macro call that produced it.
     pub(crate) fn places(&self) -> impl Iterator<Item = Place<'_>> {
         let own = Place {
             file: &self.file,

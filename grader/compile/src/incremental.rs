@@ -23,7 +23,8 @@ const STATE: &str = "incremental";
 /// Builds successive versions of one exercise.
 #[derive(Debug, Default)]
 pub struct Incremental {
-    /// Locked during a build, because a cancelled compiler takes a moment to stop.
+    /// The working directory of the previous build. It is locked during a build, because a
+    /// cancelled compiler takes a moment to stop.
     workdir: Arc<Mutex<Option<Arc<Workdir>>>>,
 }
 
@@ -63,8 +64,8 @@ impl Incremental {
     }
 }
 
-/// Returns false if damaged incremental state may be the cause of `built`: the build failed, and no
-/// error points to a line of the sources.
+/// Returns whether the result `built` cannot be due to damaged incremental state. That is so if the
+/// build succeeded, or if an error points to a line of the sources.
 fn is_reliable(built: &Result<Built<Programs>, BuildError>) -> bool {
     match built {
         Ok(Err(RunResults::BuildFailed { errors, .. })) => {

@@ -13,7 +13,8 @@ use nix::libc::SIGKILL;
 use moulinette_host::cache;
 use moulinette_host::toolchain::Toolchain;
 
-/// Turns each atomic operation into a call, and changes nothing else.
+/// The compiler flags that turn each atomic operation into a call of the runner, and change nothing
+/// else.
 pub const COMPILER_FLAGS: [&str; 4] = [
     "-Cpasses=tsan",
     "-Cllvm-args=-tsan-instrument-func-entry-exit=0",
@@ -21,7 +22,8 @@ pub const COMPILER_FLAGS: [&str; 4] = [
     "-Cllvm-args=-tsan-instrument-memory-accesses=0",
 ];
 
-/// Links the callbacks in the runner's library, and redirects blocking calls to them.
+/// The flag that links the callbacks in the runner's library, and redirects blocking system calls
+/// to those callbacks.
 pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--undefined=MOULINETTE_HOOKS,--wrap=syscall,--wrap=sched_yield,\
     --wrap=nanosleep,--wrap=clock_nanosleep,--wrap=pthread_join,--wrap=epoll_wait";
 

@@ -57,9 +57,9 @@ const STANDARD: &[&str] = &[
 /// The names of the macros that some source texts mention.
 #[derive(Debug, Default)]
 pub struct Macros {
-    /// Called as `name!(..)`.
+    /// The macros that are called, as in `name!(..)`.
     pub called: BTreeSet<String>,
-    /// Defined by `macro_rules!`.
+    /// The macros that are defined with `macro_rules!`.
     pub defined: BTreeSet<String>,
     /// Names of any kind that a `use` item renames, or imports from outside the standard library.
     pub imported: BTreeSet<String>,
@@ -110,7 +110,8 @@ impl Macros {
         names
     }
 
-    /// Returns the standard macros whose names the texts give no other meaning, except `tested`.
+    /// Returns the standard macros that the texts neither redefine nor import from elsewhere. The
+    /// `tested` macros, which the student is asked to write, are left out.
     pub fn standard(&self, tested: &BTreeSet<String>) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
         for &name in STANDARD {
@@ -171,9 +172,11 @@ fn unqualified_calls(tokens: &Tokens, names: &BTreeSet<String>) -> Vec<usize> {
     offsets
 }
 
-/// Returns definitions, on one line, that give the standard macros `names` their meaning back.
+/// Returns `macro_rules!` items, on one line, that give the standard macros `names` their usual
+/// meaning again.
 ///
-/// These reach the calls that [`qualify`] cannot: in attributes and in the macros of other crates.
+/// These definitions also apply to the calls that [`qualify`] cannot rewrite: calls in attributes,
+/// and calls in the macros of other crates.
 pub fn restore<'n>(names: impl Iterator<Item = &'n String>, alias: &str) -> String {
     let mut definitions = String::new();
     for name in names {
@@ -184,9 +187,10 @@ pub fn restore<'n>(names: impl Iterator<Item = &'n String>, alias: &str) -> Stri
     definitions
 }
 
-/// Returns the last item for a crate root whose `#[macro_use]` may import a submission's macros.
+/// Returns an item that imports the standard macros, except for the `tested` macros.
 ///
-/// The last such import of a name wins, so the standard macros do, except those in `tested`.
+/// The item belongs at the end of a crate root whose `#[macro_use]` may import a submission's
+/// macros. The last import of a name wins, so the submission cannot replace a standard macro.
 pub(crate) fn import_standard(tested: &BTreeSet<String>, alias: &str) -> String {
     let names = Vec::from_iter(Macros::default().standard(tested)).join(", ");
     format!("#[macro_use({names})] extern crate std as {alias}_std;\n")
@@ -218,7 +222,7 @@ pub fn rename(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
     patch(text, patches)
 }
 
-/// Returns whether the name of a macro call is at `at`.
+/// Returns whether the token at index `at` is the name in a macro call.
 pub(crate) fn is_call(tokens: &Tokens, at: usize) -> bool {
     tokens.punct(at + 1, '!') && tokens.group(at + 2).is_some()
 }

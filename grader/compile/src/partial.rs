@@ -71,8 +71,9 @@ type Module = Vec<String>;
 /// The kind of code that is edited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
-    /// A driver or workloads. `Driver`, its protocol implementation, public functions and functions
-    /// listed in macros are never removed, because generated code refers to them.
+    /// The code is a driver or workloads. Generated code refers to the type `Driver`, its
+    /// implementation of the protocol, the public functions and the functions listed in macros, so
+    /// these are never removed.
     Driver,
     /// Tests, which must keep their meaning or be disabled.
     Tests,
@@ -172,7 +173,8 @@ impl Editor {
         self.edit(messages, Extent::Everything)
     }
 
-    /// Disables the code whose meaning depends on a `removed` name. Returns whether there was any.
+    /// Disables the code that would still compile without one of the `removed` names, but mean
+    /// something else. Returns whether there was any such code.
     fn follow(&mut self, mut outline: Outline, removed: &[Removed], scopes: &Scopes) -> bool {
         let removed_before = self.removed.len();
 
@@ -235,7 +237,8 @@ impl Editor {
         Progress::Stuck(unresolved)
     }
 
-    /// Locates `errors` in this file, and leaves out those that have no place in it.
+    /// Finds the bytes of this file that each of the `errors` is about. Errors that are about other
+    /// files are left out.
     fn locate_all<'m>(&self, errors: &[&'m Message], outline: &Outline) -> Vec<Hit<'m>> {
         // The call of a test's own macro is to blame, because other calls may compile.
         let mut definitions: Vec<Range<usize>> = Vec::new();
@@ -252,8 +255,8 @@ impl Editor {
             .collect()
     }
 
-    /// Accepts the result of a round, unless it moves lines or breaks the syntax. Returns whether
-    /// the text changed.
+    /// Takes over the text and the records of a finished round, unless its edits move lines or
+    /// break the syntax. Returns whether the text changed.
     fn commit(&mut self, edited: Edited) -> bool {
         if edited.text == self.text {
             self.removed.extend(edited.removed);

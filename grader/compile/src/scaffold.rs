@@ -10,11 +10,11 @@ use moulinette_model::exercise::BudgetUnit;
 /// The contents of a runner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Parts {
-    /// For hidden checks.
+    /// Only the driver, for hidden checks.
     Driver,
-    /// For budgets.
+    /// Only the workloads, for budgets.
     Workloads,
-    /// For both.
+    /// The driver and the workloads.
     Both,
 }
 

@@ -114,6 +114,9 @@ fn create(path: &Path, is_root: bool) -> io::Result<PathBuf> {
     path.canonicalize()
 }
 
+/// Returns the cache directory: the `given` one, or else the system's for root, or else a folder
+/// below `xdg` (`XDG_CACHE_HOME`) or `home`.
+///
 /// Relative paths in the variables are ignored, as the XDG base directory specification requires.
 fn choose(
     given: Option<&Path>,

@@ -20,7 +20,8 @@ impl Drop for ResetOnDrop {
     }
 }
 
-/// Runs `process`, which starts a sandboxed process, once no other thread is in [`run_alone`].
+/// Calls `process`, which runs a sandboxed process. Waits first while another thread is in
+/// [`run_alone`].
 pub(crate) fn run_shared<T>(process: impl FnOnce() -> T) -> T {
     if IS_ALONE.get() {
         return process();

@@ -27,8 +27,10 @@ pub fn unsupported(sandbox: &dyn Sandbox, mode: &str, exercise: &Exercise) -> Op
     missing_network(sandbox, exercise.network)
 }
 
-/// Returns whether a runner cannot signal processes outside its job. `children` says whether it may
-/// start programs, and so may name other processes than itself.
+/// Returns whether the sandbox keeps a runner from sending signals to processes outside its job.
+///
+/// `children` says whether the runner may start programs. The seccomp filter alone is then not
+/// enough, because the runner must be allowed to signal its children.
 pub fn confines_signals(sandbox: &dyn Sandbox, children: bool) -> bool {
     let is_separated = has(sandbox, "user") || has(sandbox, "landlock-scope");
     let is_filtered = !children && has(sandbox, "seccomp");
@@ -94,8 +96,9 @@ pub fn report(sandbox: &dyn Sandbox, mode: &str) -> SandboxReport {
     }
 }
 
-/// Describes how isolation is weakened, if it is. Unless `expects_all` is set, layers that usually
-/// need root are not mentioned when they are unavailable.
+/// Returns the scorecard's warning about inactive sandbox layers, or `None` if there is nothing to
+/// warn about. Unless `expects_all` is set, layers that usually need root are not mentioned when
+/// they are unavailable.
 fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
     if mode == "off" {
         return Some(msg!("sandbox-off"));

@@ -154,7 +154,8 @@ impl Scheduler {
     }
 }
 
-/// Jobs that share a priority and a time account, usually those of one exercise of one submission.
+/// A group of jobs that have the same priority, and whose times are added up. These are usually the
+/// jobs of one exercise of one submission.
 #[derive(Debug, Clone)]
 pub struct Queue {
     dispatcher: Arc<Dispatcher>,
@@ -182,7 +183,8 @@ impl Queue {
         }
     }
 
-    /// Runs `work` at once, without a slot. For cargo, which schedules its own jobs, and for I/O.
+    /// Runs `work` at once, without a slot. This is meant for cargo, which schedules its own jobs,
+    /// and for reading files.
     pub async fn run_now<T: Send + 'static>(
         &self,
         stage: Stage,
@@ -238,7 +240,8 @@ impl Queue {
         result
     }
 
-    /// Holds a slot whenever the job needs one. Never returns.
+    /// Holds `slot` for a running job, and never returns. A job that runs checks gives up the slot
+    /// while its processes sleep, and takes a new slot when they wake up.
     async fn hold<T>(&self, mut slot: Slot, stage: Stage, job: &CurrentJob) -> T {
         if stage != Stage::Checks {
             return std::future::pending().await;

@@ -17,9 +17,9 @@ static LISTENER: OnceLock<fn(&str)> = OnceLock::new();
 /// The process that holds a lock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Holder {
-    /// Its process ID.
+    /// The ID of the process.
     pub pid: i32,
-    /// Whether it is stopped, as by Ctrl-Z.
+    /// Whether the process is stopped, as by Ctrl-Z.
     pub is_suspended: bool,
 }
 

@@ -26,7 +26,8 @@ const STALE_AFTER: Duration = Duration::from_secs(3600);
 #[derive(Debug)]
 pub struct Workdir {
     path: PathBuf,
-    /// An unlocked working directory was left by a grader that was killed.
+    /// The locked file that shows that the directory is in use. A directory without a lock was left
+    /// by a grader that was killed.
     _lock: File,
 }
 
@@ -84,7 +85,8 @@ impl Workdir {
         Ok(path)
     }
 
-    /// Like [`Self::scratch`], but a new subdirectory gets `files`, which jobs may change.
+    /// Returns the subdirectory `name`. If it does not exist yet, creates it with the `files`,
+    /// which are pairs of a path and its contents. Jobs may change these files.
     pub fn scratch_with<'a, F>(
         &self,
         name: &str,

@@ -58,7 +58,8 @@ pub fn errors(messages: &[Message], directory: &Path) -> Vec<CompileError> {
         .collect()
 }
 
-/// Converts an error. One that is not in the student's files gets no file, and line 0.
+/// Converts a compiler error for the scorecard. An error outside the student's files gets an empty
+/// file name and line 0.
 fn compile_error(error: &Message, directory: &Path) -> CompileError {
     let (file, line, _column) = own_location(error, directory).unwrap_or_default();
     CompileError {
@@ -81,7 +82,8 @@ pub fn findings(messages: &[Message], directory: &Path) -> Vec<Finding> {
     findings.sort();
     findings.dedup();
 
-    // With one limit for all kinds, more warnings would push out findings that have another price.
+    // Each kind has its own penalty, and so its own limit. With a single limit, further warnings
+    // could push out the findings about missing documentation.
     let kinds = findings.chunk_by(|first, second| first.kind == second.kind);
     kinds
         .flat_map(|of_kind| of_kind.iter().take(MAX_FINDINGS).cloned())

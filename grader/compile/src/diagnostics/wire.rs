@@ -136,6 +136,7 @@ impl<E: Expansion> RawMessage<E> {
             None => String::new(),
         };
 
+        // The children are the `note:` and `help:` lines below the message.
         let mut help = Vec::new();
         let mut related = Vec::new();
         let mut suggestion = None;
@@ -144,6 +145,7 @@ impl<E: Expansion> RawMessage<E> {
                 help.push(plain(&child.message, MAX_TEXT));
             }
 
+            // The suggestion is the first child that has a replacement for each of its spans.
             let replacements: Vec<String> = child
                 .spans
                 .iter_mut()
@@ -178,7 +180,7 @@ fn build_spans<E: Expansion>(spans: Vec<RawSpan<E>>, limit: usize) -> Vec<Span> 
 }
 
 impl<E: Expansion> RawSpan<E> {
-    /// Returns the byte range. One that ends before it starts becomes empty.
+    /// Returns the span's byte range. A range that ends before it starts becomes empty.
     fn bytes(&self) -> Range<usize> {
         self.byte_start..self.byte_end.max(self.byte_start)
     }

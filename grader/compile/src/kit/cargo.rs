@@ -11,8 +11,8 @@ use moulinette_host::toolchain::Toolchain;
 /// The number of characters of cargo's output that an error shows.
 const MAX_LOG_CHARS: usize = 4000;
 
-/// Returns a cargo command that runs in `directory` with the grader's compiler. Its `flags`
-/// replace those of every configuration file, such as the user's own.
+/// Returns a cargo command that runs in `directory` with the grader's compiler. `flags` are passed
+/// to the compiler, in place of the flags in any cargo configuration file.
 pub(super) fn command(directory: &Path, toolchain: &Toolchain, flags: &[String]) -> Command {
     let mut command = Command::new(program());
     command.current_dir(directory).stdin(Stdio::null());
@@ -36,8 +36,8 @@ pub(super) fn set_target_directory(command: &mut Command, target: &Path) {
     command.env("CARGO_BUILD_BUILD_DIR", target);
 }
 
-/// Returns whether an environment variable is a build setting. Those for downloading crates are
-/// not.
+/// Returns whether an environment variable can change what cargo builds. The variables that only
+/// configure downloads cannot.
 fn affects_build(variable: &str) -> bool {
     match variable.strip_prefix("CARGO_") {
         Some("HOME") => false,
@@ -55,7 +55,7 @@ fn affects_build(variable: &str) -> bool {
     }
 }
 
-/// Returns as much of the end of cargo's output as an error shows.
+/// Returns the last [`MAX_LOG_CHARS`] characters of cargo's output, for an error message.
 pub(super) fn end_of_log(log: &[u8]) -> String {
     let text = String::from_utf8_lossy(log);
     let first_shown = text.char_indices().rev().nth(MAX_LOG_CHARS);

@@ -20,7 +20,8 @@ impl Kit {
         unused
     }
 
-    /// Returns the workspaces, libraries and programs whose names have other keys than the current.
+    /// Returns the workspaces, libraries and programs in the kit that belong to other versions of
+    /// the course. `exercise_keys` are the keys of the current exercises.
     fn other_versions(&self, exercise_keys: &[String]) -> Vec<PathBuf> {
         let runtime = self.runtime_name();
         let baselines = self.directory.join("baselines");
@@ -93,7 +94,7 @@ impl Kit {
     }
 }
 
-/// Returns whether an artifact such as `ex00-judge` or `ex00_protocol-1a2b.rlib` is that of one of
+/// Returns whether a file such as `ex00-judge` or `ex00_protocol-1a2b.rlib` was built from one of
 /// the `crates`.
 fn is_of_crate(artifact: &str, crates: &BTreeSet<String>) -> bool {
     let stem = artifact.split('.').next().unwrap_or_default();

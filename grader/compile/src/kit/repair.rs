@@ -53,7 +53,8 @@ fn hard_links(files: &[PathBuf], folder: &Path) -> Vec<PathBuf> {
     links
 }
 
-/// Removes everything that is compiled.
+/// Removes all compiled files from the `kit`: cargo's target, and the programs that were built from
+/// references.
 pub(super) fn remove_all(kit: &Path) -> Result<(), KitError> {
     discard(kit, TARGET)?;
     discard(kit, BASELINES)

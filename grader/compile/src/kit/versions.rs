@@ -113,8 +113,8 @@ fn split(dependency: &str) -> (&str, Option<&str>) {
     (words.next().unwrap_or_default(), words.next())
 }
 
-/// Parses a TOML file of the course. Treats an invalid one as empty: the catalog or cargo reports
-/// the error.
+/// Parses a TOML file of the course. An invalid file gives the default value, because the catalog
+/// or cargo reports the error.
 fn parse<T: DeserializeOwned + Default>(course: &Course, path: &str) -> T {
     toml::from_str(&course.text(path).unwrap_or_default()).unwrap_or_default()
 }

@@ -15,7 +15,7 @@ pub(super) struct Hit<'m> {
     pub message: &'m Message,
     /// The byte ranges that caused the error.
     pub places: Vec<Range<usize>>,
-    /// The byte ranges of its secondary spans.
+    /// The byte ranges of the error's secondary spans.
     pub mentioned: Vec<Range<usize>>,
 }
 
@@ -66,7 +66,8 @@ impl Editor {
         }
     }
 
-    /// Returns the places of those `spans` that have one in this file.
+    /// Returns the place in this file of each of the `spans`. A span that has no place here is left
+    /// out.
     fn places<'m>(&self, spans: &[&'m Span], definitions: &[Range<usize>]) -> Vec<OwnPlace<'m>> {
         spans
             .iter()
@@ -74,8 +75,10 @@ impl Editor {
             .collect()
     }
 
-    /// Returns `span` if it is in this file, or else the innermost macro call in this file that
-    /// produced it. Code inside the macro `definitions` is skipped if a call follows.
+    /// Returns the place of `span` in this file. If the span is elsewhere, returns the innermost
+    /// macro call in this file that produced it.
+    ///
+    /// A place inside one of the macro `definitions` is skipped in favour of the macro's call.
     fn place<'m>(&self, span: &'m Span, definitions: &[Range<usize>]) -> Option<OwnPlace<'m>> {
         for (depth, Place { file, bytes, .. }) in span.places().enumerate() {
             let Some(folder) = self.folder_of(file) else {

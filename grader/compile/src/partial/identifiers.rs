@@ -17,37 +17,38 @@ pub(super) struct Identifiers(Vec<Identifier>);
 /// One occurrence of an identifier or keyword.
 #[derive(Debug)]
 pub(super) struct Identifier {
-    /// Its byte range.
+    /// The identifier's byte range.
     pub bytes: Range<usize>,
-    /// Its text.
+    /// The identifier's text.
     pub text: String,
-    /// Whether it is looked up in the file's scope, unlike `.name`, `x::name` and `'name`.
+    /// Whether the identifier is looked up in the file's scope, unlike `.name`, `x::name` and
+    /// `'name`.
     pub starts_path: bool,
-    /// Its role, judged by the neighbouring tokens.
+    /// The identifier's role, guessed from the neighbouring tokens.
     pub usage: Usage,
 }
 
 /// The role of an identifier.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Usage {
-    /// `name(..)` or `name::<T>`.
+    /// The name of a called function, as in `name(..)` or `name::<T>`.
     Call,
-    /// `name!(..)`.
+    /// The name of a called macro, as in `name!(..)`.
     Macro,
-    /// `name::item`.
+    /// A segment of a path other than the last, as in `name::item`.
     Prefix,
     /// A pattern, which binds a variable unless a constant or variant has that name.
     Pattern,
-    /// Any other.
+    /// Any other use, such as a variable in an expression.
     Value,
 }
 
 /// The surroundings of the tokens in one pair of delimiters.
 #[derive(Debug, Clone, Copy, Default)]
 struct Context {
-    /// Whether they are part of a pattern, like `x` in `let Some(x)`.
+    /// Whether the tokens are part of a pattern, like `x` in `let Some(x)`.
     in_pattern: bool,
-    /// Whether they are the arguments of a macro such as `matches!` or `assert_matches!`.
+    /// Whether the tokens are the arguments of a macro such as `matches!` or `assert_matches!`.
     in_matches: bool,
 }
 

@@ -19,7 +19,7 @@ use moulinette_course::source_edit::{Patch, blank, bytes};
 /// One `use` item.
 #[derive(Debug)]
 pub(super) struct Import {
-    /// The module that it is in.
+    /// The module that contains the item.
     pub module: Module,
     whole: Range<usize>,
     tree: Node,
@@ -29,13 +29,13 @@ pub(super) struct Import {
 #[derive(Debug)]
 struct Node {
     bytes: Range<usize>,
-    /// The comma that follows it in its group.
+    /// The byte range of the comma that follows the node inside braces, if there is one.
     comma: Option<Range<usize>>,
     /// The imported name, if the node has no children.
     leaf: Leaf,
-    /// The members of its group.
+    /// The nodes inside the braces that this node ends with.
     children: Vec<Node>,
-    /// Whether an error says that it cannot be resolved.
+    /// Whether an error says that the node's path cannot be resolved.
     is_marked: bool,
 }
 
@@ -79,7 +79,8 @@ impl Import {
         self.whole.contains(&bytes.start)
     }
 
-    /// Returns whether the item imports from one of our crates. The submission cannot break those.
+    /// Returns whether the item imports from the standard library, the runner or a protocol crate.
+    /// The submission cannot break such an import.
     pub fn is_ours(&self) -> bool {
         let root = self.tree.first_leaf().root();
         ["std", "core", "alloc", "runner"].contains(&root) || root.ends_with("_protocol")

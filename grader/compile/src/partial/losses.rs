@@ -58,12 +58,12 @@ impl fmt::Display for Loss {
     }
 }
 
-/// The edits that a program needed.
+/// The parts of a program that were disabled so that it compiles with a submission.
 #[derive(Debug, Clone, Default)]
 pub struct Losses {
     /// The parts that were disabled, by file and then by round. Imports are not among them.
     pub parts: Vec<Disabled>,
-    /// An error in the unedited program.
+    /// The first compiler error that led to an edit, or `None` if the program compiled unchanged.
     pub first: Option<Loss>,
 }
 
@@ -79,7 +79,8 @@ impl Losses {
 
     /// Returns the likeliest reason why the program lacks the test with the path `test`.
     ///
-    /// Macros make up the names of tests, so no disabled part need have that very name.
+    /// Macros make up the names of tests, so there may be no disabled part with exactly that name.
+    /// The reason then comes from the part that resembles the test most.
     pub fn reason(&self, test: &str) -> Option<&Loss> {
         // `max_by_key` returns the last of equals, and the earliest part is wanted.
         let closest = self
@@ -103,14 +104,15 @@ pub struct Disabled {
     pub name: String,
     /// The reason.
     pub loss: Loss,
-    /// Whether it only exists to be compiled, like `const _: () = ..` or a function without callers.
+    /// Whether the part exists only to be compiled, like `const _: () = ..` or a function without
+    /// callers.
     pub is_assertion: bool,
-    /// Whether the program may list fewer tests without it.
+    /// Whether the program may list fewer tests without the part.
     pub may_hide_tests: bool,
     module: Module,
     /// The position of a case in its list.
     case: Option<usize>,
-    /// The words of its identifiers, from which a macro may have made the names of tests.
+    /// The words in the part's identifiers, from which a macro may have made the names of tests.
     words: BTreeSet<String>,
 }
 

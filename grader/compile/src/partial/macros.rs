@@ -35,7 +35,7 @@ use transcription::transcribe;
 /// Maximum depth of nested calls, which is rustc's default.
 const MAX_DEPTH: usize = 128;
 
-/// Maximum number of calls in the expansion of one.
+/// The most macro calls that are expanded for one call in a source file, including nested calls.
 const MAX_CALLS: usize = 10_000;
 
 /// A `macro_rules!` item.
@@ -44,9 +44,9 @@ pub(super) struct Definition {
     name: String,
     module: Module,
     line: usize,
-    /// Whether it has a `#[cfg]`, so that it may not exist.
+    /// Whether the definition has a `#[cfg]`, so that it may not exist in this build.
     is_conditional: bool,
-    /// The text between its braces.
+    /// The text between the definition's braces.
     rules: String,
 }
 
@@ -73,7 +73,8 @@ impl Definition {
             || self.module.contains(&root)
     }
 
-    /// Returns whether this is in a module around `module`, or in `module` itself up to `line`.
+    /// Returns whether a call at `line` of `module` can see this definition. It can if the
+    /// definition is earlier in the same module, or is in a module around it.
     fn is_in_scope_at(&self, module: &Module, line: usize) -> bool {
         if self.module == *module {
             self.line <= line
@@ -198,7 +199,8 @@ impl Expander<'_> {
     }
 }
 
-/// Applies the first rule of `definition` that matches `arguments`. Calls in the result stay.
+/// Expands a macro call with these `arguments` by the first rule of `definition` that matches.
+/// Macro calls in the result are not expanded.
 fn expand_once(definition: &Definition, arguments: &TokenStream) -> Option<String> {
     let (template, captures) = select_rule(definition.rules.parse().ok()?, arguments)?;
 

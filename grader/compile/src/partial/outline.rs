@@ -65,9 +65,9 @@ pub(super) struct Part {
     pub parent: Option<usize>,
     /// Whether generated code refers to this part of a driver, so that it cannot be removed.
     pub is_required: bool,
-    /// The module that it is in.
+    /// The module that contains the part.
     pub module: Module,
-    /// Whether it is a test, or generates tests from cases.
+    /// Whether the part is a test, or generates tests from cases.
     pub is_test: bool,
 }
 
@@ -96,7 +96,8 @@ pub(super) enum Kind {
     Macro,
     /// A macro call.
     Call {
-        /// The text that splits it in two after any child. Empty if it is never split.
+        /// The text that ends this call and starts another call of the same macro. It can be
+        /// inserted after any child, and is empty if the call is never split.
         divider: String,
     },
     /// A case of a parameterized test.

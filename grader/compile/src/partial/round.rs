@@ -57,7 +57,7 @@ struct Edit {
     loss: Loss,
 }
 
-/// A way to disable a part. If both are asked for, the greater one wins.
+/// A way to disable a part. If a round asks for both actions on one part, `Remove` wins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Action {
     /// Replace a function's body, a field's type or a case.

@@ -30,7 +30,7 @@ pub(super) const GLOB: &str = "*";
 pub(super) struct Removed {
     /// The identifier, or [`GLOB`].
     pub name: String,
-    /// The module that had it. `None` for a macro whose scope is textual.
+    /// The module that had the name. `None` for a macro, whose scope is textual.
     pub module: Option<Module>,
     /// The reason.
     pub loss: Loss,
@@ -41,7 +41,8 @@ pub(super) struct Removed {
 pub(super) struct Scopes {
     /// The modules that currently declare or import something.
     modules: BTreeMap<Module, Scope>,
-    /// The names that were ever called or qualified. An import of one is taken not to be a macro.
+    /// The names that were ever called as functions or used as path prefixes. An import of such a
+    /// name is assumed not to be a macro.
     not_macros: BTreeSet<String>,
     /// The first segments of all imports that were ever seen, such as crates.
     import_roots: BTreeSet<String>,
@@ -50,9 +51,9 @@ pub(super) struct Scopes {
 /// The contents of one module.
 #[derive(Debug, Default)]
 struct Scope {
-    /// The names that it declares, or imports by name.
+    /// The names that the module declares, or imports by name.
     names: BTreeSet<String>,
-    /// The paths of its glob imports, without `::*`.
+    /// The paths of the module's glob imports, without `::*`.
     globs: Vec<String>,
 }
 
@@ -259,7 +260,8 @@ fn join(mut module: Module, path: &str) -> Option<Module> {
     Some(module)
 }
 
-/// Returns whether `module` stands for the top level of a file whose module is unknown.
+/// Returns whether `module` stands for the top level of a file that is pulled in by `include!`. The
+/// real module of such a file is unknown, so it is named after the file.
 fn is_included(module: &Module) -> bool {
     matches!(&module[..], [file] if file.ends_with(".rs"))
 }

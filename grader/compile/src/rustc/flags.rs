@@ -12,20 +12,21 @@ pub(super) const COMMON: &[&str] = &[
     "--diagnostic-width=110",
 ];
 
-/// For code that budgets measure. A debug assertion may take longer than the operation it checks.
+/// The flag for code that budgets measure. It turns off debug assertions, which may take longer
+/// than the operation that they check.
 pub(super) const MEASURED: &str = "-Cdebug-assertions=off";
 
-/// For the library of an exercise with `optimised = true`.
+/// The flag for the crates of an exercise with `optimised = true`.
 pub(super) const OPTIMISED: &str = "-Copt-level=1";
 
-/// For a library with `async fn`. Without it, rustc generates each such function, and all generic
-/// code that it calls, again in every program that polls it.
+/// The flag for a library with `async fn`. Without it, rustc generates each such function, and all
+/// generic code that the function calls, again in every program that polls it.
 pub(super) const EAGER_CODEGEN: &str = "-Clink-dead-code";
 
-/// For the crates of a submission.
+/// The flag that reports missing documentation in the crates of a submission.
 pub(super) const MISSING_DOCS: &str = "--force-warn=missing_docs";
 
-/// For backtraces with line numbers.
+/// The flags that give backtraces line numbers.
 pub(super) const DEBUG_INFO: &[&str] = &["-Cdebuginfo=1", "-Cstrip=none"];
 
 /// Returns a digest of the flags, for the names of stored programs.

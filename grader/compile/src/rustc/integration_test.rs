@@ -11,16 +11,16 @@ use crate::partial::Losses;
 /// The reason why the compiler did not build an integration test.
 #[derive(Debug, thiserror::Error)]
 pub enum TestRejected {
-    /// It reported errors.
+    /// The compiler reported errors.
     #[error("{rendered}")]
     Error {
-        /// The first of them, as the compiler prints it.
+        /// The first error, as the compiler prints it.
         rendered: String,
     },
-    /// It ended without reporting an error.
+    /// The compiler ended without reporting an error.
     #[error("{ending}")]
     Unfinished {
-        /// A description of how it ended.
+        /// A description of how the compiler ended.
         ending: String,
     },
 }

@@ -14,7 +14,8 @@ use crate::scaffold::Scaffold;
 use moulinette_host::workdir::{Workdir, take_over};
 use moulinette_model::run_results::CompileError;
 
-/// Editing rounds before all remaining checks are removed. One missing item takes two or three.
+/// The number of rounds of editing after which all remaining checks in a file with errors are
+/// disabled. One missing item takes two or three rounds.
 const MAX_ROUNDS: usize = 12;
 
 /// The number of errors that are quoted for checks that do not compile.
@@ -29,7 +30,8 @@ pub struct Program {
     pub lost: Losses,
 }
 
-/// A compiled program.
+/// A compiled program with the directory that holds it. The directory is deleted when its last user
+/// drops it.
 #[derive(Debug)]
 pub struct Executable {
     /// The program.

@@ -14,14 +14,15 @@ use moulinette_submission::policy::rules;
 use moulinette_submission::rewrite;
 use moulinette_submission::sources::{Sources, normalize};
 
-/// The forbidden lints. The second one covers `extern` blocks in editions before 2024.
+/// The compiler's lints that report unsafe code. The second lint covers `extern` blocks in editions
+/// before 2024.
 pub(super) const UNSAFE_LINTS: [&str; 2] = ["unsafe_code", "missing_unsafe_on_extern"];
 
 /// Maximum number of uses of unsafe code that are reported.
 const MAX_REFUSALS: usize = 20;
 
-/// Writes a submission below `root`, with its lint attributes disabled, and its assembly too unless
-/// the exercise allows unsafe code.
+/// Writes a submission below `root`, with its lint attributes disabled. Inline assembly is disabled
+/// too, unless the exercise allows unsafe code.
 pub(super) fn write_sources(
     root: &Path,
     sources: &Sources,

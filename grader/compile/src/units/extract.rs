@@ -221,10 +221,11 @@ fn included_path(tokens: &Tokens, at: usize, file: &str) -> Option<String> {
     }
 }
 
-/// Checks that `tests` has the code of each of the `listed` tests.
+/// Checks that the extracted `tests` have the code of each test in `listed`.
 ///
 /// # Errors
-/// Names the first test that it lacks.
+///
+/// Returns [`ExtractError::Inseparable`] for the first test whose code is missing.
 pub fn check_complete<'t>(
     tests: &UnitTests,
     listed: impl IntoIterator<Item = &'t String>,
@@ -272,7 +273,8 @@ pub(super) fn macros_of(tests: &UnitTests) -> Macros {
     Macros::of(texts(tests).map(|(_, text)| text))
 }
 
-/// Returns each piece of the tests' code, after the reference's file that it comes from.
+/// Returns each piece of the tests' code as a pair: the reference's file that the piece comes from,
+/// and its text.
 pub(super) fn texts(tests: &UnitTests) -> impl Iterator<Item = (&String, &String)> {
     let items = tests.items.iter().map(|item| (&item.file, &item.text));
     items.chain(&tests.modules)

@@ -48,7 +48,8 @@ pub struct Build {
 }
 
 impl<'a> BuildStage<'a> {
-    /// Creates a stage whose jobs have a lower priority than those of all earlier ones.
+    /// Creates the build stage of an exercise. Its jobs have a lower priority than the jobs of all
+    /// stages that were created earlier.
     pub fn new(grader: &'a Grader, package: &'a Package) -> Self {
         Self::with_queue(grader, package, grader.env.scheduler.queue())
     }
@@ -62,12 +63,12 @@ impl<'a> BuildStage<'a> {
         }
     }
 
-    /// Applies the policy to `sources`, and compiles them if it admits them.
+    /// Applies the policy to `sources`, and compiles them if the policy admits them.
     ///
     /// # Errors
     ///
-    /// The outer error is a fault of the host or the course. The inner one holds the final results
-    /// of sources that were refused or do not compile.
+    /// The outer error is a fault of the host or the course. The inner error holds the final
+    /// results of sources that were refused or do not compile.
     pub async fn build(
         &self,
         sources: Sources,
@@ -124,7 +125,7 @@ impl<'a> BuildStage<'a> {
     }
 
     /// Returns the context of the exercise's jobs. The first call validates or builds the kit, and
-    /// tries the toolchain if it is new.
+    /// runs the self-test of a toolchain that has not passed it yet.
     pub async fn context(&self) -> Result<&Context, RunError> {
         let prepare = || async {
             let context = Context::prepare(&self.grader.env, self.package, &self.queue).await?;

@@ -25,7 +25,7 @@ pub struct Grading {
 /// The raw results of one exercise.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ExerciseRun {
-    /// Its folder in the submission, if it has one of its own.
+    /// The exercise's folder in the submission. Empty if the exercise has no folder of its own.
     pub folder: String,
     /// The verdicts.
     pub results: RunResults,
@@ -59,9 +59,11 @@ impl Grading {
         }
     }
 
-    /// Applies `rules` and the rubrics of `catalog`. Exercises that it lacks are left out.
+    /// Computes the scorecard from `rules` and the rubrics of `catalog`. Exercises that the catalog
+    /// lacks are left out.
     ///
-    /// The clock only decides whether hidden results are still withheld from students.
+    /// The current time affects no mark. It only decides whether hidden results are still withheld
+    /// from students.
     pub fn score(self, catalog: &Catalog, rules: &CourseRules) -> Scorecard {
         let mut results = Vec::new();
         for (id, run) in self.exercises {

@@ -15,7 +15,8 @@ const PUBLIC_BATCHES: usize = 2;
 /// The most judges that check one submission at once.
 const MAX_HIDDEN_BATCHES: usize = 3;
 
-/// The same for an exercise with a network. Its checks mostly sleep, so more of them can overlap.
+/// The most judges that check one submission at once if the exercise has a network. Such checks
+/// mostly sleep, so more of them can overlap.
 const MAX_NETWORK_BATCHES: usize = 5;
 
 /// Checks that one job runs in order.
@@ -24,8 +25,11 @@ type Batch = Vec<CheckId>;
 /// Batches that run at the same time.
 type Round = Vec<Batch>;
 
-/// Splits public checks into rounds. Each batch has its own working directory, and knows only its
-/// own hangs and those of earlier rounds.
+/// Splits public checks into rounds that run one after the other. The batches of one round run
+/// concurrently.
+///
+/// Each batch has its own working directory. Its time limits depend only on its own hangs and on
+/// the hangs of earlier rounds.
 pub(super) fn public_rounds(ids: &[CheckId], package: &Package) -> Vec<Round> {
     let Some((first, rest)) = ids.split_first() else {
         return Vec::new();

@@ -65,7 +65,8 @@ impl ResultCache {
         serde_json::from_str(&cache::read_checked(&self.path(key))?).ok()
     }
 
-    /// Returns a cell shared by everyone in this process who is grading `key` right now.
+    /// Returns the cell for the results of `key`. All gradings of that key which are in progress in
+    /// this process get the same cell, so that only one of them does the work.
     pub fn in_flight(&self, key: Key) -> Arc<OnceCell<RunResults>> {
         let mut cells = self
             .in_flight

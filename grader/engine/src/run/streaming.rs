@@ -17,7 +17,8 @@ use moulinette_compile::programs::Programs;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 
-/// Hidden checks per judge. Fewer report sooner, but each judge waits out its own first timeout.
+/// The number of hidden checks that one judge runs. Smaller batches report sooner, but if the
+/// submission hangs, each judge waits for the full time limit once.
 const HIDDEN_BATCH: usize = 4;
 
 /// The programs of a submission and the receiver of their results.

@@ -12,12 +12,14 @@ use std::time::{Duration, Instant};
 use procfs::process::Process;
 
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(30);
-/// Consecutive samples that must agree. A single one can miss a hand-over between two threads.
+/// The number of consecutive samples that must agree. A single sample can fall into the moment when
+/// one thread hands over to another.
 const SAMPLES: usize = 2;
-/// An older process table is discarded, since process IDs may have been reused.
+/// The age at which the process table is discarded, since process IDs may have been reused.
 const MAX_TABLE_AGE: Duration = Duration::from_secs(5);
 
-/// Shared by all jobs. Not every kernel lists the children of a process.
+/// The parent of every process on the host, shared by all jobs. It is needed because not every
+/// kernel lists the children of a process.
 static PROCESSES: Mutex<ProcessTable> = Mutex::new(ProcessTable {
     parents: BTreeMap::new(),
     updated: None,
@@ -113,7 +115,8 @@ pub(super) async fn until_awake(root: &AtomicU32) {
     until(root, false).await;
 }
 
-/// Waits until enough samples in a row find the tree `asleep`, or else not asleep.
+/// Waits until [`SAMPLES`] samples in a row find the process tree of `root` asleep if `asleep` is
+/// set, and otherwise awake.
 async fn until(root: &AtomicU32, asleep: bool) {
     let mut streak = 0;
     while streak < SAMPLES {

@@ -10,14 +10,15 @@ use super::slots::{HostSlot, HostSlots};
 use crate::waiting;
 use moulinette_model::locale::tr;
 
-/// Sleeping jobs need no CPU but do use memory, so their number is limited too.
+/// The most jobs that may have started for each slot. Sleeping jobs need no slot, but they still
+/// use memory.
 const RUNNING_JOBS_PER_SLOT: usize = 5;
 /// How often to check whether another process has released a slot.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// How often to check whether the holders of slots are suspended.
 const SUSPENSION_INTERVAL: Duration = Duration::from_secs(1);
-/// A grader that gets no slot for this long runs one job at a time without one, because the
-/// holders may be suspended where it cannot see them.
+/// The wait after which a grader without any slot runs one job at a time anyway. The holders of the
+/// slots may be suspended in another container, where this grader cannot see them.
 const STARVATION_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A waiter's place in the line. The smallest goes first.

@@ -27,7 +27,7 @@ struct Part {
     /// The modification time in nanoseconds.
     modified: u128,
     executable: bool,
-    /// Whether other users can read it, and run it if its owner can.
+    /// Whether other users can read the file, and can also run it if it is executable.
     readable: bool,
 }
 

@@ -52,8 +52,8 @@ impl ProbeCache {
 pub(super) struct Key(blake3::Hasher);
 
 impl Key {
-    /// Returns the key for a probe of the toolchain with this `fingerprint`. Unlike the other keys,
-    /// it is the same in every container of one image.
+    /// Returns the key for the probe `question` of the toolchain with this `fingerprint`. Unlike
+    /// the other keys, this key is the same in every container of one image.
     pub(crate) fn of_fingerprint(question: &str, fingerprint: &str) -> Self {
         let mut key = Self(blake3::Hasher::new());
         key.add_bytes(question.as_bytes());

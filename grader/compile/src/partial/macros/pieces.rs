@@ -22,10 +22,10 @@ pub(super) enum Piece {
     Repetition(Repetition),
 }
 
-/// `$(body) separator operator`.
+/// A repetition in a macro's rule, which has the form `$(body) separator operator`.
 pub(super) struct Repetition {
     pub body: Vec<Piece>,
-    /// The tokens between two rounds. May be empty.
+    /// The tokens between two repetitions of the body, such as `,`. May be empty.
     pub separator: Vec<Piece>,
     /// `*`, `+` or `?`.
     pub operator: String,

@@ -27,9 +27,10 @@ pub(super) type Captures = BTreeMap<String, Capture>;
 pub(super) enum Capture {
     /// A fragment.
     One {
-        /// Its tokens, on one line.
+        /// The fragment's tokens, on one line.
         text: String,
-        /// Whether it needs parentheses to stay one operand, like `2 + 3` in `$value * 2`.
+        /// Whether the fragment needs parentheses to stay one operand, like `2 + 3` in `$value *
+        /// 2`.
         needs_parentheses: bool,
     },
     /// One value for each round of a repetition.
@@ -156,7 +157,8 @@ fn capture_fragment(specifier: &str, input: ParseStream<'_>) -> syn::Result<Capt
     })
 }
 
-/// Advances `input` past one fragment of the kind `specifier`. Fails if it starts with none.
+/// Advances `input` past one fragment of the kind `specifier`, such as `expr`. Fails if `input`
+/// does not start with such a fragment.
 fn skip_fragment(specifier: &str, input: ParseStream<'_>) -> syn::Result<()> {
     match specifier {
         "block" => input.parse::<syn::Block>().map(drop),
@@ -185,8 +187,8 @@ fn skip_statement(input: ParseStream<'_>) -> syn::Result<()> {
     Ok(())
 }
 
-/// Advances `input` past one token tree as macros count them: a lifetime, or one of the
-/// [`OPERATORS`], is a single one.
+/// Advances `input` past one token tree. As in a macro's `tt` fragment, a lifetime or one of the
+/// [`OPERATORS`] counts as a single token.
 fn skip_token_tree(input: ParseStream<'_>) -> syn::Result<()> {
     let mut operator = String::new();
     while let TokenTree::Punct(punct) = input.parse()? {

@@ -11,8 +11,11 @@ use super::pieces::{Piece, Repetition, Side, parse, variables};
 use super::rule_matching::{Capture, Captures};
 use crate::partial::token_text::{delimit, one_line};
 
-/// Fills in `template`, and appends `_of_macro` to its own variables that are in `renamed`. Returns
-/// `None` if its repetitions do not fit those of the `captures`.
+/// Returns the right side of a rule, `template`, with each `$name` replaced by its value in
+/// `captures`. A local variable of the template gets the suffix `_of_macro` if its name is in
+/// `renamed`.
+///
+/// Returns `None` if the repetitions in the template do not fit the captured lists.
 pub(super) fn transcribe(
     template: &TokenStream,
     captures: &Captures,

@@ -19,16 +19,17 @@ use syn::{Attribute, Expr, FnArg, ItemFn, MetaList, Token};
 use crate::partial::token_text::{first_segment, last_segment, one_line};
 use moulinette_course::source_edit::bytes;
 
-/// Appears in a case that was disabled.
+/// The word that is put into the replacement of a disabled case, so that the case's test gets
+/// another name.
 pub(in crate::partial) const DISABLED_CASE: &str = "not_compiled_case";
 
 /// One case of a parameterized test.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(in crate::partial) struct Case {
-    /// Identifies the list that it belongs to, within its function. The cases of one list have
-    /// arguments of the same types.
+    /// The number of the list that the case belongs to, within its function. The cases of one list
+    /// have arguments of the same types.
     pub list: usize,
-    /// Its position in the list, from 1.
+    /// The position of the case in its list, from 1.
     pub number: usize,
     syntax: Syntax,
     /// The arguments, on one line.
@@ -53,7 +54,9 @@ struct Entry {
 }
 
 impl Case {
-    /// Returns the replacement of `text`, which is this case, given an `intact` case of its list.
+    /// Returns the code that replaces this disabled case, whose source is `text`. The code has the
+    /// arguments of `intact`, another case of the same list, and a new name.
+    ///
     /// `stub` is the path of a function that takes a message and does not return.
     pub fn replacement(&self, text: &str, intact: &Self, stub: &str) -> String {
         let number = self.number;

@@ -40,7 +40,8 @@ impl Outline {
             .position(|part| part.name == initializer.field && self.is_driver_field(part))
     }
 
-    /// Protects the functions named in item macros such as `runner::workloads! { compare }`.
+    /// Marks the functions that a macro call such as `runner::workloads! { compare }` names as
+    /// required, so that they are never removed.
     pub(super) fn require_macro_arguments(&mut self, items: &[Item]) {
         let mut named = Vec::new();
         for item in items {

@@ -306,7 +306,8 @@ impl Reader<'_> {
         self.add(Kind::Other, &name.to_string(), whole);
     }
 
-    /// Adds a part of `parent`. Without a name, it is reported under the parent's.
+    /// Adds a part inside the part `parent`, and returns it. If `name` is empty, reports use the
+    /// parent's name.
     fn add_child(
         &mut self,
         kind: Kind,
@@ -338,8 +339,8 @@ impl Reader<'_> {
         self.outline.parts.len() - 1
     }
 
-    /// Protects the part `index` from removal if this is a driver. Nothing refers to the items of a
-    /// test by name.
+    /// Protects the part `index` from removal if the file is a driver. In a file of tests nothing
+    /// is protected, because no generated code refers to its items.
     fn require(&mut self, index: usize) {
         self.outline.parts[index].is_required = self.is_driver;
     }

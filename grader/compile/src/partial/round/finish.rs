@@ -145,7 +145,8 @@ impl Round<'_> {
         (bytes.clone(), instead(self.source(bytes), code, ""))
     }
 
-    /// Removes each test with a disabled case that no other case can stand in for.
+    /// Removes each parameterized test that has a disabled case, but no intact case whose arguments
+    /// could replace it.
     fn remove_tests_without_cases(&mut self) {
         for (index, edit) in self.edits.clone() {
             let part = &self.outline.parts[index];

@@ -9,16 +9,17 @@ use crate::partial::{Loss, Module};
 
 /// A use of a removed name that the compiler might accept with another meaning.
 struct StaleUse<'r> {
-    /// The index of the part that contains it.
+    /// The index of the part that contains the use.
     part: usize,
-    /// Its byte offset.
+    /// The byte offset of the use.
     offset: usize,
     /// The reason why the name was removed.
     loss: &'r Loss,
 }
 
 impl Round<'_> {
-    /// Records that `module` has lost `name`. A macro has no module, because its scope is textual.
+    /// Records that the item `name` was removed from `module`, for the reason `loss`. For a macro,
+    /// `module` is `None`, because its scope is textual.
     pub(super) fn remove_name(&mut self, name: &str, module: Option<Module>, loss: &Loss) {
         if name.is_empty() || name == "_" {
             return;
@@ -35,8 +36,9 @@ impl Round<'_> {
         }
     }
 
-    /// Records the names that go out of scope with the part `index`: those of its children, and its
-    /// own. Methods and fields have no scope.
+    /// Records the names that are lost when the part `index` is removed: its own name and the names
+    /// of its children. Methods and fields are left out, because they are not in any module's
+    /// scope.
     pub(super) fn remove_from_scope(&mut self, index: usize, loss: &Loss) {
         let mut removed_parts = self.outline.children(index);
         removed_parts.push(index);
@@ -58,8 +60,8 @@ impl Round<'_> {
         }
     }
 
-    /// Disables each part that may compile without a `removed` name that it used. The users of a
-    /// type are among them, which also saves a compilation.
+    /// Disables each part that uses one of the `removed` names, and might still compile with
+    /// another meaning. All users of a removed type are disabled, which also saves a compilation.
     pub(crate) fn follow(&mut self, removed: &[Removed], scopes: &Scopes) {
         for stale in self.find_stale_uses(removed, scopes) {
             let part = &self.outline.parts[stale.part];

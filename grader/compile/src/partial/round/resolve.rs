@@ -19,8 +19,8 @@ const NO_SUCH_FIELD: [&str; 2] = ["E0559", "E0560"];
 /// Error codes for an import or a path that cannot be resolved.
 const UNRESOLVED_PATH: [&str; 2] = ["E0432", "E0433"];
 
-/// Error codes for an item or `impl` that exists twice. Removing a test's would leave the
-/// submission's in its place.
+/// Error codes for an item or `impl` that exists twice. Such an error is not resolved, because
+/// removing the test's item would leave the submission's item in its place.
 const DUPLICATE: [&str; 4] = ["E0119", "E0255", "E0428", "E0592"];
 
 /// Empty values. Omitting one for a missing field does not change the meaning of a check.
