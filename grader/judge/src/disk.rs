@@ -38,7 +38,7 @@ pub struct DiskLimit {
 }
 
 /// A program has reached its [`DiskLimit`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OutOfDisk {
     /// The limit in bytes.
     pub limit: u64,

@@ -277,7 +277,8 @@ impl<'a, L: Protocol> Judge<'a, L> {
             counterexample: result.counterexample,
             runs,
             restarts,
-            unreproduced: unreproduced.iter().map(ToString::to_string).collect(),
+            crash: result.crash,
+            unreproduced,
             cpu_ms,
             wall_ms,
         };

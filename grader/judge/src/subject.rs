@@ -2,6 +2,7 @@
 
 use runner::Protocol;
 use runner::wire::Answer;
+use serde::{Deserialize, Serialize};
 
 use crate::disk::OutOfDisk;
 use crate::timeouts::Hang;
@@ -79,7 +80,7 @@ impl<V> Transcript<V> {
 }
 
 /// How a runner ended in the middle of a script.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Termination {
     /// Exited with this status.
     Exited(i32),

@@ -39,7 +39,7 @@ impl Default for Timeouts {
 }
 
 /// The way in which a call failed to return.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Hang {
     /// Every thread is blocked, and no timer expires within the time limit.
     Deadlock,

@@ -112,10 +112,15 @@ impl Bench {
         let started = Instant::now();
         let cpu_before = self.candidate.cpu();
 
+        let mut crash = None;
         let (verdict, detail, figures) = match self.measure(budget) {
             Ok(outcome) => outcome,
             Err(BenchError::Internal(error)) => return Err(error),
             Err(BenchError::Submission(verdict, detail)) => (verdict, detail, None),
+            Err(BenchError::Crashed(termination)) => {
+                crash = Some(termination);
+                (Status::Crashed, termination.to_string(), None)
+            }
             Err(BenchError::CpuLimit { .. }) => (Status::TimedOut, Hang::Busy.to_string(), None),
         };
 
@@ -124,6 +129,7 @@ impl Bench {
             name: budget.id.clone(),
             verdict,
             detail,
+            crash,
             figures,
             cpu_ms: cpu.as_secs_f64() * 1e3,
             wall_ms: started.elapsed().as_secs_f64() * 1e3,

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::counterexample::Counterexample;
 use crate::process::launcher::Launcher;
 use crate::replay::{ReplayedCall, StoredScript};
+use crate::subject::Termination;
 use crate::timeouts::{Hangs, Timeouts};
 
 /// The request that a judge reads from standard input.
@@ -121,9 +122,11 @@ pub enum Event {
         runs: u32,
         /// Number of runner restarts.
         restarts: u32,
-        /// The crashes and hangs that did not recur when their script was repeated, in words.
+        /// How the runner ended, if the verdict is [`Status::Crashed`].
+        crash: Option<Termination>,
+        /// The crashes and hangs that did not recur when their script was repeated.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        unreproduced: Vec<String>,
+        unreproduced: Vec<Termination>,
         /// CPU time of the submission, in milliseconds.
         cpu_ms: f64,
         /// Elapsed time in milliseconds.
@@ -137,6 +140,8 @@ pub enum Event {
         verdict: Status,
         /// A one-line explanation; empty if the budget passed.
         detail: String,
+        /// How the bench ended, if the verdict is [`Status::Crashed`].
+        crash: Option<Termination>,
         /// The measurement, if one was completed.
         figures: Option<Figures>,
         /// CPU time of the submission, in milliseconds.

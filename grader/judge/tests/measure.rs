@@ -200,10 +200,7 @@ fn measure_both(
 #[test]
 fn a_bench_that_dies_during_sampling_has_crashed() {
     for result in measure_both(["same", "baseline"], "dies", Settings::default()) {
-        assert!(
-            matches!(result, Err(BenchError::Submission(Status::Crashed, _))),
-            "{result:?}"
-        );
+        assert!(matches!(result, Err(BenchError::Crashed(_))), "{result:?}");
     }
 }
 

@@ -53,10 +53,14 @@ impl Conditions {
         }
     }
 
-    /// Returns the cause of the end of a runner, which a judge has put into these `words`.
-    pub(super) fn cause_of_termination(self, words: &str) -> Cause {
-        let is_meant = |signal: &i32| words == judge::Termination::Killed(*signal).to_string();
-        if retry::SENT_SIGNALS.iter().any(is_meant) && !self.may_signal_itself {
+    /// Returns [`Cause::Signal`] if a runner was ended by a signal that must have come from outside,
+    /// and otherwise [`Cause::Unknown`].
+    pub(super) fn cause_of_termination(self, termination: judge::Termination) -> Cause {
+        let is_sent_signal = matches!(
+            termination,
+            judge::Termination::Killed(signal) if retry::SENT_SIGNALS.contains(&signal)
+        );
+        if is_sent_signal && !self.may_signal_itself {
             Cause::Signal
         } else {
             Cause::Unknown
@@ -73,12 +77,18 @@ impl CheckRun {
         }
     }
 
-    /// Decides whether the verdict in `record` is in doubt.
+    /// Decides whether the verdict in `record` is in doubt. `crash` tells how the submission's
+    /// process ended, if the verdict is `Crashed`.
     ///
     /// `outcome` belongs to the job that produced the record: the process of a public check, or the
     /// judge of a hidden check or budget.
-    pub(super) fn new(record: CheckRecord, outcome: &Outcome, conditions: Conditions) -> Self {
-        let doubt = doubt(&record, outcome, conditions);
+    pub(super) fn new(
+        record: CheckRecord,
+        crash: Option<judge::Termination>,
+        outcome: &Outcome,
+        conditions: Conditions,
+    ) -> Self {
+        let doubt = doubt(&record, crash, outcome, conditions);
         Self { record, doubt }
     }
 
@@ -107,7 +117,12 @@ fn is_failure(verdict: Verdict) -> bool {
 
 /// Returns why the host may have caused the verdict in `record`, or `None` if the verdict is beyond
 /// doubt.
-fn doubt(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> Option<Cause> {
+fn doubt(
+    record: &CheckRecord,
+    crash: Option<judge::Termination>,
+    outcome: &Outcome,
+    conditions: Conditions,
+) -> Option<Cause> {
     // A program that reads the clock can change its answers after a pause. CPU time cannot.
     if outcome.paused && record.measurement.is_none() {
         return Some(Cause::Paused);
@@ -119,21 +134,26 @@ fn doubt(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> Opt
     // If the host kills a child process of a test for lack of memory, the test fails with an
     // ordinary assertion. That assertion is then no evidence.
     let may_have_lost_child = conditions.starts_programs && outcome.host_out_of_memory;
-    if has_evidence(record, outcome, conditions) && !may_have_lost_child {
+    if has_evidence(record, crash, outcome, conditions) && !may_have_lost_child {
         return None;
     }
 
     match retry::cause_of_failure(outcome, conditions.may_signal_itself) {
         // The outcome of a judge does not show how its runner ended.
-        Cause::Unknown if record.verdict == Verdict::Crashed => {
-            Some(conditions.cause_of_termination(&record.detail))
+        Cause::Unknown if let Some(termination) = crash => {
+            Some(conditions.cause_of_termination(termination))
         }
         cause => Some(cause),
     }
 }
 
 /// Returns whether the host cannot have caused the failure in `record`.
-fn has_evidence(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> bool {
+fn has_evidence(
+    record: &CheckRecord,
+    crash: Option<judge::Termination>,
+    outcome: &Outcome,
+    conditions: Conditions,
+) -> bool {
     let limits = &conditions.limits;
     match (record.verdict, record.resource) {
         // If the job succeeded, it is a judge that has measured the runner's files. If the job
@@ -154,8 +174,8 @@ fn has_evidence(record: &CheckRecord, outcome: &Outcome, conditions: Conditions)
         // allows. An exit with status 0, 1 or 2 counts too, because the loader and Rust's runtime
         // use other statuses when they fail.
         (Verdict::Crashed, _) => {
-            let stack_overflow = judge::Termination::StackOverflow.to_string();
-            let has_overflowed = record.detail.contains(&stack_overflow) && host_grants(limits);
+            let has_overflowed =
+                crash == Some(judge::Termination::StackOverflow) && host_grants(limits);
             let is_public = record.id.kind() == CheckKind::Spec;
             let has_exited = is_public && matches!(outcome.termination, Termination::Exited(0..=2));
             let stderr = String::from_utf8_lossy(&outcome.stderr);
@@ -206,7 +226,7 @@ mod tests {
             resource: (verdict == Verdict::Exhausted).then_some(Resource::Memory),
             ..record(CheckId::new(CheckKind::Spec, "example"), verdict, detail)
         };
-        doubt(&record, outcome, conditions())
+        doubt(&record, None, outcome, conditions())
     }
 
     fn exited() -> Outcome {
@@ -250,11 +270,27 @@ mod tests {
         assert_eq!(doubt_of(Verdict::Crashed, "", &killed), Some(Cause::Signal));
         assert_eq!(retry::cause_of_failure(&killed, true), Cause::Unknown);
 
-        let words = judge::Termination::Killed(SIGKILL).to_string();
+        let kill = judge::Termination::Killed(SIGKILL);
         let mut conditions = conditions();
-        assert_eq!(conditions.cause_of_termination(&words), Cause::Signal);
+        assert_eq!(conditions.cause_of_termination(kill), Cause::Signal);
         conditions.may_signal_itself = true;
-        assert_eq!(conditions.cause_of_termination(&words), Cause::Unknown);
+        assert_eq!(conditions.cause_of_termination(kill), Cause::Unknown);
+    }
+
+    #[test]
+    fn the_doubt_about_a_crash_does_not_depend_on_its_message() {
+        let doubt_of_crash = |crash, message: judge::Termination| {
+            let id = CheckId::new(CheckKind::Hidden, "example");
+            let record = record(id, Verdict::Crashed, &message.to_string());
+            doubt(&record, Some(crash), &exited(), conditions())
+        };
+        let kill = judge::Termination::Killed(SIGKILL);
+        let abort = judge::Termination::Killed(SIGABRT);
+        let overflow = judge::Termination::StackOverflow;
+
+        assert_eq!(doubt_of_crash(kill, abort), Some(Cause::Signal));
+        assert_eq!(doubt_of_crash(abort, kill), Some(Cause::Unknown));
+        assert_eq!(doubt_of_crash(abort, overflow), Some(Cause::Unknown));
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use judge::Hangs;
 use judge::wire::{Event, Request};
+use sandbox::Outcome;
 
 use super::check_run::{CheckRun, Conditions};
 use super::checks::{Checking, record, timeouts};
@@ -56,28 +57,28 @@ impl Checking<'_> {
         names: &[&str],
         judged: Judged,
     ) -> Result<Vec<CheckRun>, JudgeError> {
-        let records: Vec<_> = judged
-            .events
-            .into_iter()
-            .filter_map(|event| to_record(event, self.conditions()))
-            .collect();
-        let reported = records.iter().map(|record| record.id.clone());
+        let mut check_runs = Vec::new();
+        for event in judged.events {
+            check_runs.extend(to_check_run(event, &judged.outcome, self.conditions()));
+        }
+
+        let reported = check_runs.iter().map(|run| run.record.id.clone());
         if !reported.eq(ids(names)) {
             return Err(JudgeError::Incomplete(self.kit.judge().to_owned()));
         }
-
-        let check_run = |record| CheckRun::new(record, &judged.outcome, self.conditions());
-        Ok(records.into_iter().map(check_run).collect())
+        Ok(check_runs)
     }
 }
 
-/// Converts the event of a hidden check. Returns `None` for any other event.
-fn to_record(event: Event, conditions: Conditions) -> Option<CheckRecord> {
+/// Converts the event of a hidden check, from a judge that ended with `outcome`. Returns `None` for
+/// any other event.
+fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Option<CheckRun> {
     let Event::Check {
         name,
         verdict: status,
         detail,
         counterexample,
+        crash,
         unreproduced,
         cpu_ms,
         wall_ms,
@@ -99,16 +100,16 @@ fn to_record(event: Event, conditions: Conditions) -> Option<CheckRecord> {
     // These crashes and hangs did not recur when the judge repeated their scripts. Unless the host
     // is known to have caused them, the check cannot count as passed.
     for termination in unreproduced {
-        let cause = conditions.cause_of_termination(&termination);
+        let cause = conditions.cause_of_termination(termination);
         record.repetitions.push(Repetition {
             cause,
             verdict: None,
         });
         if cause == RepetitionCause::Unknown {
-            repeat::withhold_pass(&mut record, &termination);
+            repeat::withhold_pass(&mut record, &termination.to_string());
         }
     }
-    Some(record)
+    Some(CheckRun::new(record, crash, outcome, conditions))
 }
 
 fn ids(names: &[&str]) -> impl Iterator<Item = CheckId> {

@@ -18,7 +18,7 @@ use moulinette_model::exercise::{Budget, BudgetUnit};
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CheckRecord, MeasuredPoint, Measurement};
 use moulinette_model::verdict::Verdict;
-use sandbox::{Job, Launcher, Profile, SandboxError};
+use sandbox::{Job, Launcher, Outcome, Profile, SandboxError};
 
 /// Keeps freed memory in the process. By default glibc may return it after every operation, and the
 /// time then goes into page faults, whose cost depends on the host. These are the values to which
@@ -139,11 +139,11 @@ impl Measuring<'_> {
 
         let judge = self.context.kit.judge();
         match judging::run(sandbox, judge, &self.judge_scratch, &request, &limits) {
-            Ok(Judged { events, outcome }) => Ok(events
-                .into_iter()
-                .filter_map(to_record)
-                .map(|record| CheckRun::new(record, &outcome, Conditions::of(exercise, sandbox)))
-                .collect()),
+            Ok(Judged { events, outcome }) => {
+                let conditions = Conditions::of(exercise, sandbox);
+                let convert = |event| to_check_run(event, &outcome, conditions);
+                Ok(events.into_iter().filter_map(convert).collect())
+            }
             Err(error) => {
                 // If the submission may have killed the judge, the budgets count as crashed.
                 let ids = budgets.iter().copied().map(check_id);
@@ -206,12 +206,14 @@ fn to_request(budget: &Budget) -> wire::Budget {
     }
 }
 
-/// Converts the event of a budget. Returns `None` for any other event.
-fn to_record(event: Event) -> Option<CheckRecord> {
+/// Converts the event of a budget, from a judge that ended with `outcome`. Returns `None` for any
+/// other event.
+fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Option<CheckRun> {
     let Event::Budget {
         name,
         verdict,
         detail,
+        crash,
         figures,
         cpu_ms,
         wall_ms,
@@ -237,14 +239,14 @@ fn to_record(event: Event) -> Option<CheckRecord> {
         points: figures.points.into_iter().map(point).collect(),
     });
 
-    let record = record(CheckId::new(CheckKind::Budget, name), verdict, &detail);
-    Some(CheckRecord {
+    let record = CheckRecord {
         resource,
         measurement,
         wall_ms,
         cpu_ms,
-        ..record
-    })
+        ..record(CheckId::new(CheckKind::Budget, name), verdict, &detail)
+    };
+    Some(CheckRun::new(record, crash, outcome, conditions))
 }
 
 /// Adds the budget's unit and limit, which the judge does not report.

@@ -261,7 +261,8 @@ impl Testing<'_> {
         }
 
         let conditions = Conditions::of(&self.context.package.exercise, self.context.sandbox());
-        let mut check_run = CheckRun::new(record, &execution.outcome, conditions);
+        let mut check_run =
+            CheckRun::new(record, execution.crash(), &execution.outcome, conditions);
         match execution.disk {
             // The grader has measured the test's files itself, so the host is not the cause.
             DiskUse::Exceeded(_) => check_run.doubt = None,

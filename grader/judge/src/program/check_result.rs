@@ -4,6 +4,7 @@ use super::error::JudgeError;
 use crate::counterexample::Counterexample;
 use crate::property::Verdict;
 use crate::sanitize::sanitize;
+use crate::subject::Termination;
 use crate::wire::Status;
 
 /// A verdict in the form that the grader receives.
@@ -12,6 +13,8 @@ pub(super) struct CheckResult {
     /// An explanation; empty if the check passed.
     pub detail: String,
     pub counterexample: Option<Counterexample>,
+    /// How the runner ended, if the status is `Crashed`.
+    pub crash: Option<Termination>,
 }
 
 impl CheckResult {
@@ -20,7 +23,10 @@ impl CheckResult {
         let result = match verdict {
             Verdict::Passed => Self::with_message(Status::Passed, ""),
             Verdict::Failed(example) => Self::with_counterexample(Status::Failed, example),
-            Verdict::Crashed(example) => Self::with_counterexample(Status::Crashed, example),
+            Verdict::Crashed(example, termination) => Self {
+                crash: Some(termination),
+                ..Self::with_counterexample(Status::Crashed, example)
+            },
             Verdict::TimedOut(example) => Self::with_counterexample(Status::TimedOut, example),
             Verdict::OutOfMemory(example) => {
                 Self::with_counterexample(Status::OutOfMemory, example)
@@ -48,6 +54,7 @@ impl CheckResult {
             status,
             detail: sanitize(message),
             counterexample: None,
+            crash: None,
         }
     }
 
@@ -56,6 +63,7 @@ impl CheckResult {
             status,
             detail: counterexample.violation.clone(),
             counterexample: Some(counterexample),
+            crash: None,
         }
     }
 }

@@ -109,6 +109,7 @@ mod tests {
             counterexample: Some(found),
             runs: 1,
             restarts: 0,
+            crash: None,
             unreproduced: Vec::new(),
             cpu_ms: 0.0,
             wall_ms: 0.0,

@@ -68,7 +68,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             None => Verdict::Failed(counterexample),
             Some(Termination::Hung(_)) => Verdict::TimedOut(counterexample),
             Some(Termination::OutOfMemory) => Verdict::OutOfMemory(counterexample),
-            Some(_) => Verdict::Crashed(counterexample),
+            Some(termination) => Verdict::Crashed(counterexample, termination),
         }
     }
 

@@ -117,7 +117,7 @@ fn show_responses<L: Protocol>(case: &Case<'_, L>) -> Vec<String> {
 fn failing_script<L: Protocol>(verdict: &Verdict) -> Option<Vec<L::Step>> {
     match verdict {
         Verdict::Failed(counterexample)
-        | Verdict::Crashed(counterexample)
+        | Verdict::Crashed(counterexample, _)
         | Verdict::TimedOut(counterexample) => counterexample.script.as_ref()?.decode::<L>(),
         _ => None,
     }

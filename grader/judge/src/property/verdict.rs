@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::counterexample::Counterexample;
+use crate::subject::Termination;
 
 /// The result of a hidden check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -11,8 +12,8 @@ pub enum Verdict {
     Passed,
     /// A script violated the property or panicked.
     Failed(Counterexample),
-    /// A script terminated the process.
-    Crashed(Counterexample),
+    /// A script ended the process in this way.
+    Crashed(Counterexample, Termination),
     /// A script deadlocked or exceeded a time limit.
     TimedOut(Counterexample),
     /// A script exceeded the memory limit.

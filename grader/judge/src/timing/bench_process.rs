@@ -238,7 +238,7 @@ fn check_outcome(outcome: WorkOutcome) -> Result<WorkOutcome, BenchError> {
 }
 
 fn invalid_reply() -> BenchError {
-    BenchError::Submission(Status::Crashed, Termination::InvalidReply.to_string())
+    BenchError::Crashed(Termination::InvalidReply)
 }
 
 /// Returns the error for a process that ended after spending `cpu` on `request`.
@@ -254,7 +254,7 @@ fn termination_error(termination: Termination, request: &WorkRequest, cpu: Durat
         Termination::Hung(_) => Status::TimedOut,
         Termination::OutOfMemory => Status::OutOfMemory,
         Termination::OutOfDisk(_) => Status::OutOfDisk,
-        _ => Status::Crashed,
+        _ => return BenchError::Crashed(termination),
     };
     BenchError::Submission(status, termination.to_string())
 }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::process::error::StartError;
+use crate::subject::Termination;
 use crate::wire::Status;
 
 /// The reason why a budget could not be measured.
@@ -12,6 +13,8 @@ pub enum BenchError {
     Internal(InternalError),
     /// The submission failed or cannot be timed, with this status and message.
     Submission(Status, String),
+    /// The submission's bench crashed in this way.
+    Crashed(Termination),
     /// The submission exceeded the CPU limit of one request.
     CpuLimit {
         /// The CPU time used.
@@ -41,6 +44,9 @@ impl BenchError {
         Self::Internal(match self {
             Self::Internal(error) => error,
             Self::Submission(status, detail) => InternalError::BaselineFailed(status, detail),
+            Self::Crashed(termination) => {
+                InternalError::BaselineFailed(Status::Crashed, termination.to_string())
+            }
             Self::CpuLimit { .. } => InternalError::BaselineCpuLimit,
         })
     }

@@ -251,19 +251,32 @@ impl Execution {
         Some(truncate(error.trim()))
     }
 
+    /// Returns the stack overflow or the signal that ended the process, if one did.
+    pub(super) fn crash(&self) -> Option<judge::Termination> {
+        let Termination::Signalled(signal) = self.outcome.termination else {
+            return None;
+        };
+
+        // Rust's runtime reports a stack overflow on standard error, and then aborts.
+        let stderr = String::from_utf8_lossy(&self.outcome.stderr);
+        if signal == SIGABRT && stderr.contains("overflowed its stack") {
+            Some(judge::Termination::StackOverflow)
+        } else {
+            Some(judge::Termination::Killed(signal))
+        }
+    }
+
     /// Returns the verdict and message for a process that ended without an authentic reply.
     fn describe_crash(&self, subject: &str) -> (Verdict, String) {
-        let overflowed =
-            || String::from_utf8_lossy(&self.outcome.stderr).contains("overflowed its stack");
+        if let Some(crash) = self.crash() {
+            return (Verdict::Crashed, crash.to_string());
+        }
+
         let detail = match self.outcome.termination {
             exhausted @ Termination::Exhausted(_) => {
                 return (Verdict::Exhausted, format!("{subject} {exhausted}"));
             }
             Termination::Exited(0) => "the process exited before the test finished".to_owned(),
-            Termination::Signalled(SIGABRT) if overflowed() => {
-                judge::Termination::StackOverflow.to_string()
-            }
-            Termination::Signalled(signal) => judge::Termination::Killed(signal).to_string(),
             other => format!("the process {other}"),
         };
         (Verdict::Crashed, detail)

@@ -65,7 +65,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 /// Adds a line for each of the first turns to the message of a counterexample that shows steps.
 fn append_turns(verdict: &mut Verdict, turns: &[Turn]) {
     let (Verdict::Failed(counterexample)
-    | Verdict::Crashed(counterexample)
+    | Verdict::Crashed(counterexample, _)
     | Verdict::TimedOut(counterexample)) = verdict
     else {
         return;
