@@ -90,7 +90,7 @@ pub fn write(
 }
 
 /// Writes the sources, tests, kit and rubric of one exercise, and adds its starter to `crates`.
-/// Returns the exercise's entry in the index. The kit is its precompiled libraries and programs.
+/// Returns the exercise's entry in the handout's index.
 fn write_exercise(
     out: &mut Writer<'_>,
     crates: &mut Crates,
@@ -119,26 +119,22 @@ fn write_exercise(
     let rubric = rubric::to_toml(&reduced.rubric, &criteria)?;
     out.write_course_file(&format!("rubrics/{id}.toml"), rubric)?;
 
-    // An exercise is "judged" if it has hidden checks or performance checks, that is, any check
-    // other than the tests, the cases and lints. Those count for the official mark even if this
-    // handout leaves them out, so the whole exercise is consulted.
-    let mut all_checks = whole.checks.iter();
+    // Hidden checks and budgets count for the official mark even if this handout leaves them out,
+    // so the whole exercise is consulted.
+    let mut kinds = whole.checks.iter().map(|check| check.id.kind());
+    let is_judged = kinds.any(|kind| matches!(kind, CheckKind::Hidden | CheckKind::Budget));
     Ok(PublishedExercise {
         key: reduced.key,
         checks: reduced.checks,
         parts: reduced.parts,
         omitted_tests: reduce::count_omitted_tests(whole, options),
-        is_judged: all_checks.any(|check| {
-            !matches!(
-                check.id.kind(),
-                CheckKind::Spec | CheckKind::Case | CheckKind::Lint
-            )
-        }),
+        is_judged,
         changed_signatures: interface::changed_signatures(course, whole),
     })
 }
 
-/// Writes the READMEs. They name the glibc that the programs need, so those must be written first.
+/// Writes the README in each of the course's languages. A README names the glibc version that the
+/// programs need, so all programs must have been written before.
 fn write_readmes(
     out: &mut Writer<'_>,
     rust_release: &str,

@@ -1,10 +1,12 @@
 //! Searches the files that students get for passages that only the solution has. See
 //! `docs/publishing.md`.
 //!
-//! The starter's code, the tests and the statement are public as the instructor wrote them, and so
-//! is every passage in them. All other published files are searched, and so are their `archives`.
-//! `passages` cuts a solution into the texts to search for. Those of the course's other exercises
-//! count too.
+//! The instructor wrote the starter's code, the tests and the statement for students, so a passage
+//! that occurs in them is public anyway. Every other published file is searched, including the
+//! members of `archives`.
+//!
+//! `passages` cuts a solution into the texts to search for. The solutions of the course's other
+//! exercises are searched for too.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -29,7 +31,7 @@ pub(crate) use published::withhold_script_outputs;
 use published::{File, Published};
 pub use summary::describe_files;
 
-/// The number of leaks that an error names.
+/// The largest number of leaks that one error message lists.
 const MAX_NAMED: usize = 5;
 
 /// A published file that may give away the solution.
@@ -37,29 +39,32 @@ const MAX_NAMED: usize = 5;
 pub(crate) struct Leak {
     /// The file's path in the course, or below `OUT_DIR`.
     pub location: String,
-    /// The name under which `may_publish` allows it.
+    /// The name to list under `may_publish` in order to publish the file anyway.
     name: String,
-    /// The exercise.toml of its exercise.
+    /// The path of the exercise.toml in which `may_publish` would be set.
     settings: String,
     cause: Cause,
 }
 
+/// The reason why a file counts as a leak.
 #[derive(Debug)]
 enum Cause {
-    /// The file, or a `member` of that archive, has a passage of the reference's file `source`.
+    /// The file has a passage of the private file `source`. If the file is an archive, `member` is
+    /// the path of the member that has the passage.
     Passage {
         member: Option<String>,
         source: String,
     },
+    /// The file is an archive that cannot be searched completely.
     Unsearchable(Unsearchable),
 }
 
-/// The files that keep a handout or a repository from being written.
+/// The leaks that prevent writing a handout or a repository.
 #[derive(Debug, thiserror::Error)]
 pub struct Leaks(Vec<Leak>);
 
 impl Leak {
-    /// Returns the fault and its remedy, as they follow the location.
+    /// Returns the fault and its remedy, to be printed after the file's location.
     pub(crate) fn message(&self) -> String {
         let fault = match &self.cause {
             Cause::Passage {
@@ -95,7 +100,8 @@ impl fmt::Display for Leaks {
     }
 }
 
-/// Fails if one of the `exercises` has a leak. Generated code is searched if its kit is given.
+/// Fails if any of the `exercises` has a leak. Each exercise comes with its kit, if the files that
+/// its build script has generated are to be searched too.
 pub(crate) fn require_none<'e>(
     course: &Course,
     exercises: impl Iterator<Item = (&'e Package, Option<&'e ExerciseKit>)>,
@@ -112,7 +118,9 @@ pub(crate) fn require_none<'e>(
     }
 }
 
-/// Returns the leaks of one exercise that `may_publish` does not allow, at most one for each file.
+/// Returns the leaks of one exercise, at most one for each published file. The files that
+/// `may_publish` lists are not searched. If `kit` is given, the files that the build script has
+/// generated are searched too.
 pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>) -> Vec<Leak> {
     // A handout has no solution, and was searched when it was written.
     if course.handout().is_some() {
@@ -122,6 +130,8 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
     let id = &package.exercise.id;
     let solution = CrateCode::read(course, &format!("reference/{id}"), &package.suite);
     let published = Published::collect(course, package, &solution, kit);
+
+    // Search for the exercise's own solution, and for each other solution that may have leaked.
     let mut searches = vec![Search::new(course, package, &solution, &published)];
     for other in find_similar(course, package, &published) {
         searches.push(Search::for_other(course, &other, &published));
@@ -129,8 +139,8 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
 
     let mut leaks = Vec::new();
     for file in &published.searched {
-        let mut allowed = package.exercise.may_publish.iter();
-        if allowed.any(|place| Path::new(&file.name).starts_with(place)) {
+        let mut allowed_paths = package.exercise.may_publish.iter();
+        if allowed_paths.any(|allowed| Path::new(&file.name).starts_with(allowed)) {
             continue;
         }
 
@@ -147,34 +157,48 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
 }
 
 /// Returns the other exercises whose solution has a piece of text in common with a searched file.
-/// Only these are worth parsing.
+///
+/// Parsing every solution of the course would be slow. This quick comparison selects the solutions
+/// that are worth parsing.
 fn find_similar(course: &Course, package: &Package, published: &Published<'_>) -> Vec<Package> {
+    // The source of each piece is the ID of its exercise.
     let mut pieces = Passages::default();
     for id in course.entries("reference") {
+        if id == package.exercise.id.as_str() {
+            continue;
+        }
         for (path, bytes) in course.below(&format!("reference/{id}/src")) {
-            if id != package.exercise.id.as_str() && path.ends_with(".rs") {
+            if path.ends_with(".rs") {
                 pieces.add_pieces(&id, bytes);
             }
         }
     }
 
-    let mut ids = BTreeSet::new();
+    let mut similar_ids = BTreeSet::new();
     for file in &published.searched {
         // The search for the exercise's own solution reports an archive that cannot be read.
         let _ = archives::walk(&file.bytes, &mut |_, bytes| {
             for index in pieces.find(&normalize(bytes)) {
-                ids.insert(&pieces.get(index).source);
+                similar_ids.insert(&pieces.get(index).source);
             }
         });
     }
 
-    // An invalid exercise has no targets by which to tell its code from its tests.
-    ids.into_iter()
-        .filter_map(|id| Package::unlisted(course, &id.parse().ok()?).ok())
-        .collect()
+    let mut similar = Vec::new();
+    for id in similar_ids {
+        // An invalid exercise is left out: without its targets, its code cannot be told from its
+        // tests.
+        if let Ok(id) = id.parse()
+            && let Ok(other) = Package::unlisted(course, &id)
+        {
+            similar.push(other);
+        }
+    }
+    similar
 }
 
-/// Returns the passages of the code of `solution`, which is the reference of `package`.
+/// Cuts the code of `solution`, which is the reference of `package`, into passages. An uncompiled
+/// file that the starter has too is left out.
 fn cut_solution(package: &Package, solution: &CrateCode, published: &Published<'_>) -> Passages {
     let folder = format!("reference/{}", package.exercise.id);
     let mut passages = Passages::default();
@@ -186,14 +210,16 @@ fn cut_solution(package: &Package, solution: &CrateCode, published: &Published<'
     passages
 }
 
-/// The passages of one solution.
+/// The search for the passages of one solution.
 struct Search {
     passages: Passages,
-    /// The indices of those that are public anyway.
+    /// The indices of the passages that students may see anyway, for example in the starter.
     public: BTreeSet<usize>,
 }
 
 impl Search {
+    /// Prepares the search for an exercise's own `solution` and for its other private files, such
+    /// as secret tests.
     fn new(
         course: &Course,
         package: &Package,
@@ -202,17 +228,19 @@ impl Search {
     ) -> Self {
         let mut passages = cut_solution(package, solution, published);
         for (path, bytes) in published::private_files(course, package) {
-            // Archives of the solution and of the starter can begin with the same members.
+            // A private archive is no passage, since a public one may begin with the same members.
             if !archives::is_archive(bytes) {
                 passages.add_file(path, bytes);
             }
         }
 
         let mut public = BTreeSet::new();
-        for text in &published.written {
+        for text in &published.for_students {
             public.extend(passages.find(&normalize(text)));
         }
-        // Data often repeats other data, so a private file counts only if it has no plain copy.
+
+        // Data files often repeat each other, so a plain copy of a private file is no leak. Such a
+        // file counts only inside an archive or in the build script's output.
         for file in published.searched.iter().filter(|file| !file.is_generated) {
             if !archives::is_archive(&file.bytes) {
                 let found = passages.find(&normalize(&file.bytes)).into_iter();
@@ -222,8 +250,11 @@ impl Search {
         Self { passages, public }
     }
 
-    /// Returns the search for the solution of the exercise `other` among the `published` files. A
-    /// passage that either exercise shows is public, since a starter may build on an earlier answer.
+    /// Prepares the search for the solution of the exercise `other` in the `published` files of the
+    /// current exercise.
+    ///
+    /// A passage is public if the starter, the tests or the statement of either exercise has it,
+    /// since a starter may build on the answer to an earlier exercise.
     fn for_other(course: &Course, other: &Package, published: &Published<'_>) -> Self {
         let folder = format!("reference/{}", other.exercise.id);
         let solution = CrateCode::read(course, &folder, &other.suite);
@@ -231,13 +262,14 @@ impl Search {
         let passages = cut_solution(other, &solution, &of_other);
 
         let mut public = BTreeSet::new();
-        for text in published.written.iter().chain(&of_other.written) {
+        for text in published.for_students.iter().chain(&of_other.for_students) {
             public.extend(passages.find(&normalize(text)));
         }
         Self { passages, public }
     }
 
-    /// Returns the reason why students must not get `file`, if there is one.
+    /// Searches `file` and its members. Returns the reason why students must not get the file, if
+    /// there is one.
     fn examine(&self, file: &File<'_>) -> Option<Cause> {
         let mut cause = None;
         let walked = archives::walk(&file.bytes, &mut |member, bytes| {
@@ -251,9 +283,12 @@ impl Search {
         cause.or(walked.err().map(Cause::Unsearchable))
     }
 
-    /// Returns the private file of which `bytes` has a passage.
+    /// Searches `bytes` for a passage that is not public, and returns the path of the private file
+    /// that the passage comes from. `is_library_code` tells whether `bytes` are the Rust code of a
+    /// helper or of the build script's output.
     fn find_source(&self, bytes: &[u8], is_library_code: bool) -> Option<String> {
-        for index in &self.passages.find(&normalize(bytes)) - &self.public {
+        let found = self.passages.find(&normalize(bytes));
+        for &index in found.difference(&self.public) {
             let passage = self.passages.get(index);
             // Any two libraries can have a function in common, such as a getter.
             let is_coincidence = is_library_code && passage.kind == Kind::Function;

@@ -8,8 +8,8 @@
 //! .moulinette/               settings, scripts that install the handout and grade, and path crates
 //! ```
 //!
-//! The files of an exercise follow the course until the student edits them. Of the other existing
-//! files, only the lockfile and the settings are updated.
+//! A later run updates each file of an exercise that the student has not edited. Outside the
+//! exercises, it updates only the lockfile and the settings.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -62,15 +62,16 @@ pub enum Ci {
 pub struct Summary {
     /// The number of new files.
     pub written: usize,
-    /// The number of existing files that stay as they were.
+    /// The number of existing files that were left unchanged.
     pub kept: usize,
-    /// The unedited files that the course has changed.
+    /// The paths of the unedited files that were replaced, because the course has changed them.
     pub updated: Vec<String>,
-    /// The unedited files that the course no longer has.
+    /// The paths of the unedited files that were removed, because the course no longer has them.
     pub removed: Vec<String>,
     /// Problems with existing files, which the user should resolve.
     pub warnings: Vec<String>,
-    /// The folder of each workspace, with its exercises. That of the shared one is empty.
+    /// The exercises of each workspace, by the workspace's folder. The shared workspace at the root
+    /// has the empty folder name.
     pub workspaces: BTreeMap<String, Vec<ExerciseId>>,
 }
 
@@ -97,8 +98,9 @@ struct WorkspaceLists {
     exclude: Vec<String>,
 }
 
-/// Writes the missing and the corrected files into `root`, except the lockfile. `rust` is a release
-/// such as `1.95.0`.
+/// Writes the missing files of a student's repository into `root`, and updates the files that the
+/// course has corrected. Does not write the lockfile. `rust` is the compiler's release, such as
+/// `1.95.0`.
 pub fn write(
     root: &Path,
     course: &Course,
@@ -155,6 +157,7 @@ impl Writer<'_> {
         let record = Record::read(self.root);
         let mut files = CourseFiles::default();
 
+        // 1. Find the folder of each exercise, and choose the exercises to write.
         let mut folders = BTreeMap::new();
         let mut manifests = BTreeMap::new();
         for (id, package) in &catalog.packages {
@@ -175,43 +178,24 @@ impl Writer<'_> {
                 folders.insert(id, id.to_string());
             }
 
-            // The files of an earlier week would take the later tests out of the student's crate.
-            let is_left_out =
-                |name: &&String| !package.parts.contains_key(*name) && catalog.lacks_tests_of(name);
-            if let Some(later) = record.assignments(id).filter(is_left_out).last() {
-                self.warn(tr!(
-                    "init-later",
-                    exercise = id.as_str(),
-                    assignment = later
-                ));
+            // Writing an earlier week's files would remove the later tests from the student's crate.
+            if let Some(later) = find_later_assignment(&record, catalog, package) {
+                let exercise = id.as_str();
+                self.warn(tr!("init-later", exercise = exercise, assignment = later));
                 continue;
             }
-            files.set_assignments(id, package.parts.keys().cloned().collect());
 
-            let mut manifest = PortableManifest::starter(course, id, &package.suite);
-            // Cargo reads a crate's `.cargo/config.toml` only if it is started in that folder. In
-            // the shared workspace, `cargo test -p` would silently do without it.
-            if !package.exercise.cargo.is_empty() {
-                manifest.contents.make_workspace();
-            }
-            manifests.insert(id, manifest);
+            files.set_assignments(id, package.parts.keys().cloned().collect());
+            manifests.insert(id, starter::manifest(course, package));
         }
 
-        // A starter that cannot join the shared workspace gets a `[workspace]` table of its own.
+        // 2. A starter that cannot join the shared workspace gets a `[workspace]` table of its own.
         workspace::separate(self.root, course, &mut manifests);
 
+        // 3. Make the files of each exercise, and bring the repository's files up to date.
         for (id, mut manifest) in manifests {
             workspace::keep_membership(&self.root.join(&folders[id]), &mut manifest);
-
-            let render = || starter::files(course, &catalog.packages[id], manifest.clone());
-            files.add(id, render()?);
-            for language in Language::ALL {
-                if language != locale::current()
-                    && let Ok(translated) = locale::with(language, render)
-                {
-                    files.add_translation(&translated);
-                }
-            }
+            add_in_all_languages(&mut files, course, &catalog.packages[id], &manifest)?;
         }
         self.update_files(&files, record)?;
         Ok(folders)
@@ -271,8 +255,9 @@ impl Writer<'_> {
         Ok(WorkspaceLists { members, exclude })
     }
 
-    /// Adds a folder to the list `key` of the shared workspace if one exists, as `cargo new` does.
-    /// Warns if the manifest has no such list.
+    /// Adds `folder` to the list `key`, which is `members` or `exclude`, in the repository's
+    /// existing Cargo.toml. Does nothing if there is no such file, and warns if the file has no
+    /// such list.
     fn add_to_manifest(&mut self, key: &str, folder: &str) -> io::Result<()> {
         let path = self.root.join("Cargo.toml");
         let Ok(text) = fs::read_to_string(&path) else {
@@ -293,8 +278,8 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// Writes the missing files outside the exercises, with each placeholder replaced by its value.
-    /// Warns about each existing file that cannot do the job of its template.
+    /// Writes the missing files that belong to no exercise, with each placeholder replaced by its
+    /// value. Warns about each existing file that lacks the text that its template requires.
     fn write_templates(&mut self, ci: Option<Ci>, placeholders: &[(&str, &str)]) -> io::Result<()> {
         let has_members = self.summary.workspaces.contains_key(SHARED_WORKSPACE);
 
@@ -318,7 +303,8 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// Writes a file unless its name is taken, even by a dangling link.
+    /// Creates the file `name` in the repository. If the name is taken, even by a dangling link,
+    /// the existing file is kept.
     fn create(&mut self, name: &str, bytes: &[u8]) -> io::Result<()> {
         let path = self.root.join(name);
         if let Some(parent) = path.parent() {
@@ -359,4 +345,41 @@ fn fill(template: &str, placeholders: &[(&str, &str)]) -> String {
         text = text.replace(placeholder, value);
     }
     text
+}
+
+/// Returns an assignment whose tests the student already has for `package`, but which the `catalog`
+/// leaves out. The student has then run `init` for a later week before.
+fn find_later_assignment<'r>(
+    record: &'r Record,
+    catalog: &Catalog,
+    package: &Package,
+) -> Option<&'r String> {
+    let mut later = None;
+    for name in record.assignments(&package.exercise.id) {
+        if !package.parts.contains_key(name) && catalog.lacks_tests_of(name) {
+            later = Some(name);
+        }
+    }
+    later
+}
+
+/// Adds the files of an exercise to `files`, in the current language. Their versions in the other
+/// languages are added too, so that a file in another language counts as up to date.
+fn add_in_all_languages(
+    files: &mut CourseFiles,
+    course: &Course,
+    package: &Package,
+    manifest: &PortableManifest,
+) -> Result<(), RepositoryError> {
+    let render = || starter::files(course, package, manifest.clone());
+    files.add(&package.exercise.id, render()?);
+
+    for language in Language::ALL {
+        if language != locale::current()
+            && let Ok(translated) = locale::with(language, render)
+        {
+            files.add_translation(&translated);
+        }
+    }
+    Ok(())
 }

@@ -1,6 +1,10 @@
 //! Checks that references, templates, mutants and samples get their expected results.
 //!
-//! Verification uses the same stages as grading. A course is valid if it finds no problems.
+//! Verification uses the same stages as grading. A course is valid if verification finds no
+//! problems.
+//!
+//! In these modules, a *case* is a [`VerifyCase`]: a crate together with the results that it must
+//! get. It has nothing to do with the cases of a program.
 
 use std::fmt;
 use std::ops::Range;
@@ -69,24 +73,27 @@ impl fmt::Display for Problem {
 pub struct Verification {
     /// The faults found.
     pub problems: Vec<Problem>,
-    /// The curated mutants, which must be caught.
+    /// The results of the mutants in mutants.toml, each of which must be caught.
     pub mutants: Tally,
-    /// The cases that test the cap.
+    /// The results of the cases that test the cap on the points of work that fails a critical
+    /// check.
     pub cap_cases: Tally,
-    /// The samples.
+    /// The results of the samples.
     pub samples: Tally,
-    /// The number of curated mutants for which reports offer a test that was proven.
+    /// The number of mutants for which a report offers a `#[test]` that was shown to fail on the
+    /// mutant and to pass on the reference.
     pub proven_tests: usize,
     /// The number of cases whose results came from the cache.
     pub cached: usize,
 }
 
-/// The number of cases of one kind. It is displayed as `right/total`.
+/// The number of cases of one kind, and how many of them got their expected results. It is
+/// displayed as `right/total`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// The cases that got their expected results.
+    /// The number of cases that got their expected results.
     pub right: usize,
-    /// The cases that were run.
+    /// The number of cases that were run.
     pub total: usize,
 }
 
@@ -161,11 +168,7 @@ pub async fn exercise(
     }
 
     // 4. Report the cases that did not get their expected results.
-    for (case, outcome) in plan.cases.iter().zip(&outcomes) {
-        for message in &outcome.differences {
-            problems.push(Problem::new(&case.location, message));
-        }
-    }
+    problems.extend(describe_wrong_outcomes(&plan.cases, &outcomes));
 
     // `plan` has the range of indices that each kind of case occupies.
     Ok(Verification {
@@ -179,44 +182,49 @@ pub async fn exercise(
     })
 }
 
-/// Returns a problem for each file for students that has a passage of the solution.
+/// Returns a problem for each file that students get and that has a passage of the solution.
 pub async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Problem>, RunError> {
+    // Only the output of a build script needs the kit, which may take long to build.
     let stage = BuildStage::new(grader, package);
     let mut kit = None;
     if package.exercise.generated {
         kit = Some(&*stage.context().await?.kit);
     }
 
-    let found = leaks::find(&grader.env.course, package, kit).into_iter();
-    Ok(found
-        .map(|leak| Problem::new(&leak.location, leak.message()))
-        .collect())
+    let mut problems = Vec::new();
+    for leak in leaks::find(&grader.env.course, package, kit) {
+        problems.push(Problem::new(&leak.location, leak.message()));
+    }
+    Ok(problems)
 }
 
-/// Verifies the part of an exercise that one assignment counts: the reference must pass it without
-/// the code of the other tests, and the starter must not.
+/// Verifies the part of an exercise that one assignment counts. `package` has only the tests of
+/// that part. The reference must pass them all, and the starter must not.
 pub async fn part(
     grader: &Grader,
     package: &Package,
     rules: &CourseRules,
 ) -> Result<Vec<Problem>, RunError> {
     let course = &grader.env.course;
-    let mut cases = vec![reference_and_template::reference_case(
-        course, package, rules,
-    )];
+    let reference = reference_and_template::reference_case(course, package, rules);
     let must_fail = Vec::new();
-    cases.extend(reference_and_template::template_case(
-        course, package, must_fail,
-    ));
-    let outcomes = case::run(grader, package, &cases).await?;
+    let template = reference_and_template::template_case(course, package, must_fail);
 
+    let mut cases = vec![reference];
+    cases.extend(template);
+    let outcomes = case::run(grader, package, &cases).await?;
+    Ok(describe_wrong_outcomes(&cases, &outcomes))
+}
+
+/// Returns a problem for each way in which the outcome of a case differs from the expected results.
+fn describe_wrong_outcomes(cases: &[VerifyCase<'_>], outcomes: &[Outcome]) -> Vec<Problem> {
     let mut problems = Vec::new();
-    for (case, outcome) in cases.iter().zip(&outcomes) {
+    for (case, outcome) in cases.iter().zip(outcomes) {
         for message in &outcome.differences {
             problems.push(Problem::new(&case.location, message));
         }
     }
-    Ok(problems)
+    problems
 }
 
 /// The index of the reference among the cases of a [`Plan`] that has it.
@@ -225,6 +233,7 @@ const REFERENCE: usize = 0;
 /// The selected cases of an exercise. They are run as one list, so that they can share batches.
 struct Plan<'p> {
     cases: Vec<VerifyCase<'p>>,
+    /// Whether the reference is selected. It is then the first of `cases`.
     has_reference: bool,
     /// The indices of the curated mutants in `cases`.
     mutants: Range<usize>,
@@ -256,6 +265,7 @@ impl<'p> Plan<'p> {
                 // critical check.
                 problems.extend(cap::problems(course, package, rules, &mutants));
 
+                // The starter must fail each check that no mutant or sample is declared to fail.
                 never_failed = never_failed::checks(course, package, &mutants);
             }
             Err(invalid) => problems.extend(invalid),
@@ -299,8 +309,8 @@ impl<'p> Plan<'p> {
     }
 }
 
-/// Appends the `candidates` that match the selection and are in its share to `cases`. Returns the
-/// indices that they get there.
+/// Appends to `cases` the `candidates` that the `selection` chooses, by name and by `--one-in N`.
+/// Returns the range of indices that the appended cases have.
 fn append_selected<'p>(
     cases: &mut Vec<VerifyCase<'p>>,
     mut candidates: Vec<VerifyCase<'p>>,

@@ -149,6 +149,24 @@ fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
 }
 
 #[test]
+fn a_restricted_module_that_is_used_on_several_lines_is_allowed() {
+    let place = scratch();
+    let root = place.path();
+    let solution = format!(
+        "{SOLVED}
+        pub fn a() -> bool {{ std::fs::read(\"a\").is_ok() }}
+        pub fn b() -> bool {{ std::fs::read(\"b\").is_ok() }}"
+    );
+    write_crate(root, "start/lab", "lab", UNSOLVED);
+    write_crate(root, "done/lab", "lab", &solution);
+    write(root, &[("done/lab/tests/all.rs", TESTS)]);
+
+    let summary = adopt(root, "").expect(0).stdout;
+
+    assert_has(&summary, &["allows = [\"std::fs\"]: lab\n"]);
+}
+
+#[test]
 #[ignore = "slow"]
 fn later_crates_are_added_to_a_course_and_keep_its_edits() {
     let place = scratch();

@@ -14,8 +14,10 @@ use moulinette_course::catalog::Package;
 use moulinette_course::handout::Options;
 use moulinette_model::ids::ExerciseId;
 
-/// Copies the compiled files, and writes an index of them with paths relative to the handout.
-/// `package` is the exercise as the handout has it.
+/// Copies the compiled files of an exercise's kit into the handout, and writes the kit's index.
+///
+/// The index is the kit's description, with each path replaced by its place in the handout.
+/// `package` is the exercise without the checks that the handout leaves out.
 pub(super) fn write(
     out: &mut Writer<'_>,
     course: &Course,
@@ -23,38 +25,32 @@ pub(super) fn write(
     whole_kit: &ExerciseKit,
     options: Options,
 ) -> Result<(), HandoutError> {
-    let id = &package.exercise.id;
-    let mut built = without_secret_tests(whole_kit, package);
+    // 1. Leave out the files that would reveal a secret test or the solution.
+    let mut kit = without_secret_tests(whole_kit, package);
     if !options.secret_tests {
-        leaks::withhold_script_outputs(&mut built, package);
-        remove_tests_with_solution(&mut built, course, package)?;
+        leaks::withhold_script_outputs(&mut kit, package);
+        remove_tests_with_solution(&mut kit, course, package)?;
     }
-    let layout = Layout::new(id, &built, out);
 
-    // The index is the description of the kit, with each path replaced by its place in the handout.
-    let mut index = built.clone().map_paths(|path| layout.locate(path));
+    // 2. Choose the place of each file.
+    let id = &package.exercise.id;
+    let layout = Layout::new(id, &kit, out);
+    let mut index = kit.clone().map_paths(|path| layout.locate(path));
 
-    // `write_program` strips the symbols of a program, which changes its digest. So the digests are
-    // cleared here, and filled in below with those that `out` records for the files that it writes.
-    index.digests.clear();
-
-    // Copy the files that grading uses, such as libraries. They are the keys of `built.digests`.
-    let judge = built.judged.as_ref().map(|judged| &judged.judge);
-    for source in built.digests.keys() {
-        // The judge, which decides the hidden checks, is one of `layout.programs` below.
-        if Some(source) == judge {
-            continue;
+    // 3. Copy the libraries and the generated code, which are the keys of `kit.digests`. The judge
+    // is among those keys too, but is copied with the other programs.
+    let mut written_paths = Vec::new();
+    let judge = kit.judged.as_ref().map(|judged| &judged.judge);
+    for source in kit.digests.keys() {
+        if Some(source) != judge {
+            let path = layout.locate(source).display().to_string();
+            out.write_file(&path, fs_err::read(source)?)?;
+            written_paths.push(path);
         }
-        let path = layout.locate(source).display().to_string();
-        out.write_file(&path, fs_err::read(source)?)?;
-        index
-            .digests
-            .insert(PathBuf::from(&path), out.digests[&path].clone());
     }
 
-    // The programs are the judge and three kinds that are built from the reference solution: its
-    // benchmark (`baseline`), its runner and its tests. A handout that has only the public tests
-    // includes none of them.
+    // 4. Copy the judge, and the programs that are built from the reference. A handout with only
+    // the public tests has none of these.
     if options.public_only {
         index.baseline = None;
         index.reference_runner = None;
@@ -63,17 +59,21 @@ pub(super) fn write(
         for program in &layout.programs {
             let path = layout.locate(program.source).display().to_string();
             out.write_program(&path, &fs_err::read(program.source)?)?;
-            index
-                .digests
-                .insert(PathBuf::from(&path), out.digests[&path].clone());
+            written_paths.push(path);
         }
     }
 
+    // 5. Write the index. Stripping has changed the programs, so the digests are taken from `out`.
+    index.digests.clear();
+    for path in written_paths {
+        let digest = out.digests[&path].clone();
+        index.digests.insert(PathBuf::from(path), digest);
+    }
     out.write_file(&published::index(id), serde_json::to_vec_pretty(&index)?)
 }
 
-/// Removes the test programs of which `package` has no test. A secret test must not be published in
-/// compiled form either.
+/// Returns `kit` without the reference's test programs that contain none of the tests of `package`.
+/// Those programs have only secret tests, which must not be published in compiled form either.
 fn without_secret_tests(kit: &ExerciseKit, package: &Package) -> ExerciseKit {
     let published_tests = &package.suite.tests;
     let mut kit = kit.clone();
@@ -85,14 +85,17 @@ fn without_secret_tests(kit: &ExerciseKit, package: &Package) -> ExerciseKit {
     kit
 }
 
-/// Removes the test programs that hold the text of a file of the solution, as they do after
-/// `include_str!("../src/lib.rs")`. They serve only to shorten the time limits.
+/// Removes from `kit` each of the reference's test programs that contains the text of a file of the
+/// solution, as it does after `include_str!("../src/lib.rs")`. Grading works without these
+/// programs, which serve only to shorten time limits.
 fn remove_tests_with_solution(
     kit: &mut ExerciseKit,
     course: &Course,
     package: &Package,
 ) -> io::Result<()> {
     let mut solution = reference::sources(course, package);
+
+    // The solution's files are its code, and the other files that students must write themselves.
     let mut texts: Vec<String> = solution.files.into_values().collect();
     for path in &package.suite.work {
         let bytes = solution.assets.remove(path).unwrap_or_default();
@@ -178,6 +181,7 @@ impl<'a> Layout<'a> {
             return usual;
         };
 
+        // A library consists of two files, which get the same suffix.
         let parts = if extension == "rlib" || extension == "rmeta" {
             vec![
                 source.with_extension("rlib"),
@@ -187,6 +191,7 @@ impl<'a> Layout<'a> {
             vec![source.to_owned()]
         };
 
+        // The usual path is taken if an earlier kit has put a different file there.
         let mut suffix = String::new();
         let mut is_taken = false;
         for part in &parts {
@@ -209,7 +214,8 @@ impl<'a> Layout<'a> {
         ))
     }
 
-    /// Returns the path in the handout that `source` gets unless another file has taken it.
+    /// Returns the path in the handout that the kit's file `source` gets if no other file has that
+    /// path.
     fn usual_path(&self, source: &Path) -> PathBuf {
         for placement in self.programs.iter().chain(&self.folders) {
             if source == placement.source {

@@ -1,11 +1,11 @@
-//! Removes the checks that a handout leaves out, and scales the rubric to the others.
+//! Removes the checks that a handout leaves out, and scales the rubric to the remaining checks.
 
 use super::HandoutError;
 use moulinette_course::catalog::Package;
 use moulinette_course::handout::Options;
 use moulinette_model::ids::{CheckId, CheckKind};
 
-/// Returns the exercise as the handout has it.
+/// Returns the exercise `whole` without the checks that the handout's `options` leave out.
 ///
 /// # Errors
 ///

@@ -9,10 +9,12 @@ use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::rubric::{Criterion, Rubric, Rule, Visibility};
 
-/// Removes the private details of `criteria`, keeping the value of each visible check.
+/// Returns `criteria` without their private details. The value of each visible check stays the
+/// same.
 ///
-/// The hidden checks of a criterion all get their mean weight. Hidden criteria are merged into one
-/// without title or weights, and hidden bonuses into another. So are those that are marked by hand.
+/// In a public criterion, all hidden checks get their mean weight. The hidden criteria are merged,
+/// without their titles and weights, into at most four: one for each combination of `bonus` and
+/// `manual`.
 pub(super) fn redact(criteria: &[Criterion]) -> Vec<Criterion> {
     let mut published = Vec::new();
     let mut hidden = Vec::new();
@@ -44,7 +46,8 @@ const MERGED_IDS: [&str; 4] = [
     "undisclosed-manual-bonus",
 ];
 
-/// Returns the ID of the criterion into which a hidden one is merged: one of [`MERGED_IDS`].
+/// Returns the ID of the merged criterion that a hidden `criterion` becomes part of. The ID is one
+/// of [`MERGED_IDS`].
 fn merged_id(criterion: &Criterion) -> String {
     let manual = if criterion.manual { "-manual" } else { "" };
     let bonus = if criterion.bonus { "-bonus" } else { "" };
@@ -94,7 +97,8 @@ fn average_hidden_weights(checks: &mut [(CheckId, Weight)]) {
     }
 }
 
-/// Returns the file of `rubric` with `criteria` in place of its own.
+/// Returns the text of the TOML file for `rubric`, with `criteria` in place of the rubric's own
+/// criteria.
 pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String, toml::ser::Error> {
     let tables: Vec<_> = criteria.iter().map(to_table).collect();
     toml::to_string_pretty(&json!({

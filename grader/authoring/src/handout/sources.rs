@@ -74,8 +74,8 @@ fn is_public_source(path: &str) -> bool {
     path.ends_with(".rs") && PUBLIC_SOURCES.contains(&entry_of_exercise)
 }
 
-/// Writes an exercise.toml without its comments, and without `tests.skip`, which may name secret
-/// tests. The statement names the others.
+/// Writes an exercise.toml without its comments. `tests.skip` is left out too, because it may name
+/// secret tests. Students find the other skipped tests in the statement.
 fn write_settings(
     out: &mut Writer<'_>,
     course: &Course,
@@ -106,11 +106,11 @@ fn write_without_comments(
     out.write_course_file(path, table.to_string())
 }
 
-/// The files of the starters and of their path crates. Exercises can share these, so all are
-/// collected before any is written.
+/// The files of the starters and of their helpers. Exercises can share a helper, so all files are
+/// collected before any file is written.
 #[derive(Default)]
 pub(super) struct Crates {
-    /// By path in the course.
+    /// The contents of the files, by path in the course.
     files: BTreeMap<String, Vec<u8>>,
 }
 
@@ -142,8 +142,8 @@ impl Crates {
         // The starter's files do replace earlier ones. Its rewritten manifest goes last, to replace
         // the original.
         for (path, bytes) in course.below(&folder) {
-            let has_other_tests = package.suite.cut.contains(&path[folder.len() + 1..]);
-            if !has_other_tests {
+            let belongs_to_other_assignment = package.suite.cut.contains(&path[folder.len() + 1..]);
+            if !belongs_to_other_assignment {
                 self.files.insert(path.to_owned(), bytes.to_vec());
             }
         }

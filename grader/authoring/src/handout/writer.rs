@@ -87,14 +87,15 @@ impl<'a> Writer<'a> {
         Ok(())
     }
 
-    /// Raises the handout's glibc to the one that `binary` needs.
+    /// Raises the glibc version that the handout requires to the version that `binary` needs, if
+    /// that is newer.
     fn record_glibc(&mut self, binary: &Path) -> Result<(), HandoutError> {
         self.glibc = self.glibc.max(glibc::required_by(binary)?);
         Ok(())
     }
 }
 
-/// Fails after SIGINT or SIGTERM.
+/// Fails if the program has received SIGINT or SIGTERM.
 pub(super) fn check_interrupt() -> Result<(), HandoutError> {
     if signals::token().is_cancelled() {
         return Err(HandoutError::Interrupted);

@@ -1,13 +1,15 @@
-//! Visits a file and, if it is an archive, its members at any depth. Formats are told by content.
+//! Visits a file and, if it is an archive, its members at any depth.
+//!
+//! A format is recognised by the file's contents, never by its name.
 
 use std::io::{Cursor, Read};
 
 use flate2::read::MultiGzDecoder;
 use zip::result::ZipError;
 
-/// The number of archives and compressed streams that may enclose a file.
+/// The largest number of archives and compressed streams that may enclose a file.
 const MAX_DEPTH: usize = 8;
-/// The number of bytes that may be unpacked from one published file.
+/// The largest number of bytes that are unpacked from one published file.
 const MAX_BYTES: u64 = 128 << 20;
 
 /// The first bytes of the compressed formats that cannot be read, with their names.
@@ -36,10 +38,13 @@ enum Format {
     Gzip,
     Tar,
     Zip,
+    /// A compressed format that cannot be read, with its name.
     Other(&'static str),
 }
 
 impl Format {
+    /// Recognises an archive or a compressed stream by its magic bytes. Returns `None` for any
+    /// other file.
     fn detect(bytes: &[u8]) -> Option<Self> {
         match bytes {
             [0x1f, 0x8b, ..] => Some(Self::Gzip),
@@ -62,38 +67,50 @@ pub(super) fn is_archive(bytes: &[u8]) -> bool {
     Format::detect(bytes).is_some()
 }
 
-/// Calls `visit` with the path and the contents of each member of `bytes`, and last with an empty
-/// path and `bytes` themselves. A damaged archive, which may well be the input of a test, is read as
-/// far as possible.
+/// Calls `visit(path, contents)` for each member of the file `bytes`, at any depth. The last call
+/// is for the file itself, with an empty path.
+///
+/// A damaged archive is no error, since it may well be the input of a test. It is read as far as
+/// possible.
 pub(super) fn walk(bytes: &[u8], visit: &mut dyn FnMut(&str, &[u8])) -> Result<(), Unsearchable> {
     let mut walk = Walk {
         visit,
         remaining_bytes: MAX_BYTES,
     };
-    walk.file("", bytes, 0)
+    walk.visit_file("", bytes, 0)
 }
 
+/// The state of one [`walk`].
 struct Walk<'a> {
     visit: &'a mut dyn FnMut(&str, &[u8]),
+    /// The number of bytes that may still be unpacked.
     remaining_bytes: u64,
 }
 
 impl Walk<'_> {
-    fn file(&mut self, path: &str, bytes: &[u8], depth: usize) -> Result<(), Unsearchable> {
+    /// Visits the members of a file, and then the file itself. `depth` is the number of archives
+    /// that enclose the file.
+    fn visit_file(&mut self, path: &str, bytes: &[u8], depth: usize) -> Result<(), Unsearchable> {
         match Format::detect(bytes) {
             None => {}
             Some(_) if depth == MAX_DEPTH => return Err(Unsearchable::TooDeep),
             Some(Format::Other(name)) => return Err(Unsearchable::Format(name)),
-            Some(Format::Gzip) => self.member(path, MultiGzDecoder::new(bytes), depth)?,
-            Some(Format::Tar) => self.tar(path, bytes, depth)?,
-            Some(Format::Zip) => self.zip(path, bytes, depth)?,
+            Some(Format::Gzip) => self.visit_member(path, MultiGzDecoder::new(bytes), depth)?,
+            Some(Format::Tar) => self.visit_tar(path, bytes, depth)?,
+            Some(Format::Zip) => self.visit_zip(path, bytes, depth)?,
         }
         (self.visit)(path, bytes);
         Ok(())
     }
 
-    /// Unpacks and visits a member of an archive at this `depth`.
-    fn member(&mut self, path: &str, reader: impl Read, depth: usize) -> Result<(), Unsearchable> {
+    /// Unpacks one member from `reader`, and visits it. `depth` is the depth of the member's
+    /// archive.
+    fn visit_member(
+        &mut self,
+        path: &str,
+        reader: impl Read,
+        depth: usize,
+    ) -> Result<(), Unsearchable> {
         let mut bytes = Vec::new();
         // After an error, `bytes` has the part before the damage.
         let _ = reader
@@ -102,22 +119,22 @@ impl Walk<'_> {
 
         let remaining = self.remaining_bytes.checked_sub(bytes.len() as u64);
         self.remaining_bytes = remaining.ok_or(Unsearchable::TooLarge)?;
-        self.file(path, &bytes, depth + 1)
+        self.visit_file(path, &bytes, depth + 1)
     }
 
-    fn tar(&mut self, path: &str, bytes: &[u8], depth: usize) -> Result<(), Unsearchable> {
+    fn visit_tar(&mut self, path: &str, bytes: &[u8], depth: usize) -> Result<(), Unsearchable> {
         let mut archive = tar::Archive::new(bytes);
         let Ok(entries) = archive.entries() else {
             return Ok(());
         };
         for entry in entries.map_while(Result::ok) {
             let inner = join(path, &entry.path_bytes());
-            self.member(&inner, entry, depth)?;
+            self.visit_member(&inner, entry, depth)?;
         }
         Ok(())
     }
 
-    fn zip(&mut self, path: &str, bytes: &[u8], depth: usize) -> Result<(), Unsearchable> {
+    fn visit_zip(&mut self, path: &str, bytes: &[u8], depth: usize) -> Result<(), Unsearchable> {
         let Ok(mut archive) = zip::ZipArchive::new(Cursor::new(bytes)) else {
             return Ok(());
         };
@@ -125,7 +142,7 @@ impl Walk<'_> {
             match archive.by_index(index) {
                 Ok(entry) => {
                     let inner = join(path, entry.name_raw());
-                    self.member(&inner, entry, depth)?;
+                    self.visit_member(&inner, entry, depth)?;
                 }
                 Err(ZipError::InvalidArchive(_) | ZipError::Io(_)) => {}
                 Err(_) => return Err(Unsearchable::Member),
@@ -135,7 +152,7 @@ impl Walk<'_> {
     }
 }
 
-/// Returns the path of the member `name` of the archive at `path`.
+/// Returns the path of the member `name` inside the archive at `path`.
 fn join(path: &str, name: &[u8]) -> String {
     let name = String::from_utf8_lossy(name);
     if path.is_empty() {

@@ -1,4 +1,5 @@
-//! Cuts a solution into passages, and finds them in other files whatever their white space.
+//! Cuts a solution into passages, and finds those passages in other files. White space is ignored,
+//! so reformatting hides no passage.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -9,21 +10,24 @@ use moulinette_submission::tokens::{self, Tokens, with_lexer};
 
 // All lengths are in bytes, without white space.
 
-/// A shorter text, such as `fn main() {}`, occurs anywhere.
+/// The length of the shortest passage. A shorter text, such as `fn main() {}`, occurs anywhere.
 const MIN_LENGTH: usize = 12;
-/// A shorter body is searched for with its signature, and a shorter private file not at all.
+/// The length of the shortest function body or private file that makes a passage by itself. A
+/// shorter body is searched for together with its signature, and a shorter file is ignored.
 const MIN_ALONE: usize = 32;
-/// The longest passage of a function's body.
+/// The length of the longest passage that is cut from a function's body.
 const MAX_OF_BODY: usize = 96;
-/// The longest passage of a whole Rust file. Its imports and declarations are less telling.
+/// The length of the longest passage that is cut from a whole Rust file. It is longer than
+/// [`MAX_OF_BODY`], because unrelated files often share imports and declarations.
 const MAX_OF_CODE: usize = 256;
-/// The longest passage of any other private file. This bounds the time for repetitive data.
+/// The length of the longest passage from any other private file. This limit bounds the search time
+/// on repetitive data.
 const MAX_OF_FILE: usize = 16 << 10;
 
-/// The length of the pieces by which files are compared before any is parsed.
+/// The length of the pieces in the quick comparison that [`Passages::add_pieces`] prepares.
 const MAX_OF_PIECE: usize = 32;
 
-/// The length of the start by which passages are looked up.
+/// The number of bytes at the start of a passage by which the passage is looked up.
 const KEY_LENGTH: usize = 8;
 /// The base-2 logarithm of the number of buckets.
 const BUCKET_BITS: u32 = 14;
@@ -33,17 +37,18 @@ const BUCKET_BITS: u32 = 14;
 pub(super) enum Kind {
     /// A stretch of a Rust file of the solution.
     Code,
-    /// One of its functions, or a part of one.
+    /// A function of the solution, or a part of such a function.
     Function,
-    /// Another private file, or the start of a large one.
+    /// A private file that is not the solution's code, or the start of such a file if it is large.
     File,
 }
 
 /// A text to search for.
 pub(super) struct Passage {
     pub kind: Kind,
-    /// The path of its file in the course.
+    /// The path in the course of the file that the passage comes from.
     pub source: String,
+    /// The passage, without white space.
     text: Vec<u8>,
 }
 
@@ -68,43 +73,43 @@ impl Passages {
         &self.list[index]
     }
 
-    /// Adds the passages of the Rust `code` from the file `source`.
+    /// Cuts the Rust `code` of the file `source` into passages, and adds them.
+    ///
+    /// The code is cut twice: the whole file into long passages, and each function into shorter
+    /// ones, so that a single copied function is found too.
     pub(super) fn add_code(&mut self, source: &str, code: &str) {
-        let Outline {
-            functions,
-            literals,
-        } = with_lexer(|| Outline::read(code));
+        let outline = with_lexer(|| Outline::read(code));
 
-        // The offset in `code` of each byte that is not white space.
+        // A stretch of code is represented by the offsets of its bytes that are not white space.
         let bytes = code.as_bytes();
         let offsets: Vec<usize> = (0..bytes.len()).filter(|at| is_kept(bytes[*at])).collect();
-        let within = |range: &Range<usize>| {
-            let start = offsets.partition_point(|at| *at < range.start);
-            &offsets[start..offsets.partition_point(|at| *at < range.end)]
-        };
 
         let mut stretches = vec![(Kind::Code, offsets.as_slice(), MAX_OF_CODE)];
-        for Function { whole, body } in &functions {
-            let is_short = within(body).len() < MIN_ALONE;
-            let range = if is_short { whole } else { body };
-            stretches.push((Kind::Function, within(range), MAX_OF_BODY));
+        for function in &outline.functions {
+            let mut stretch = offsets_within(&offsets, &function.body);
+            if stretch.len() < MIN_ALONE {
+                stretch = offsets_within(&offsets, &function.whole);
+            }
+            stretches.push((Kind::Function, stretch, MAX_OF_BODY));
         }
 
         for (kind, stretch, max_length) in stretches {
             for piece in split_evenly(stretch, max_length) {
                 let text: Vec<u8> = piece.iter().map(|at| bytes[*at]).collect();
+
                 // Files of expected output rightly repeat the solution's strings and numbers.
-                let is_value =
-                    is_in_one(piece, &literals) || !text.iter().any(u8::is_ascii_alphabetic);
-                if text.len() >= MIN_LENGTH && !is_value {
+                let is_inside_literal = is_in_one(piece, &outline.literals);
+                let has_letter = text.iter().any(u8::is_ascii_alphabetic);
+                if text.len() >= MIN_LENGTH && has_letter && !is_inside_literal {
                     self.add(kind, source, text);
                 }
             }
         }
     }
 
-    /// Adds the file `source` in short pieces. This is much faster than [`Self::add_code`], and
-    /// finds every passage that is as long as two pieces.
+    /// Cuts `bytes` into short pieces without parsing them, and adds the pieces under the name
+    /// `source`. This is much faster than [`Self::add_code`]. Any copied text that is as long as
+    /// two pieces contains a whole piece, and is therefore found.
     pub(super) fn add_pieces(&mut self, source: &str, bytes: &[u8]) {
         for piece in normalize(bytes).chunks(MAX_OF_PIECE) {
             if piece.len() >= MIN_LENGTH {
@@ -123,18 +128,23 @@ impl Passages {
     }
 
     fn add(&mut self, kind: Kind, source: &str, text: Vec<u8>) {
-        let key = text[..KEY_LENGTH]
-            .iter()
-            .fold(0, |key, byte| shift(key, *byte));
+        let mut key = 0;
+        for byte in &text[..KEY_LENGTH] {
+            key = shift(key, *byte);
+        }
         self.buckets[bucket(key)].push(self.list.len());
 
         let source = source.to_owned();
         self.list.push(Passage { kind, source, text });
     }
 
-    /// Returns the indices of the passages in `text`, which comes from [`normalize`].
+    /// Returns the indices of the passages that occur in `text`. The text must come from
+    /// [`normalize`].
     pub(super) fn find(&self, text: &[u8]) -> BTreeSet<usize> {
         let mut found = BTreeSet::new();
+
+        // Slide a window of `KEY_LENGTH` bytes over the text. Only the passages in the window's
+        // bucket can start where the window does.
         let mut key = 0;
         for (last, byte) in text.iter().enumerate() {
             key = shift(key, *byte);
@@ -149,7 +159,8 @@ impl Passages {
     }
 }
 
-/// Removes white space, and the zeros that UTF-16 puts between letters.
+/// Returns `bytes` without white space, and without the zero bytes that UTF-16 puts between
+/// letters.
 pub(super) fn normalize(bytes: &[u8]) -> Vec<u8> {
     let mut text = bytes.to_vec();
     text.retain(|byte| is_kept(*byte));
@@ -160,12 +171,14 @@ fn is_kept(byte: u8) -> bool {
     !matches!(byte, 0 | b' ' | b'\t' | b'\n' | b'\r')
 }
 
-/// Appends `byte` to a `key`, which holds the last [`KEY_LENGTH`] bytes.
+/// Appends `byte` to `key` and drops the oldest byte, so that the key holds the last [`KEY_LENGTH`]
+/// bytes of a text.
 fn shift(key: u64, byte: u8) -> u64 {
     (key << 8) | u64::from(byte)
 }
 
-/// Hashes a key by multiplication (Knuth, TAOCP, section 6.4).
+/// Returns the index of the bucket for `key`, by multiplicative hashing (Knuth, TAOCP, section
+/// 6.4).
 fn bucket(key: u64) -> usize {
     (key.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> (u64::BITS - BUCKET_BITS)) as usize
 }
@@ -177,7 +190,14 @@ fn split_evenly(items: &[usize], max_length: usize) -> impl Iterator<Item = &[us
     (0..count).map(move |index| &items[boundary(index)..boundary(index + 1)])
 }
 
-/// Returns whether all the sorted `offsets` are in the same one of the `ranges`.
+/// Returns the part of the sorted `offsets` that lies in `range`.
+fn offsets_within<'o>(offsets: &'o [usize], range: &Range<usize>) -> &'o [usize] {
+    let start = offsets.partition_point(|at| *at < range.start);
+    let end = offsets.partition_point(|at| *at < range.end);
+    &offsets[start..end]
+}
+
+/// Returns whether a single one of the `ranges` contains all of the sorted `offsets`.
 fn is_in_one(offsets: &[usize], ranges: &[Range<usize>]) -> bool {
     let (Some(first), Some(last)) = (offsets.first(), offsets.last()) else {
         return false;
@@ -194,9 +214,9 @@ struct Outline {
 }
 
 struct Function {
-    /// From `fn` to the closing brace.
+    /// The byte range from the keyword `fn` to the closing brace.
     whole: Range<usize>,
-    /// Between the braces.
+    /// The byte range between the braces.
     body: Range<usize>,
 }
 
@@ -217,7 +237,8 @@ impl Outline {
 }
 
 impl Function {
-    /// Returns the function whose keyword is the token `at`, if it has a body.
+    /// Returns the function whose keyword `fn` is the token with the index `at`. Returns `None` if
+    /// that token starts no function with a body.
     fn read(tokens: &Tokens, at: usize) -> Option<Self> {
         if tokens.keyword(at) != Some("fn") || tokens.word(at + 1).is_none() {
             return None;

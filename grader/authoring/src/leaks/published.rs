@@ -1,4 +1,5 @@
-//! Lists the files of an exercise that students get, and those that they do not.
+//! Lists the files of an exercise that students get, and the private files that students must not
+//! get.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -11,8 +12,8 @@ use moulinette_course::catalog::Package;
 use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::{Course, cases};
 
-/// The files in `exercises/ID/` that are shown to students or compiled with their work, by the
-/// start of their name.
+/// The starts of the names of the files in `exercises/ID/` that are shown to students or compiled
+/// with their work.
 const PUBLIC_SOURCES: [&str; 6] = [
     "exercise.toml",
     "statement",
@@ -22,32 +23,36 @@ const PUBLIC_SOURCES: [&str; 6] = [
     "workload",
 ];
 
-/// A published file or doctest that is searched.
+/// A published file or doctest that must be searched for the solution.
 pub(super) struct File<'a> {
-    /// Its path in the course, or below `OUT_DIR`.
+    /// The file's path in the course, or below `OUT_DIR`.
     pub location: String,
-    /// Its path in the student's crate, the ID of its check, or else its location.
+    /// The name by which `may_publish` refers to the file: its path in the student's crate, the
+    /// check ID of a doctest, or else its location.
     pub name: String,
     pub bytes: Cow<'a, [u8]>,
-    /// Whether the build script wrote it.
+    /// Whether the reference's build script wrote the file.
     pub is_generated: bool,
-    /// Whether it is Rust code of a path crate or from the build script.
+    /// Whether the file is Rust code of a helper, or Rust code that the build script wrote.
     pub is_library_code: bool,
 }
 
 /// Everything that students get of one exercise, apart from compiled files.
 #[derive(Default)]
 pub(super) struct Published<'a> {
-    /// The starter's code, the tests and the statement.
-    pub written: Vec<Cow<'a, [u8]>>,
-    /// The other files.
+    /// The texts that the instructor wrote for students: the starter's code, the tests and the
+    /// statement. They are not searched, and every passage in them counts as public.
+    pub for_students: Vec<Cow<'a, [u8]>>,
+    /// All other published files, which are searched for the solution.
     pub searched: Vec<File<'a>>,
-    /// The Rust files that both crates have in `src/`, and that neither compiles.
+    /// The paths of the Rust files in `src/` that both crates have with the same contents, and that
+    /// neither crate compiles.
     stray_code: BTreeSet<String>,
 }
 
 impl<'a> Published<'a> {
-    /// Lists the files. `solution` is the code of the exercise's reference.
+    /// Lists the files that students get of the exercise `package`. `solution` is the code of its
+    /// reference. The build script's output is listed only if `kit` is given.
     pub(super) fn collect(
         course: &'a Course,
         package: &'a Package,
@@ -66,18 +71,20 @@ impl<'a> Published<'a> {
         for (path, bytes) in course.below(&folder) {
             let name = &path[folder.len()..];
             if PUBLIC_SOURCES.iter().any(|start| name.starts_with(start)) {
-                published.written.push(bytes.into());
+                published.for_students.push(bytes.into());
             }
         }
         published
     }
 
-    /// Returns whether the reference's file at `path` is only a copy of one that the starter has
-    /// lying in `src/`.
+    /// Returns whether the reference's file at `path` is an uncompiled file that the starter has
+    /// too. Such a file is no part of the solution.
     pub(super) fn is_stray_code(&self, path: &str) -> bool {
         self.stray_code.contains(path)
     }
 
+    /// Adds the starter's files. Its modules and tests were written for students, and its other
+    /// files are searched.
     fn add_starter(&mut self, course: &'a Course, package: &Package, solution: &CrateCode) {
         let id = &package.exercise.id;
         let folder = format!("templates/{id}");
@@ -86,17 +93,19 @@ impl<'a> Published<'a> {
         for (location, bytes) in course.below(&folder) {
             let path = &location[folder.len() + 1..];
             let is_module = starter.modules.contains(path) || solution.modules.contains(path);
+            // A Rust file that the solution changes is the student's task, even if only a feature
+            // or a macro makes it a module.
             let of_reference = course.bytes(&format!("reference/{id}/{path}"));
-            // A feature or a macro may make a module of a file that the solution changes.
             let is_task = solution.code.contains_key(path) && of_reference != Some(bytes);
             let is_test = path.starts_with("tests/") && is_test_code(path, bytes, solution);
 
             if is_module || is_task || is_test {
-                // Without the marks of doc comments, its examples read like the reference's.
+                // Add the file also without `///` and `//!`, so that the starter's doctests match
+                // the same doctests of the reference.
                 let text = String::from_utf8_lossy(bytes);
                 let uncommented = text.replace("///", "").replace("//!", "");
-                self.written.push(uncommented.into_bytes().into());
-                self.written.push(bytes.into());
+                self.for_students.push(uncommented.into_bytes().into());
+                self.for_students.push(bytes.into());
                 continue;
             }
             if solution.code.contains_key(path) {
@@ -106,11 +115,14 @@ impl<'a> Published<'a> {
         }
     }
 
+    /// Adds the public tests. Their code was written for students, while their data, the cases and
+    /// the doctests are searched.
     fn add_tests(&mut self, course: &Course, package: &'a Package, solution: &CrateCode) {
         let id = &package.exercise.id;
         let suite = &package.suite;
         let with_secrets = false;
         for (path, bytes) in suite.files_for(with_secrets) {
+            // `add_starter` has added the files that the starter has too.
             if course.bytes(&format!("templates/{id}/{path}")) == Some(bytes) {
                 continue;
             }
@@ -118,7 +130,7 @@ impl<'a> Published<'a> {
             let is_root = suite.targets.iter().any(|target| target.path == path);
             let is_compiled = is_root || suite.listing.files.included.contains(path);
             if is_compiled && is_test_code(path, bytes, solution) {
-                self.written.push(bytes.into());
+                self.for_students.push(bytes.into());
             } else {
                 let location = format!("reference/{id}/{path}");
                 self.searched.push(File::new(&location, path, bytes));
@@ -130,8 +142,9 @@ impl<'a> Published<'a> {
             self.searched.push(File::new(&location, &path, bytes));
         }
 
+        // These are the unit tests in the solution's own files.
         for text in &solution.tests {
-            self.written.push(text.clone().into_bytes().into());
+            self.for_students.push(text.clone().into_bytes().into());
         }
         // Any code in the solution's documentation is a doctest, even if it explains the answer.
         for example in suite.graded_examples() {
@@ -142,6 +155,7 @@ impl<'a> Published<'a> {
         }
     }
 
+    /// Adds the files of the starter's helpers, all of which are searched.
     fn add_path_crates(&mut self, course: &'a Course, package: &Package) {
         let manifest = PortableManifest::starter(course, &package.exercise.id, &package.suite);
         for folder in manifest.path_crates(course).keys() {
@@ -154,6 +168,8 @@ impl<'a> Published<'a> {
         }
     }
 
+    /// Adds the files that the reference's build script has generated and that a handout would
+    /// contain.
     fn add_script_outputs(&mut self, whole_kit: &ExerciseKit, package: &Package) {
         let Some(out_dir) = &whole_kit.generated else {
             return;
@@ -190,21 +206,26 @@ impl<'a> File<'a> {
     }
 }
 
-/// Returns whether a file of the tests is Rust code, and not just a copy of a file of the solution.
+/// Returns whether a file among the tests is Rust code that was written as a test. A file that
+/// starts with the whole code of a file of the `solution` is a copy instead.
 fn is_test_code(path: &str, bytes: &[u8], solution: &CrateCode) -> bool {
     if !path.ends_with(".rs") {
         return false;
     }
 
     let text = normalize(bytes);
-    !solution.code.values().any(|code| {
+    for code in solution.code.values() {
         let code = normalize(code.as_bytes());
-        !code.is_empty() && text.starts_with(&code)
-    })
+        if !code.is_empty() && text.starts_with(&code) {
+            return false;
+        }
+    }
+    true
 }
 
-/// Returns the secret tests and cases, and the reference's files besides code that students do not
-/// get. Paths are relative to the course.
+/// Returns the exercise's private files other than the solution's code: the secret tests, the
+/// secret cases, and the reference's files that no test uses. Each file comes with its path in the
+/// course.
 pub(super) fn private_files<'a>(course: &'a Course, package: &Package) -> Vec<(&'a str, &'a [u8])> {
     let suite = &package.suite;
     let used = suite.listing.files.of_tests();
@@ -230,8 +251,9 @@ pub(super) fn private_files<'a>(course: &'a Course, package: &Package) -> Vec<(&
     files
 }
 
-/// Removes from `kit` the files and variables of the build script that neither the starter
-/// nor a public test uses, unless `may_publish` names them.
+/// Removes from `kit` the generated files and the environment variables of the build script that
+/// students do not need, because neither the starter nor a public test uses them. A file that
+/// `may_publish` lists stays.
 pub(crate) fn withhold_script_outputs(kit: &mut ExerciseKit, package: &Package) {
     let Some(out_dir) = kit.generated.clone() else {
         return;

@@ -1,4 +1,4 @@
-//! Tells the instructor what becomes of each file in the folder of a solution.
+//! Tells the instructor which files in a solution's folder students get, and why.
 
 use std::collections::BTreeMap;
 
@@ -8,32 +8,44 @@ use moulinette_course::catalog::Package;
 use moulinette_course::extracted::Example;
 use moulinette_course::suite::Suite;
 
-/// The number of unused files that are named. All other files are.
+/// The largest number of unused files that are listed by name. Files of any other kind are all
+/// listed.
 const MAX_UNUSED: usize = 8;
 
-/// The decision about a file, and its reason.
+/// Whether students get a file, and why. The summary lists the decisions in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Decision {
+    /// Published, as the root file of a test program.
     Test,
+    /// Published, because a test is compiled from the file.
     Included,
+    /// Published, because a test opens the file while it runs.
     Read,
+    /// Published, because `data` in exercise.toml lists the file.
     Listed,
+    /// Private, but its code blocks are published as doctests.
     Examples,
+    /// Private, because exercise.toml declares the file secret.
     Secret,
+    /// Private, because students write their own version of the file.
     Work,
+    /// Private although a test uses it, because the solution is compiled from the file.
     Withheld,
+    /// Private, because only the solution opens the file.
     OfSolution,
+    /// Private, because nothing uses the file.
     Unused,
 }
 
 impl Decision {
-    /// Returns the decision about the reference's file at `path`, unless it is the solution's code
-    /// or describes the package.
+    /// Returns the decision about the reference's file at `path`, whose contents are `bytes`.
+    /// Returns `None` for the solution's code and for files such as the manifest, which need no
+    /// explanation.
     fn about(path: &str, bytes: &[u8], suite: &Suite) -> Option<Self> {
         let is_provided = suite.files.get(path).is_some_and(|given| given == bytes);
         let used = &suite.listing.files;
         let mut programs = suite.listing.programs.iter();
-        let is_copied = programs.any(|listed| listed.unit_tests.included.contains_key(path));
+        let is_in_unit_test = programs.any(|listed| listed.unit_tests.included.contains_key(path));
         let is_root = suite.targets.iter().any(|target| target.path == path);
 
         if suite.secret.contains(path) {
@@ -42,7 +54,7 @@ impl Decision {
             Some(Self::Work)
         } else if suite.withheld.contains(path) {
             Some(Self::Withheld)
-        } else if is_copied || used.included.contains(path) {
+        } else if is_in_unit_test || used.included.contains(path) {
             Some(Self::Included)
         } else if used.read.contains(path) {
             Some(Self::Read)
@@ -60,7 +72,10 @@ impl Decision {
     }
 
     fn is_published(self) -> bool {
-        self < Self::Examples
+        matches!(
+            self,
+            Self::Test | Self::Included | Self::Read | Self::Listed
+        )
     }
 
     fn heading(self) -> &'static str {
@@ -85,10 +100,12 @@ impl Decision {
     }
 }
 
-/// Returns whether a fenced block of a Markdown file is the code of a graded doctest. rustdoc does
-/// not say which included file an example is from.
+/// Returns whether a fenced block of the `markdown` file is the code of a graded doctest. The texts
+/// are compared, because rustdoc does not say which included file a doctest comes from.
 fn has_graded_example(markdown: &[u8], suite: &Suite) -> bool {
     let text = str::from_utf8(markdown).unwrap_or_default();
+
+    // Every second part of the text lies between two fences.
     for block in text.split("```").skip(1).step_by(2) {
         // The first line names the language, and `#` hides a line.
         let lines = block.lines().skip(1);
@@ -97,19 +114,20 @@ fn has_graded_example(markdown: &[u8], suite: &Suite) -> bool {
             .collect();
         let code = normalize(code.as_bytes());
 
-        let is_block = |example: &Example| {
+        let contains_block = |example: &Example| {
             let program = normalize(example.code.as_bytes());
             program.windows(code.len()).any(|window| window == code)
         };
-        if !code.is_empty() && suite.graded_examples().any(is_block) {
+        if !code.is_empty() && suite.graded_examples().any(contains_block) {
             return true;
         }
     }
     false
 }
 
-/// Returns a line for each decision about the reference's files, with the files that it concerns.
-/// Files that the starter has too, unchanged, are left out.
+/// Returns a line for each kind of decision, with the reference's files that the decision applies
+/// to, such as "published, as a test: `tests/all.rs`". Files that the starter has with the same
+/// contents are left out.
 pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
     let id = &package.exercise.id;
     let suite = &package.suite;
@@ -142,7 +160,8 @@ pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
     lines
 }
 
-/// Returns the line about the outputs of the build script, if there are any.
+/// Returns a line that says which outputs of the build script students get. Returns `None` if there
+/// are no outputs.
 fn describe_script(package: &Package) -> Option<String> {
     let used = &package.suite.listing.files;
     if !used.has_script_outputs {

@@ -1,7 +1,8 @@
 //! Keeps the course's files in a student's repository up to date. See `docs/corrections.md`.
 //!
-//! A record has the digest of each file as the course gave it. A file that still has that digest
-//! follows the course. Any other is the student's, and is never changed or removed.
+//! A record has the digest of each file as `init` wrote it. A file that still has that digest is
+//! unedited, so it is updated or removed when the course changes. Any other file is the student's
+//! work, and is never changed or removed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -25,18 +26,22 @@ const NEW_VERSIONS: &str = ".moulinette/local/course";
 const HEADER: &str =
     "# `moulinette init` tells your edits from its own files by this record. Commit it.\n";
 
-/// The files that the course has given, by path. The path of a file in a folder that the student
-/// has renamed has the folder's first name.
+/// The files that `init` has written into a repository, by path. If the student has renamed an
+/// exercise's folder, the paths still have the folder's original name.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(transparent)]
 pub(super) struct Record(BTreeMap<String, Entry>);
 
+/// The record of one file.
 #[derive(Debug, Serialize, Deserialize)]
 struct Entry {
+    /// The digest of the course's version that the student's file is based on. It is empty if that
+    /// version is unknown.
     digest: String,
-    /// The exercises that have the file. They can share a path crate.
+    /// The exercises that the file belongs to. A helper's file may belong to several.
     exercises: BTreeSet<ExerciseId>,
-    /// For the manifest of a crate that grows, the assignments whose tests the crate was given.
+    /// The assignments whose tests the student has received for an exercise that is divided into
+    /// weeks. Only the entry of the exercise's manifest has any.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     assignments: BTreeSet<String>,
 }
@@ -46,19 +51,20 @@ struct Entry {
 pub(super) struct CourseFiles {
     /// The files in the current language.
     files: Files,
-    /// The digests of each file in all languages. A change of language is no correction.
+    /// The digests of each file in all languages. A file in another language is not out of date.
     digests: BTreeMap<String, BTreeSet<String>>,
-    /// The exercises that have each file.
+    /// The exercises that each file belongs to.
     exercises: BTreeMap<String, BTreeSet<ExerciseId>>,
-    /// The assignments whose tests each exercise has, by the path of its manifest.
+    /// The assignments whose tests are among an exercise's files, by the path of the exercise's
+    /// manifest.
     assignments: BTreeMap<String, BTreeSet<String>>,
-    /// The folder of each exercise that the student has renamed, by its ID.
+    /// The new folder of each exercise whose folder the student has renamed, by the exercise's ID.
     renamed: BTreeMap<String, String>,
 }
 
 impl Record {
-    /// Reads the record of the repository at `root`. Version 1.0.0 wrote none. A damaged one counts
-    /// as none, which is safe: no file is then changed.
+    /// Reads the record of the repository at `root`. A missing or damaged record counts as empty,
+    /// which is safe: no existing file is then changed.
     pub fn read(root: &Path) -> Self {
         let bytes = fs::read(root.join(RECORD)).unwrap_or_default();
         let mut record: Self = toml::from_slice(&bytes).unwrap_or_default();
@@ -66,12 +72,13 @@ impl Record {
         record
     }
 
-    /// Returns whether it has a file of the exercise.
+    /// Returns whether the record lists any file of the exercise `id`.
     pub fn has(&self, id: &ExerciseId) -> bool {
         self.0.values().any(|entry| entry.exercises.contains(id))
     }
 
-    /// Returns the assignments whose tests the exercise was given, if it is a crate that grows.
+    /// Returns the assignments whose tests the student has received for the exercise `id`. There
+    /// are none unless the exercise is divided into weeks.
     pub fn assignments(&self, id: &ExerciseId) -> impl Iterator<Item = &String> {
         let entry = self.0.get(&manifest_path(id));
         entry.into_iter().flat_map(|entry| &entry.assignments)
@@ -99,7 +106,8 @@ impl CourseFiles {
         self.assignments.insert(manifest_path(id), names);
     }
 
-    /// Accepts `files`, which are in another language, as up to date too.
+    /// Records the digests of `files`, so that a student's files with these contents count as up to
+    /// date.
     pub fn add_translation(&mut self, files: &Files) {
         for (path, bytes) in files {
             let digests = self.digests.entry(path.clone()).or_default();
@@ -107,12 +115,14 @@ impl CourseFiles {
         }
     }
 
-    /// Sends the files of an exercise to the `folder` that the student has moved it to.
+    /// Notes that the student has moved the exercise `id` to `folder`, so that its files are
+    /// updated there.
     pub fn rename(&mut self, id: &ExerciseId, folder: &str) {
         self.renamed.insert(id.to_string(), folder.to_owned());
     }
 
-    /// Returns where the student has the file `path`.
+    /// Returns the path at which the student has the course's file `path`. The two differ if the
+    /// student has renamed the exercise's folder.
     fn locate(&self, path: &str) -> String {
         let (folder, rest) = path.split_once('/').unwrap_or_default();
         match self.renamed.get(folder) {
@@ -123,7 +133,10 @@ impl CourseFiles {
 }
 
 impl Writer<'_> {
-    /// Writes the missing files, updates and removes the unedited ones, and names the others.
+    /// Brings the files of the selected exercises up to date, and writes the new record.
+    ///
+    /// Writes the missing files, and updates or removes the unedited files. Warns about each edited
+    /// file that the course has changed or removed.
     pub(super) fn update_files(
         &mut self,
         course: &CourseFiles,
@@ -132,61 +145,77 @@ impl Writer<'_> {
         let selected: BTreeSet<&ExerciseId> = course.exercises.values().flatten().collect();
         for id in &selected {
             if !record.has(id) {
-                self.name_unknown_tests(id, course);
+                self.warn_of_unknown_tests(id, course);
             }
         }
+        let edited = self.find_edited(course, &record);
 
-        let mut edited = BTreeSet::new();
-        for (path, entry) in &mut record.0 {
-            let on_disk = self.read_digest(&course.locate(path));
-            if on_disk.is_some_and(|on_disk| on_disk != entry.digest) {
-                edited.insert(path.clone());
-            }
+        // Remove the files that neither a selected exercise nor any other exercise still has. This
+        // comes first, because a folder may take the place of such a file.
+        for entry in record.0.values_mut() {
             entry.exercises.retain(|id| !selected.contains(id));
         }
-
-        // A folder may take the place of a file, so the obsolete files go first.
         let is_obsolete = |path: &String, entry: &mut Entry| {
             entry.exercises.is_empty() && !course.files.contains_key(path)
         };
-        let obsolete: Vec<_> = record.0.extract_if(.., is_obsolete).collect();
-        for (path, _) in obsolete {
+        for (path, _) in record.0.extract_if(.., is_obsolete) {
             self.remove_obsolete(&path, course, &edited)?;
         }
 
-        for (path, exercises) in &course.exercises {
-            let old = record.0.remove(path);
-            let recorded = old.as_ref().map(|entry| entry.digest.as_str());
-            let digest = self.update_file(path, course, recorded)?;
+        // Update each file of the selected exercises, and its entry in the record.
+        for (path, selected_owners) in &course.exercises {
+            let old_entry = record.0.remove(path);
+            let recorded_digest = old_entry.as_ref().map(|entry| entry.digest.as_str());
+            let digest = self.update_file(path, course, recorded_digest)?;
 
-            let mut exercises = exercises.clone();
-            exercises.extend(old.into_iter().flat_map(|entry| entry.exercises));
-            let assignments = course.assignments.get(path).cloned().unwrap_or_default();
+            // A helper's file may also belong to exercises that are not selected now.
+            let mut exercises = selected_owners.clone();
+            if let Some(old_entry) = old_entry {
+                exercises.extend(old_entry.exercises);
+            }
+
             let entry = Entry {
                 digest,
                 exercises,
-                assignments,
+                assignments: course.assignments.get(path).cloned().unwrap_or_default(),
             };
             record.0.insert(path.clone(), entry);
         }
         record.write(self.root)
     }
 
-    /// Brings one file up to date, or names it. Returns the digest to record, which is empty if it
-    /// is unknown what the course once gave.
+    /// Returns the paths of the recorded files that the student has changed.
+    fn find_edited(&self, course: &CourseFiles, record: &Record) -> BTreeSet<String> {
+        let mut edited = BTreeSet::new();
+        for (path, entry) in &record.0 {
+            if let Some(student_digest) = self.read_digest(&course.locate(path))
+                && student_digest != entry.digest
+            {
+                edited.insert(path.clone());
+            }
+        }
+        edited
+    }
+
+    /// Brings the student's copy of the course's file `path` up to date, unless the student has
+    /// edited it.
+    ///
+    /// `recorded_digest` is the file's digest in the old record. Returns the digest for the new
+    /// record, which is empty if the version that the student started from is unknown.
     fn update_file(
         &mut self,
         path: &str,
         course: &CourseFiles,
-        recorded: Option<&str>,
+        recorded_digest: Option<&str>,
     ) -> io::Result<String> {
         let bytes = &course.files[path];
-        let current = &course.digests[path];
+        let current_digests = &course.digests[path];
         let place = course.locate(path);
 
-        let Some(on_disk) = self.read_digest(&place) else {
-            // A crate with both the old and the new file would not compile, or have the starter's
-            // program in place of the student's.
+        // The student lacks the file.
+        let Some(student_digest) = self.read_digest(&place) else {
+            // If the student has moved the file, a second copy would break the build, or put the
+            // starter's program in place of the student's.
             let has_moved =
                 self.has_moved_module(path, course) || self.has_moved_program(path, course);
             if !has_moved {
@@ -195,40 +224,59 @@ impl Writer<'_> {
             return Ok(digest(bytes));
         };
 
-        if current.contains(&on_disk) {
+        // The student has the current version, in some language.
+        if current_digests.contains(&student_digest) {
             self.summary.kept += 1;
-            return Ok(on_disk);
+            return Ok(student_digest);
         }
-        if recorded == Some(&on_disk) {
+
+        // The student has an older version, unedited.
+        if recorded_digest == Some(&student_digest) {
             replace(&self.root.join(&place), bytes)?;
             self.summary.updated.push(place);
             return Ok(digest(bytes));
         }
 
+        // The student has edited the file. That is no problem unless the course has changed it too.
         self.summary.kept += 1;
-        let recorded = recorded.unwrap_or_default();
-        if current.contains(recorded) {
-            return Ok(recorded.to_owned());
+        let recorded_digest = recorded_digest.unwrap_or_default();
+        if current_digests.contains(recorded_digest) {
+            return Ok(recorded_digest.to_owned());
         }
+        self.offer_new_version(&place, bytes, !recorded_digest.is_empty())?;
 
-        let copy = format!("{NEW_VERSIONS}/{place}");
-        written::write(self.root, &copy, bytes)?;
-        self.warn(match recorded {
-            "" => tr!("init-differs", path = place, copy = copy),
-            _ => tr!("init-edited", path = place, copy = copy),
-        });
-
-        // The student's own work never comes to equal the course's file, so it is named only once.
+        // Recording the new digest ends the warnings. That suits the student's own work, which
+        // will never equal the course's file. A file such as a test is reported until it is updated.
         let is_work = path.ends_with("/Cargo.toml") || source_folder(path).is_some();
-        let is_path_crate = path.starts_with('.');
-        if is_work && !is_path_crate {
+        let is_in_helper = path.starts_with('.');
+        if is_work && !is_in_helper {
             return Ok(digest(bytes));
         }
-        Ok(recorded.to_owned())
+        Ok(recorded_digest.to_owned())
     }
 
-    /// Removes a file that the course no longer has, unless the student's work may need it.
-    /// `edited` are the recorded files that the student has changed.
+    /// Saves the course's version of the student's file `place` in [`NEW_VERSIONS`], and tells the
+    /// student about it. Only if the file `is_recorded` is it certain that the student edited it.
+    fn offer_new_version(
+        &mut self,
+        place: &str,
+        bytes: &[u8],
+        is_recorded: bool,
+    ) -> io::Result<()> {
+        let copy = format!("{NEW_VERSIONS}/{place}");
+        written::write(self.root, &copy, bytes)?;
+
+        if is_recorded {
+            self.warn(tr!("init-edited", path = place, copy = copy));
+        } else {
+            self.warn(tr!("init-differs", path = place, copy = copy));
+        }
+        Ok(())
+    }
+
+    /// Removes a file that the course no longer has. If the student has edited the file, or if the
+    /// student's work may need it, the file stays and gets a warning. `edited` lists the recorded
+    /// files that the student has changed.
     fn remove_obsolete(
         &mut self,
         path: &str,
@@ -240,18 +288,19 @@ impl Writer<'_> {
             return Ok(());
         }
 
-        // An edited source may still declare the module, and an edited manifest may still depend on
-        // a path crate that the course has dropped.
+        // An edited source file of the same crate may still declare this file as a module.
         let is_in_edited_crate = source_folder(path)
             .is_some_and(|folder| edited.iter().any(|other| other.starts_with(folder)));
+
+        // An edited manifest may still depend on a helper that the course has dropped.
         let has_edited_manifest = edited.iter().any(|other| other.ends_with("/Cargo.toml"));
         let is_in_current_crate = Path::new(path).ancestors().any(|folder| {
             let manifest = format!("{}/Cargo.toml", folder.display());
             course.files.contains_key(&manifest)
         });
-        let may_be_needed = is_in_edited_crate || (has_edited_manifest && !is_in_current_crate);
+        let may_be_dependency = has_edited_manifest && !is_in_current_crate;
 
-        if edited.contains(path) || may_be_needed {
+        if edited.contains(path) || is_in_edited_crate || may_be_dependency {
             self.warn(tr!("init-obsolete", path = place));
         } else {
             written::remove(self.root, &place)?;
@@ -260,9 +309,10 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// Names the test files of an exercise without a record that the course does not have. They
-    /// may be obsolete, or the student's own.
-    fn name_unknown_tests(&mut self, id: &ExerciseId, course: &CourseFiles) {
+    /// Warns about each file in the student's `tests/` folder of the exercise `id` that the course
+    /// does not have. Without a record of the exercise, such a file may be obsolete or the
+    /// student's own.
+    fn warn_of_unknown_tests(&mut self, id: &ExerciseId, course: &CourseFiles) {
         let Ok(entries) = self.root.join(format!("{id}/tests")).read_dir() else {
             return;
         };
@@ -285,7 +335,8 @@ impl Writer<'_> {
         !course.files.contains_key(&moved) && self.root.join(course.locate(&moved)).exists()
     }
 
-    /// Returns whether `path` is a `src/main.rs`, and the student has a `src/bin/` of their own.
+    /// Returns whether `path` is a `src/main.rs` that the student seems to have moved: the student
+    /// has files in `src/bin/`, and the course has none there.
     fn has_moved_program(&self, path: &str, course: &CourseFiles) -> bool {
         let Some(package) = path.strip_suffix("/src/main.rs") else {
             return false;
@@ -308,13 +359,15 @@ fn manifest_path(id: &ExerciseId) -> String {
     format!("{id}/Cargo.toml")
 }
 
-/// Returns the start of `path` up to its `src/`, if it is in such a folder.
+/// Returns the `src/` folder that contains `path`, such as `ex00/src/`. Returns `None` if `path` is
+/// in no such folder.
 fn source_folder(path: &str) -> Option<&str> {
     let start = path.find("/src/")?;
     Some(&path[..start + "/src/".len()])
 }
 
-/// Replaces a file in one step. The next run would keep a truncated one as the student's work.
+/// Replaces the contents of `file` atomically. If an interrupted write left a truncated file, the
+/// next run would keep that file as the student's work.
 fn replace(file: &Path, bytes: &[u8]) -> io::Result<()> {
     let permissions = fs::metadata(file)?.permissions();
     let temporary = tempfile::NamedTempFile::new_in(file.parent().unwrap_or(file))?;

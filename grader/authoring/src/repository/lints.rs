@@ -1,6 +1,7 @@
 //! Sets a student's crate up so that `cargo clippy` and `cargo fmt` apply the course's lints.
 //!
-//! Neither tool can forbid a keyword or limit a rule to some functions, so those rules are left out.
+//! Neither tool can forbid a keyword or limit a rule to some functions, so lints that do so are
+//! left out.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +12,8 @@ use moulinette_course::catalog::Package;
 use moulinette_course::{Course, lints};
 use moulinette_model::lint::{Lint, Tool};
 
-/// The groups of clippy. Cargo needs a lower priority for them than for their lints.
+/// The names of clippy's lint groups. In a manifest, a group needs a lower priority than the single
+/// lints.
 const GROUPS: [&str; 9] = [
     "complexity",
     "correctness",
@@ -24,7 +26,8 @@ const GROUPS: [&str; 9] = [
     "all",
 ];
 
-/// Returns the line of a rust-toolchain.toml that installs `tools`, or nothing if there are none.
+/// Returns the line of a rust-toolchain.toml that installs `tools`, or an empty text if there are
+/// no tools.
 pub(crate) fn components_line(tools: &BTreeSet<Tool>) -> String {
     if tools.is_empty() {
         return String::new();
@@ -34,68 +37,83 @@ pub(crate) fn components_line(tools: &BTreeSet<Tool>) -> String {
     format!("components = {}\n", toml::Value::from(names))
 }
 
-/// Adds the settings of both tools to the `files` of an exercise, and the lints to its manifest.
+/// Adds the settings files of clippy and rustfmt to the `files` of an exercise, and adds the levels
+/// of clippy's lints to the exercise's manifest.
 pub(super) fn configure(course: &Course, package: &Package, files: &mut Files) {
     let id = &package.exercise.id;
-    let mut counted = Vec::from_iter(package.lints());
-    counted.retain(|lint| !package.rubric.voided().contains_key(&lint.check_id()));
-    let tools = Tool::needed_by(counted.iter().copied());
-    counted.retain(|lint| lint.functions.is_empty());
+    let mut graded_lints = Vec::from_iter(package.lints());
+    graded_lints.retain(|lint| !package.rubric.voided().contains_key(&lint.check_id()));
+    let tools = Tool::needed_by(graded_lints.iter().copied());
 
-    let mut forbidden = BTreeSet::new();
-    for path in counted.iter().flat_map(|lint| lint.forbidden_paths()) {
-        forbidden.insert(lints::absolute_path(path, &package.suite.crate_name));
+    // The tools cannot limit a rule to some functions.
+    let mut crate_wide_lints = graded_lints;
+    crate_wide_lints.retain(|lint| lint.functions.is_empty());
+
+    let mut forbidden_paths = BTreeSet::new();
+    for lint in &crate_wide_lints {
+        for path in lint.forbidden_paths() {
+            forbidden_paths.insert(lints::absolute_path(path, &package.suite.crate_name));
+        }
     }
-    let forbidden = Vec::from_iter(forbidden);
+    let forbidden_paths = Vec::from_iter(forbidden_paths);
 
-    // Even an empty file is written, since it overrides those in the folders above.
+    // Even an empty settings file is written, since it overrides the files in the folders above.
     for tool in tools {
         let mut text = lints::settings(course, id, tool);
         if tool == Tool::Clippy {
-            text = lints::disallow(&text, &forbidden);
+            text = lints::disallow(&text, &forbidden_paths);
         }
         files.insert(format!("{id}/{}", tool.settings_file()), text.into_bytes());
     }
 
-    if counted.iter().any(|lint| !lint.clippy.is_empty())
-        && let Some(bytes) = files.get_mut(&format!("{id}/Cargo.toml"))
-        && let Ok(mut manifest) = String::from_utf8_lossy(bytes).parse::<DocumentMut>()
-    {
-        let mut implicit = Table::new();
-        implicit.set_implicit(true);
-        let of_manifest = manifest.entry("lints").or_insert(Item::Table(implicit));
-        if let Some(of_manifest) = of_manifest.as_table_like_mut() {
-            of_manifest.insert("clippy", levels(&counted, !forbidden.is_empty()).into());
-        }
-        *bytes = manifest.to_string().into_bytes();
+    let enables_clippy_lints = crate_wide_lints.iter().any(|lint| !lint.clippy.is_empty());
+    if enables_clippy_lints && let Some(manifest) = files.get_mut(&format!("{id}/Cargo.toml")) {
+        let levels = levels(&crate_wide_lints, !forbidden_paths.is_empty());
+        set_clippy_levels(manifest, levels);
     }
 }
 
-/// Returns the table `[lints.clippy]`.
-fn levels(counted: &[&Lint], has_forbidden_paths: bool) -> Table {
-    // A later entry replaces an earlier one.
-    let mut entries = vec![("all".to_owned(), "allow")];
-    for lint in counted {
-        entries.extend(
-            lint.except
-                .iter()
-                .map(|it| (lints::clippy_name(it), "allow")),
-        );
+/// Makes `levels` the table `[lints.clippy]` of a `manifest`, and keeps the manifest's comments.
+fn set_clippy_levels(manifest: &mut Vec<u8>, levels: Table) {
+    let Ok(mut document) = String::from_utf8_lossy(manifest).parse::<DocumentMut>() else {
+        return;
+    };
+
+    // An implicit table gets no `[lints]` heading of its own.
+    let mut implicit = Table::new();
+    implicit.set_implicit(true);
+    let lints_item = document.entry("lints").or_insert(Item::Table(implicit));
+    if let Some(lints_table) = lints_item.as_table_like_mut() {
+        lints_table.insert("clippy", levels.into());
     }
-    for lint in counted {
-        entries.extend(
-            lint.clippy
-                .iter()
-                .map(|it| (lints::clippy_name(it), "warn")),
-        );
+    *manifest = document.to_string().into_bytes();
+}
+
+/// Returns the table `[lints.clippy]` with which clippy reports exactly the `course_lints`.
+fn levels(course_lints: &[&Lint], has_forbidden_paths: bool) -> Table {
+    // A later entry replaces an earlier one, so a clippy lint that one of the course's lints
+    // excepts is still reported if another one names it.
+    let mut entries = vec![("all".to_owned(), "allow")];
+    for lint in course_lints {
+        for name in &lint.except {
+            entries.push((lints::clippy_name(name), "allow"));
+        }
+    }
+    for lint in course_lints {
+        for name in &lint.clippy {
+            entries.push((lints::clippy_name(name), "warn"));
+        }
     }
     if has_forbidden_paths {
-        entries.extend(lints::DISALLOWING_LINTS.map(|name| (name.to_owned(), "warn")));
+        for name in lints::DISALLOWING_LINTS {
+            entries.push((name.to_owned(), "warn"));
+        }
     }
 
     let mut table = Table::new();
     for (name, level) in entries {
         if GROUPS.contains(&name.as_str()) {
+            // A single lint overrides its group, and any group overrides `all`.
             let priority: i64 = if name == "all" { -2 } else { -1 };
             let mut entry = InlineTable::new();
             entry.insert("level", level.into());

@@ -31,7 +31,8 @@ struct Package {
 }
 
 impl Package {
-    /// Cargo allows one version of a crate per range of compatible versions.
+    /// Returns the package's name and its range of compatible versions, such as `[1, 0, 0]` for
+    /// 1.4.2 and `[0, 8, 0]` for 0.8.5. Cargo allows only one version of a crate in each range.
     fn compatibility_range(&self) -> (&str, [u64; 3]) {
         let range = match (self.version.major, self.version.minor) {
             (0, 0) => [0, 0, self.version.patch],
@@ -43,7 +44,8 @@ impl Package {
 }
 
 impl Lockfile {
-    /// Adds the third-party packages of `other` whose versions are not decided yet.
+    /// Adds each third-party package of `other`, unless this lockfile has a compatible version of
+    /// that package already.
     fn extend(&mut self, mut other: Self) {
         let packages = self.package.iter();
         let locked: Vec<_> = packages.map(Package::compatibility_range).collect();
@@ -80,7 +82,8 @@ pub enum LockError {
     Io(#[from] io::Error),
 }
 
-/// Returns the lockfile of an exercise, if it has its own: the reference's, or else the starter's.
+/// Returns the lockfile of an exercise's reference, or else of its starter. Returns `None` if
+/// neither crate has a lockfile.
 pub(crate) fn of_exercise<'c>(course: &'c Course, id: &ExerciseId) -> Option<&'c [u8]> {
     let of_reference = course.bytes(&format!("reference/{id}/Cargo.lock"));
     of_reference.or_else(|| course.bytes(&format!("templates/{id}/Cargo.lock")))
@@ -111,7 +114,7 @@ pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<
         lockfile.package.clear();
     }
 
-    // The first version of a crate wins, so those of an exercise go before those of the course.
+    // The first version of a crate wins, so the exercises' lockfiles go before the course's.
     for id in exercises {
         if let Some(bytes) = of_exercise(course, id) {
             lockfile.extend(toml::from_slice(bytes)?);

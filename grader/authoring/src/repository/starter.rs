@@ -12,7 +12,8 @@ use moulinette_course::{Course, cargo_config};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 
-/// Returns the starter crate, statement, public tests and path crates, in the current language.
+/// Returns the files that a student gets for an exercise, in the current language: the starter with
+/// this `manifest`, its helpers, the statement and the public tests.
 pub(super) fn files(
     course: &Course,
     package: &Package,
@@ -30,8 +31,8 @@ pub(super) fn files(
         // `files` already has the tests and their data as they are graded. If the starter's version
         // of such a file differs, the graded one is kept.
         let conflicts_with_graded = files.get(&path).is_some_and(|graded| graded != original);
-        let has_other_tests = package.suite.cut.contains(name);
-        if !conflicts_with_graded && !has_other_tests {
+        let belongs_to_other_assignment = package.suite.cut.contains(name);
+        if !conflicts_with_graded && !belongs_to_other_assignment {
             files.insert(path, translate(&translation, name, original));
         }
     }
@@ -68,8 +69,20 @@ fn translate(translation: &Translation, name: &str, bytes: &[u8]) -> Vec<u8> {
     }
 }
 
-/// Returns the folder of an exercise's crate if the student has renamed it, as in `ex02-raft`.
-/// Of several such folders, it returns the first by name.
+/// Returns the manifest that a student's crate for `package` starts with.
+pub(super) fn manifest(course: &Course, package: &Package) -> PortableManifest {
+    let mut manifest = PortableManifest::starter(course, &package.exercise.id, &package.suite);
+
+    // Cargo reads a crate's `.cargo/config.toml` only if it is started in that folder. In the shared
+    // workspace, `cargo test -p` would silently do without it.
+    if !package.exercise.cargo.is_empty() {
+        manifest.contents.make_workspace();
+    }
+    manifest
+}
+
+/// Returns the folder of an exercise's crate if the student has renamed it, as in `ex02-raft`. If
+/// several folders fit, returns the first by name.
 pub(super) fn find_renamed(root: &Path, catalog: &Catalog, id: &ExerciseId) -> Option<String> {
     if root.join(id.as_str()).exists() {
         return None;
@@ -80,7 +93,7 @@ pub(super) fn find_renamed(root: &Path, catalog: &Catalog, id: &ExerciseId) -> O
         let mut exercises = catalog.rules.exercises.iter();
         let belongs_to_other = exercises.any(|other| other.as_str() == folder);
         let package_has_id = manifest.package_name() == Some(id.as_str());
-        // A slug may be part of another exercise's ID, so only its package name counts.
+        // An ID without a number, such as `list`, may be part of an unrelated folder's name.
         let folder_has_id = id.number().is_some() && folder.to_lowercase().contains(id.as_str());
 
         if !belongs_to_other && (package_has_id || folder_has_id) {
@@ -90,8 +103,8 @@ pub(super) fn find_renamed(root: &Path, catalog: &Catalog, id: &ExerciseId) -> O
     candidates.into_iter().min()
 }
 
-/// Returns the tests, cases and data that are not secret. The tests of extensions that are switched off
-/// get `#[ignore]`.
+/// Returns the tests, cases and test data that are not secret, by path in the repository. The tests
+/// of extensions that are switched off get `#[ignore]`.
 fn public_tests(package: &Package) -> Files {
     let id = &package.exercise.id;
     let mut files = Files::new();
@@ -116,7 +129,7 @@ fn public_tests(package: &Package) -> Files {
     files
 }
 
-/// Returns the path in the repository of the root file of a test's program.
+/// Returns the root file of the test program that contains `test`, as a path in the repository.
 fn source_path(package: &Package, test: &Test) -> Option<String> {
     let suite = &package.suite;
     let target = suite.target(&suite.listing.programs[test.program?])?;

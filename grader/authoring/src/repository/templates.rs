@@ -10,7 +10,8 @@ pub(super) struct Template {
     pub path: &'static str,
     /// The English text, with placeholders such as `@RUST@`.
     text: &'static str,
-    /// Text that an existing file must contain to do the same job. Empty if any file will do.
+    /// A text that an existing file must contain in order to stand in for this template. It is
+    /// empty if any file will do.
     pub required: &'static str,
 }
 

@@ -17,9 +17,10 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::{Finding, Verdict};
 use moulinette_submission::load::Sources;
 
-/// Larger groups are split, so that one batch runs while the next is compiled.
+/// The largest number of cases in a batch. A larger group is split, so that one batch runs while
+/// the next is compiled.
 const MAX_MEMBERS: usize = 60;
-/// A batch of fewer members would save nothing.
+/// The smallest number of cases in a batch. A smaller batch would save no compilation.
 const MIN_MEMBERS: usize = 2;
 
 /// A compiled case: a runner, and the number that selects the case in it.
@@ -46,7 +47,8 @@ pub(super) struct Member<'a> {
     /// The index of the case, which is also its version number in the binary.
     pub number: usize,
     pub sources: &'a Sources,
-    /// The checks that a mutant needs. `None` for a case that needs all checks and its findings.
+    /// The checks that are run on a mutant. `None` for a case that needs all checks, and its own
+    /// warnings.
     pub checks: Option<&'a [CheckId]>,
 }
 
@@ -128,7 +130,7 @@ impl<'a> Batches<'a> {
     }
 }
 
-/// Combines those of `members` that differ from `base` only in function bodies.
+/// Combines into one crate the `members` that differ from `base` only in function bodies.
 fn combine<'a>(base: &'a Sources, package: &'a Package, members: &[Member<'_>]) -> Metamutant<'a> {
     let versions = members.iter().map(|member| (member.number, member.sources));
     Metamutant::of(base, &package.exercise.entry, versions)
@@ -140,7 +142,7 @@ struct Batch<'a> {
     package: &'a Package,
     base: &'a Sources,
     members: Vec<Member<'a>>,
-    /// `None` if the members do not compile together.
+    /// The compiled batch, which is `None` if the members do not compile together.
     binary: OnceCell<Option<Binary<'a>>>,
 }
 

@@ -1,5 +1,7 @@
-//! Checks both sides of the cap: harmless mistakes are not capped, and harm is capped even if only
-//! the core operations are written.
+//! Checks the cap, which limits the points of work that fails a critical check.
+//!
+//! A harmless mistake must not be capped. A harmful mistake must be capped, even if only the core
+//! operations are written.
 
 use super::case::VerifyCase;
 use super::mutants::{self, Mutant};
@@ -17,10 +19,11 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
 
-/// The harmless mutants that an exercise with invariants needs.
+/// The smallest number of harmless mutants that an exercise with invariants must declare.
 const MIN_HARMLESS: usize = 3;
 
-/// Returns the problems that show without running anything.
+/// Returns the problems with an exercise's harmless mutants, core operations and invariants that
+/// show without running anything.
 pub(super) fn problems(
     course: &Course,
     package: &Package,
@@ -87,8 +90,9 @@ fn check_invariants(package: &Package, harmless_mutants: usize) -> Vec<Problem> 
     problems
 }
 
-/// Returns the case that the reference passes all critical checks with only its core operations.
-/// An exercise without core operations or without critical checks has no such case.
+/// Returns the case that expects the reference to pass all critical checks with `todo!()` in every
+/// function except the core operations. Returns `None` if the exercise has no core operations or no
+/// critical checks.
 pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<VerifyCase<'p>> {
     let core = &package.exercise.core;
     if core.is_empty() || critical_checks(package).is_empty() {
@@ -141,14 +145,15 @@ pub(super) fn mutant_cases<'p>(
     cases
 }
 
-/// Returns the case that `sources` pass all critical checks. Its messages begin with `rule`.
+/// Returns the case that expects `sources` to pass all critical checks. The messages of the case
+/// begin with `rule`.
 fn uncapped_case<'p>(
     package: &Package,
     location: String,
     sources: Sources,
     rule: &'static str,
 ) -> VerifyCase<'p> {
-    // These sources are generated, so their style is nobody's.
+    // These sources are generated, so they are not expected to pass a lint.
     let mut critical = critical_checks(package);
     critical.retain(|id| id.kind() != CheckKind::Lint);
     let wanted: Verdicts = critical

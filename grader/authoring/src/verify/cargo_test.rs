@@ -14,9 +14,10 @@ use moulinette_host::scheduler::Stage;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 
-/// Returns a message for each difference. The reference must have passed all checks.
+/// Runs `cargo test` on the reference, and returns a message for each way in which its tests differ
+/// from the exercise's public checks. The reference must have passed all checks.
 ///
-/// Only the absence of differences is cached.
+/// The result is cached only if there is no difference.
 pub(super) async fn differences(
     grader: &Grader,
     package: &Package,
@@ -36,13 +37,13 @@ pub(super) async fn differences(
     if let Some(cache) = &grader.cache
         && messages.is_empty()
     {
-        // The cache can only store `RunResults`. Empty ones serve as a marker, whose presence means
+        // The cache can only store `RunResults`. Empty ones serve as a sentinel, whose presence means
         // that no difference was found.
-        let marker = RunResults::Graded {
+        let sentinel = RunResults::Graded {
             checks: Vec::new(),
             findings: Vec::new(),
         };
-        cache.insert(key, &marker);
+        cache.insert(key, &sentinel);
     }
     Ok(messages)
 }

@@ -17,7 +17,8 @@ use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_submission::load::Sources;
 
-/// Returns one message for each way in which results differ from the expected ones.
+/// A function that compares results with the expected results, and returns a message for each
+/// difference.
 pub type Expectation<'p> = Box<dyn Fn(&RunResults) -> Vec<String> + Send + Sync + 'p>;
 
 /// Sources to grade, and the results that they must get.
@@ -47,6 +48,8 @@ pub struct Outcome {
     pub differences: Vec<String>,
     /// Whether the results came from the cache.
     pub(super) cached: bool,
+    /// Whether the sources failed to compile.
+    pub(super) build_failed: bool,
     /// The batch binary that ran the case, if any.
     pub(super) version: Option<Version>,
 }
@@ -120,7 +123,8 @@ impl<'a> Job<'a> {
         }
     }
 
-    /// Returns the case as a member of a batch, unless it cannot be in one or has no use for one.
+    /// Returns the case as a candidate for a batch. Returns `None` if the case must be compiled on
+    /// its own, or need not be compiled at all.
     fn as_batch_member(&self) -> Option<Member<'_>> {
         // A batch rewrites the library, which would hide its unit tests and programs.
         let allows_batches = self.package.suite.is_library_with_integration_tests();
@@ -128,7 +132,7 @@ impl<'a> Job<'a> {
             return None;
         }
 
-        // Lints read the sources, of which a batch has only a mixture.
+        // Lints read the case's own sources, but a batch mixes the sources of many cases.
         let mut lints = self.package.lints();
         if lints.any(|lint| self.case.scope.contains(&lint.check_id())) {
             return None;
@@ -145,27 +149,29 @@ impl<'a> Job<'a> {
         })
     }
 
-    /// Grades the case unless its results are cached, and judges the results.
+    /// Grades the case unless its results are cached, and compares the results with the expected
+    /// results.
     async fn run(&self, batches: &Batches<'_>) -> Result<Outcome, RunError> {
-        let differences = match &self.cached {
-            Some(results) => (self.case.judge)(results),
+        let results = match &self.cached {
+            Some(results) => results.clone(),
             None => {
                 let results = self.grade(batches).await?;
                 if let Some(cache) = &self.grader.cache {
                     cache.insert(self.case.cache_key(self.grader, self.package), &results);
                 }
-                (self.case.judge)(&results)
+                results
             }
         };
 
         Ok(Outcome {
-            differences,
+            differences: (self.case.judge)(&results),
             cached: self.cached.is_some(),
+            build_failed: matches!(results, RunResults::BuildFailed { .. }),
             version: batches.version(self.number),
         })
     }
 
-    /// Runs both parts of the scope concurrently, and merges their results.
+    /// Runs the case's functional checks and its budgets concurrently, and merges their results.
     async fn grade(&self, batches: &Batches<'_>) -> Result<RunResults, RunError> {
         let (functional, budgets) =
             tokio::join!(biased; self.check_functional(batches), self.measure_budgets());

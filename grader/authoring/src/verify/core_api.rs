@@ -27,7 +27,8 @@ struct Function {
 }
 
 impl Function {
-    /// `owner` is the type or the trait of a method.
+    /// Describes the function with this `signature` and `body`. For a method, `owner` is its type
+    /// or its trait, and `of_trait` is the trait that it implements.
     fn new(
         owner: Option<&str>,
         of_trait: Option<&str>,
@@ -98,7 +99,8 @@ pub(super) fn stub_others(sources: &Sources, starter: &Sources, core: &[String])
     stubbed
 }
 
-/// Returns the functions in the order of the file. A syntax error is reported by the compiler.
+/// Returns the functions of the API in one file, in order. A file with a syntax error has none, and
+/// the compiler reports that error.
 fn functions(text: &str) -> Vec<Function> {
     match syn::parse_file(text) {
         Ok(file) => functions_of_items(&file.items),

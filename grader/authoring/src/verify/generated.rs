@@ -24,13 +24,9 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
 
-/// The share of mutants that must be caught, not counting unviable ones and allowed survivors.
+/// The share of mutants that the checks must catch. Mutants that do not compile, and mutants that
+/// mutants.toml allows to survive, are not counted.
 const MIN_CAUGHT_SHARE: f64 = 0.9;
-
-/// The message of [`expect_caught`] for a mutant that does not compile.
-const UNVIABLE: &str = "unviable";
-/// The message of [`expect_caught`] for a mutant that passes every check.
-const SURVIVES: &str = "survives";
 
 /// The results for the generated mutants of one exercise.
 #[derive(Debug, Clone, PartialEq)]
@@ -47,7 +43,7 @@ pub struct Generated {
 #[derive(Debug, Clone, PartialEq)]
 struct Survivor {
     name: String,
-    /// The reason, if mutants.toml allows it to survive.
+    /// The reason that mutants.toml gives for allowing the mutant to survive, if it gives one.
     reason: Option<String>,
 }
 
@@ -66,6 +62,7 @@ pub enum GeneratedError {
     #[error(
         "cannot list mutants with cargo-mutants: {0}; install it with `cargo install --locked cargo-mutants`"
     )]
+    /// cargo-mutants is missing or has failed.
     List(#[from] ListError),
     /// Grading failed.
     #[error(transparent)]
@@ -75,13 +72,13 @@ pub enum GeneratedError {
 /// The reason why cargo-mutants gave no usable list.
 #[derive(Debug, thiserror::Error)]
 pub enum ListError {
-    /// Its input cannot be written, or cargo cannot be started.
+    /// The reference cannot be written to a temporary folder, or cargo cannot be started.
     #[error(transparent)]
     Start(#[from] io::Error),
-    /// It failed, with this error output.
+    /// cargo-mutants has failed with this error output.
     #[error("{0}")]
     Failed(String),
-    /// Its output is not a list of mutants.
+    /// The output of cargo-mutants is not a list of mutants.
     #[error(transparent)]
     Output(#[from] serde_json::Error),
     /// The diff of a mutant cannot be applied.
@@ -97,19 +94,20 @@ pub enum ListError {
 /// The reason why a diff cannot be applied to the reference.
 #[derive(Debug, thiserror::Error)]
 pub enum DiffError {
-    /// It changes a file that the reference lacks.
+    /// The diff changes a file that the reference lacks.
     #[error("the reference has no `{0}`")]
     UnknownFile(String),
-    /// It is malformed.
+    /// The diff is malformed.
     #[error(transparent)]
     Parse(#[from] diffy::ParsePatchError),
-    /// It does not match the file.
+    /// The diff does not match the file.
     #[error(transparent)]
     Apply(#[from] diffy::ApplyError),
 }
 
 impl Generated {
-    /// Returns whether there were mutants, and enough were caught. Allowed survivors do not count.
+    /// Returns whether any mutant compiles, and the checks have caught at least 90 % of the mutants
+    /// that compile and are not allowed to survive.
     pub fn is_enough(&self) -> bool {
         let to_catch = self.viable() - self.allowed_survivors();
         self.viable() > 0 && self.caught as f64 >= MIN_CAUGHT_SHARE * to_catch as f64
@@ -177,22 +175,23 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
         survivors: Vec::new(),
     };
     for (case, outcome) in cases.into_iter().zip(outcomes) {
-        // Each case expects its mutant to be caught. Otherwise its one message says whether the
-        // mutant did not compile ("unviable") or passed every check.
-        match outcome.differences.first().map(String::as_str) {
-            None => generated.caught += 1,
-            Some(UNVIABLE) => generated.unviable += 1,
-            Some(_) => generated.survivors.push(Survivor {
+        // Each case expects its mutant to be caught.
+        if outcome.build_failed {
+            generated.unviable += 1;
+        } else if outcome.is_right() {
+            generated.caught += 1;
+        } else {
+            generated.survivors.push(Survivor {
                 reason: find_reason(&reasons, &case.location),
                 name: case.location,
-            }),
+            });
         }
     }
     Ok(generated)
 }
 
-/// Returns a case for each mutant, which runs the public and hidden checks until one fails. Its
-/// location is the mutant's name.
+/// Returns a case for each mutant. The case runs the public and hidden checks until one fails, and
+/// its location ends with the mutant's name.
 fn to_cases(
     reference: &Sources,
     package: &Package,
@@ -224,20 +223,21 @@ fn to_cases(
     Ok(cases)
 }
 
-/// Returns [`SURVIVES`] or [`UNVIABLE`], or nothing for a mutant that is caught.
+/// Returns a message if a mutant has survived: it compiles, and no check fails on it.
 fn expect_caught(results: &RunResults) -> Vec<String> {
     let may_pass =
         |check: &CheckRecord| matches!(check.verdict, Verdict::Passed | Verdict::Inconclusive);
     match results {
         RunResults::Graded { checks, .. } if checks.iter().all(may_pass) => {
-            vec![SURVIVES.to_owned()]
+            vec!["it passes every check".to_owned()]
         }
-        RunResults::BuildFailed { .. } => vec![UNVIABLE.to_owned()],
         _ => Vec::new(),
     }
 }
 
-/// Matches by suffix, because a mutant's name begins with a line number, which changes.
+/// Returns the reason that mutants.toml gives for the survival of the mutant `name`. The keys of
+/// `reasons` match the end of a name, because a name begins with a line number that changes with
+/// every edit.
 fn find_reason(reasons: &BTreeMap<String, String>, name: &str) -> Option<String> {
     for (suffix, reason) in reasons {
         if name.ends_with(suffix) {

@@ -15,7 +15,7 @@ use moulinette_submission::load::Sources;
 /// The environment variable that selects the version that a batch binary runs.
 pub(super) const VERSION: &str = "MOULINETTE_VERSION";
 
-/// A body that differs from the base's.
+/// A function body in which a version differs from the base.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Change {
     file: String,
@@ -30,11 +30,12 @@ struct Change {
 pub(super) struct Metamutant<'r> {
     base: &'r Sources,
     entry: &'r str,
-    /// By the version's number.
+    /// The changed bodies of each version, by the version's number.
     changes: BTreeMap<usize, Vec<Change>>,
 }
 
-/// Lines of the combined sources in which a compile error rules out a version.
+/// A range of lines in the combined sources. A compiler error in these lines removes `version` from
+/// the batch.
 struct Blame {
     version: usize,
     file: String,
@@ -80,7 +81,8 @@ impl<'r> Metamutant<'r> {
         self.changes.contains_key(&number)
     }
 
-    /// Removes the versions that `errors` point at. Returns whether any were removed.
+    /// Removes each version in whose code the compiler reports one of the `errors`. Returns whether
+    /// any version was removed.
     pub(crate) fn leave_out(&mut self, errors: &[CompileError]) -> bool {
         let count_before = self.len();
         let (_, blames) = self.assemble();
@@ -190,7 +192,8 @@ fn append_match(
     blames
 }
 
-/// Returns a version of the body at `location` as an arm of a `match`.
+/// Returns a `match` arm with this `pattern` that runs `body`, one version of the function body at
+/// `location`. The result is boxed if the function returns `impl Trait`.
 fn match_arm(location: &Body, pattern: &str, body: &str) -> String {
     match &location.bounds {
         Some(bounds) => format!("{pattern} => Box::new({body}) as Box<dyn {bounds}>,"),

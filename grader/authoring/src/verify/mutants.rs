@@ -96,7 +96,8 @@ fn parse(course: &Course, exercise: &ExerciseId) -> Result<File, toml::de::Error
     toml::from_str(&course.text(&path(exercise)).unwrap_or_default())
 }
 
-/// Returns the reason for each allowed survivor, by mutant name. [`read`] reports an invalid file.
+/// Returns the reasons for which mutants.toml allows generated mutants to survive, by the end of
+/// each mutant's name. An invalid file gives no reasons, and is reported by [`read`].
 pub(super) fn survivor_reasons(course: &Course, exercise: &ExerciseId) -> BTreeMap<String, String> {
     let mut reasons = BTreeMap::new();
     if let Ok(file) = parse(course, exercise) {
@@ -189,7 +190,7 @@ impl Declaration {
 }
 
 impl Mutant {
-    /// Returns the case that every check of `caught_by` fails.
+    /// Returns the case that expects the mutant to fail every check in its `caught_by`.
     pub fn case<'p>(&self) -> VerifyCase<'p> {
         let caught_by = self.declared.caught_by.clone();
         let mistake = self.declared.mistake.clone();
@@ -202,7 +203,7 @@ impl Mutant {
         }
     }
 
-    /// Returns the case that one of `checks` fails.
+    /// Returns the case that expects the mutant to fail at least one of `checks`.
     pub(super) fn case_for_any<'p>(&self, checks: Vec<CheckId>) -> VerifyCase<'p> {
         let mistake = self.declared.mistake.clone();
         VerifyCase {
@@ -245,8 +246,8 @@ fn check_caught_by_all(results: &RunResults, caught_by: &[CheckId], mistake: &st
     messages
 }
 
-/// Judges the mutant by each of `checks` alone, and returns the shortest list of messages. That is
-/// empty if any of them catches it.
+/// Returns no messages if any of the `checks` catches the mutant. Otherwise returns the messages
+/// for one of the checks.
 fn check_caught_by_any(results: &RunResults, checks: &[CheckId], mistake: &str) -> Vec<String> {
     let mut alternatives = Vec::new();
     for id in checks {
@@ -269,10 +270,10 @@ fn may_pass(verdict: Verdict) -> bool {
 /// The reason why no check ran on a mutant. This is a fault of the mutant, and not a catch.
 #[derive(Debug, thiserror::Error)]
 pub enum NotGraded {
-    /// It does not compile, with this error.
+    /// The mutant does not compile, with this error.
     #[error("the mutant does not compile: {0}")]
     BuildFailed(String),
-    /// It is missing, or the policy refuses it.
+    /// The mutant is missing, or the policy refuses it.
     #[error("it was not graded")]
     Rejected,
     /// Grading stopped for this reason.

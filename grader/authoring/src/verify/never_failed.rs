@@ -1,8 +1,8 @@
 //! Finds the hidden checks and budgets that no mutant or sample is declared to fail.
 //!
-//! The template must fail those, since a check that nothing fails is itself untested. Only
-//! declarations are read, so the result does not depend on which cases run. The cases then confirm
-//! those declarations.
+//! The template must fail each of these checks, since a check that nothing fails is itself
+//! untested. Only the declarations are read, so the result does not depend on which cases are run.
+//! Running the cases then confirms the declarations.
 
 use std::collections::BTreeSet;
 
@@ -36,8 +36,9 @@ pub(super) fn checks(course: &Course, package: &Package, mutants: &[Mutant]) -> 
     never_failed
 }
 
-/// Returns the keys of the verdicts for which a check runs and fails. `default` matches no check:
-/// a sample that fails everything says nothing about any one of them.
+/// Returns the keys under `[verdicts]` for which some sample expects a check to run and fail. The
+/// key `default` may be among them, but matches no check: a sample that fails everything proves
+/// nothing about any single check.
 fn failed_by_samples(course: &Course, package: &Package) -> BTreeSet<String> {
     let mut failed = BTreeSet::new();
     for sample in Sample::all(course, &package.exercise.id) {

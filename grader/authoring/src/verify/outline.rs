@@ -56,7 +56,8 @@ impl<'t> Outline<'t> {
         }
     }
 
-    /// Records a body if it can be switched. Nested functions count as part of it.
+    /// Records a function's body, unless a batch cannot switch between versions of that body.
+    /// Nested functions count as part of the body.
     fn add_body(&mut self, signature: &Signature, body: &Block) {
         if signature.constness.is_some() {
             return;

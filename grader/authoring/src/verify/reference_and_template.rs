@@ -12,7 +12,7 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// Returns the case that the reference gets full marks.
+/// Returns the case that expects the reference to get full marks.
 pub(super) fn reference_case<'p>(
     course: &Course,
     package: &'p Package,
@@ -27,7 +27,8 @@ pub(super) fn reference_case<'p>(
     }
 }
 
-/// Describes the checks that the reference does not pass, or else the penalties that it gets.
+/// Returns a message for each check that the reference does not pass. If the reference passes all
+/// checks, returns a message about the penalties that it gets, if any.
 fn judge_reference(package: &Package, rules: &CourseRules, results: &RunResults) -> Vec<String> {
     let mut wanted = Verdicts::new();
     for check in &package.checks {
@@ -59,9 +60,11 @@ fn judge_reference(package: &Package, rules: &CourseRules, results: &RunResults)
     )]
 }
 
-/// Returns the case that the template fails some check, and each of `must_fail`. That of a specified
-/// exercise must compile, and pass at most a tenth of the checks. Returns `None` if the template has
-/// no sources.
+/// Returns the case that expects the template to fail at least one check, and every check in
+/// `must_fail`. Returns `None` if the template has no sources.
+///
+/// If every check of the exercise names a requirement, the template must also compile, and may pass
+/// at most a tenth of the checks.
 pub(super) fn template_case<'p>(
     course: &Course,
     package: &'p Package,
@@ -87,6 +90,8 @@ pub(super) fn template_case<'p>(
     })
 }
 
+/// Returns a message for each way in which the template's `results` break the rules of
+/// [`template_case`].
 fn judge_template(package: &Package, must_fail: &[CheckId], results: &RunResults) -> Vec<String> {
     match results {
         RunResults::Graded { checks, .. } => {
@@ -138,7 +143,7 @@ fn judge_passes_of_template(package: &Package, checks: &[CheckRecord]) -> Vec<St
 
     // A few checks need no work, such as those of a derived trait. More passes mean that the
     // template contains a solution, or that a check cannot fail.
-    // No starter passes a lint, so those do not count.
+    // No starter passes a lint, so lints do not count.
     let ids = checks.iter().map(|check| &check.id);
     let total = ids.filter(|id| id.kind() != CheckKind::Lint).count();
     let passes_all = total > 0 && passed.len() == total;

@@ -1,4 +1,4 @@
-//! Scores the results of a case, and describes how they differ from the expected ones.
+//! Scores the results of a case, and describes how they differ from the expected results.
 
 use std::collections::BTreeMap;
 
@@ -122,7 +122,7 @@ pub(super) fn first_error(errors: &[CompileError]) -> String {
     }
 }
 
-/// Writes each finding on a new, indented line.
+/// Returns a text with each finding on a new, indented line.
 pub(super) fn list_findings(findings: &[Finding]) -> String {
     let mut text = String::new();
     for finding in findings {

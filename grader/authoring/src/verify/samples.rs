@@ -112,7 +112,8 @@ impl Sample {
         Ok(toml::from_str(&text)?)
     }
 
-    /// Returns the case that the sample gets the verdicts and the mark of its expected.toml.
+    /// Returns the case that expects the sample to get the verdicts and the mark in its
+    /// expected.toml.
     fn case<'p>(
         &self,
         course: &Course,
@@ -235,7 +236,8 @@ fn with_budgets(results: &RunResults, wanted: &Verdicts) -> RunResults {
     completed
 }
 
-/// Returns the samples that must pass everything, as cases for the checks that `selects` picks.
+/// Returns a case for each sample that is expected to pass everything. The cases run only the
+/// checks that `selects` accepts.
 pub fn correct_cases<'p>(
     course: &Course,
     package: &Package,

@@ -156,7 +156,8 @@ async fn grade_on_seeds(
     try_join_all(runs).await
 }
 
-/// Describes the wrong ones among `results_by_seed`, which start with seed 1.
+/// Returns a problem that lists the seeds on which `case` got wrong results, or `None` if there are
+/// no such seeds. `results_by_seed` starts with seed 1.
 fn judge_seeds(case: &VerifyCase<'_>, results_by_seed: &[RunResults]) -> Option<Problem> {
     let mut wrong_seeds = Vec::new();
     let mut all_differences = Vec::new();

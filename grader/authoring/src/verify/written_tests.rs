@@ -23,10 +23,10 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// The reference or a mutant.
+/// The reference or a mutant, on which tests are run.
 pub(super) struct Subject<'a> {
     pub case: &'a VerifyCase<'a>,
-    /// Its runner, if it was just compiled in a batch.
+    /// The compiled case, if it was just compiled in a batch.
     pub version: Option<Version>,
 }
 
@@ -35,7 +35,8 @@ pub(super) struct Subject<'a> {
 pub(super) struct Proof {
     /// The number of mutants with a proven test.
     pub proven: usize,
-    /// The tests that are offered but wrong.
+    /// A problem for each offered test that does not compile, passes on its mutant or fails on the
+    /// reference.
     pub problems: Vec<Problem>,
 }
 
@@ -51,12 +52,12 @@ struct Offer<'a> {
 }
 
 /// One run of an offered test, on its mutant or on the reference.
-struct Trial<'a> {
+struct TestRun<'a> {
     offer: &'a Offer<'a>,
     version: &'a Version,
-    /// The verdict of the check on this version, with which the test must agree.
+    /// The verdict that the hidden check gets on this version. The test must agree with it.
     verdict: Verdict,
-    /// The message if it does not agree.
+    /// The words that describe the problem if the test disagrees with `verdict`.
     fault: &'static str,
 }
 
@@ -112,7 +113,8 @@ pub(super) async fn prove(
     Ok(proof)
 }
 
-/// Caches the check whose test was proven for a mutant, or that no test is offered.
+/// Stores the result of the proof for the mutant `case` in the cache. `proven` is the check whose
+/// test was proven, or `None` if a report offers no test for the mutant.
 fn cache_proof(
     grader: &Grader,
     package: &Package,
@@ -137,7 +139,8 @@ fn cached_proof_count(grader: &Grader, package: &Package, case: &VerifyCase<'_>)
     }
 }
 
-/// A proof depends on the mutant's results, and on the dependencies of the starter.
+/// Returns the cache key for the proof of a mutant's test. A proof depends on the mutant's results,
+/// and on the starter's manifest.
 fn proof_key(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Key {
     let starter = format!("templates/{}/Cargo.toml", package.exercise.id);
     let results = format!("test of {:?}", case.cache_key(grader, package));
@@ -164,8 +167,8 @@ impl<'p> Prover<'p> {
         })
     }
 
-    /// Returns the subject's runner, after building it unless a batch has. Returns `None` for a
-    /// case that does not compile, which is reported elsewhere.
+    /// Returns the compiled `subject`, and compiles it first unless a batch has done so. Returns
+    /// `None` if the subject does not compile, which is reported elsewhere.
     async fn build(&self, subject: Subject<'_>) -> Result<Option<Version>, RunError> {
         if subject.version.is_some() {
             return Ok(subject.version);
@@ -194,7 +197,8 @@ impl<'p> Prover<'p> {
         ids
     }
 
-    /// Returns the offers for those mutants that get one.
+    /// Returns the test that a report would offer for each of the `mutants`. A mutant without such
+    /// a test is left out.
     async fn find_offers<'a>(&self, mutants: Vec<Subject<'a>>) -> Result<Vec<Offer<'a>>, RunError> {
         let mut searches = Vec::new();
         for (index, mutant) in mutants.into_iter().enumerate() {
@@ -264,17 +268,16 @@ impl<'p> Prover<'p> {
         offers: &[Offer<'_>],
         reference: &Version,
     ) -> Result<Vec<Problem>, RunError> {
-        // A trial runs one test on one version of the code. `verdict` is the outcome that it must
-        // agree with, and `fault` is the message if it does not.
-        let mut trials = Vec::new();
+        // Each test must fail on its mutant, and pass on the reference.
+        let mut runs = Vec::new();
         for offer in offers {
-            trials.push(Trial {
+            runs.push(TestRun {
                 offer,
                 version: &offer.version,
                 verdict: offer.record.verdict,
                 fault: "does not fail on the mutant",
             });
-            trials.push(Trial {
+            runs.push(TestRun {
                 offer,
                 version: reference,
                 verdict: Verdict::Passed,
@@ -282,29 +285,28 @@ impl<'p> Prover<'p> {
             });
         }
 
-        // A runner is the compiled program of one or more versions. Trials with the same runner
+        // A runner is the compiled program of one or more versions. Runs with the same runner
         // link to the same library, so their tests are compiled together. Sorting by address makes
         // them adjacent.
-        trials.sort_by_key(|trial| Arc::as_ptr(&trial.version.runner));
+        runs.sort_by_key(|test_run| Arc::as_ptr(&test_run.version.runner));
         let groups =
-            trials.chunk_by(|one, other| Arc::ptr_eq(&one.version.runner, &other.version.runner));
-        let runs = groups.map(|group| self.run_trials(&group[0].version.runner, group));
-        Ok(try_join_all(runs).await?.concat())
+            runs.chunk_by(|one, other| Arc::ptr_eq(&one.version.runner, &other.version.runner));
+        let jobs = groups.map(|group| self.compile_and_run(&group[0].version.runner, group));
+        Ok(try_join_all(jobs).await?.concat())
     }
 
-    /// Compiles the tests of `trials` against the library of `runner`, runs them, and returns the
-    /// problems.
+    /// Compiles the tests of `runs` against the library of `runner`, runs each test, and returns
+    /// the problems.
     ///
-    /// A trial is one run of a test, on its mutant or on the reference. `runner` is the compiled
-    /// program that contains the code under test for all of `trials`.
-    async fn run_trials(
+    /// `runner` is the compiled program that contains the code under test for all of the `runs`.
+    async fn compile_and_run(
         &self,
         runner: &Arc<Executable>,
-        trials: &[Trial<'_>],
+        runs: &[TestRun<'_>],
     ) -> Result<Vec<Problem>, RunError> {
         let mut tests = Vec::new();
-        for trial in trials {
-            tests.push((trial.offer.name.as_str(), &trial.offer.record));
+        for test_run in runs {
+            tests.push((test_run.offer.name.as_str(), &test_run.offer.record));
         }
         // Each test is tried on its mutant and on the reference. If both were compiled into this
         // runner, the test appears twice in a row, but must be defined only once.
@@ -318,28 +320,30 @@ impl<'p> Prover<'p> {
                 let message = format!(
                     "the tests for counterexamples do not compile in the starter crate: {error}"
                 );
-                let locations = trials.iter().map(|trial| &trial.offer.case.location);
+                let locations = runs.iter().map(|test_run| &test_run.offer.case.location);
                 return Ok(locations
                     .map(|location| Problem::new(location, &message))
                     .collect());
             }
         };
 
-        let runs = trials.iter().map(|trial| self.run_trial(&program, trial));
-        let problems = try_join_all(runs).await?;
+        let jobs = runs
+            .iter()
+            .map(|test_run| self.run_test(&program, test_run));
+        let problems = try_join_all(jobs).await?;
         Ok(problems.into_iter().flatten().collect())
     }
 
     /// Runs one test, and returns a problem if it disagrees with the verdict of its check.
-    async fn run_trial(
+    async fn run_test(
         &self,
         program: &TestProgram,
-        trial: &Trial<'_>,
+        test_run: &TestRun<'_>,
     ) -> Result<Option<Problem>, RunError> {
-        let offer = trial.offer;
-        let environment = trial.version.environment();
+        let offer = test_run.offer;
+        let environment = test_run.version.environment();
         let confirmation = program
-            .confirm(&self.context, &offer.name, trial.verdict, environment)
+            .confirm(&self.context, &offer.name, test_run.verdict, environment)
             .await?;
         let Err(output) = confirmation else {
             return Ok(None);
@@ -347,7 +351,7 @@ impl<'p> Prover<'p> {
 
         let message = format!(
             "the test for `{}` {}: {output}\n{}",
-            offer.record.id, trial.fault, offer.body
+            offer.record.id, test_run.fault, offer.body
         );
         Ok(Some(Problem::new(&offer.case.location, message)))
     }

@@ -11,7 +11,8 @@ use moulinette_model::language::Language;
 /// Returns a problem for each comment of the starter that lacks a translation, for each file whose
 /// code the translation changes, and for each translation of a comment that no longer exists.
 ///
-/// If the file of translations is needed but missing, returns a single problem with a draft of it.
+/// If the file of translations is needed but missing, returns a single problem that proposes a text
+/// for the file.
 pub(super) fn check(course: &Course, id: &str, language: Language) -> Vec<Problem> {
     let translation_path = translation::path(id, language);
     let translation = match Translation::read(course, id, language) {
@@ -24,7 +25,7 @@ pub(super) fn check(course: &Course, id: &str, language: Language) -> Vec<Proble
         translation,
         translation_path,
         seen_comments: BTreeSet::new(),
-        draft: String::new(),
+        proposed_file: String::new(),
         problems: Vec::new(),
     };
 
@@ -34,10 +35,10 @@ pub(super) fn check(course: &Course, id: &str, language: Language) -> Vec<Proble
     }
 
     let is_missing = course.bytes(&checker.translation_path).is_none();
-    if is_missing && !checker.draft.is_empty() {
+    if is_missing && !checker.proposed_file.is_empty() {
         let message = format!(
             "is missing; create it from this text, and translate the strings:\n{}",
-            checker.draft
+            checker.proposed_file
         );
         return vec![Problem::new(checker.translation_path, message)];
     }
@@ -57,13 +58,13 @@ struct Checker {
     /// The file and the key of each comment so far.
     seen_comments: BTreeSet<(String, String)>,
     /// The entries that the translation lacks, as TOML with the original texts.
-    draft: String,
+    proposed_file: String,
     problems: Vec<Problem>,
 }
 
 impl Checker {
     /// Reports the comments of the starter's file `path` that lack a translation. Also adds them to
-    /// `self.draft`, the text that is proposed for a missing file of translations.
+    /// `self.proposed_file`, the text that is proposed if the file of translations is missing.
     fn find_untranslated(&mut self, path: &str, original: &str) {
         let mut missing_entries = String::new();
 
@@ -89,7 +90,7 @@ impl Checker {
         }
 
         if !missing_entries.is_empty() {
-            self.draft += &format!("\n[{path:?}]\n{missing_entries}");
+            self.proposed_file += &format!("\n[{path:?}]\n{missing_entries}");
         }
     }
 
@@ -107,7 +108,7 @@ impl Checker {
         }
     }
 
-    /// Reports the entries of the translation that belong to none of the comments seen.
+    /// Reports each entry of the translation whose comment the starter no longer has.
     fn find_stale(&mut self) {
         for (path, key, line) in self.translation.entries() {
             if !self

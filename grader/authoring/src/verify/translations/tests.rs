@@ -81,7 +81,7 @@ fn check(source: &str, translated: Option<&str>) -> Vec<String> {
 }
 
 /// Returns the text that `verify` proposes for a missing translation.
-fn draft(source: &str) -> String {
+fn proposed_file(source: &str) -> String {
     let found = check(source, None).concat();
     assert!(
         found.starts_with("templates/fr/lists.toml: is missing"),
@@ -93,7 +93,7 @@ fn draft(source: &str) -> String {
 #[test]
 fn missing_and_stale_comments_are_reported_with_their_lines() {
     let source = "//! \"One\"\n//! line\n\n/// Two\npub fn f() {}\n";
-    let translated = draft(source).replace("Two", "Deux");
+    let translated = proposed_file(source).replace("Two", "Deux");
     assert_eq!(check(source, Some(&translated)), [""; 0]);
 
     let found = check(&source.replace("Two", "Three"), Some(&translated));
@@ -121,6 +121,6 @@ fn missing_and_stale_comments_are_reported_with_their_lines() {
 #[test]
 fn a_translation_may_not_change_a_string() {
     let source = "const TEXT: &str = \"\n// One\n\";\n";
-    let found = check(source, Some(&draft(source).replace("One", "Un"))).concat();
+    let found = check(source, Some(&proposed_file(source).replace("One", "Un"))).concat();
     assert!(found.contains("changes the code of `lib.rs`"), "{found}");
 }
