@@ -72,7 +72,7 @@ impl Runtime {
         self.block_on(async { tokio::time::sleep(time).await });
     }
 
-    /// The only instantiation of tokio's `block_on`.
+    /// Calls tokio's `block_on` with a type-erased future, so that it is compiled only once.
     fn drive(&self, future: Pin<&mut dyn Future<Output = ()>>) {
         self.inner().block_on(future);
     }
@@ -100,7 +100,7 @@ impl Runtime {
         a: impl FnOnce() -> A + Send,
         b: impl FnOnce() -> B + Send,
     ) -> Raced<T> {
-        let executor = Executor::new(self);
+        let executor = Executor::new(self.inner());
         Raced::collect(
             || finish(&executor, a),
             || finish(&executor, b),

@@ -1,4 +1,4 @@
-//! How the points of a criterion are shared among its checks.
+//! Shares the points of each criterion among its checks, and adds the criteria up.
 
 use std::collections::BTreeMap;
 
@@ -170,4 +170,32 @@ fn points_per_weight(criterion: &Criterion) -> Exact {
     let points = criterion.factor.times(&criterion.points.into());
     let total_weight = criterion.weight(|_| true);
     points.over(&total_weight)
+}
+
+/// Returns the exercise's points if each check has the verdict that `verdict_of` gives. The points
+/// are limited to the rubric's cap if a critical check has not passed.
+///
+/// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
+pub(crate) fn points_before_penalties(
+    rubric: &Rubric,
+    hand: Hand<'_>,
+    verdict_of: impl Fn(&CheckId) -> Verdict,
+    findings: &FindingCounts,
+) -> Exact {
+    let mut earned = Vec::new();
+    for criterion in rubric.criteria() {
+        earned.push(mark(criterion, hand, &verdict_of, findings).earned);
+    }
+    let total = total(rubric, hand, earned);
+
+    let critical = rubric.critical();
+    let is_capped = critical
+        .checks
+        .iter()
+        .any(|id| !rubric.voided().contains_key(id) && !verdict_of(id).earns());
+    if is_capped {
+        total.min(critical.cap.into())
+    } else {
+        total
+    }
 }

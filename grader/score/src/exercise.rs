@@ -213,35 +213,7 @@ fn best_case(
         Verdict::Inconclusive => Verdict::Passed,
         verdict => verdict,
     };
-    points_before_penalties(rubric, hand, best_verdict_of, findings)
-}
-
-/// Returns the points for these verdicts, limited to the rubric's cap if a critical check has not
-/// passed.
-///
-/// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
-pub(crate) fn points_before_penalties(
-    rubric: &Rubric,
-    hand: Hand<'_>,
-    verdict_of: impl Fn(&CheckId) -> Verdict,
-    findings: &FindingCounts,
-) -> Exact {
-    let mut earned = Vec::new();
-    for criterion in rubric.criteria() {
-        earned.push(criteria::mark(criterion, hand, &verdict_of, findings).earned);
-    }
-    let total = criteria::total(rubric, hand, earned);
-
-    let critical = rubric.critical();
-    let is_capped = critical
-        .checks
-        .iter()
-        .any(|id| !rubric.voided().contains_key(id) && !verdict_of(id).earns());
-    if is_capped {
-        total.min(critical.cap.into())
-    } else {
-        total
-    }
+    criteria::points_before_penalties(rubric, hand, best_verdict_of, findings)
 }
 
 /// Returns the cap for critical checks that did not pass, if it lowers the points. A check that did

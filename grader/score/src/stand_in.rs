@@ -7,7 +7,6 @@
 use std::mem;
 
 use crate::criteria::{self, Hand};
-use crate::exercise::points_before_penalties;
 use crate::scorecard::CheckScore;
 use moulinette_model::ids::CheckId;
 use moulinette_model::result::ExerciseResult;
@@ -41,7 +40,7 @@ pub(crate) fn move_to_cheapest(
                 Verdict::Passed
             }
         };
-        points_before_penalties(result.rubric, hand, verdict_of, &findings)
+        criteria::points_before_penalties(result.rubric, hand, verdict_of, &findings)
     };
 
     // The cheapest test is the test whose failure leaves the most points.

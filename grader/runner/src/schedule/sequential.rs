@@ -31,11 +31,11 @@ pub(crate) fn counted<T>(_is_counted: bool, code: impl FnOnce() -> T) -> T {
 
 /// Runs the futures of an async race.
 #[cfg(feature = "tokio")]
-pub(crate) struct Executor<'a>(&'a crate::aio::Runtime);
+pub(crate) struct Executor<'a>(&'a tokio::runtime::Runtime);
 
 #[cfg(feature = "tokio")]
 impl<'a> Executor<'a> {
-    pub(crate) fn new(runtime: &'a crate::aio::Runtime) -> Self {
+    pub(crate) fn new(runtime: &'a tokio::runtime::Runtime) -> Self {
         Self(runtime)
     }
 

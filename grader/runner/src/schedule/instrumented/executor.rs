@@ -5,15 +5,15 @@
 //! clock advance only when neither operation can run, so a preemption never causes a timeout.
 
 use std::future::Future;
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::task::{Context, Wake, Waker};
 use std::thread::{self, Thread};
 
+use tokio::runtime::Runtime;
 use tokio::sync::Notify;
 
-use crate::aio::Runtime;
 use crate::schedule::scheduler::{self, Job};
 use crate::schedule::{Log, Operations, Schedule};
 
@@ -103,7 +103,9 @@ impl<'a> Executor<'a> {
     pub(crate) fn run(&self, schedule: Schedule, operations: Operations<'_>) -> Log {
         let helper = || {
             while let Some(job) = scheduler::next_job() {
-                self.runtime.block_on(self.perform(job));
+                // The type is erased so that tokio's `block_on` is compiled only once.
+                let future: Pin<&mut dyn Future<Output = ()>> = pin!(self.perform(job));
+                self.runtime.block_on(future);
             }
         };
         super::run_with(schedule, operations, Some(&helper))
