@@ -69,6 +69,20 @@ fn lost(graded: &Graded) -> Vec<&str> {
 }
 
 #[test]
+fn hand_written_file_beside_checks_rs_is_named() {
+    for (file, attribute) in [("judge.rs", "#[check]"), ("workload.rs", "#[budget]")] {
+        let example = course();
+        example.write("course/exercises/lists", &[(file, "// By hand.\n")]);
+
+        let error = example.run("list").expect(3).stderr;
+        assert_contains(
+            &error,
+            &format!("has a `{attribute}`, but the exercise also has a `{file}`"),
+        );
+    }
+}
+
+#[test]
 #[ignore = "builds a judge"]
 fn other_right_answers_pass_and_missing_items_cost_only_their_checks() {
     let example = with_hidden_checks();
