@@ -15,7 +15,7 @@ pub(super) struct Description {
     pub details: String,
 }
 
-/// Describes how the marks in `new` differ from those recorded in `state`, in a one-line summary
+/// Describes how the `new` marks differ from the marks recorded in `state`, in a one-line summary
 /// and in detail. `changes` are the settings that differ.
 pub(super) fn describe(
     state: &ClassState,
@@ -24,7 +24,7 @@ pub(super) fn describe(
 ) -> Description {
     let old = &state.marks;
 
-    // Both tables list the same students. One who joins or leaves has no marks on the other side.
+    // Both tables list the same students. A student who joins or leaves has empty marks in one.
     let mut before = BTreeMap::new();
     let mut after = BTreeMap::new();
     for id in old.keys().chain(new.keys()) {
@@ -63,7 +63,7 @@ pub(super) fn describe(
     Description { summary, details }
 }
 
-/// Returns one indented line for each change to `class`.
+/// Lists `changes` as indented lines, with times in the time zone of `class`.
 pub(super) fn list(changes: &[Change], class: &ClassState) -> String {
     let zone = class.time_zone();
     let mut lines = Vec::new();
@@ -83,7 +83,8 @@ fn marks_of(id: &StudentId, outcomes: &BTreeMap<StudentId, Outcome>) -> Marks {
     }
 }
 
-/// Says, by student ID, why each student with a recorded outcome has none in `new`.
+/// Returns, for each student who has a recorded mark and is missing from `new`, the reason why the
+/// student has left. The keys are the students' IDs.
 fn explain_departures(
     state: &ClassState,
     new: &BTreeMap<StudentId, Outcome>,
@@ -104,12 +105,13 @@ fn explain_departures(
     reasons
 }
 
-/// Says in a few words why the marks of `student` went from those in `state` to `new`.
+/// Says in a few words why the marks of `student` changed from the marks recorded in `state` to
+/// `new`.
 fn explain(state: &ClassState, student: &Student, new: &Outcome, changes: &[Change]) -> String {
     if !new.status.has_mark() {
         return format!("now {}", new.status);
     }
-    // A mark without an attempt is one that the instructor gave to an absentee.
+    // Only an absentee whom the instructor gave a mark has no attempt.
     let Some(attempt) = new.attempt else {
         return "marked by hand".to_owned();
     };

@@ -1,4 +1,4 @@
-//! A setting that differs between two states of a class.
+//! A setting that differs between two states of a class, and the kinds of such changes.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -16,30 +16,37 @@ pub(super) const ROSTER: &str = "roster";
 pub(super) const CLASS: &str = "class";
 /// The source of the changes to the deductions that markers share.
 pub(super) const DEDUCTIONS: &str = "deductions";
-/// Starts the key of an exercise's checks, before its ID.
+/// The start of the key for an exercise's checks, as in `checks of ex00`.
 pub(super) const CHECKS: &str = "checks of ";
-/// Ends the key of an upload that a student loses, after their ID.
+/// The end of the key for an upload that a student loses, as in `ada is matched to`.
 pub(super) const MATCHED: &str = " is matched to";
 
 /// A setting that has a new value.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Change {
-    /// A file's name, [`ROSTER`] or [`CLASS`].
+    /// Where the setting comes from: the name of a file, [`ROSTER`], [`CLASS`] or [`DEDUCTIONS`].
     pub source: String,
-    /// The setting within the source. For a student or a team, the name and a space come first.
+    /// The name of the setting within its source, such as `late.floor`. A personal setting starts
+    /// with the student or the team, as in `ada extension_days`.
     pub key: String,
+    /// The earlier value, or `None` if the setting is new.
     pub old: Option<String>,
+    /// The new value, or `None` if the setting was removed.
     pub new: Option<String>,
 }
 
 impl Change {
-    /// Returns the name under which earlier values are remembered.
+    /// Returns the full name of the setting, such as `course.toml: late.floor`. A class remembers
+    /// the setting's earlier values under this name.
     pub fn setting(&self) -> String {
         format!("{}: {}", self.source, self.key)
     }
 
-    /// Returns whether this returns to a `superseded` value, or drops an exercise, a void, a date or a
-    /// decision.
+    /// Returns whether this change may take back an earlier change by accident, and so needs
+    /// `--confirm`.
+    ///
+    /// That is so if the setting returns to one of the `superseded` values that it had before, or
+    /// if the change removes an exercise, a void, a due date or a setting of one student.
     pub(crate) fn undoes(&self, superseded: &BTreeSet<(String, Option<String>)>) -> bool {
         // The program and the compiler change on their own, and the language changes no mark.
         if self.source == CLASS && self.key != "assignment" {
@@ -52,6 +59,7 @@ impl Change {
             return self.source == MARKS && self.new.is_none();
         }
 
+        // Nobody removes these by editing a number, so their loss suggests an old copy of a file.
         let is_decision = self.is_personal()
             || self.is_void()
             || self.is_due_date()
@@ -61,13 +69,16 @@ impl Change {
         drops_decision || returns_to_earlier_value
     }
 
-    /// Returns the change with the times of a roster, which are stored in UTC, shown in `zone`.
+    /// Returns a copy of this change for display, with a roster's times converted from UTC to
+    /// `zone`.
     pub(crate) fn in_zone(&self, zone: &TimeZone) -> Self {
         let mut change = self.clone();
+        if self.source != ROSTER {
+            return change;
+        }
+
         for value in [&mut change.old, &mut change.new].into_iter().flatten() {
-            if self.source == ROSTER
-                && let Ok(time) = value.parse()
-            {
+            if let Ok(time) = value.parse() {
                 *value = dates::show_exactly(time, zone);
             }
         }
@@ -89,19 +100,23 @@ impl Change {
         )
     }
 
-    /// Returns whether this is the team of the student who loses an upload by `loss`.
+    /// Returns whether this change moves a student to another team, and `loss` says that the same
+    /// student loses an upload. The move then explains the loss.
     pub(crate) fn is_move_behind(&self, loss: &Self) -> bool {
-        let student = loss.key.strip_suffix(MATCHED);
-        self.source == ROSTER && student.is_some() && self.key.strip_suffix(" team") == student
+        let Some(student) = loss.key.strip_suffix(MATCHED) else {
+            return false;
+        };
+        self.source == ROSTER && self.key.strip_suffix(" team") == Some(student)
     }
 
-    /// Returns whether this changes the points of a criterion, or who has which upload.
+    /// Returns whether this change affects hand marking: it changes the maximum of a criterion, or
+    /// the roster, which decides who has which upload.
     pub(crate) fn concerns_markers(&self) -> bool {
         let is_maximum = self.key.starts_with("criterion.") && self.key.ends_with(".points");
         is_maximum || self.source == ROSTER
     }
 
-    /// Returns whether this voids a check of a rubric, or stops doing so.
+    /// Returns whether this change voids a check in a rubric, or reinstates a voided check.
     pub(crate) fn is_void(&self) -> bool {
         self.key.starts_with("void.")
     }

@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::change::{CLASS, Change, MATCHED, ROSTER};
 use super::layout::ADJUSTMENTS;
 use super::{ClassState, Student, StudentId};
-use moulinette_model::ids::ExerciseId;
 
 mod values;
 
@@ -19,11 +18,10 @@ pub(super) fn between(old: &ClassState, new: &ClassState) -> Vec<Change> {
     let mut changes = compare(CLASS, &values::of_class(old), &values::of_class(new));
 
     for (name, text) in new.rubrics.files() {
-        // An added exercise is one change, and not one for each line of its rubric.
-        let is_of = |id: &ExerciseId| name.strip_suffix(".toml") == Some(id.as_str());
-        let is_added =
-            new.settings.exercises.keys().any(is_of) && !old.settings.exercises.keys().any(is_of);
-        if !is_added {
+        // An added exercise is one change, and not one change for each line of its rubric.
+        let is_of_added_exercise =
+            is_rubric_of_exercise(name, new) && !is_rubric_of_exercise(name, old);
+        if !is_of_added_exercise {
             changes.extend(in_rubric(name, old.rubrics.text(name), text, new));
         }
     }
@@ -38,7 +36,15 @@ pub(super) fn between(old: &ClassState, new: &ClassState) -> Vec<Change> {
     changes
 }
 
-/// Returns the settings that differ between two texts of a rubric, and that matter to `class`.
+/// Returns whether the file `name`, such as `ex00.toml`, is for an exercise that the class grades.
+fn is_rubric_of_exercise(name: &str, state: &ClassState) -> bool {
+    let stem = name.strip_suffix(".toml");
+    let mut exercises = state.settings.exercises.keys();
+    exercises.any(|id| stem == Some(id.as_str()))
+}
+
+/// Returns the settings that differ between the `old` and the `new` text of the rubric file `name`.
+/// Settings that cannot change a mark of `class` are left out.
 pub(super) fn in_rubric(name: &str, old: &str, new: &str, class: &ClassState) -> Vec<Change> {
     // Concepts change no mark.
     if old == new || name == "concepts.toml" {
@@ -99,8 +105,8 @@ fn upload_cells(state: &ClassState) -> BTreeMap<&StudentId, &str> {
     cells
 }
 
-/// Returns a change for each upload that was matched to `earlier` in `old`, and is not matched to
-/// `student`, the same person, in `new`.
+/// Returns a change for each upload that a student had in the `old` state, and no longer has in the
+/// `new` state. `earlier` and `student` are that student in the two states.
 fn lost_uploads(
     old: &ClassState,
     earlier: &Student,
@@ -108,9 +114,13 @@ fn lost_uploads(
     student: &Student,
 ) -> Vec<Change> {
     let mut lost_names = BTreeSet::new();
-    for upload in earlier.attempts.iter().map(|it| old.upload_of(it)) {
-        let mut uploads = student.attempts.iter().map(|it| new.upload_of(it));
-        if !uploads.any(|kept| kept.name == upload.name || kept.is_same(upload)) {
+    for old_attempt in &earlier.attempts {
+        let upload = old.upload_of(old_attempt);
+        let is_kept = student.attempts.iter().any(|new_attempt| {
+            let new_upload = new.upload_of(new_attempt);
+            new_upload.name == upload.name || new_upload.is_same(upload)
+        });
+        if !is_kept {
             lost_names.insert(upload.name.as_str());
         }
     }
@@ -127,7 +137,8 @@ fn lost_uploads(
     changes
 }
 
-/// Returns a change for each attempt that has the same contents in both states, but another time.
+/// Returns a change for each attempt that has the same contents in both states, but another
+/// submission time. `earlier` and `student` are the same student in the `old` and the `new` state.
 fn moved_times(
     old: &ClassState,
     earlier: &Student,
@@ -149,8 +160,8 @@ fn moved_times(
     changes
 }
 
-/// Lists the adjustments that keep their numbers although the scale changes, an indented line for
-/// each, such as `ada adjustment: mark 15, out of 20 -> out of 100`.
+/// Lists the adjustments whose numbers stay the same although the scale of the marks changes. Each
+/// gets an indented line, such as `ada adjustment: mark 15, out of 20 -> out of 100`.
 pub(super) fn unconverted_adjustments(old: &ClassState, new: &ClassState) -> Vec<String> {
     let old_scale = old.rubrics.scale();
     let new_scale = new.rubrics.scale();
@@ -175,8 +186,8 @@ pub(super) fn unconverted_adjustments(old: &ClassState, new: &ClassState) -> Vec
     lines
 }
 
-/// Returns the part of an adjustment's effect that depends on the scale: `mark 15` of
-/// `mark 15, attempt 2`. Zero is the same on every scale.
+/// Returns the part of an adjustment's effect that depends on the scale, such as `mark 15` in `mark
+/// 15, attempt 2`. Returns `None` for zero, which is the same on every scale.
 fn scaled_amount(effect: &str) -> Option<&str> {
     let amount = effect.split(',').next()?;
     match amount.split_once(' ')? {
@@ -185,7 +196,8 @@ fn scaled_amount(effect: &str) -> Option<&str> {
     }
 }
 
-/// Returns a change for each key whose value differs, or that only one side has.
+/// Returns a change for each key whose value differs between `old` and `new`, including keys that
+/// only one of the two has.
 fn compare(source: &str, old: &Values, new: &Values) -> Vec<Change> {
     let keys: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
 

@@ -1,4 +1,4 @@
-//! The class directory: a state, and the sources and raw results of each upload.
+//! The class directory: the state in `class.json`, and the sources and raw results of each upload.
 //!
 //! Every file is replaced atomically, and sources and results are named by a digest of their
 //! inputs. Processes can therefore share the directory, and can be killed at any time.
@@ -56,13 +56,14 @@ pub enum Record {
 #[derive(Serialize, Deserialize)]
 struct Stored<T> {
     format: Format,
-    /// The file's own name, so that a misplaced file gives nobody another's mark.
+    /// The key in the file's name. It is checked on reading, so that a misplaced file cannot give a
+    /// student another student's mark.
     key: String,
     contents: T,
 }
 
 impl Record {
-    /// Returns the reason why there is no mark, if there is none.
+    /// Returns the reason why these results give no mark, or `None` if they give a mark.
     pub fn failure(&self) -> Option<String> {
         let grading = match self {
             Self::Graded(grading) => grading,
@@ -98,10 +99,10 @@ impl Class {
         }
     }
 
-    /// Opens the class in `dir`, or returns `None` if the directory never held one.
+    /// Opens the class in `dir`, or returns `None` if the directory never held a class.
     ///
-    /// Fails if the state cannot be read, or if it is missing although earlier states are
-    /// recorded.
+    /// Fails if `class.json` cannot be read, or if that file is missing although the history has
+    /// earlier states.
     pub fn open_if_present(dir: &Path) -> Result<Option<Self>, CohortError> {
         let path = dir.join(STATE_FILE);
         let remedy = Remedy::RestoreState {
@@ -125,8 +126,8 @@ impl Class {
         Ok(Some(Self::with_stored_state(dir, state)))
     }
 
-    /// Creates `dir` for this user alone, and locks it until the returned file is closed.
-    /// Calls `on_wait` first if another process holds the lock.
+    /// Creates `dir`, readable by this user alone, and locks it until the returned file is closed.
+    /// If another process holds the lock, calls `on_wait` once and waits.
     pub(super) fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
         refuse_foreign_directory(dir)?;
         Self::refuse_version_1_0(dir)?;
@@ -178,28 +179,33 @@ impl Class {
         file_of(RESULTS, &self.results_key(upload))
     }
 
-    /// Returns a digest of everything that the results of `upload` depend on. Grading an upload
-    /// again changes it, so that earlier states keep their results.
+    /// Returns the key that names the results of `upload`: a digest of everything that the results
+    /// depend on.
+    ///
+    /// `--regrade` changes the key, so that earlier states of the class keep their results.
     pub(super) fn results_key(&self, upload: &Upload) -> String {
-        let grading = self.state.regrades.get(&upload.key).unwrap_or(&0);
+        let grading_number = self.state.regrades.get(&upload.key).unwrap_or(&0);
         let graded_with = self.state.graded_with.as_ref();
         let settings = graded_with.unwrap_or(&self.state.settings);
-        let inputs = serde_json::to_vec(&(settings, &upload.key, grading));
+        let inputs = serde_json::to_vec(&(settings, &upload.key, grading_number));
         storage::digest(&inputs.expect("all keys are strings"))
     }
 
-    /// Stores a copy of an upload, unless an intact one exists, and returns its key.
+    /// Stores a copy of an upload's sources, unless an intact copy exists. Returns the key of the
+    /// copy.
     pub fn store_submission(&self, submission: &Submission) -> io::Result<String> {
         let key = storage::digest(&serde_json::to_vec(submission)?);
         self.store_submission_as(&key, submission)?;
         Ok(key)
     }
 
+    /// Stores a copy of an upload's sources under the `key` that another class directory gave them.
     pub(super) fn store_submission_as(&self, key: &str, submission: &Submission) -> io::Result<()> {
         self.store_copy(key, submission)
     }
 
-    /// Stores the files of an upload that are not graded, and returns their key.
+    /// Stores the files of an upload that are not graded, and returns their key. The key is empty
+    /// if there are no such files.
     pub(super) fn store_other_files(&self, files: &OtherFiles) -> io::Result<String> {
         if *files == OtherFiles::default() {
             return Ok(String::new());
@@ -209,6 +215,7 @@ impl Class {
         Ok(key)
     }
 
+    /// Writes `contents` to the file `key` in `submissions/`, unless that file has these contents.
     fn store_copy(&self, key: &str, contents: impl Serialize) -> io::Result<()> {
         let file = file_of(SUBMISSIONS, key);
         let bytes = encode(key, contents)?;
@@ -231,6 +238,7 @@ impl Class {
         self.read_copy(key)
     }
 
+    /// Reads the file `key` in `submissions/`. A missing file is an error.
     fn read_copy<T: DeserializeOwned>(&self, key: &str) -> Result<T, CohortError> {
         let remedy = Remedy::GiveDownloadAgain;
         let Some(contents) = self.read(SUBMISSIONS, key, remedy.clone())? else {
@@ -240,8 +248,8 @@ impl Class {
         Ok(contents)
     }
 
-    /// Reads the submitted Rust files: text by path, for each exercise. Returns `None` if the
-    /// stored copy cannot be read.
+    /// Reads the graded files of `upload`. For each exercise, the result has the text of each file
+    /// by its path. Returns `None` if the stored copy cannot be read.
     pub fn sources(
         &self,
         upload: &Upload,
@@ -306,7 +314,7 @@ fn create_lock_file(dir: &Path) -> io::Result<File> {
     Ok(file)
 }
 
-/// Takes the lock if it can. Returns `false` only if another process holds it.
+/// Tries to lock `file`. Returns `false` only if another process holds the lock.
 fn try_lock(file: &File) -> bool {
     // Some cluster file systems have no locks. Writes are atomic even then.
     !matches!(file.try_lock(), Err(TryLockError::WouldBlock))

@@ -21,9 +21,9 @@ const SEED_BITS: u32 = 53;
 /// The uploads of one download, whose contents are stored in the class directory.
 #[derive(Debug, Clone, Default)]
 pub struct Download {
-    /// The uploads.
+    /// The uploads, including those that could not be read.
     pub uploads: Vec<Upload>,
-    /// The entries that are not uploads.
+    /// The names of the files and folders that belong to no upload.
     pub ignored: Vec<String>,
 }
 
@@ -35,7 +35,8 @@ pub fn random_seed() -> io::Result<u64> {
 }
 
 impl Class {
-    /// Stores a copy of each upload of `input`. One that cannot be read is listed with its error.
+    /// Reads each upload of `input`, and stores a copy in the class directory. An upload that
+    /// cannot be read is still part of the result, with its error.
     pub fn copy_in(&self, input: &Input, catalog: &Catalog) -> io::Result<Download> {
         let exercises = catalog.exercises();
 
@@ -70,7 +71,8 @@ impl Class {
         })
     }
 
-    /// Stores the files of `found`, which were read for the exercises of the class.
+    /// Stores `submission`, the files that were read for the upload `found`, and returns the
+    /// description of the stored upload.
     pub(super) fn store_upload(&self, found: Found, submission: &Submission) -> io::Result<Upload> {
         Ok(Upload {
             key: self.store_submission(submission)?,
@@ -81,10 +83,11 @@ impl Class {
         })
     }
 
-    /// Updates the roster from the Moodle worksheet in `files`, which comes without a download. A
-    /// later time in it belongs to an upload that the class lacks, and is no correction.
+    /// Updates the roster from a Moodle worksheet that is given without a download, for example to
+    /// export marks. Does nothing unless the class was graded with an earlier worksheet.
     ///
-    /// Does nothing unless an earlier worksheet described the uploads.
+    /// The stored submission times stay. A later time in the worksheet belongs to an upload that
+    /// the class lacks, and is not a correction.
     pub fn follow_worksheet(
         &mut self,
         files: RosterFiles<'_>,
@@ -102,7 +105,8 @@ impl Class {
     }
 }
 
-/// Returns an upload without contents yet. It does not keep where its parts were in the download.
+/// Returns the upload that `found` describes, without contents yet. The positions of its files in
+/// the download are dropped, because the download may be gone in a later run.
 fn describe_upload(found: Found) -> Upload {
     Upload {
         name: found.name.clone(),
@@ -115,14 +119,19 @@ fn describe_upload(found: Found) -> Upload {
 }
 
 impl ClassState {
-    /// Adds a download and a roster to the earlier ones, and matches all uploads again.
+    /// Adds a download and a roster to the class, and matches all uploads with students again.
     ///
-    /// A roster without a download corrects the times of the uploads that arrived last.
+    /// A roster that is given without a download corrects the time of each student's latest upload.
     pub fn take_in(&mut self, download: Option<Download>, roster: Option<Roster>) {
         let corrects_times = download.is_none() && roster.is_some();
         self.match_again(download, roster, corrects_times);
     }
 
+    /// Adds `download` and `roster`, if given, and derives the students, their attempts and the
+    /// attempts' times anew.
+    ///
+    /// With `corrects_times`, the roster's times replace the stored times of the students' latest
+    /// uploads.
     fn match_again(
         &mut self,
         download: Option<Download>,
@@ -135,15 +144,14 @@ impl ClassState {
         }
         let zone = self.roster_zone();
 
-        // A roster can be Moodle's grading worksheet, which may be newer than the download. A later
-        // time in it then belongs to an upload that the class lacks. `dated_by_lms` lists the
-        // students whose stored time must therefore not be replaced by a later one.
-        //
-        // It is empty if the instructor means to change times: by giving a roster alone, or by
-        // giving it another time zone.
+        // The instructor means to change stored times by giving a roster alone, or by having the
+        // roster read in another time zone.
         let is_zone_given = self.roster.as_ref().and_then(Roster::time_zone).is_some();
         let has_other_zone = zone != earlier_zone && (earlier_zone.is_some() || is_zone_given);
         let are_times_meant_to_change = corrects_times || has_other_zone;
+
+        // Otherwise, protect the stored times that come from Moodle. Its worksheet may be newer than
+        // the download, and a later time then belongs to an upload that the class lacks.
         let dated_by_lms = if are_times_meant_to_change {
             BTreeSet::new()
         } else {
@@ -156,6 +164,7 @@ impl ClassState {
             extended: BTreeSet::new(),
         };
 
+        // Add the uploads that the class does not have yet.
         if let Some(download) = download {
             self.add_uploads(download.uploads, &mut arrival);
             self.ignored = download.ignored;
@@ -169,11 +178,13 @@ impl ClassState {
         self.select_attempts();
     }
 
+    /// Returns the name of the time zone in which the roster was read, if its times depend on a
+    /// zone.
     fn roster_zone(&self) -> Option<String> {
         self.roster.as_ref()?.zone_name().map(str::to_owned)
     }
 
-    /// Returns the number for the uploads that arrive next.
+    /// Returns the number that the next download gets. Downloads are numbered from 1.
     pub(super) fn next_download(&self) -> u32 {
         let last = self.uploads.iter().map(|upload| upload.download).max();
         last.unwrap_or(0) + 1
@@ -192,8 +203,8 @@ impl ClassState {
         ids
     }
 
-    /// Records `uploads` as the contents of the latest download, so that only they are
-    /// `is_current`. Those that the class does not have yet are added.
+    /// Records `uploads` as the contents of the latest download, and adds the uploads that the
+    /// class does not have yet. Afterwards, exactly these uploads are marked `is_current`.
     fn add_uploads(&mut self, uploads: Vec<Upload>, arrival: &mut Arrival) {
         // Forget an earlier upload that could not be read, if this download has one of the same
         // name.
@@ -210,6 +221,7 @@ impl ClassState {
                 self.platform = upload.found.platform;
             }
 
+            // An upload that the class does not know becomes a new attempt.
             let is_known = |old: &Upload| old.is_same(&upload) && !old.may_predate(&upload);
             let Some(index) = self.uploads.iter().rposition(is_known) else {
                 self.uploads.push(Upload {
@@ -222,6 +234,7 @@ impl ClassState {
                 continue;
             };
 
+            // A known upload stays the same attempt, but may now have been read for more exercises.
             let known = &mut self.uploads[index];
             if known.lacks_work_of(&upload) {
                 arrival.extended.insert(index);
@@ -230,7 +243,8 @@ impl ClassState {
         }
     }
 
-    /// Returns the name of the team in which the joint authors of `upload` handed in before.
+    /// Returns the name of the team that the authors of `upload` formed in an earlier upload.
+    /// Returns `None` for a single author, and for authors who have not handed in together before.
     fn find_team(&self, upload: &Upload) -> Option<String> {
         if upload.found.authors.len() <= 1 {
             return None;
@@ -240,8 +254,8 @@ impl ClassState {
         Some(earlier.team_name().to_owned())
     }
 
-    /// Gives earlier uploads the authors of the current one with their name. The members of a
-    /// Gradescope submission or of a repository can change.
+    /// Copies the authors of each current upload to the earlier uploads of the same name. The
+    /// members of a Gradescope submission or of a repository can change between downloads.
     fn update_authors(&mut self) {
         let mut authors_by_name = BTreeMap::new();
         for upload in self.uploads.iter().filter(|upload| upload.is_current) {
@@ -266,21 +280,30 @@ impl Upload {
         self.unread(submitted.map(|(id, _)| id)).is_some()
     }
 
-    /// Returns whether `newest` may have later work on an added exercise than this upload had. It
-    /// is then another attempt, with a time of its own.
+    /// Returns whether `newest` is a later attempt than this upload, although both have the same
+    /// files for the exercises that this upload was read for.
+    ///
+    /// That can happen after an exercise is added to the class: the student may have changed the
+    /// added exercise since this upload, and that work must not get this upload's time.
     fn may_predate(&self, newest: &Self) -> bool {
+        // If the LMS gives each upload a time or a number, those have shown that it is the same.
         let found = &self.found;
-        let is_identified_by_lms =
-            found.submitted_at.is_some() || found.platform == Platform::Canvas;
-        let fingerprints = [&found.fingerprint, &newest.found.fingerprint];
-        let are_known = fingerprints.iter().all(|it| !it.is_empty());
-        let has_other_code = are_known && fingerprints[0] != fingerprints[1];
-        has_other_code && !is_identified_by_lms && self.lacks_work_of(newest)
+        if found.submitted_at.is_some() || found.platform == Platform::Canvas {
+            return false;
+        }
+
+        // A fingerprint covers all code of an upload, including exercises that were not read.
+        let old_fingerprint = &found.fingerprint;
+        let new_fingerprint = &newest.found.fingerprint;
+        let are_both_known = !old_fingerprint.is_empty() && !new_fingerprint.is_empty();
+        let has_other_code = are_both_known && old_fingerprint != new_fingerprint;
+        has_other_code && self.lacks_work_of(newest)
     }
 
-    /// Takes over the newest reading of this upload. It stays the same attempt.
+    /// Replaces the contents and the description of this upload with `newest`, the same upload as
+    /// read from the latest download. The upload stays the same attempt, and keeps its times.
     fn read_again(&mut self, mut newest: Self) {
-        // The upload's time belongs to the code that it had first.
+        // Keep the first fingerprint, because the upload's time belongs to the code it had then.
         if !self.found.fingerprint.is_empty() {
             newest.found.fingerprint.clone_from(&self.found.fingerprint);
         }

@@ -1,6 +1,7 @@
 //! The result of scoring one student: a line of the table of grades, and a scorecard.
 //!
-//! A [`Scorer`] makes these from the stored results, and [`stream`] does so for a whole class.
+//! A [`Scorer`] computes such an [`Entry`] from the stored results. [`stream`] runs the scoring for
+//! a whole class in parallel.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,10 +21,11 @@ mod scorer;
 pub(super) use parallel::stream;
 pub(super) use scorer::Scorer;
 
-/// A student with the full scorecard. Too large to keep for a whole class; see [`Row`].
+/// The result of scoring one student. Scorecards are too large to keep for a whole class, so only
+/// the [`Row`] is kept.
 #[derive(Debug)]
 pub(super) struct Entry<'a> {
-    /// The summary.
+    /// The student's line in the table of grades.
     pub row: Row<'a>,
     /// The instructor's scorecard. Present if there is a mark, or if hand marks are awaited.
     pub card: Option<Scorecard>,
@@ -38,21 +40,22 @@ pub struct Row<'a> {
     pub status: Status,
     /// An explanation of any status other than `graded`.
     pub reason: String,
-    /// The scale of the marks, if there are any.
+    /// The scale of the marks. It has the default value if the student has no mark.
     pub scale: Scale,
     /// The lowest passing mark on that scale.
     pub pass_mark: Points,
-    /// The mark; the lower bound of a provisional one.
+    /// The overall mark. For a provisional mark, this is the lower bound.
     pub mark: Option<Points>,
     /// The upper bound of a provisional mark.
     pub mark_at_most: Option<Points>,
     /// The mark from the checks alone, rescaled to the maximum, while hand marks are awaited.
     pub automatic_part: Option<Points>,
-    /// Its letter.
+    /// The letter for the mark.
     pub letter: Option<String>,
-    /// Whether it reaches the pass mark, if that is decided.
+    /// Whether the mark reaches the pass mark. `None` if there is no mark, or if a provisional mark
+    /// could still pass or fail.
     pub passed: Option<bool>,
-    /// The days by which the latest exercise was late.
+    /// The greatest number of days by which an exercise was late.
     pub days_late: u32,
     /// The marks of the exercises that were submitted or marked by hand.
     pub exercises: BTreeMap<ExerciseId, Points>,
@@ -83,14 +86,15 @@ impl<'a> Row<'a> {
         }
     }
 
-    /// Returns whether a run ends with an error because of this student.
+    /// Returns whether this student's work got no mark because of an unsolved problem, which makes
+    /// the run end with an error.
     pub fn has_gap(&self) -> bool {
         self.status.is_gap_for(self.student)
     }
 }
 
 impl<'a> Entry<'a> {
-    /// Returns the mark in the form that the class records.
+    /// Returns this result in the form in which `class.json` records it.
     pub fn outcome(&self, class: &Class) -> Outcome {
         let row = &self.row;
         let mut marks = match &self.card {
@@ -113,7 +117,7 @@ impl<'a> Entry<'a> {
             results_key = class.results_key(upload);
         }
 
-        // Reports are withheld by the clock, which is no part of a state.
+        // Whether a report is withheld depends on the current time, so it is not recorded.
         let mut concerns: BTreeSet<_> = row.attention.iter().map(|item| item.concern).collect();
         concerns.remove(&Concern::Withheld);
 
@@ -202,23 +206,22 @@ fn status_of(card: &Scorecard) -> (Status, String) {
     (Status::Graded, String::new())
 }
 
-/// Names the first check that is inconclusive because its attempts disagree.
+/// Names the first check that is inconclusive because it both failed and passed when it was run
+/// again, without a known cause.
 fn unsteady_check(card: &Scorecard) -> Option<String> {
     for exercise in &card.exercises {
-        let Some(timing) = card.timing.exercises.get(&exercise.id) else {
+        let Some(exercise_timing) = card.timing.exercises.get(&exercise.id) else {
             continue;
         };
-        for check in exercise
-            .checks
-            .iter()
-            .filter(|check| check.verdict == Verdict::Inconclusive)
-        {
-            let mut repetitions = timing
-                .checks
-                .get(&check.id)
-                .into_iter()
-                .flat_map(|timing| &timing.repetitions);
-            if repetitions.any(|repetition| repetition.cause == RepetitionCause::Unknown) {
+
+        for check in &exercise.checks {
+            // The timing of a check records why the check was repeated.
+            let Some(timing) = exercise_timing.checks.get(&check.id) else {
+                continue;
+            };
+            let mut repetitions = timing.repetitions.iter();
+            let has_unknown_cause = repetitions.any(|run| run.cause == RepetitionCause::Unknown);
+            if check.verdict == Verdict::Inconclusive && has_unknown_cause {
                 return Some(format!("`{}` of {}", check.id, exercise.id));
             }
         }

@@ -1,4 +1,7 @@
-//! The exercises of a class, which follow its assignment unless the instructor named them.
+//! Decides which exercises a class grades.
+//!
+//! A class follows the exercises of its assignment, unless the instructor named exercises with
+//! `--exercise`.
 
 use jiff::Timestamp;
 
@@ -7,7 +10,8 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
 
 impl ClassState {
-    /// Returns the exercises that count under `rules`. They may not all be graded yet.
+    /// Returns the exercises that count for this class under `rules`. The result may include
+    /// exercises that were added to the assignment and are not graded yet.
     pub fn assigned_exercises(&self, rules: &CourseRules) -> Vec<ExerciseId> {
         match self.exercises_of_assignment(rules) {
             Some(assigned) if !self.has_named_exercises => assigned.to_vec(),
@@ -15,18 +19,22 @@ impl ClassState {
         }
     }
 
-    /// Records the exercises that the instructor `named`, which may be none. Naming all those of
-    /// the selected assignment is the same as naming none.
+    /// Records whether the instructor has chosen the exercises of the class. `named` has the values
+    /// of `--exercise`.
+    ///
+    /// If `named` is empty, or has all exercises of the selected assignment, the class follows the
+    /// assignment.
     pub fn name_exercises(&mut self, named: &[ExerciseId], rules: &CourseRules) {
         let selected = rules.selected_assignment.as_deref();
-        let is_whole_assignment = selected
-            .and_then(|name| rules.assignment(name))
-            .is_some_and(|assignment| assignment.exercises.iter().all(|id| named.contains(id)));
+        let is_whole_assignment = match selected.and_then(|name| rules.assignment(name)) {
+            Some(assignment) => assignment.exercises.iter().all(|id| named.contains(id)),
+            None => false,
+        };
         self.has_named_exercises = !named.is_empty() && !is_whole_assignment;
     }
 
-    /// Returns the exercises that a new class would have, and this one lacks. Without an
-    /// assignment, those are the ones that the course has released since.
+    /// Returns the exercises that a new class would grade, and that this class does not. For a
+    /// class without an assignment, these are the exercises that the course has released since.
     pub(super) fn lacking_exercises(&self, rules: &CourseRules) -> Vec<ExerciseId> {
         let mut exercises = self.assigned_exercises(rules);
         if self.assignment.is_none() && !self.has_named_exercises {
@@ -37,7 +45,8 @@ impl ClassState {
         exercises
     }
 
-    /// Returns the graded exercises, without those that the assignment no longer has.
+    /// Returns the graded exercises, except exercises that were removed from the class's
+    /// assignment.
     fn remaining_exercises(&self, rules: &CourseRules) -> Vec<ExerciseId> {
         let mut graded: Vec<ExerciseId> = self.settings.exercises.keys().cloned().collect();
         if let Some(assigned) = self.exercises_of_assignment(rules) {
@@ -46,6 +55,8 @@ impl ClassState {
         graded
     }
 
+    /// Returns the exercises of the class's assignment in `rules`. Returns `None` if the class has
+    /// no assignment, or if `rules` lack that assignment.
     fn exercises_of_assignment<'a>(&self, rules: &'a CourseRules) -> Option<&'a [ExerciseId]> {
         let assignment = rules.assignment(self.assignment.as_deref()?)?;
         Some(&assignment.exercises)

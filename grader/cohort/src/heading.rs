@@ -12,7 +12,8 @@ use moulinette_report::{self as report, Format, Heading, Options};
 use moulinette_score::scorecard::{Audience, Scorecard};
 
 impl Class {
-    /// Renders the scorecard file of `student` as a report for `readers`.
+    /// Reads the stored scorecard of `student`, and renders it as a report that is addressed to
+    /// `readers`.
     pub fn render_stored_report(
         &self,
         student: &Student,
@@ -24,8 +25,8 @@ impl Class {
         Ok(self.render_report(&card, readers, rules))
     }
 
-    /// Renders the report on the counted upload of `students`: one student, or a team with one
-    /// mark.
+    /// Renders `card` as an HTML report for `students`, who are one student or the members of a
+    /// team with the same mark. The report leaves out what students may not see.
     pub(super) fn render_report(
         &self,
         card: &Scorecard,
@@ -43,8 +44,9 @@ impl Class {
         })
     }
 
-    /// Returns the files that the report on `card` lists: the graded ones, and those with comments.
-    /// There are none if the stored copy of the upload is lost.
+    /// Returns the files of the student's upload that the report on `card` shows: the graded files,
+    /// and other files that have a marker's comment. Returns no files if the stored copy of the
+    /// upload is lost.
     fn listed_files(
         &self,
         card: &Scorecard,
@@ -70,7 +72,8 @@ impl Class {
     }
 }
 
-/// Returns the heading of a report for `students`. The upload and its time are those of the first.
+/// Returns the heading of a report for `students`. It names the upload and the submission time of
+/// the first student.
 fn heading(card: &Scorecard, students: &[&Student], rules: &CourseRules) -> Heading {
     let assignment = match &card.assignment {
         Some(name) => name.clone(),

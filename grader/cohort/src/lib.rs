@@ -100,7 +100,7 @@ pub use student::{Attempt, Student, StudentId, Upload};
 pub use term::{Term, Totals};
 pub use update::Update;
 
-/// The reason recorded for an upload that made the grader panic.
+/// The reason that is recorded for an upload that made the grader panic.
 const PANICKED: &str = "moulinette failed on this upload; please report this as a bug";
 
 /// A failure that concerns the whole class. Each variant wraps the errors of one subject.

@@ -27,10 +27,11 @@ pub struct Published<'a> {
     pub attention: AttentionList<'a>,
 }
 
-/// Scores the class with the rubrics of `catalog`, and replaces its outputs: each student's files,
-/// `grades.csv`, the class page and the copies of the applied rubrics. `notes` are remarks on this
-/// run, which are added to the list of what needs the instructor's attention. So are the
-/// conflicts with the LMS that `export` finds, or that earlier exports found.
+/// Scores the class with the rubrics of `catalog`, and replaces its outputs: each student's
+/// scorecard and report, `grades.csv`, the class page and the copies of the applied rubrics.
+///
+/// `notes` are remarks on this run, for the list of what needs attention. `export` has the sheets
+/// of the LMS that this run will fill in.
 pub(super) fn publish<'a>(
     class: &'a Class,
     catalog: &Catalog,
@@ -61,19 +62,11 @@ pub(super) fn publish<'a>(
         },
     )?;
 
-    let mut conflicts = export.map(|it| it.remarks(&rows)).unwrap_or_default();
-    for dispute in export::read_disputes(&class.dir, export)? {
-        conflicts.extend(dispute.review(&rows));
-    }
-    conflicts.sort();
-    conflicts.dedup();
-    for (index, remark) in conflicts {
-        rows[index].attention.push(remark);
-        rows[index].attention.sort();
-    }
+    add_conflicts_with_lms(class, export, &mut rows)?;
 
     class_page.drafts = super::drafts::list(class, catalog, &rows);
 
+    // Collect the remarks that concern the whole class.
     let mut all_notes = notes.to_vec();
     all_notes.extend(review::review_selection(class, catalog, &submitted));
 
@@ -83,6 +76,7 @@ pub(super) fn publish<'a>(
     }
     let attention = review::list(&scorer, &rows, &all_notes);
 
+    // Write the files that describe the whole class.
     let zone = &catalog.rules.time_zone;
     writer.write(GRADES, &grades::render(&rows, &class.exercises(), zone)?)?;
     writer.write(
@@ -99,6 +93,30 @@ pub(super) fn publish<'a>(
         rows,
         attention,
     })
+}
+
+/// Adds a remark to each of `rows` whose mark conflicts with the LMS. The conflicts come from the
+/// sheets in `export`, and from the record of earlier exports.
+fn add_conflicts_with_lms(
+    class: &Class,
+    export: Option<&export::Review>,
+    rows: &mut [Row<'_>],
+) -> Result<(), CohortError> {
+    let mut conflicts = match export {
+        Some(review) => review.remarks(rows),
+        None => Vec::new(),
+    };
+    for dispute in export::read_disputes(&class.dir, export)? {
+        conflicts.extend(dispute.review(rows));
+    }
+    conflicts.sort();
+    conflicts.dedup();
+
+    for (index, remark) in conflicts {
+        rows[index].attention.push(remark);
+        rows[index].attention.sort();
+    }
+    Ok(())
 }
 
 /// Returns a writer that is prepared for all the outputs of `class`.

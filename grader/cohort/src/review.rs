@@ -14,12 +14,12 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 mod attempt;
 mod missing_attempts;
 
-/// The list of what needs attention, most urgent first, with the students that each entry concerns.
-/// An entry without students concerns the whole class.
+/// The list of things that need attention, most urgent first. Each entry has the students that it
+/// concerns. An entry without students concerns the whole class.
 pub type AttentionList<'a> = BTreeMap<Attention, Vec<&'a Student>>;
 
-/// Adds the remarks for the instructor on one scored student to the `attention` of their row, and
-/// sorts them by urgency.
+/// Adds the remarks on one scored student to the `attention` of the student's row, and sorts the
+/// remarks by urgency.
 pub(super) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
     let row = &entry.row;
     let student = row.student;
@@ -63,7 +63,8 @@ pub(super) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
     entry.row.attention.dedup();
 }
 
-/// Groups the entries of `rows`, and adds those about the whole class and the `notes` on this run.
+/// Returns the list of things that need attention: the remarks on the whole class, the `notes` on
+/// this run, and the remarks in `rows`. Students with the same remark share one entry.
 pub(super) fn list<'a>(
     scorer: &Scorer<'_>,
     rows: &[Row<'a>],
@@ -85,7 +86,7 @@ pub(super) fn list<'a>(
     list
 }
 
-/// Returns the exercises that the scored upload of `entry` holds.
+/// Returns the exercises that the student of `entry` has handed in, in the attempt that counts.
 pub(super) fn submitted_exercises(entry: &Entry<'_>) -> Vec<ExerciseId> {
     let scores = entry.card.iter().flat_map(|card| &card.exercises);
     scores
@@ -94,8 +95,9 @@ pub(super) fn submitted_exercises(entry: &Entry<'_>) -> Vec<ExerciseId> {
         .collect()
 }
 
-/// Reports a class that was graded without `--assignment`, if everything that was `submitted`
-/// belongs to one assignment. The other exercises then cost every student their points.
+/// Returns a remark if the instructor probably forgot `--assignment`: the class has no assignment,
+/// and all exercises that anybody `submitted` belong to one assignment. The other exercises then
+/// cost every student their points.
 pub(super) fn review_selection(
     class: &Class,
     catalog: &Catalog,
@@ -105,8 +107,10 @@ pub(super) fn review_selection(
         return None;
     }
 
+    // Find an assignment that has all submitted exercises, and a graded exercise outside it.
     let mut assignments = catalog.rules.assignments.iter();
-    let assignment = assignments.find(|it| submitted.iter().all(|id| it.exercises.contains(id)))?;
+    let assignment = assignments
+        .find(|assignment| submitted.iter().all(|id| assignment.exercises.contains(id)))?;
     let mut graded = class.state.settings.exercises.keys();
     let example = graded.find(|id| !assignment.exercises.contains(id))?;
 
@@ -118,8 +122,8 @@ pub(super) fn review_selection(
     Some(Attention::new(Concern::Empty, text))
 }
 
-/// Reports what concerns the class as a whole: input that had no effect, the roster's warnings, and
-/// times that cannot be trusted.
+/// Returns the remarks on the class as a whole: input that had no effect, the roster's warnings,
+/// and times that cannot be trusted.
 fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
     let mut items = Vec::new();
     if !state.ignored.is_empty() {
@@ -130,7 +134,8 @@ fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
         items.push(Attention::new(Concern::Ignored, text));
     }
 
-    // With an assignment, a run grades such exercises or stops.
+    // Only a class without an assignment can lack exercises here. With an assignment, the run has
+    // graded the added exercises, or has stopped.
     let lacking = state.lacking_exercises(&catalog.rules);
     if state.assignment.is_none() && !lacking.is_empty() {
         let ids: Vec<&str> = lacking.iter().map(|id| id.as_str()).collect();
@@ -186,7 +191,8 @@ fn is_in_latest_input(state: &ClassState, student: &Student) -> bool {
     is_listed || has_current_upload
 }
 
-/// Reports a teammate whom only an earlier roster lists, and whose uploads the student still shares.
+/// Returns a remark if the student's team has a member whom the latest roster no longer lists. The
+/// student still shares that member's uploads.
 fn review_team(state: &ClassState, student: &Student) -> Option<Attention> {
     let is_listed = !state.unlisted.contains(&student.id);
     if state.unlisted.is_empty() || student.team.is_empty() || !is_listed {
@@ -204,7 +210,8 @@ fn review_team(state: &ClassState, student: &Student) -> Option<Attention> {
     Some(Attention::new(Concern::Roster, text))
 }
 
-/// Reports a status other than graded or excused, with its reason.
+/// Returns a remark with the reason for the student's status, unless the status is `graded` or
+/// `excused`. An absentee who may own an unmatched upload already has a remark.
 fn review_status(row: &Row<'_>) -> Option<Attention> {
     let may_have_upload = row.student.has_concern(Concern::Unmatched);
     let concern = match row.status {
@@ -221,8 +228,9 @@ fn review_status(row: &Row<'_>) -> Option<Attention> {
     Some(Attention::new(concern, &row.reason))
 }
 
-/// Reports an exercise that was not compiled because it breaks the policy. Otherwise, reports one
-/// that lacks points and has a second version of a file, which was not graded.
+/// Returns a remark if the exercise was not compiled because it breaks the policy. Also returns a
+/// remark if the exercise lost points, and the upload has another version of a file that was not
+/// graded.
 fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
     let id = &exercise.id;
     if exercise.state == State::Refused {
@@ -251,7 +259,8 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
     ))
 }
 
-/// Reports an exercise in which a type of the student's own decides the comparisons of tests.
+/// Returns a remark if a public item of the exercise gives the tests a type that the student wrote.
+/// Such a type can pass any comparison, so the instructor should read the code.
 fn review_signatures(exercise: &ExerciseScore) -> Option<Attention> {
     let mut findings = exercise.findings.iter();
     let first = findings.find(|finding| finding.rule == CHANGED_SIGNATURE)?;
@@ -263,7 +272,8 @@ fn review_signatures(exercise: &ExerciseScore) -> Option<Attention> {
     Some(Attention::new(Concern::Signature, text))
 }
 
-/// Reports a student's report that lacks the hidden checks, because the work is not due yet.
+/// Returns a remark if the student's report leaves out the hidden checks, because the work is not
+/// due yet.
 fn review_withholding(class: &Class, card: &Scorecard) -> Option<Attention> {
     let students_card = card.before_due.as_ref()?;
     let time = students_card.withheld_until.as_ref()?;
@@ -272,7 +282,8 @@ fn review_withholding(class: &Class, card: &Scorecard) -> Option<Attention> {
     Some(Attention::new(Concern::Withheld, text))
 }
 
-/// Reports a student whose section has no due date, although others have one.
+/// Returns a remark if an assignment has due dates by section, but no date for the student's
+/// section.
 fn review_section(catalog: &Catalog, student: &Student) -> Option<Attention> {
     for id in catalog.packages.keys() {
         let Some(assignment) = catalog.rules.due_assignment(id) else {

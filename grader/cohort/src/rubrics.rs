@@ -1,7 +1,8 @@
 //! The rubrics that a class remembers.
 //!
-//! A file that differs from the course's stays in force until another replaces it. The other files
-//! follow the course. The texts of both kinds are stored, so that every change is noticed.
+//! A rubric file that differs from the course's file is the class's *own* file, and stays in force
+//! until the instructor replaces it. The other files follow the course. The texts of both kinds are
+//! stored, so that every change is noticed.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -25,13 +26,15 @@ pub struct Rubrics(BTreeMap<String, File>);
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct File {
     text: String,
-    /// The digest of the course's file when this one replaced it. Absent if it follows the course.
+    /// For a file of the class's own, the digest of the course's file at the time when this file
+    /// replaced it. `None` if the file follows the course.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     replaces: Option<String>,
 }
 
 impl Rubrics {
-    /// Returns the rubrics with which `course` scores `exercises`, as the successors of these.
+    /// Returns the rubrics that follow these after an update: the files with which `course` scores
+    /// `exercises`.
     pub(super) fn succeed(&self, course: &Course, exercises: &[ExerciseId]) -> Self {
         let mut names = vec!["course.toml".to_owned(), "concepts.toml".to_owned()];
         names.extend(exercises.iter().map(|id| format!("{id}.toml")));
@@ -53,14 +56,14 @@ impl Rubrics {
         Self(files)
     }
 
-    /// Returns the [`File::replaces`] of the file `name` when it has `text` and the course has
-    /// `original`.
+    /// Returns the value of [`File::replaces`] for the file `name`. `text` is the file's new text,
+    /// and `original` is the text in the course.
     fn replaced_digest(&self, name: &str, text: &str, original: &str) -> Option<String> {
         if text == original {
             return None;
         }
 
-        // An unchanged file keeps its digest, so that later changes to the course's show.
+        // An unchanged file keeps its old digest, so that a later edit of the course is noticed.
         if let Some(earlier) = self.0.get(name)
             && earlier.text == text
             && let Some(digest) = &earlier.replaces
@@ -77,26 +80,27 @@ impl Rubrics {
             .map(|(name, file)| (name.as_str(), file.text.as_str()))
     }
 
-    /// Returns the text of a file, which is empty if there is none.
+    /// Returns the text of the file `name`, or an empty text if there is no such file.
     pub(super) fn text(&self, name: &str) -> &str {
         self.0.get(name).map_or("", |file| &file.text)
     }
 
-    /// Returns the `points` that are written for a criterion.
+    /// Returns the `points` of a criterion, as written in the rubric of `exercise`.
     pub(super) fn points(&self, exercise: &ExerciseId, criterion: &CriterionId) -> Option<Points> {
         let file = format!("{exercise}.toml");
         let table = self.find_table(&file, "criterion", "id", &criterion.to_string())?;
         table.get("points")?.clone().try_into().ok()
     }
 
-    /// Returns the scale that `course.toml` sets, or else the default.
+    /// Returns the scale that `course.toml` sets, or the default scale if it sets none.
     pub(super) fn scale(&self) -> Scale {
         let course: Table = self.text("course.toml").parse().unwrap_or_default();
         let scale = course.get("scale").cloned();
         scale.and_then(|it| it.try_into().ok()).unwrap_or_default()
     }
 
-    /// Finds the table of `array` in `file` whose `key` has this `value`.
+    /// Finds a table such as `[[criterion]]` in `file`. `array` is the name of the tables, and the
+    /// table that is sought has `value` under `key`.
     fn find_table(&self, file: &str, array: &str, key: &str, value: &str) -> Option<Value> {
         let contents: Table = self.text(file).parse().ok()?;
         let mut tables = contents.get(array)?.as_array()?.iter();
@@ -104,8 +108,8 @@ impl Rubrics {
         found.cloned()
     }
 
-    /// Puts the class's own files into `course`, except where it has a replacement already.
-    /// `dir` is the class directory.
+    /// Puts the class's own rubric files into `course`. A file that `course` has already replaced,
+    /// for example from `--rubrics`, is left as it is. `dir` is the class directory.
     pub fn apply_own(&self, course: &mut Course, dir: &Path) {
         for (name, file) in &self.0 {
             if file.replaces.is_some() {
@@ -114,7 +118,8 @@ impl Rubrics {
         }
     }
 
-    /// Like [`Self::apply_own`], but also for files that the course has changed since.
+    /// Puts all rubric files that the marks were computed with into `course`. Unlike
+    /// [`Self::apply_own`], this also undoes edits that were made in the course since.
     pub(super) fn apply_all(&self, course: &mut Course, dir: &Path) {
         for (name, text) in self.files() {
             if course.original_rubric(name) != text {
@@ -123,7 +128,8 @@ impl Rubrics {
         }
     }
 
-    /// Names the class's own files whose counterpart in `course` has changed, to no effect.
+    /// Returns the names of the class's own files whose original in `course` has been edited since.
+    /// Those edits have no effect on the class.
     pub(super) fn outdated(&self, course: &Course) -> Vec<&str> {
         let mut names = Vec::new();
         for (name, file) in &self.0 {

@@ -20,21 +20,25 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_report::diff::Marks;
 
-/// One state of a class. With the stored results, it determines every mark.
+/// One state of a class, as stored in `class.json`. Together with the stored results, the state
+/// determines every mark.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct ClassState {
     /// The format version.
     pub format: Format,
     /// The last change that was recorded in the history.
     pub revision: Revision,
-    /// If a run saved this state without recording marks for it, the settings that it changed.
+    /// The changed settings of a run that saved this state but has not recorded its marks yet.
+    /// `None` once the run has finished.
     pub(super) unannounced: Option<Vec<Change>>,
     /// The settings that verdicts depend on.
     pub settings: Settings,
-    /// The settings under which the results are stored, if exercises were taken out since.
+    /// The settings that the results were graded with, if exercises have since been removed from
+    /// `settings`. The names of the stored results depend on these settings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) graded_with: Option<Settings>,
-    /// Whether the instructor named the exercises, so that the class gets no others.
+    /// Whether the instructor chose the exercises with `--exercise`. The class then does not get
+    /// exercises that are added to its assignment.
     #[serde(default)]
     pub(super) has_named_exercises: bool,
     /// The selected assignment, if any.
@@ -43,7 +47,7 @@ pub struct ClassState {
     pub language: Language,
     /// The LMS that uploads came from, if any.
     pub platform: Platform,
-    /// The marks of [`Self::revision`].
+    /// Each student's mark, as recorded by [`Self::revision`].
     pub marks: BTreeMap<StudentId, Outcome>,
     /// The students, sorted by ID. They follow from the uploads and the roster.
     pub students: Vec<Student>,
@@ -51,13 +55,14 @@ pub struct ClassState {
     pub removed: Vec<Student>,
     /// Every upload, in order of arrival.
     pub uploads: Vec<Upload>,
-    /// Entries of the latest download that are not uploads.
+    /// The names of the files and folders in the latest download that belong to no upload.
     pub ignored: Vec<String>,
-    /// The latest roster, and the lines of earlier ones that it lacks.
+    /// The latest roster, plus the lines of students whom only earlier rosters list.
     pub roster: Option<Roster>,
     /// The students whom only an earlier roster lists.
     pub(super) unlisted: BTreeSet<StudentId>,
-    /// The number of the grading that counts, by key of the uploads that were graded again.
+    /// For each upload that was graded again with `--regrade`, the number of the grading that
+    /// counts. The map is indexed by the key of the upload.
     pub(super) regrades: BTreeMap<String, u32>,
     /// The text of `adjustments.toml`.
     pub(super) adjustments: String,
@@ -80,9 +85,10 @@ pub struct ClassState {
     /// Whether version 1.1, which did not write this key, saved the state. See `class/upgrade.rs`.
     #[serde(default = "is_old_by_default")]
     pub(super) is_of_version_1_1: bool,
-    /// Values that settings no longer have. Returning to one needs confirmation.
+    /// The values that settings had earlier, as pairs of a setting's name and a value. Returning to
+    /// such a value needs `--confirm`.
     pub(super) superseded: BTreeSet<(String, Option<String>)>,
-    /// The rubrics.
+    /// The texts of the rubrics that the marks were computed with.
     pub rubrics: Rubrics,
 }
 
@@ -93,11 +99,11 @@ fn is_old_by_default() -> bool {
 /// An entry of the history.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Revision {
-    /// Counts from 1. It is 0 in a class that has no marks yet.
+    /// The number of the state, from 1. It is 0 in a class that has no marks yet.
     pub number: u32,
-    /// When it was recorded.
+    /// The time at which the state was recorded.
     pub time: Timestamp,
-    /// The command that made it, such as `rescore`.
+    /// The command that recorded the state, such as `rescore`.
     pub command: String,
     /// One line that counts the changes.
     pub summary: String,
@@ -105,25 +111,25 @@ pub struct Revision {
     pub details: String,
 }
 
-/// The recorded mark of a student, and what it came from.
+/// The recorded mark of a student, with the attempt and the results that the mark came from.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
     /// The stage that grading reached.
     pub status: Status,
-    /// The marks; empty if there are none.
+    /// The overall mark and the marks of the exercises. Empty if the student has no mark.
     pub marks: Marks,
     /// The number of the attempt that counts, from 1.
     pub attempt: Option<usize>,
     /// The number of attempts that the student had.
     pub attempts: usize,
-    /// The key of its upload, or empty.
+    /// The key of the upload that counts, or empty if no attempt counts.
     pub upload: String,
     /// The key of that upload's files that are not graded. It is empty if none are stored.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub other_files: String,
-    /// The key of its results, or empty.
+    /// The key of that upload's results, or empty if no attempt counts.
     pub results: String,
-    /// The days by which the latest exercise was late.
+    /// The greatest number of days by which an exercise was late.
     pub days_late: u32,
     /// The number of manual adjustments that apply.
     pub adjustments: usize,
@@ -132,7 +138,8 @@ pub struct Outcome {
     pub concerns: BTreeSet<Concern>,
 }
 
-/// Everything besides the upload that verdicts depend on. Points are not part of it.
+/// Everything that verdicts depend on, apart from the upload. Rubrics change no verdict, and are
+/// not part of these settings.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Settings {
     /// The seed of generated scripts.
@@ -153,7 +160,7 @@ impl ClassState {
         name.and_then(dates::find_zone).unwrap_or(TimeZone::UTC)
     }
 
-    /// Returns the students, and then the removed ones.
+    /// Returns all students of the class, followed by the removed students.
     pub(super) fn everyone(&self) -> impl Iterator<Item = &Student> {
         self.students.iter().chain(&self.removed)
     }
@@ -163,8 +170,8 @@ impl ClassState {
         &self.uploads[attempt.upload]
     }
 
-    /// Sets each student's `upload` and `submitted_at` to those of the attempt that counts: the one
-    /// of the recorded mark, or else the last.
+    /// Sets each student's `upload` and `submitted_at` from the attempt that counts. That is the
+    /// attempt of the recorded mark, or the last attempt if no mark is recorded.
     pub(super) fn select_attempts(&mut self) {
         for student in self.students.iter_mut().chain(&mut self.removed) {
             let recorded = self

@@ -52,11 +52,13 @@ impl From<String> for StudentId {
     }
 }
 
-/// One person, or the unknown author of an upload. Unknown text fields are empty.
+/// A student of the class, or the author of an upload that no student of the roster has. Text
+/// fields are empty if their value is unknown.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Student {
-    /// The roster's ID, or else the LMS ID, or else the name of the upload.
+    /// The student's ID: the roster's `id`, or else the LMS's number, or else the name of the
+    /// upload.
     pub id: StudentId,
     /// The full name.
     pub name: String,
@@ -66,7 +68,8 @@ pub struct Student {
     pub lms_id: String,
     /// The platform that `lms_id` is from, or [`Platform::Folders`] if that is not known.
     pub lms_platform: Platform,
-    /// The roster's `id` as it was written, logins and student numbers.
+    /// All identifiers of the student: the roster's `id` as it was written, logins and student
+    /// numbers.
     pub identifiers: Vec<String>,
     /// Whether the identity comes from a roster, and not from an upload.
     pub on_roster: bool,
@@ -74,19 +77,22 @@ pub struct Student {
     pub team: String,
     /// The section, which may have due dates of its own.
     pub section: String,
-    /// The submission time of [`Self::upload`]. In a roster's line, the time that the roster gives.
+    /// The submission time of the upload that counts. In a line of a roster, this is the time that
+    /// the roster gives.
     pub submitted_at: Option<Timestamp>,
     /// Calendar days added to every due date.
     pub extension_days: u16,
-    /// A personal due date, which replaces earlier ones.
+    /// A personal due date. It replaces each due date of the course that is earlier.
     pub due: Option<Timestamp>,
     /// The uploads of the student and the team, in order of arrival.
     pub attempts: Vec<Attempt>,
     /// The upload that counts; `None` for an absentee.
     pub upload: Option<Upload>,
-    /// Whether there is a roster and this upload belongs to nobody on it.
+    /// Whether this is the author of an upload that belongs to nobody on the roster. Always `false`
+    /// in a class without a roster.
     pub unmatched: bool,
-    /// The names to put in the roster's `upload` column, if an upload is probably the student's.
+    /// The names of uploads to put in the roster's `upload` column, if an upload is probably the
+    /// student's.
     pub suggestion: BTreeSet<String>,
     /// Problems that matching found.
     pub attention: Vec<Attention>,
@@ -139,8 +145,9 @@ impl Student {
         &self.attempts[number - 1]
     }
 
-    /// Returns the due date of `exercise` in the student's section, with any extension. A personal
-    /// due date counts only if it is later.
+    /// Returns the student's due date for `exercise`: the date of the student's section plus the
+    /// days of extension, or the personal due date if that is later. Returns `None` if the exercise
+    /// has no due date.
     pub(super) fn due_date(&self, rules: &CourseRules, exercise: &ExerciseId) -> Option<Timestamp> {
         let section_due = rules.section_due(&self.section, exercise)?;
         let local_due = section_due.to_zoned(rules.time_zone.clone());
@@ -154,10 +161,10 @@ impl Student {
     }
 }
 
-/// An upload as the work of one student.
+/// One upload of a student, with the time at which it counts as submitted for that student.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attempt {
-    /// The index of the upload among those of the class.
+    /// The index of the upload in the class's list of uploads.
     pub upload: usize,
     /// The submission time, if known.
     pub submitted_at: Option<Timestamp>,
@@ -173,16 +180,18 @@ impl Attempt {
     }
 }
 
-/// The work of one student or team.
+/// The files that one student or team has handed in, as the class stores them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Upload {
-    /// Its name in the input. For Moodle, `Full Name_123_assignsubmission_file`.
+    /// The name of the upload in its download. For Moodle, this is `Full
+    /// Name_123_assignsubmission_file`.
     pub name: String,
-    /// Its authors and its time, as the download gives them.
+    /// The authors and the time of the upload, as the download gives them.
     pub found: Found,
-    /// A digest of its contents, which names the stored copy. Empty if there is an `error`.
+    /// A digest of the graded sources, which names their stored copy. Empty if there is an `error`.
     pub key: String,
-    /// The key of the stored copy of its files that are not graded. Empty if there is none.
+    /// The key of the stored copy of the files that are not graded. Empty if there are no such
+    /// files.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub other_files: String,
     /// The versions that the upload had when it was read for other exercises, or by another
@@ -193,29 +202,32 @@ pub struct Upload {
         skip_serializing_if = "Vec::is_empty"
     )]
     pub earlier_versions: Vec<String>,
-    /// For each exercise that it was read for, a digest of its files, if it has any.
+    /// For each exercise that the upload was read for, a digest of the graded sources, or `None` if
+    /// the upload lacks the exercise.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub work: Work,
     /// For each exercise that the upload was read for, a digest of the text files that are not
     /// graded. The map is empty if those files are not known.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub other_texts: OtherTexts,
-    /// The name of the team of its authors, if they have handed in together before.
+    /// The name of the authors' team, if the same authors have handed in together before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub team: Option<String>,
-    /// The reason why it cannot be graded, if there is one.
+    /// The reason why the upload could not be read, if it could not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
-    /// Counts the downloads that brought something new, up to the one that brought this upload.
+    /// The number of the download that first brought this upload, from 1. Only downloads that
+    /// brought a new upload are counted.
     pub download: u32,
-    /// Whether the latest download has it.
+    /// Whether the latest download has this upload.
     pub is_current: bool,
-    /// The submission times that rosters gave it, by student.
+    /// The submission times that rosters gave for this upload, by student.
     pub roster_times: BTreeMap<StudentId, Timestamp>,
 }
 
 impl Upload {
-    /// Returns its name, with the file that tells it from other attempts in the same upload.
+    /// Returns the name of the upload for display. If the upload has several attempts, the name
+    /// includes the file that tells this attempt from the others.
     pub fn label(&self) -> String {
         match self.found.version.as_str() {
             "" => self.name.clone(),
@@ -223,7 +235,8 @@ impl Upload {
         }
     }
 
-    /// Returns the name of the team that its authors form: that of their first upload.
+    /// Returns the name of the team that the upload's authors form. A team is named after its first
+    /// upload.
     pub(super) fn team_name(&self) -> &str {
         self.team.as_deref().unwrap_or(&self.name)
     }
@@ -253,7 +266,8 @@ impl Upload {
         has_same_sources && work::agree(&self.other_texts, &other.other_texts)
     }
 
-    /// Returns one of `exercises` that it was not read for, and whose files the class lacks.
+    /// Returns the first of `exercises` that the upload was not read for, because the exercise was
+    /// added to the class later. The class lacks the upload's files for such an exercise.
     pub(super) fn unread<'a>(
         &self,
         mut exercises: impl Iterator<Item = &'a ExerciseId>,

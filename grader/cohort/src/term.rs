@@ -29,21 +29,23 @@ pub(super) use error::TermError;
 use external::ExternalMarks;
 use people::Person;
 
-/// Reads these exercises of a course as they are graded, or says what is wrong with them.
+/// A function that reads the given exercises of a course in the form in which they are graded.
 pub type ReadCatalog<'a> =
     dyn Fn(&Course, &[ExerciseId]) -> Result<Catalog, Box<dyn Error + Send + Sync>> + 'a;
 
-/// The classes of a term, with each student found in all of them.
+/// The graded classes and the external marks of a term, with each student identified across them.
 pub struct Term {
     /// The weights, the drops, the free late days, the scale and the pass mark.
     pub rules: CourseRules,
-    /// The language of the statements: by default, that of the last class's reports.
+    /// The language of the students' statements. It defaults to the language of the last class's
+    /// reports.
     pub language: Language,
-    /// Sorted by due date.
+    /// The classes, one for each assignment, sorted by due date.
     assignments: Vec<Graded>,
-    /// In the order of `course.toml`. Their entries follow those of the assignments.
+    /// The marks from CSV files, in the order of `course.toml`. A statement lists them after the
+    /// assignments.
     external: Vec<ExternalMarks>,
-    /// Sorted by ID.
+    /// The students of all classes, sorted by ID.
     people: Vec<Person>,
     /// Remarks on the whole term.
     notes: Vec<Attention>,
@@ -53,24 +55,24 @@ pub struct Term {
 pub struct Totals<'a> {
     /// The lines of `grades.csv`.
     pub rows: Vec<Row<'a>>,
-    /// The statement that goes with each of `rows`.
+    /// For each of `rows`, the student's statement: all their marks, and how the total follows.
     pub statements: Vec<Statement>,
-    /// The things that need attention. Those of the kind `pending` stop a run unless it is told to
-    /// go on.
+    /// The things that need attention. An entry of the kind `pending` stops the run, unless
+    /// `--allow-pending` is given.
     pub attention: AttentionList<'a>,
 }
 
 impl Term {
-    /// Reads `paths`, and identifies the students across them. Each is a class directory with one
-    /// graded assignment, or a CSV file with external marks.
+    /// Reads `paths`, and identifies the students across them. Each path is a class directory with
+    /// one graded assignment, or a CSV file with external marks.
     ///
     /// `edited` is `course` with the files of `--rubrics` applied. `read` loads the exercises of a
     /// course.
     ///
     /// # Errors
     ///
-    /// Fails if a path cannot be read, if two classes are for the same assignment, or if their settings
-    /// for the term disagree.
+    /// Fails if a path cannot be read, if two classes are for the same assignment, or if the
+    /// classes disagree on the settings of the term.
     pub fn open(
         paths: &[PathBuf],
         course: &Course,
@@ -95,6 +97,7 @@ impl Term {
             notes.extend(graded.read_exercises(read, has_free_days)?);
         }
 
+        // Find each student in all classes, and then in the files of external marks.
         let states: Vec<&ClassState> = assignments
             .iter()
             .map(|graded| &graded.class.state)
@@ -116,7 +119,8 @@ impl Term {
         Ok(term)
     }
 
-    /// Describes the settings in force: in one line, or with a line for each category.
+    /// Describes the weights, the drops and the free late days that are in force. The text has one
+    /// line, or a line for each category if the term has categories.
     pub fn describe(&self) -> String {
         let term = &self.rules.term;
         let mut free_days = format!("Free late days: {}", term.free_late_days);
@@ -124,6 +128,7 @@ impl Term {
             free_days += &format!(", at most {limit} per assignment");
         }
 
+        // A term without categories has a single group with an empty name.
         let mut lines = Vec::new();
         for category in term.groups() {
             let mut weights = Vec::new();
@@ -155,7 +160,8 @@ impl Term {
         format!("{}{separator}{free_days}.", lines.join("\n"))
     }
 
-    /// Returns the assignments and then the external marks, in the order of a statement's entries.
+    /// Returns the parts that make up the total, in the order of a statement: first the
+    /// assignments, then the external marks.
     fn parts(&self) -> Vec<TermAssignment> {
         let mut parts = Vec::new();
         for graded in &self.assignments {
@@ -197,7 +203,8 @@ impl Term {
         Ok(totals)
     }
 
-    /// Computes the total of the student with this `index`. `scorers` has an element for each assignment.
+    /// Computes the total of `person`, who is at `index` in `self.people`. `scorers` has an element
+    /// for each assignment.
     fn total<'a>(
         &self,
         index: usize,
@@ -207,7 +214,7 @@ impl Term {
         let mut attention = person.student.attention.clone();
         let mut entries = self.recorded_entries(person, &mut attention);
 
-        // Pending work may need free days that later work would take.
+        // While a mark is pending, spend no free days. The pending work may turn out to need them.
         let is_pending = entries.iter().any(|entry| entry.work == Work::Pending);
         if !is_pending {
             self.spend_free_days(person, scorers, &mut entries, &mut attention)?;
@@ -222,8 +229,8 @@ impl Term {
         Ok((self.row(person, &statement, attention), statement))
     }
 
-    /// Returns the student's work on each assignment as its class recorded it, and adds remarks on
-    /// missing and pending work to `attention`.
+    /// Returns the student's work on each assignment, with the mark that its class recorded. Adds
+    /// remarks on missing and pending work to `attention`.
     fn recorded_entries(&self, person: &Person, attention: &mut Vec<Attention>) -> Vec<TermEntry> {
         let mut entries = Vec::new();
         for (graded, &place) in self.assignments.iter().zip(&person.places) {
@@ -241,8 +248,9 @@ impl Term {
         entries
     }
 
-    /// Spends the student's free late days, each of which cancels the deduction for one day, on the
-    /// assignments in the order of the student's own due dates.
+    /// Spends the student's free late days on the assignments, in the order of the student's own
+    /// due dates, and updates the marks in `entries`. Each free day cancels the deduction for one
+    /// day.
     ///
     /// `entries`, `scorers` and `person.places` each have an element per assignment.
     fn spend_free_days(
@@ -261,8 +269,7 @@ impl Term {
                 break;
             }
 
-            // A scorer scores a class again. There is none if free days can change none of its
-            // marks.
+            // A class has no scorer if free days cannot change any of its marks.
             let Some(scorer) = &scorers[index] else {
                 continue;
             };
@@ -285,7 +292,8 @@ impl Term {
         Ok(())
     }
 
-    /// Returns the student's line of `grades.csv`. Without a total, it is pending or excused.
+    /// Returns the student's line of `grades.csv`. A student without a total has the status
+    /// `pending` or `excused`.
     fn row<'a>(
         &self,
         person: &'a Person,
@@ -314,7 +322,8 @@ impl Term {
 }
 
 impl<'a> Totals<'a> {
-    /// Lists the students whose total cannot be exported without replacing a grade of the LMS.
+    /// Adds a remark for each student whose total conflicts with a sheet in `review`, for example
+    /// because a teacher has entered another grade in the LMS.
     pub fn review_export(&mut self, review: &export::Review) {
         for (index, remark) in review.remarks(&self.rows) {
             let row = &mut self.rows[index];
@@ -327,7 +336,7 @@ impl<'a> Totals<'a> {
         }
     }
 
-    /// Starts with no students, and with `notes` that concern nobody in particular.
+    /// Creates totals without any students. `notes` are the remarks on the whole term.
     fn new(notes: &[Attention]) -> Self {
         Self {
             rows: Vec::new(),
@@ -349,7 +358,8 @@ impl<'a> Totals<'a> {
     }
 }
 
-/// Sorts by due date, with undated assignments last. Ties follow `course.toml`, and then the names.
+/// Sorts the assignments by due date, with undated assignments last. Assignments with the same date
+/// are in the order of `course.toml`, or else in the order of their names.
 fn sort_by_due_date(assignments: &mut [Graded], rules: &CourseRules) {
     assignments.sort_by_cached_key(|graded| {
         let due = graded.due();

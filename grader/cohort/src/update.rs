@@ -30,24 +30,26 @@ pub struct Update {
     pub confirmed: bool,
     /// The sheets of an LMS that the new marks will be exported to.
     pub export_review: Option<export::Review>,
-    /// The contents of `class.json`; `None` for a new class.
+    /// The state that `class.json` has on disk, or `None` for a new class.
     saved: Option<ClassState>,
-    /// The number of the state that is being restored.
+    /// The number of the state that is being restored, if this is `history --restore`.
     restored: Option<u32>,
     /// Remarks on this run, for the list of what needs attention.
     notes: Vec<Attention>,
-    /// The settings that differ from those of the recorded marks.
+    /// The settings that have changed since the marks were last recorded.
     changes: Vec<Change>,
-    /// The changes that undo applied ones.
+    /// The changes that would undo an applied change, and so need `--confirm`.
     undone: Vec<Change>,
-    /// The adjustments to which a new scale gives another meaning.
+    /// A line for each adjustment that keeps its number although the scale changes. These
+    /// adjustments need `--confirm`.
     unconverted: Vec<String>,
-    /// `None` in a preview, which writes nothing.
+    /// The open file that holds the lock on the class. `None` in a preview, which writes nothing.
     lock: Option<File>,
 }
 
 impl Update {
-    /// Locks the class in `dir`, which may be new. Calls `on_wait` if another process has the lock.
+    /// Locks the class in `dir` and begins an update. The class may be new. Calls `on_wait` if
+    /// another process has the lock.
     pub fn begin(dir: &Path, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
         let lock = Class::lock(dir, on_wait)?;
         let saved = Class::open_if_present(dir)?.map(|class| class.state);
@@ -58,7 +60,8 @@ impl Update {
         Ok(Self::new(class, saved, Some(lock)))
     }
 
-    /// Begins an update of `class` that ends with [`Self::preview`].
+    /// Begins an update of `class` that only shows its effects, with [`Self::preview`]. The class
+    /// is not locked, and nothing is written.
     pub fn begin_preview(class: Class) -> Self {
         let saved = Some(class.state.clone());
         Self::new(class, saved, None)
@@ -79,7 +82,7 @@ impl Update {
         }
     }
 
-    /// Returns the class, unless it is new.
+    /// Returns the class, or `None` if this update creates it.
     pub fn existing(&self) -> Option<&Class> {
         self.saved.is_some().then_some(&self.class)
     }
@@ -89,9 +92,11 @@ impl Update {
         self.notes.push(Attention::new(concern, text));
     }
 
-    /// Returns `course` with the rubrics that apply. For each file, the first of these counts: one
-    /// from `--rubrics`, an edit in `applied-rubrics/`, that of the `parts` being merged, the
-    /// class's own, and the course's.
+    /// Returns `course` with the rubrics that apply to the class. `parts` are the classes being
+    /// merged, if any.
+    ///
+    /// Each file comes from the first of these sources that has it: `--rubrics`, an edit in
+    /// `applied-rubrics/`, the parts, the class's own files, and the course.
     pub fn apply_rubrics(
         &self,
         mut course: Course,
@@ -113,7 +118,8 @@ impl Update {
         Ok(course)
     }
 
-    /// Sets how uploads are graded. The seed of a class cannot change.
+    /// Sets the settings with which uploads are graded. Fails if the seed differs from the seed of
+    /// the existing class.
     pub fn set_settings(&mut self, settings: Settings) -> Result<(), CohortError> {
         let saved_seed = self.saved.as_ref().map(|saved| saved.settings.seed);
         if saved_seed.is_some_and(|seed| seed != settings.seed) {
@@ -127,8 +133,8 @@ impl Update {
         Ok(())
     }
 
-    /// Saves the class before grading, so that other processes can share the work and a later run
-    /// can continue it. The marks stay as they are until a run finishes.
+    /// Saves the state before grading, so that other processes can share the work and a later run
+    /// can continue it. The recorded marks stay as they are until a run finishes.
     pub fn save(&mut self) -> Result<(), CohortError> {
         if self.has_unsaved_changes() {
             self.class.state.unannounced = Some(self.changes.clone());
@@ -138,7 +144,8 @@ impl Update {
         Ok(())
     }
 
-    /// Makes the class remember that its course is in the folder `course`, unless this is a preview.
+    /// Makes the class remember that its course is in the folder `course`. Does nothing in a
+    /// preview.
     pub fn remember_course(&self, course: Option<&Path>) -> Result<(), CohortError> {
         if let Some(course) = course
             && self.lock.is_some()

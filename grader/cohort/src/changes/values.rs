@@ -7,7 +7,7 @@ use toml::{Table, Value};
 use crate::change::CHECKS;
 use crate::{ClassState, Student};
 
-/// Values by the name of their setting.
+/// The value of each setting as text, by the name of the setting.
 pub(super) type Values = BTreeMap<String, String>;
 
 /// Returns the settings of the class as a whole.
@@ -30,8 +30,8 @@ pub(super) fn of_class(state: &ClassState) -> Values {
     values
 }
 
-/// Returns the filled cells of a student's roster line, under keys such as `ada team`. `upload` is
-/// the cell in the column of that name.
+/// Returns the cells of a student's roster line that are not empty, under keys such as `ada team`.
+/// `upload` is the student's cell in the column `upload`.
 pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
     let id = &student.id;
 
@@ -53,8 +53,8 @@ pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
     values
 }
 
-/// Returns the settings in the `text` of a rubric, under dotted keys such as `late.floor`. Those
-/// that concern only other exercises or assignments, or only the term, are left out.
+/// Returns the settings in the `text` of a rubric, under dotted keys such as `late.floor`. Settings
+/// that concern only other exercises, other assignments or the term are left out.
 pub(super) fn of_rubric(text: &str, class: &ClassState) -> Values {
     let mut table: Table = text.parse().unwrap_or_default();
     if let Some(Value::Array(assignments)) = table.get_mut("assignment") {
@@ -67,8 +67,8 @@ pub(super) fn of_rubric(text: &str, class: &ClassState) -> Values {
     values
 }
 
-/// Returns whether `assignment` is that of `class`. A class without one takes its dates from any
-/// that has one of its exercises.
+/// Returns whether the table `assignment` of `course.toml` applies to `class`. A class without an
+/// assignment takes its dates from every assignment that has one of the class's exercises.
 fn concerns_class(assignment: &Value, class: &ClassState) -> bool {
     if let Some(own) = &class.assignment {
         return assignment.get("name").and_then(Value::as_str) == Some(own.as_str());
@@ -83,6 +83,8 @@ fn concerns_class(assignment: &Value, class: &ClassState) -> bool {
         .any(|id| is_graded(id, class))
 }
 
+/// Returns whether `key` sets the weight or the due date of an exercise that `class` does not
+/// grade.
 fn is_for_other_exercise(key: &str, class: &ClassState) -> bool {
     let exercise = key
         .strip_prefix("weights.")
@@ -90,6 +92,8 @@ fn is_for_other_exercise(key: &str, class: &ClassState) -> bool {
     exercise.is_some_and(|id| !is_graded(id, class))
 }
 
+/// Returns whether the setting `key` affects only the total of a term, and not the marks of a
+/// class.
 fn is_for_term(key: &str) -> bool {
     let endings = [".weight", ".category", ".max_free_late_days"];
     let has_ending = endings.iter().any(|ending| key.ends_with(ending));
@@ -105,8 +109,8 @@ fn is_graded(exercise: &str, class: &ClassState) -> bool {
         .any(|id| id.as_str() == exercise)
 }
 
-/// Returns the effect of each entry in the `text` of `adjustments.toml`, by its name. For example,
-/// `ada ex00 adjustment` has the effect `mark 15, attempt 2`.
+/// Returns the effect of each entry in the `text` of `adjustments.toml`, by the name of the entry.
+/// For example, the entry `ada ex00 adjustment` has the effect `mark 15, attempt 2`.
 pub(super) fn of_adjustments(text: &str) -> Values {
     let file: Table = text.parse().unwrap_or_default();
 
@@ -150,8 +154,8 @@ fn name_entry(kind: &str, entry: &Value) -> String {
     words.join(" ")
 }
 
-/// Lists the fields of an entry that affect a mark. An entry without any, such as an excuse, is
-/// `granted`.
+/// Lists the fields of an entry that affect a mark, as in `mark 15, attempt 2`. An entry without
+/// such fields, such as an excuse, is described as `granted`.
 fn describe_effect(entry: &Value) -> String {
     let mut fields = Vec::new();
     for key in ["mark", "points", "attempt", "rule"] {
@@ -166,7 +170,8 @@ fn describe_effect(entry: &Value) -> String {
     fields.join(", ")
 }
 
-/// Adds the values of `table`, apart from titles, under dotted keys that start with `prefix`.
+/// Adds all values of `table` and of its nested tables to `values`, under dotted keys that start
+/// with `prefix`. Titles are left out, because they change no mark.
 fn flatten(prefix: &str, table: &Table, values: &mut Values) {
     for (key, value) in table {
         if key == "title" {
@@ -187,8 +192,8 @@ fn flatten(prefix: &str, table: &Table, values: &mut Values) {
     }
 }
 
-/// Names a table in an array. It goes by position only if it has no name, so that reordering is no
-/// change.
+/// Returns the key for a table in an array: its `id`, `name` or `letter`, so that reordering the
+/// array is no change. A table without any of these goes by its `index`.
 fn name_item(item: &Table, index: usize) -> String {
     for key in ["id", "name", "letter"] {
         if let Some(name) = item.get(key) {

@@ -3,13 +3,14 @@
 use std::sync::mpsc;
 use std::thread;
 
-/// Bounds memory: each thread holds a few scorecards of some megabytes.
+/// The most threads that are used. This bounds memory, because each thread holds a few scorecards
+/// of some megabytes.
 const MAX_THREADS: usize = 8;
-/// Fewer students do not pay for another thread.
+/// The number of students for which starting another thread pays off.
 const STUDENTS_PER_THREAD: usize = 16;
 
-/// Calls `map` for every student in parallel, and `consume` with its results in their order.
-/// Stops at the first error. Only a few results exist at a time.
+/// Calls `map` for each of `students` in parallel, and passes the results to `consume` in the order
+/// of the students. Stops at the first error of `consume`. Only a few results exist at a time.
 pub(crate) fn stream<'a, S: Sync, T: Send, E>(
     students: &'a [S],
     map: impl Fn(&'a S) -> T + Sync,
@@ -43,6 +44,7 @@ pub(crate) fn stream<'a, S: Sync, T: Send, E>(
             });
         }
 
+        // A closed channel means that its thread had no further student, so all are done.
         for receiver in receivers.iter().cycle() {
             let Ok(result) = receiver.recv() else {
                 break;

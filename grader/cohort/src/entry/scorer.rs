@@ -94,8 +94,8 @@ impl<'a> Scorer<'a> {
             candidates.push(self.mark_attempt(student, number, rules)?);
         }
 
-        // Until all candidates have a mark, it is unknown which counts. Return the last one without
-        // a mark, whose status says why it has none.
+        // Until all candidates have a mark, it is unknown which counts. Return the last candidate
+        // without a mark, whose status gives the reason.
         if let Some(unmarked) = candidates.iter().rposition(|entry| entry.card.is_none()) {
             return Ok(candidates.swap_remove(unmarked));
         }
@@ -186,7 +186,8 @@ impl<'a> Scorer<'a> {
         rules
     }
 
-    /// Scores raw results as one student's work: with their time, hand marks and adjustments.
+    /// Applies the rubrics to the raw results in `grading`, with one student's submission time,
+    /// hand marks and adjustments.
     fn score(
         &self,
         rules: &CourseRules,
@@ -205,7 +206,8 @@ impl<'a> Scorer<'a> {
         card
     }
 
-    /// Asks the instructor to choose among `candidates`, each of which may be the latest attempt.
+    /// Returns the message that asks the instructor to choose among `candidates`, the attempts that
+    /// may each be the latest.
     fn describe_conflict(&self, student: &Student, candidates: &[Entry<'_>]) -> String {
         let mut options = Vec::new();
         for Entry { row, .. } in candidates {
@@ -260,8 +262,8 @@ fn take_highest_mark(candidates: Vec<Entry<'_>>) -> Option<Entry<'_>> {
     Some(best)
 }
 
-/// Returns the entry of a student who has no attempt: an absentee, unless an upload could not be
-/// read.
+/// Returns the entry of a student who has no attempt. The status is `failed` if the student's
+/// upload could not be read, and otherwise `absent`.
 fn without_attempts(student: &Student) -> Entry<'_> {
     if let Some(upload) = &student.upload
         && let Some(reason) = &upload.error

@@ -1,8 +1,8 @@
-//! Finds reasons to doubt the attempt that counts, or its time.
+//! Finds reasons to doubt the attempt that counts, or its submission time.
 
 use super::has_due_date;
 use crate::entry::Scorer;
-use crate::{Attempt, Attention, ClassState, Concern, Student, Upload, attempts};
+use crate::{Attempt, Attention, Author, ClassState, Concern, Student, Upload, attempts};
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
 
@@ -23,7 +23,7 @@ impl<'a> Numbered<'a> {
         }
     }
 
-    /// Returns the student's attempts whose contents differ from this one's.
+    /// Returns the student's other attempts, except attempts with the same sources as this attempt.
     fn alternatives(&self, state: &'a ClassState, student: &'a Student) -> Vec<Self> {
         let mut alternatives = Vec::new();
         for number in 1..=student.attempts.len() {
@@ -36,7 +36,7 @@ impl<'a> Numbered<'a> {
     }
 }
 
-/// Reports a reason to doubt that attempt `number` is the one that should count.
+/// Returns a remark if there is a reason to doubt that the student's attempt `number` should count.
 pub(super) fn review_choice(
     scorer: &Scorer<'_>,
     student: &Student,
@@ -46,6 +46,7 @@ pub(super) fn review_choice(
     let counted = Numbered::new(state, student, number);
     let others = counted.alternatives(state, student);
 
+    // The possible doubts depend on how the attempt was selected. Only the first is reported.
     let doubt = match scorer.choice(student) {
         Choice::Attempt(_) => describe_later_arrival(&counted, &others),
         Choice::Rule(rule @ AttemptRule::Best) => describe_incomplete(state, student)
@@ -59,7 +60,8 @@ pub(super) fn review_choice(
     Some(Attention::new(Concern::Attempts, doubt))
 }
 
-/// Describes an attempt that arrived after the one that the instructor chose.
+/// Returns a warning if one of the `others` arrived after the attempt that the instructor has
+/// `chosen`.
 fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Option<String> {
     let later = others
         .iter()
@@ -70,7 +72,8 @@ fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Opt
     ))
 }
 
-/// Describes an attempt that was stored before an exercise was added, and so may deserve more.
+/// Returns a warning if one of the student's attempts was stored before an exercise was added. That
+/// attempt earns nothing for the exercise, so it might otherwise be the best.
 fn describe_incomplete(state: &ClassState, student: &Student) -> Option<String> {
     let exercise = student.attempts.iter().find_map(|attempt| {
         let upload = state.upload_of(attempt);
@@ -82,26 +85,28 @@ fn describe_incomplete(state: &ClassState, student: &Student) -> Option<String> 
     ))
 }
 
-/// Describes joint work that is gone from the latest download, which has work of its other authors
-/// without `student`.
+/// Returns a warning if `student` seems to have left a team. The upload that counts has several
+/// authors, and the latest download has new work by some of them, but no work by `student`.
 fn describe_departure(state: &ClassState, student: &Student, counted: &Upload) -> Option<String> {
-    let authors = &counted.found.authors;
-    let own = student.attempts.iter().map(|it| state.upload_of(it));
-    if authors.len() <= 1 || own.into_iter().any(|upload| upload.is_current) {
+    let team = &counted.found.authors;
+    let mut attempts = student.attempts.iter();
+    let is_in_latest_download = attempts.any(|attempt| state.upload_of(attempt).is_current);
+    if team.len() <= 1 || is_in_latest_download {
         return None;
     }
 
-    let successor = state.uploads.iter().find(|upload| {
-        let mut others = upload.found.authors.iter();
-        upload.is_current && others.any(|other| authors.iter().any(|it| it.is_same(other)))
-    })?;
+    let is_teammate = |author: &Author| team.iter().any(|member| member.is_same(author));
+    let mut uploads = state.uploads.iter();
+    let successor =
+        uploads.find(|upload| upload.is_current && upload.found.authors.iter().any(is_teammate))?;
     Some(format!(
         "`{}` counts, but its other authors have handed in `{}` without this student; check the team",
         counted.name, successor.name
     ))
 }
 
-/// Describes an earlier attempt that the latest download has in place of the one that counts.
+/// Returns a warning if the latest download lacks the attempt that counts, and has an earlier
+/// attempt instead. The student may have returned to that earlier work.
 fn describe_returned_attempt(
     state: &ClassState,
     counted: &Numbered<'_>,
@@ -146,7 +151,8 @@ fn describe_team_uploads(
     ))
 }
 
-/// Reports a time of attempt `number` that may give the wrong late deduction.
+/// Returns a remark if the submission time of attempt `number` is missing or questionable, so that
+/// the late deduction may be wrong.
 pub(super) fn review_time(
     scorer: &Scorer<'_>,
     student: &Student,
@@ -156,6 +162,7 @@ pub(super) fn review_time(
     let counted = Numbered::new(state, student, number);
     let time = counted.attempt.submitted_at;
 
+    // Without a time, the work counts as on time. That matters only if it could be late.
     if time.is_none() && counted.upload.found.late {
         let text = "late according to the LMS, but nothing is deducted without `submitted_at`";
         return Some(Attention::new(Concern::Time, text));
@@ -169,9 +176,11 @@ pub(super) fn review_time(
         return Some(Attention::new(Concern::Time, text));
     }
 
+    // The roster's times were interpreted with the course's settings, which may have changed since.
     let rules = &scorer.catalog.rules;
     let exercises = scorer.catalog.packages.keys();
-    if let Some(due) = exercises.filter_map(|id| student.due_date(rules, id)).max()
+    let last_due = exercises.filter_map(|id| student.due_date(rules, id)).max();
+    if let Some(due) = last_due
         && let Some(roster) = &state.roster
         && let Some(setting) = roster.outdated_by(rules, due)
     {

@@ -1,4 +1,4 @@
-//! One class as a part of a term: its recorded marks, and what free late days do to them.
+//! One class as a part of a term: its recorded marks, and the effect of free late days on them.
 
 use std::error::Error;
 use std::io;
@@ -25,9 +25,9 @@ use moulinette_score as score;
 mod free_days;
 mod recorded;
 
-/// A graded assignment.
+/// An assignment of the term, with the class that holds its marks.
 pub(super) struct Graded {
-    /// The assignment's name, or the directory's if the class has none.
+    /// The name of the assignment, or the name of the directory if the class has no assignment.
     pub name: String,
     pub class: Class,
     /// The rules with which the marks were recorded.
@@ -35,9 +35,10 @@ pub(super) struct Graded {
     /// The course with the rubrics of the recorded marks.
     course: Course,
     decisions: Decisions,
-    /// The grades in the LMS that kept marks from being exported.
+    /// The grades that teachers gave in the LMS, and that kept marks of this class from being
+    /// exported.
     disputes: Vec<Dispute>,
-    /// Present if free late days may change a mark.
+    /// The exercises, for scoring late work again. `None` if free late days cannot change a mark.
     catalog: Option<Catalog>,
 }
 
@@ -72,11 +73,12 @@ impl Graded {
         })
     }
 
-    /// Returns the latest due date of the exercises, for a student without a date of their own.
+    /// Returns the latest due date of the exercises, without any student's extension or section.
     pub fn due(&self) -> Option<Timestamp> {
         self.due_of(&Student::default())
     }
 
+    /// Returns the latest due date of the exercises for `student`.
     fn due_of(&self, student: &Student) -> Option<Timestamp> {
         let exercises = self.class.state.settings.exercises.keys();
         exercises
@@ -84,7 +86,8 @@ impl Graded {
             .max()
     }
 
-    /// Reports edits that are not applied, and uploads that are nobody's.
+    /// Returns a remark for each file that was edited since the marks were recorded, and for each
+    /// upload that belongs to no student.
     pub fn review(&self) -> Result<Vec<Attention>, CohortError> {
         let rescore = advise!("rescore {} --apply", self.class.dir.display());
         let mut notes = Vec::new();
@@ -141,7 +144,7 @@ impl Graded {
         Ok(applied)
     }
 
-    /// Returns the percentage of its mark that work keeps if it is charged for these days.
+    /// Returns the percentage of a mark that remains after the late deduction for `days_late` days.
     fn kept_percent(&self, days_late: u32) -> Points {
         score::kept_share(&self.rules.late, days_late)
             .times(&Exact::full())
@@ -154,14 +157,16 @@ impl Graded {
     }
 }
 
-/// Returns whether an adjustment sets the mark of `exercise`, so that its delay costs nothing.
+/// Returns whether one of `adjustments` sets the mark of `exercise`. Handing in that exercise late
+/// then costs nothing.
 fn is_replaced(adjustments: &[Adjustment], exercise: &ExerciseId) -> bool {
     adjustments
         .iter()
         .any(|adjustment| adjustment.replaces(exercise))
 }
 
-/// Returns the mark if it is final. An adjustment can make the bounds of a provisional one meet.
+/// Returns `mark` if it is final, and otherwise `None`. A provisional mark is final if an
+/// adjustment has made it equal to its upper bound, `at_most`.
 fn final_mark(status: Status, mark: Option<Points>, at_most: Option<Points>) -> Option<Points> {
     let may_still_rise = status == Status::Provisional && mark != at_most;
     if !status.has_mark() || may_still_rise {

@@ -18,11 +18,12 @@ use moulinette_host::signals;
 type Outcomes = BTreeMap<StudentId, Outcome>;
 
 impl Update {
-    /// Describes what [`Self::finish`] would change, and counts the students that it would leave
-    /// without a mark for their work.
+    /// Returns a description of everything that [`Self::finish`] would change, and the number of
+    /// students whose work would be left without a mark.
     pub fn preview(&self, catalog: &Catalog) -> Result<(String, usize), CohortError> {
         let (marks, doubts) = self.compute_marks(catalog)?;
 
+        // Describe the changed settings and marks, and the changes that need `--confirm`.
         let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
         for note in &self.notes {
             text += &format!("\nNote: {}.", note.text);
@@ -35,6 +36,7 @@ impl Update {
             text += &format!("\n{}", self.describe_unconverted());
         }
 
+        // List the students who would get no mark, and the human decisions that would wait.
         let gaps = self.describe_gaps(&marks);
         if !gaps.is_empty() || !doubts.is_empty() {
             let lines = [gaps.as_slice(), doubts.as_slice()].concat();
@@ -61,8 +63,10 @@ impl Update {
         lines
     }
 
-    /// Scores the class, passes a description of the changes to `announce`, records the new state
-    /// as the work of `command`, and writes the outputs.
+    /// Scores the class, records the new state, and writes the outputs.
+    ///
+    /// `announce` gets a description of the changes before anything is written. `command` names the
+    /// command in the history.
     ///
     /// # Errors
     ///
@@ -83,7 +87,8 @@ impl Update {
         )
     }
 
-    /// Does the work of [`Self::finish`], except for the outputs.
+    /// Scores the class, announces the changes, and records the new state. Unlike [`Self::finish`],
+    /// this writes no outputs.
     pub(crate) fn record(
         &mut self,
         catalog: &Catalog,
@@ -132,12 +137,13 @@ impl Update {
         Ok(())
     }
 
-    /// Returns whether, with these new `marks`, a marker has other uploads or points before them.
+    /// Returns whether markers see something else after this update: another upload for some
+    /// student, another maximum of a criterion, or another roster. `marks` are the new marks.
     fn changes_work_to_mark(&self, marks: &Outcomes) -> bool {
         let state = &self.class.state;
-        let has_other_uploads = marks.iter().any(|(id, new)| {
-            let old = state.marks.get(id);
-            old.is_none_or(|old| old.upload != new.upload || old.attempts != new.attempts)
+        let has_other_uploads = marks.iter().any(|(id, new)| match state.marks.get(id) {
+            Some(old) => old.upload != new.upload || old.attempts != new.attempts,
+            None => true,
         });
         let has_other_settings = self.changes.iter().any(Change::concerns_markers);
         has_other_uploads || has_other_settings || state.same_work_since == 0
@@ -151,7 +157,8 @@ impl Update {
         Ok(last_in_history.unwrap_or(0).max(recorded) + 1)
     }
 
-    /// Writes the state as the next state of the history, and then as `class.json`.
+    /// Gives the state the next number, and writes it first to the history and then to
+    /// `class.json`.
     fn record_state(
         &mut self,
         command: &str,
@@ -203,11 +210,15 @@ impl Update {
                     }
                 }
 
-                // A mark that lacks an added exercise is wrong, and so not worth keeping.
-                let is_unread = |number| scorer.describe_unread(row.student, number).is_some();
+                // A mark from before an exercise was added is wrong, so withdrawing it needs no
+                // confirmation.
+                let lacks_added_exercise = match outcome.attempt {
+                    Some(number) => scorer.describe_unread(row.student, number).is_some(),
+                    None => false,
+                };
                 if let Some(recorded) = class.state.marks.get(id)
                     && is_withdrawal(recorded, &outcome)
-                    && !outcome.attempt.is_some_and(is_unread)
+                    && !lacks_added_exercise
                 {
                     withdrawn.push((id.clone(), row.reason));
                 }
@@ -227,7 +238,8 @@ impl Update {
     }
 }
 
-/// Returns whether work that had a mark loses it for lack of results. A new upload may fail.
+/// Returns whether an attempt that the class already had loses its mark, because its results are
+/// missing or failed. A new attempt that fails is no withdrawal.
 fn is_withdrawal(old: &Outcome, new: &Outcome) -> bool {
     let lacks_results = matches!(new.status, Status::Pending | Status::Failed);
     let is_known_attempt = new.attempt.is_some_and(|number| number <= old.attempts);

@@ -1,6 +1,6 @@
-//! Combines the class directories that `--partition` produced.
+//! Combines the class directories that `--partition` produced, the *parts*, into one class.
 //!
-//! The parts are added to the output as a download would be, so it keeps what it had.
+//! The parts are added to the output class like a download, so that class keeps everything it had.
 
 use std::io;
 
@@ -57,8 +57,8 @@ impl Update {
         Ok(())
     }
 
-    /// Puts the rubrics of `parts` into `course`, where it has no replacement yet. Without
-    /// confirmation, fails if the parts disagree on one of those.
+    /// Puts the rubrics of `parts` into `course`, except for files that `course` has already
+    /// replaced. Without `--confirm`, fails if the parts disagree on a file that would be used.
     pub(super) fn apply_rubrics_of_parts(
         &self,
         course: &mut Course,
@@ -73,15 +73,18 @@ impl Update {
             }
         }
 
+        // A course keeps the first replacement that it is offered for a file. So the parts' own
+        // files come first, then the class's own files, and last the files that the parts took
+        // from their course.
         first.state.rubrics.apply_own(course, &first.dir);
-        // Where the parts only followed a course, the class's own files come first.
         self.class.state.rubrics.apply_own(course, &self.class.dir);
         first.state.rubrics.apply_all(course, &first.dir);
         Ok(())
     }
 
-    /// Notes the adjustments and hand marks of `part` that differ from the class's, and are not
-    /// merged.
+    /// Adds a note for each file of human decisions in `part` that the merged class lacks:
+    /// adjustments, markers' files and the sheet of hand marks. These files are never merged
+    /// automatically.
     fn note_unused_files(&mut self, part: &Class) -> io::Result<()> {
         let sheet_path = part.dir.join(HAND_MARKS);
         let their_sheet = storage::read(&sheet_path)?.unwrap_or_default();
@@ -157,7 +160,8 @@ fn first_difference(ours: &ClassState, theirs: &ClassState) -> Option<String> {
     None
 }
 
-/// Fails if two parts differ in a rubric for which `course` has no replacement yet.
+/// Fails if two parts have different settings in a rubric file, unless `course` has already
+/// replaced that file.
 fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result<(), UpdateError> {
     let mut differences = Vec::new();
     for (name, text) in first.state.rubrics.files() {
@@ -177,8 +181,8 @@ fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result
     })
 }
 
-/// Adds the uploads that `part` has from earlier downloads, unless `merged` has them. Their
-/// downloads get new numbers, after those of `merged`.
+/// Adds the uploads that `part` has from earlier downloads, unless `merged` has them already. Those
+/// downloads get new numbers, which follow the numbers in `merged`.
 fn add_earlier_uploads(merged: &mut ClassState, part: &ClassState) {
     let mut number_in_merged = merged.next_download() - 1;
     let mut number_in_part = None;
@@ -202,7 +206,8 @@ fn add_earlier_uploads(merged: &mut ClassState, part: &ClassState) {
     }
 }
 
-/// Makes the latest grading of each upload count, whichever of the two has it.
+/// Copies the numbers of repeated gradings from `part` to `merged`. For each upload, the higher
+/// number wins, so that the latest grading counts.
 fn add_regrades(merged: &mut ClassState, part: &ClassState) {
     for (key, &grading) in &part.regrades {
         let latest = merged.regrades.entry(key.clone()).or_default();
@@ -210,8 +215,8 @@ fn add_regrades(merged: &mut ClassState, part: &ClassState) {
     }
 }
 
-/// Copies the uploads of `part`, and those of its results that are valid for `merged` and improve
-/// on what it has.
+/// Copies the uploads of `part` to `merged`. Also copies the results of each upload, if they are
+/// from the grading that counts in `merged`, and `merged` has no better results.
 fn copy_results(part: &Class, merged: &Class) -> Result<(), CohortError> {
     for upload in &part.state.uploads {
         if upload.error.is_some() {

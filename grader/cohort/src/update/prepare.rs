@@ -14,14 +14,15 @@ use moulinette_course::catalog::Catalog;
 
 impl Update {
     /// Takes over the rubrics of `course`, the assignment of `catalog`, the adjustments and the
-    /// hand marks.
+    /// hand marks. Then finds the settings that have changed.
     ///
     /// # Errors
     ///
     /// Fails if the adjustments or hand marks are invalid, if the class was graded with other
-    /// checks, if an ID passes to another person, or if, without confirmation, an applied change
-    /// would be undone or an adjustment would be read on another scale.
+    /// checks, or if a student's ID passes to another person. Without `--confirm`, also fails if an
+    /// applied change would be undone, or if an adjustment would be read on another scale.
     pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
+        // Check that the roster and the course fit the class.
         if !self.is_restoring()
             && let Some(saved) = &self.saved
         {
@@ -32,6 +33,7 @@ impl Update {
         self.take_over_exercises(catalog)?;
         self.require_clear_due_dates(catalog)?;
 
+        // Copy the instructor's files into the state. A restored state keeps its own adjustments.
         self.class.state.assignment = catalog.rules.selected_assignment.clone();
         self.take_over_rubrics(course);
         if !self.is_restoring() {
@@ -41,6 +43,7 @@ impl Update {
         let sheet = self.read_sheet(catalog)?;
         self.record_judgements(&sheet, catalog)?;
 
+        // Stop at changes that need `--confirm`. A preview only lists them.
         self.compare_with_saved(course, &sheet);
         let is_preview = self.lock.is_none();
         if self.confirmed || self.is_restoring() || is_preview {
@@ -49,7 +52,8 @@ impl Update {
         Ok(self.refuse_unconfirmed_changes()?)
     }
 
-    /// Fails if the stored results come from other checks than those of `catalog`.
+    /// Fails if `catalog` has an exercise that the class has not graded, or has graded with other
+    /// checks.
     fn require_same_checks(&self, catalog: &Catalog) -> Result<(), UpdateError> {
         let graded_keys = &self.class.state.settings.exercises;
         for (id, package) in &catalog.packages {
@@ -68,9 +72,10 @@ impl Update {
         Ok(())
     }
 
-    /// Takes the exercises that `catalog` lacks out of the class. The stored results stay valid.
+    /// Removes the exercises that `catalog` lacks from the class. The stored results stay valid.
     ///
-    /// Fails if the assignment changes along with the exercises, which suggests a wrong directory.
+    /// Fails if both the assignment and the exercises change, because the run is then probably
+    /// meant for another class directory.
     fn take_over_exercises(&mut self, catalog: &Catalog) -> Result<(), UpdateError> {
         if let Some(saved) = &self.saved
             && !self.is_restoring()
@@ -83,17 +88,22 @@ impl Update {
         }
 
         let state = &mut self.class.state;
-        if state.settings.exercises.len() > catalog.packages.len() {
-            let settings = &mut state.settings;
-            state.graded_with.get_or_insert_with(|| settings.clone());
-            let exercises = &mut settings.exercises;
-            exercises.retain(|id, _| catalog.packages.contains_key(id));
+        let has_removed_exercises = state.settings.exercises.len() > catalog.packages.len();
+        if has_removed_exercises {
+            // The names of the stored results depend on the settings, so keep the original ones.
+            if state.graded_with.is_none() {
+                state.graded_with = Some(state.settings.clone());
+            }
+            state
+                .settings
+                .exercises
+                .retain(|id, _| catalog.packages.contains_key(id));
         }
         Ok(())
     }
 
-    /// Fails if an exercise has several due dates, unless no attempt has a time to compare with
-    /// them.
+    /// Fails if an exercise is in several assignments with different due dates, and no assignment
+    /// is selected. This does not matter if no attempt has a submission time.
     fn require_clear_due_dates(&self, catalog: &Catalog) -> Result<(), UpdateError> {
         let students = &self.class.state.students;
         let mut attempts = students.iter().flat_map(|student| &student.attempts);
@@ -108,8 +118,8 @@ impl Update {
         Ok(())
     }
 
-    /// Stores the rubrics of `course` in the class, and notes the course's changes that have no
-    /// effect.
+    /// Stores the rubrics of `course` in the class. Adds a note for each file that was edited in
+    /// the course to no effect, because the class has its own version.
     fn take_over_rubrics(&mut self, course: &Course) {
         let exercises = self.class.exercises();
         let rubrics = &mut self.class.state.rubrics;
@@ -174,7 +184,8 @@ impl Update {
         self.changes.extend(new_changes);
     }
 
-    /// Returns how the rubrics that are new to the class differ from the originals in `course`.
+    /// Returns the settings in which the class's rubrics differ from the course's original files.
+    /// Only files that this update has changed are compared.
     fn find_departures_from(&self, course: &Course) -> Vec<Change> {
         let state = &self.class.state;
         let mut departures = Vec::new();
@@ -207,10 +218,15 @@ impl Update {
         Err(UpdateError::Unconfirmed(problems))
     }
 
+    /// Lists the changes that would undo applied changes. If a student would lose an upload by
+    /// moving to another team, the move is listed too.
     fn describe_undone(&self) -> Unconfirmed {
         let mut shown = Vec::new();
         for undone in &self.undone {
-            let moves = self.changes.iter().filter(|it| it.is_move_behind(undone));
+            let moves = self
+                .changes
+                .iter()
+                .filter(|change| change.is_move_behind(undone));
             for change in moves.chain([undone]) {
                 if !shown.contains(change) {
                     shown.push(change.clone());

@@ -9,9 +9,10 @@ use crate::layout::{ADJUSTMENTS, STATE_FILE};
 use crate::{Class, ClassState, CohortError, Concern, history, state_numbers, storage};
 
 impl Update {
-    /// Locks the class in `dir`, and begins to return it to state `number`. This adds a state to
-    /// the history, and works even if `class.json` is lost. Calls `on_wait` if another process has
-    /// the lock.
+    /// Locks the class in `dir`, and begins an update that returns the class to state `number`.
+    /// Calls `on_wait` if another process has the lock.
+    ///
+    /// Restoring adds a state to the history, and works even if `class.json` is lost.
     pub fn restore(dir: &Path, number: u32, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
         Class::refuse_version_1_0(dir)?;
         let earlier = history::read(dir, number)?;
@@ -50,7 +51,8 @@ impl Update {
         Ok(update)
     }
 
-    /// Gives `adjustments.toml` the text of the restored state, and keeps a copy of the file.
+    /// Writes the adjustments of the restored state to `adjustments.toml`. If the file has other
+    /// contents, keeps a copy first.
     pub(super) fn restore_adjustments(&mut self) -> io::Result<()> {
         let dir = &self.class.dir;
         let restored = self.class.state.adjustments.as_bytes();
@@ -72,8 +74,8 @@ impl Update {
     }
 }
 
-/// Returns a stand-in for a lost or damaged `class.json`: the latest readable state of the history,
-/// or else `fallback`. Keeps a copy of a damaged file.
+/// Returns a replacement for a lost or damaged `class.json`: the latest readable state in the
+/// history, or `fallback` if there is none. Keeps a copy of a damaged file.
 fn recover_state(dir: &Path, fallback: &ClassState) -> io::Result<ClassState> {
     if dir.join(STATE_FILE).exists() {
         storage::keep_copy(dir, STATE_FILE)?;
@@ -84,7 +86,7 @@ fn recover_state(dir: &Path, fallback: &ClassState) -> io::Result<ClassState> {
     let latest = latest.unwrap_or_else(|| fallback.clone());
     let mut state = Class::with_stored_state(dir, latest).state;
 
-    // No finished state has this, so finishing writes `class.json` even if nothing else changes.
+    // Mark the state as unfinished, so that the update writes `class.json` even if nothing changes.
     state.unannounced = Some(Vec::new());
     Ok(state)
 }

@@ -13,9 +13,12 @@ use moulinette_model::attempts::AttemptRule;
 use moulinette_model::term::Work;
 
 impl Graded {
-    /// Loads the exercises with `read`, and returns a remark if their checks are not those that the
-    /// marks come from. If the assignment `has_free_days` and a student could use them, keeps the
-    /// exercises in `self.catalog` to score late work again, and then fails instead.
+    /// Loads the exercises of the class with `read`, and checks that they still have the checks
+    /// that the class was graded with.
+    ///
+    /// If the assignment `has_free_days` and some student could use them, the exercises are needed
+    /// to score late work again. They are then kept in `self.catalog`, and changed checks are an
+    /// error. Otherwise, changed checks only give a remark.
     pub(crate) fn read_exercises(
         &mut self,
         read: &ReadCatalog<'_>,
@@ -34,6 +37,8 @@ impl Graded {
         }
     }
 
+    /// Loads the exercises of the class. Fails if their checks have changed since the class was
+    /// graded.
     fn read_unchanged_exercises(&self, read: &ReadCatalog<'_>) -> Result<Catalog, TermError> {
         let dir = &self.class.dir;
         let state = &self.class.state;
@@ -57,7 +62,7 @@ impl Graded {
         Ok(catalog)
     }
 
-    /// Returns the scorer of the class, if [`Self::read_exercises`] found a use for it.
+    /// Returns a scorer for the class, or `None` if free late days cannot change any of its marks.
     pub fn scorer(&self) -> Result<Option<Scorer<'_>>, CohortError> {
         match &self.catalog {
             Some(catalog) => Ok(Some(Scorer::new(&self.class, catalog)?)),
@@ -65,7 +70,8 @@ impl Graded {
         }
     }
 
-    /// Returns whether the attempt that counts was late, or another one could become the best.
+    /// Returns whether free late days could change the student's mark. That is so if the attempt
+    /// that counts was late, or if the best of several attempts counts.
     fn may_use_free_days(&self, student: &Student) -> bool {
         let Some(outcome) = self.class.state.marks.get(&student.id) else {
             return false;
@@ -190,7 +196,8 @@ impl Graded {
         Ok((with_all_days, days_left))
     }
 
-    /// Returns the days late of the latest exercise whose mark no adjustment replaces.
+    /// Returns the number of days late that cost points in `entry`: the longest delay of any
+    /// exercise, leaving out exercises whose mark an adjustment sets.
     fn charged_days(&self, entry: &Entry<'_>) -> Result<u32, CohortError> {
         let row = &entry.row;
         let adjustments = self.applied_adjustments(row.student, row.attempt)?;

@@ -12,7 +12,19 @@ use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::term::{TermEntry, Work};
 
-/// The reason why a student's mark is not final, with the class's directory or page.
+/// The kinds of attention in a class that the term repeats, because they put a mark in doubt.
+const DOUBTS: [Concern; 7] = [
+    Concern::Conflict,
+    Concern::Unmatched,
+    Concern::Signature,
+    Concern::Empty,
+    Concern::Attempts,
+    Concern::Time,
+    Concern::Roster,
+];
+
+/// The reason why a student's mark is not final. Each variant has the path of the class directory
+/// or of the class page, for the advice.
 #[derive(Debug, thiserror::Error)]
 enum NotFinal {
     #[error("grading did not finish; run `{cohort}`", cohort = advise!("cohort --output {}", dir.display()))]
@@ -43,8 +55,10 @@ enum NotFinal {
 }
 
 impl Graded {
-    /// Returns the recorded work of the student at `place` in the class, with a remark if it is
-    /// missing or pending. `place` is `None` if the class lacks the student.
+    /// Returns a student's entry for this assignment, with the mark that the class recorded. Also
+    /// returns a remark if the work is missing, pending or in doubt.
+    ///
+    /// `place` is the student's index in the class, or `None` if the class lacks the student.
     pub fn entry(
         &self,
         place: Option<usize>,
@@ -83,19 +97,12 @@ impl Graded {
         (entry, remark)
     }
 
-    /// Returns a remark if the class doubts the upload, its code, the time or the team behind a mark.
+    /// Returns a remark if the class lists the student for a reason that puts the mark in doubt,
+    /// such as a questionable submission time. The mark still counts.
     fn repeat_doubt(&self, student: &Student) -> Option<Attention> {
         let outcome = self.class.state.marks.get(&student.id)?;
-        let doubts = [
-            Concern::Conflict,
-            Concern::Unmatched,
-            Concern::Signature,
-            Concern::Empty,
-            Concern::Attempts,
-            Concern::Time,
-            Concern::Roster,
-        ];
         let page = self.class.dir.join(PAGE);
+
         if self.is_disputed(student, outcome) {
             let text = format!(
                 "the class's mark counts, but the LMS has another grade; see `{}`",
@@ -103,28 +110,32 @@ impl Graded {
             );
             return Some(self.note(Concern::Conflict, &text));
         }
+        if !outcome.status.has_mark() {
+            return None;
+        }
 
-        let mut doubts = doubts.into_iter();
-        let concern =
-            doubts.find(|it| outcome.status.has_mark() && outcome.concerns.contains(it))?;
+        let most_urgent = DOUBTS
+            .into_iter()
+            .find(|doubt| outcome.concerns.contains(doubt))?;
         let text = format!("the mark counts, but is in doubt; see `{}`", page.display());
-        Some(self.note(concern, &text))
+        Some(self.note(most_urgent, &text))
     }
 
-    /// Returns whether a teacher has given the student another grade in the LMS.
+    /// Returns whether a teacher has given the student a grade in the LMS that differs from the
+    /// mark in `outcome`.
     fn is_disputed(&self, student: &Student, outcome: &Outcome) -> bool {
         let Some(mark) = outcome.marks.overall else {
             return false;
         };
         let scale = self.rules.scale;
         let pass_mark = scale.threshold(self.rules.pass_mark);
-        self.disputes
-            .iter()
-            .any(|it| it.student == student.id && it.contradicts(mark, scale, pass_mark))
+        self.disputes.iter().any(|dispute| {
+            dispute.student == student.id && dispute.contradicts(mark, scale, pass_mark)
+        })
     }
 
-    /// Returns the work of `student` as excused, missing or marked, or else the reason why its mark
-    /// is not final.
+    /// Returns the work of `student` as the class recorded it: excused, missing or marked. Fails
+    /// with the reason if the mark is not final.
     fn recorded_work(&self, student: &Student) -> Result<Work, NotFinal> {
         let state = &self.class.state;
         let dir = self.class.dir.clone();
@@ -174,7 +185,8 @@ impl Graded {
         }
     }
 
-    /// Returns work with this final `mark`, on which no free days are spent yet.
+    /// Returns the student's work with the final `mark` from the class, before any free late days
+    /// are spent.
     fn marked_work(
         &self,
         student: &Student,
@@ -182,6 +194,8 @@ impl Graded {
         mark: Points,
     ) -> Result<Work, CohortError> {
         let adjustments = self.applied_adjustments(student, outcome.attempt)?;
+
+        // If adjustments set the marks of all exercises, the delay has cost nothing.
         let mut exercises = self.class.state.settings.exercises.keys();
         let is_all_replaced = exercises.all(|id| is_replaced(&adjustments, id));
         let charged_days = if is_all_replaced {
