@@ -6,8 +6,8 @@ use super::handouts::{search, student};
 use super::{Example, Files, Graded, MANIFEST, course};
 use crate::support::{Outcome, run};
 
-/// The files that must stay private have this text.
-const SENTINEL: &str = "private_sentinel";
+/// The files that must stay private have this text. The exercises depend on its length, 14 bytes.
+const SENTINEL: &str = "private_string";
 
 const SOLUTION: &str = r#"#![doc = include_str!("../README.md")]
 include!(concat!(env!("OUT_DIR"), "/answer.rs"));
@@ -17,9 +17,9 @@ pub fn count(folder: &str) -> usize { std::fs::read_dir(folder).unwrap().count()
 pub fn answer() -> usize { length("inputs/key.txt") + length(&["ta", "ble.txt"].concat()) + TWO }
 "#;
 
-const README: &str = "private_sentinel
+const README: &str = "private_string
 ```ignore
-private_sentinel
+private_string
 ```
 ```
 assert_eq!(lists::answer(), 30);
@@ -40,7 +40,7 @@ const UNIT_TEST: &str = r#"
 const SCRIPT: &str = r#"fn main() {
     let code = format!("const TWO: usize = 2; // {}", std::fs::read_to_string("seed.txt").unwrap());
     std::fs::write(std::env::var("OUT_DIR").unwrap() + "/answer.rs", code).unwrap();
-    println!("cargo::rustc-env=WORD=private_sentinel");
+    println!("cargo::rustc-env=WORD=private_string");
 }"#;
 
 const PUBLIC: &str = r#"mod common;
@@ -68,7 +68,7 @@ const TESTS: Files<'_> = &[
     ("tests/more.rs", SECRET),
     (
         "tests/cases/mod.rs",
-        "pub const PATH: &str = \"tests/more.txt\"; // private_sentinel",
+        "pub const PATH: &str = \"tests/more.txt\"; // private_string",
     ),
     ("tests/more.txt", SENTINEL),
     ("tests/sample.txt", "for students to try"),
@@ -89,7 +89,7 @@ const OF_SOLUTION: Files<'_> = &[
     ("inputs/key.txt", SENTINEL),
     ("inputs/spare.txt", SENTINEL),
     ("tests/hint.txt", SENTINEL),
-    ("tests/unused/mod.rs", "// private_sentinel"),
+    ("tests/unused/mod.rs", "// private_string"),
 ];
 
 fn adopt(example: &Example) -> Outcome {
@@ -158,7 +158,7 @@ const WORK_ROOT: &str = "#[path = \"../tasks/count.rs\"] mod count;\npub use cou
 const WORK_UNIT_TEST: &str =
     r#"#[test] fn unit() { assert!(include_str!("rule.txt").contains("rule")); }"#;
 
-const WORK_SOLUTION: &str = r#"// private_sentinel
+const WORK_SOLUTION: &str = r#"// private_string
 pub const TABLE: &str = include_str!("../table.txt");
 pub fn count() -> usize { 2 }
 pub fn look_up(name: &str) -> usize { std::fs::read(format!("{name}.answer")).unwrap().len() }"#;
