@@ -71,7 +71,7 @@ fn lost(graded: &Graded) -> Vec<&str> {
 #[test]
 fn hand_written_file_beside_checks_rs_is_named() {
     for (file, attribute) in [("judge.rs", "#[check]"), ("workload.rs", "#[budget]")] {
-        let example = course();
+        let example = with_hidden_checks();
         example.write("course/exercises/lists", &[(file, "// By hand.\n")]);
 
         let error = example.run("list").expect(3).stderr;
