@@ -12,8 +12,8 @@ use moulinette_model::advise;
 pub enum ClassError {
     #[error(
         "`{dir}` was graded by moulinette 1.0, whose marking rules this version does not have. \
-         Nothing was changed. To bring the class up to date, run `{cohort}` with moulinette 1.1, \
-         adding the `--course` that the class was graded with, if any",
+         Nothing was changed. To bring the class up to date, run `{cohort}` with moulinette 1.1. \
+         That command needs `--course`, unless the class is of the built-in course",
         cohort = advise!("cohort --output {}", dir.display())
     )]
     ClassOfVersion1_0 { dir: PathBuf },
