@@ -38,7 +38,7 @@ const MAX_NAMED: usize = 5;
 #[derive(Debug)]
 pub(crate) struct Leak {
     /// The file's path in the course, or below `OUT_DIR`.
-    pub location: String,
+    pub(crate) location: String,
     /// The name to list under `may_publish` in order to publish the file anyway.
     name: String,
     /// The path of the exercise.toml in which `may_publish` would be set.

@@ -27,7 +27,7 @@ use placeholder::{Line, places_requirements};
 pub use validate::validate;
 
 /// Returns the path of a translation of an exercise's `statement.md`.
-pub fn translation_path(id: &ExerciseId, language: Language) -> String {
+pub(crate) fn translation_path(id: &ExerciseId, language: Language) -> String {
     format!("exercises/{id}/statement.{language}.md")
 }
 

@@ -48,9 +48,9 @@ use written_tests::Subject;
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Problem {
     /// The file or folder, relative to the course.
-    pub location: String,
+    location: String,
     /// The fault and its remedy.
-    pub message: String,
+    message: String,
 }
 
 impl Problem {
@@ -92,7 +92,7 @@ pub struct Verification {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
     /// The number of cases that got their expected results.
-    pub right: usize,
+    right: usize,
     /// The number of cases that were run.
     pub total: usize,
 }

@@ -26,7 +26,7 @@ pub enum Exit {
 
 impl Exit {
     /// Returns the exit status.
-    pub fn code(self) -> u8 {
+    pub(crate) fn code(self) -> u8 {
         match self {
             Self::Done => 0,
             Self::Below => 1,

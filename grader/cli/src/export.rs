@@ -46,13 +46,13 @@ pub(super) struct Exports {
 
 impl ExportArgs {
     /// Returns the path of the Moodle worksheet, if one is given.
-    pub fn worksheet(&self) -> Option<&Path> {
+    pub(crate) fn worksheet(&self) -> Option<&Path> {
         self.moodle_worksheet.as_deref()
     }
 
     /// Reads the Moodle worksheet and the Canvas gradebook that the options name. Also reads the
     /// grades that earlier runs exported into `dir`, since an export may replace only those.
-    pub fn open(&self, dir: &Path) -> Result<Exports, CliError> {
+    pub(crate) fn open(&self, dir: &Path) -> Result<Exports, CliError> {
         if self.moodle_feedback && self.moodle_worksheet.is_none() {
             return Err(CliError::Usage(
                 "`--moodle-feedback` needs `--moodle-worksheet`: without it, a group's number cannot be told \
@@ -104,7 +104,7 @@ fn read<T, E: std::fmt::Display>(
 impl Exports {
     /// Returns the data with which a class or a term finds the students whose mark cannot be
     /// exported, as when somebody has entered another grade in the LMS.
-    pub fn review(&self) -> Review {
+    pub(crate) fn review(&self) -> Review {
         Review {
             worksheet: self.worksheet.clone(),
             gradebook: self.gradebook.clone(),
@@ -114,7 +114,7 @@ impl Exports {
 
     /// Returns advice for each LMS that gets a term's total. Unless the instructor changes a
     /// setting there, the LMS adds the total to the assignments, so that their marks count twice.
-    pub fn advise_on_total(&self) -> Vec<&'static str> {
+    pub(crate) fn advise_on_total(&self) -> Vec<&'static str> {
         let mut advice = Vec::new();
         if self.worksheet.is_some() {
             advice.push(
@@ -136,7 +136,7 @@ impl Exports {
     ///
     /// `rows` has the students' marks, and `report` renders a student's feedback. The times in the
     /// worksheet are in `zone`.
-    pub fn write(
+    pub(crate) fn write(
         &self,
         dir: &Path,
         rows: &[Row<'_>],

@@ -26,7 +26,7 @@ pub(super) struct GateArgs {
     /// Exit with status 1 if a check that passed in this JSON scorecard now fails
     // Read during argument parsing, so that `--output` can replace the same file.
     #[arg(long, value_name = "CARD", value_parser = PathBufValueParser::new().try_map(read_baseline))]
-    pub baseline: Option<Baseline>,
+    pub(crate) baseline: Option<Baseline>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -38,8 +38,8 @@ enum Threshold {
 /// An earlier scorecard, and the file that it came from.
 #[derive(Debug, Clone)]
 pub(super) struct Baseline {
-    pub path: PathBuf,
-    pub file: FileId,
+    pub(crate) path: PathBuf,
+    pub(crate) file: FileId,
     card: Box<Scorecard>,
 }
 

@@ -22,7 +22,7 @@ pub enum Kind {
 }
 
 /// The JSON Schema of a format, as text that ends with a line break.
-pub fn schema(kind: Kind) -> String {
+pub(crate) fn schema(kind: Kind) -> String {
     let schema = match kind {
         Kind::Scorecard => schema_for!(Scorecard),
         Kind::Rubric => schema_for!(RubricFile),

@@ -98,17 +98,17 @@ pub(super) fn cache_and_toolchain(common: &Common) -> Result<(PathBuf, Toolchain
 
 /// The host's resources for compiling and running.
 pub(super) struct Machine {
-    pub cache: PathBuf,
-    pub toolchain: Toolchain,
-    pub sandbox: ProcessSandbox,
-    pub scratch: PathBuf,
+    pub(crate) cache: PathBuf,
+    pub(crate) toolchain: Toolchain,
+    pub(crate) sandbox: ProcessSandbox,
+    pub(crate) scratch: PathBuf,
     mode: SandboxMode,
     judge_build: JudgeBuild,
 }
 
 impl Machine {
     /// Locates the cache and the toolchain, and probes the sandbox.
-    pub fn new(common: &Common, mode: SandboxMode) -> Result<Self, CliError> {
+    pub(crate) fn new(common: &Common, mode: SandboxMode) -> Result<Self, CliError> {
         let scratch = env::temp_dir();
         if advice::is_noexec(&scratch) {
             return Err(CliError::Failed(format!(
@@ -147,7 +147,7 @@ impl Machine {
     /// Makes kits compile their judges with optimisation. The longer build pays off if many
     /// submissions are graded with the kit.
     #[must_use]
-    pub fn with_optimised_judges(self) -> Self {
+    pub(crate) fn with_optimised_judges(self) -> Self {
         Self {
             judge_build: JudgeBuild::Optimised,
             ..self
@@ -155,7 +155,7 @@ impl Machine {
     }
 
     /// Returns the course's kit in the cache.
-    pub fn kit(&self, course: &Course) -> Kit {
+    pub(crate) fn kit(&self, course: &Course) -> Kit {
         Kit::locate(&self.cache, course, &self.toolchain).with_judges(self.judge_build)
     }
 

@@ -30,7 +30,7 @@ pub(super) struct UpdateArgs {
 
 impl UpdateArgs {
     /// Locks the class in `dir`, and begins to change it.
-    pub fn begin(&self, dir: &Path, common: &Common) -> Result<Update, CliError> {
+    pub(crate) fn begin(&self, dir: &Path, common: &Common) -> Result<Update, CliError> {
         let mut update = Update::begin(dir, || warn_of_wait(dir, common))?;
         update.confirmed = self.confirm;
         Ok(update)
@@ -45,7 +45,7 @@ impl UpdateArgs {
 
     /// Applies `--remove`, `--reinstate` and `--lang` to the class. Then loads the current rubrics,
     /// adjustments and hand marks into the class, and records the folder of its course.
-    pub fn prepare(
+    pub(crate) fn prepare(
         &self,
         update: &mut Update,
         course: &Course,

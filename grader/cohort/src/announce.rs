@@ -10,9 +10,9 @@ use moulinette_report::{count, escape};
 /// A change to a class in words.
 pub(super) struct Description {
     /// One line that counts the changed settings and marks.
-    pub summary: String,
+    pub(crate) summary: String,
     /// Each changed setting, and each changed mark with its reason.
-    pub details: String,
+    pub(crate) details: String,
 }
 
 /// Describes how the `new` marks differ from the marks recorded in `state`, in a one-line summary

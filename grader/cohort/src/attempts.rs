@@ -13,16 +13,16 @@ use super::{Attempt, Attention, Concern, Platform, Student, StudentId, Upload};
 /// The facts about a run that decide which uploads get the times in its roster.
 pub(super) struct Arrival {
     /// The number of the download being added.
-    pub download: u32,
+    pub(crate) download: u32,
     /// Whether the roster's time also applies to a student's newest upload when the latest download
     /// lacks it.
-    pub corrects_times: bool,
+    pub(crate) corrects_times: bool,
     /// The students whose time comes from Moodle's worksheet. For these students, a later time
     /// means another upload, and never a correction.
-    pub dated_by_lms: BTreeSet<StudentId>,
+    pub(crate) dated_by_lms: BTreeSet<StudentId>,
     /// The indices of the stored uploads for which this download brings files of an exercise that
     /// was added to the class.
-    pub extended: BTreeSet<usize>,
+    pub(crate) extended: BTreeSet<usize>,
 }
 
 /// Sets the submission time of each attempt of `students`.

@@ -62,7 +62,7 @@ pub struct Attention {
 
 impl Attention {
     /// Creates an entry.
-    pub fn new(concern: Concern, text: impl Into<String>) -> Self {
+    pub(crate) fn new(concern: Concern, text: impl Into<String>) -> Self {
         Self {
             concern,
             text: text.into(),

@@ -25,20 +25,20 @@ pub(super) const MATCHED: &str = " is matched to";
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Change {
     /// Where the setting comes from: the name of a file, [`ROSTER`], [`CLASS`] or [`DEDUCTIONS`].
-    pub source: String,
+    pub(crate) source: String,
     /// The name of the setting within its source, such as `late.floor`. A personal setting starts
     /// with the student or the team, as in `ada extension_days`.
-    pub key: String,
+    pub(crate) key: String,
     /// The earlier value, or `None` if the setting is new.
-    pub old: Option<String>,
+    pub(crate) old: Option<String>,
     /// The new value, or `None` if the setting was removed.
-    pub new: Option<String>,
+    pub(crate) new: Option<String>,
 }
 
 impl Change {
     /// Returns the full name of the setting, such as `course.toml: late.floor`. A class remembers
     /// the setting's earlier values under this name.
-    pub fn setting(&self) -> String {
+    pub(crate) fn setting(&self) -> String {
         format!("{}: {}", self.source, self.key)
     }
 

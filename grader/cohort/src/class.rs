@@ -169,7 +169,7 @@ impl Class {
     }
 
     /// Replaces the results of `upload`.
-    pub fn store(&self, upload: &Upload, record: &Record) -> io::Result<()> {
+    pub(crate) fn store(&self, upload: &Upload, record: &Record) -> io::Result<()> {
         let key = self.results_key(upload);
         self.write(file_of(RESULTS, &key), &encode(&key, record)?)
     }
@@ -193,7 +193,7 @@ impl Class {
 
     /// Stores a copy of an upload's sources, unless an intact copy exists. Returns the key of the
     /// copy.
-    pub fn store_submission(&self, submission: &Submission) -> io::Result<String> {
+    pub(crate) fn store_submission(&self, submission: &Submission) -> io::Result<String> {
         let key = storage::digest(&serde_json::to_vec(submission)?);
         self.store_submission_as(&key, submission)?;
         Ok(key)
@@ -266,7 +266,7 @@ impl Class {
     }
 
     /// Atomically and durably replaces a file below the class directory, creating its folders.
-    pub fn write(&self, relative: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
+    pub(crate) fn write(&self, relative: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
         storage::write(&self.dir.join(relative), bytes)
     }
 

@@ -22,9 +22,9 @@ const SEED_BITS: u32 = 53;
 #[derive(Debug, Clone, Default)]
 pub struct Download {
     /// The uploads, including those that could not be read.
-    pub uploads: Vec<Upload>,
+    pub(crate) uploads: Vec<Upload>,
     /// The names of the files and folders that belong to no upload.
-    pub ignored: Vec<String>,
+    pub(crate) ignored: Vec<String>,
 }
 
 /// Draws a seed. It has 53 bits, so that every JSON reader represents it exactly.

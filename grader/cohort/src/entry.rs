@@ -26,9 +26,9 @@ pub(super) use scorer::Scorer;
 #[derive(Debug)]
 pub(super) struct Entry<'a> {
     /// The student's line in the table of grades.
-    pub row: Row<'a>,
+    pub(crate) row: Row<'a>,
     /// The instructor's scorecard. Present if there is a mark, or if hand marks are awaited.
-    pub card: Option<Scorecard>,
+    pub(crate) card: Option<Scorecard>,
 }
 
 /// A student's line in the table of grades.
@@ -37,32 +37,32 @@ pub struct Row<'a> {
     /// The student.
     pub student: &'a Student,
     /// The stage that grading reached.
-    pub status: Status,
+    pub(crate) status: Status,
     /// An explanation of any status other than `graded`.
-    pub reason: String,
+    pub(crate) reason: String,
     /// The scale of the marks. It has the default value if the student has no mark.
-    pub scale: Scale,
+    pub(crate) scale: Scale,
     /// The lowest passing mark on that scale.
-    pub pass_mark: Points,
+    pub(crate) pass_mark: Points,
     /// The overall mark. For a provisional mark, this is the lower bound.
     pub mark: Option<Points>,
     /// The upper bound of a provisional mark.
-    pub mark_at_most: Option<Points>,
+    pub(crate) mark_at_most: Option<Points>,
     /// The mark from the checks alone, rescaled to the maximum, while hand marks are awaited.
     pub automatic_part: Option<Points>,
     /// The letter for the mark.
-    pub letter: Option<String>,
+    pub(crate) letter: Option<String>,
     /// Whether the mark reaches the pass mark. `None` if there is no mark, or if a provisional mark
     /// could still pass or fail.
     pub passed: Option<bool>,
     /// The greatest number of days by which an exercise was late.
-    pub days_late: u32,
+    pub(crate) days_late: u32,
     /// The marks of the exercises that were submitted or marked by hand.
-    pub exercises: BTreeMap<ExerciseId, Points>,
+    pub(crate) exercises: BTreeMap<ExerciseId, Points>,
     /// The number of the attempt that counts, from 1.
-    pub attempt: Option<usize>,
+    pub(crate) attempt: Option<usize>,
     /// The things about this student that need attention, most urgent first.
-    pub attention: Vec<Attention>,
+    pub(crate) attention: Vec<Attention>,
 }
 
 impl<'a> Row<'a> {
@@ -95,7 +95,7 @@ impl<'a> Row<'a> {
 
 impl<'a> Entry<'a> {
     /// Returns this result in the form in which `class.json` records it.
-    pub fn outcome(&self, class: &Class) -> Outcome {
+    pub(crate) fn outcome(&self, class: &Class) -> Outcome {
         let row = &self.row;
         let mut marks = match &self.card {
             Some(card) if row.mark.is_some() => Marks::from(card),

@@ -18,11 +18,11 @@ pub(super) type Texts = BTreeMap<String, String>;
 #[derive(Debug, Default)]
 pub(super) struct Files {
     /// The graded sources and all other text files.
-    pub texts: Texts,
+    pub(crate) texts: Texts,
     /// The paths of the texts that the compiler was given.
-    pub graded: BTreeSet<String>,
+    pub(crate) graded: BTreeSet<String>,
     /// The paths of the files that the class does not keep, each with the reason.
-    pub left_out: BTreeMap<String, String>,
+    pub(crate) left_out: BTreeMap<String, String>,
     /// Whether the upload has files for the exercise, but the class has stored none of them.
     is_lost: bool,
 }
@@ -38,7 +38,7 @@ pub(super) struct WorkComparer<'a> {
 }
 
 impl<'a> WorkComparer<'a> {
-    pub fn new(class: &'a Class) -> Self {
+    pub(crate) fn new(class: &'a Class) -> Self {
         Self {
             class,
             files_by_version: BTreeMap::new(),
@@ -53,7 +53,7 @@ impl<'a> WorkComparer<'a> {
     /// # Errors
     ///
     /// Fails if the stored files of one of the class's uploads are damaged or missing.
-    pub fn is_unchanged(
+    pub(crate) fn is_unchanged(
         &mut self,
         exercise: Option<&ExerciseId>,
         judged: &[impl AsRef<str>],

@@ -10,31 +10,31 @@ use crate::Attention;
 #[serde(default)]
 pub struct Found {
     /// The platform that the download is from.
-    pub platform: Platform,
+    pub(crate) platform: Platform,
     /// A number that orders the attempts within one upload, or 0 if they have no known order. For
     /// Canvas, the number follows from file IDs, and also orders attempts of different uploads and
     /// downloads.
-    pub sequence: u64,
+    pub(crate) sequence: u64,
     /// The names of the files or folders that tell this attempt from the other attempts in the same
     /// upload. Empty if the upload has only one attempt.
-    pub version: String,
+    pub(crate) version: String,
     /// The times of the authors' other attempts that the platform lists, but whose files the
     /// download lacks.
-    pub unexported: Vec<Timestamp>,
+    pub(crate) unexported: Vec<Timestamp>,
     /// Remarks for the instructor.
-    pub notes: Vec<Attention>,
+    pub(crate) notes: Vec<Attention>,
     /// The name of the upload in the download.
-    pub name: String,
+    pub(crate) name: String,
     /// The students or the team who handed in the upload. Never empty.
-    pub authors: Vec<Author>,
+    pub(crate) authors: Vec<Author>,
     /// The submission time, if the download gives one.
-    pub submitted_at: Option<Timestamp>,
+    pub(crate) submitted_at: Option<Timestamp>,
     /// Whether the LMS flags the upload as late.
-    pub late: bool,
+    pub(crate) late: bool,
     /// A digest of all code in the upload, including exercises that are not graded, from when the
     /// upload was first read. Empty if the digest is not known.
     #[serde(skip_serializing_if = "String::is_empty")]
-    pub fingerprint: String,
+    pub(crate) fingerprint: String,
     /// The files and folders of the download that make up the upload.
     #[serde(skip)]
     pub(crate) parts: Vec<Part>,
@@ -62,13 +62,13 @@ impl Found {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Part {
     /// The name of the file or folder in the download.
-    pub entry: String,
+    pub(crate) entry: String,
     /// The name under which the student uploaded the file. Empty for a folder.
-    pub file: String,
+    pub(crate) file: String,
     /// Canvas's number of the file, which grows with time.
-    pub file_id: Option<u64>,
+    pub(crate) file_id: Option<u64>,
     /// Whether Canvas flags the file as late.
-    pub late: bool,
+    pub(crate) late: bool,
 }
 
 /// A student or team, as the input names them. Unknown fields are empty.
@@ -76,14 +76,14 @@ pub(crate) struct Part {
 #[serde(default)]
 pub struct Author {
     /// The name of the person, the team or the folder.
-    pub name: String,
+    pub(crate) name: String,
     /// The number that the platform gives the author.
-    pub lms_id: String,
+    pub(crate) lms_id: String,
     /// The email address.
-    pub email: String,
+    pub(crate) email: String,
     /// Other ways to split the name of a Canvas entry into a name and a number.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub alternatives: Vec<Author>,
+    pub(crate) alternatives: Vec<Author>,
 }
 
 impl Author {

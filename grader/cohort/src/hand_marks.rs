@@ -105,7 +105,7 @@ impl HandSheet {
     /// # Errors
     ///
     /// Fails if the headings or the layout are invalid. A mistake in a row is no error.
-    pub fn of(class: &Class, catalog: &Catalog) -> Result<Self, CohortError> {
+    pub(crate) fn of(class: &Class, catalog: &Catalog) -> Result<Self, CohortError> {
         let criteria = ManualCriterion::list(catalog);
         let students: Vec<&Student> = class.state.everyone().collect();
         parse::parse(&class.state.hand_marks, criteria, &students)
@@ -115,19 +115,19 @@ impl HandSheet {
     /// Parses the `text` of an earlier sheet with the present criteria and the present students of
     /// `class`, so that its rows can be compared with those of `self`. An earlier sheet that no
     /// longer fits the criteria counts as empty.
-    pub fn parse_earlier(&self, text: &str, class: &Class) -> Self {
+    pub(crate) fn parse_earlier(&self, text: &str, class: &Class) -> Self {
         let students: Vec<&Student> = class.state.everyone().collect();
         parse::parse(text, self.criteria.clone(), &students).unwrap_or_default()
     }
 
     /// Returns whether any criterion is marked by hand.
-    pub fn has_criteria(&self) -> bool {
+    pub(crate) fn has_criteria(&self) -> bool {
         !self.criteria.is_empty()
     }
 
     /// Returns a remark on each filled row that is for nobody in the class, and on each filled
     /// column that is for no manual criterion.
-    pub fn describe_unused(&self) -> Vec<String> {
+    pub(crate) fn describe_unused(&self) -> Vec<String> {
         let mut remarks = Vec::new();
         for row in self.rows().filter(|row| !row.has_known_owner) {
             remarks.extend(row.describe_mistakes());
@@ -142,7 +142,7 @@ impl HandSheet {
 
     /// Returns the heading and the text of the cell that a new row needs in order to count for
     /// `student`, such as `("id", "ada")` or `("team", "red")`.
-    pub fn owner_cell<'a>(&self, student: &'a Student) -> (&'static str, &'a str) {
+    pub(crate) fn owner_cell<'a>(&self, student: &'a Student) -> (&'static str, &'a str) {
         let has_own_row = !self.rows_of(student.id.as_str()).is_empty();
         if owners::team_owner(student).is_some() && !has_own_row {
             return ("team", &student.team);

@@ -61,17 +61,17 @@ impl ClassState {
 #[derive(Clone, Copy)]
 pub(super) struct View<'a> {
     /// The state whose outputs the author had. It has no marks before the first run.
-    pub seen: &'a ClassState,
+    pub(crate) seen: &'a ClassState,
     /// The newest state before this run. It is later than `seen` if the author filled in an old
     /// copy of the sheet.
-    pub saved: &'a ClassState,
+    pub(crate) saved: &'a ClassState,
     /// The state that this run is building, whose new uploads nobody has seen yet.
-    pub now: &'a ClassState,
+    pub(crate) now: &'a ClassState,
 }
 
 impl<'a> View<'a> {
     /// Returns the version of the upload that counted for `student` in the seen state.
-    pub fn counted_version(self, student: &Student) -> String {
+    pub(crate) fn counted_version(self, student: &Student) -> String {
         if let Some(outcome) = self.seen.marks.get(&student.id)
             && !outcome.upload.is_empty()
         {
@@ -84,7 +84,7 @@ impl<'a> View<'a> {
 
     /// Returns the versions of the attempts that `student` had in the seen state, in the order of
     /// their numbers.
-    pub fn attempt_versions(self, student: &Student) -> Vec<String> {
+    pub(crate) fn attempt_versions(self, student: &Student) -> Vec<String> {
         if let Some(outcome) = self.seen.marks.get(&student.id)
             && let Some(seen_student) = self.find_seen(student)
         {
@@ -110,7 +110,7 @@ impl<'a> View<'a> {
     ///
     /// The author may name an attempt that is newer than their copy of the sheet, but not an
     /// attempt that arrives only with this run.
-    pub fn numbered_version(self, student: &Student, number: usize) -> Option<String> {
+    pub(crate) fn numbered_version(self, student: &Student, number: usize) -> Option<String> {
         let newest_view = Self {
             seen: self.saved,
             ..self
@@ -121,14 +121,14 @@ impl<'a> View<'a> {
 
     /// Returns the version of the upload that a `[[choice]]` means by attempt `number`. A choice
     /// judges no work, so it may also name an attempt that arrives with this run.
-    pub fn chosen_version(self, student: &Student, number: usize) -> Option<String> {
+    pub(crate) fn chosen_version(self, student: &Student, number: usize) -> Option<String> {
         let seen_version = self.numbered_version(student, number);
         let current_versions = self.now.attempt_versions(student);
         seen_version.or(current_versions.into_iter().nth(number - 1))
     }
 
     /// Returns the members that `team` had in the seen state, or its present members if it is new.
-    pub fn members(self, team: &str) -> Vec<&'a Student> {
+    pub(crate) fn members(self, team: &str) -> Vec<&'a Student> {
         let is_member = |student: &&Student| student.team == team;
 
         let seen_members: Vec<&Student> = self.seen.everyone().filter(is_member).collect();
@@ -139,7 +139,7 @@ impl<'a> View<'a> {
     }
 
     /// Returns whether `student` is in a team that they were not in when the author saw the class.
-    pub fn has_joined_team(self, student: &Student) -> bool {
+    pub(crate) fn has_joined_team(self, student: &Student) -> bool {
         let seen_student = self.find_seen(student);
         let was_member = seen_student.is_some_and(|seen| seen.team == student.team);
         !student.team.is_empty() && !was_member

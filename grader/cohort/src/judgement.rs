@@ -20,21 +20,21 @@ pub(super) type Judgements = BTreeMap<String, Judgement>;
 pub(super) struct Judgement {
     /// The name of the file that has the decision.
     #[serde(rename = "author")]
-    pub file: String,
+    file: String,
     /// The [versions](crate::work) of the uploads that the decision is for. The list is empty if
     /// the work is not known.
     #[serde(rename = "uploads")]
-    pub versions: Vec<String>,
+    pub(crate) versions: Vec<String>,
     /// The number of the attempt, if this judgement records which upload a number stood for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub attempt: Option<usize>,
+    pub(crate) attempt: Option<usize>,
     /// The maximum of the criterion for points, or the course's scale for an adjustment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub maximum: Option<Points>,
+    pub(crate) maximum: Option<Points>,
     /// Whether the decision is in a row with a mistake. Points that replace the decision are then
     /// a correction, and not a judgement of newer work.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub has_mistake: bool,
+    pub(crate) has_mistake: bool,
 }
 
 /// Collects the judgements of the decisions that one file has in this run.
@@ -46,7 +46,7 @@ pub(super) struct Recorder<'a> {
 }
 
 impl<'a> Recorder<'a> {
-    pub fn new(file: &'static str, earlier: &'a Judgements) -> Self {
+    pub(crate) fn new(file: &'static str, earlier: &'a Judgements) -> Self {
         Self {
             file,
             earlier,
@@ -55,13 +55,13 @@ impl<'a> Recorder<'a> {
     }
 
     /// Returns the judgement that the decision `name` had before this run.
-    pub fn earlier(&self, name: &str) -> Option<&'a Judgement> {
+    pub(crate) fn earlier(&self, name: &str) -> Option<&'a Judgement> {
         self.earlier.get(name)
     }
 
     /// Records the decision `name`, and returns its judgement. A decision that the class has seen
     /// before keeps its judgement. A new decision is for these `versions`, out of `maximum`.
-    pub fn record(
+    pub(crate) fn record(
         &mut self,
         name: String,
         versions: Vec<String>,
@@ -81,7 +81,7 @@ impl<'a> Recorder<'a> {
 
     /// Records which `versions` the decision `name` means by attempt `number`. The number then
     /// never passes to another upload, for example when the student moves to another team.
-    pub fn record_attempt(&mut self, name: &str, number: usize, versions: Vec<String>) {
+    pub(crate) fn record_attempt(&mut self, name: &str, number: usize, versions: Vec<String>) {
         let judgement = self.record(with_attempt(name, Some(number)), versions, None);
         judgement.attempt = Some(number);
     }
@@ -91,7 +91,7 @@ impl<'a> Recorder<'a> {
     /// The judgement of a deleted decision is kept, because an old copy of the file can bring the
     /// decision back. The meaning of a deleted attempt number is forgotten, so that the instructor
     /// can write the number again for another upload.
-    pub fn finish(self) -> Judgements {
+    pub(crate) fn finish(self) -> Judgements {
         let mut judgements = self.earlier.clone();
         judgements
             .retain(|_, judgement| judgement.file != self.file || judgement.attempt.is_none());

@@ -33,13 +33,13 @@ pub(super) struct Writer {
     durability: Durability,
     /// The files that the instructor had written or edited, as pairs of the file's path and the
     /// path of its copy.
-    pub kept: Vec<(String, String)>,
+    pub(crate) kept: Vec<(String, String)>,
 }
 
 impl Ledger {
     /// Reads the ledger of the class in `dir`. If the ledger is missing or damaged, no file counts
     /// as written by moulinette.
-    pub fn read(dir: &Path) -> Self {
+    pub(crate) fn read(dir: &Path) -> Self {
         Self::read_file(&dir.join(LEDGER))
     }
 
@@ -106,7 +106,7 @@ impl Writer {
     ///
     /// First makes a copy of each such file that the instructor wrote or edited. No copy is needed
     /// if `is_current(file, contents)` is true, which means that the file will keep these contents.
-    pub fn begin(
+    pub(crate) fn begin(
         dir: &Path,
         planned: BTreeSet<String>,
         is_current: impl Fn(&str, &[u8]) -> bool,
@@ -165,7 +165,7 @@ impl Writer {
     }
 
     /// Writes one of the planned files, unless it has these contents already.
-    pub fn write(&self, file: &str, bytes: &[u8]) -> io::Result<()> {
+    pub(crate) fn write(&self, file: &str, bytes: &[u8]) -> io::Result<()> {
         let digest = storage::digest(bytes);
         if self.existing.get(file) != Some(&digest) {
             storage::replace(&self.dir.join(file), bytes, self.durability)?;
@@ -178,7 +178,7 @@ impl Writer {
 
     /// Removes the outputs of earlier runs that were not written again, and the temporary files
     /// that a killed run left behind. Then saves the ledger.
-    pub fn finish(self) -> io::Result<()> {
+    pub(crate) fn finish(self) -> io::Result<()> {
         let written = self
             .written
             .into_inner()

@@ -12,17 +12,17 @@ use moulinette_model::rubric::Visibility;
 #[display("{name}")]
 pub struct ManualCriterion {
     /// The IDs of the exercise and the criterion, such as `ex00/design`.
-    pub name: String,
+    pub(crate) name: String,
     /// The exercise whose rubric has the criterion.
-    pub exercise: ExerciseId,
+    pub(crate) exercise: ExerciseId,
     /// The criterion's ID in the rubric.
-    pub id: CriterionId,
+    pub(crate) id: CriterionId,
     /// The criterion's heading in reports.
-    pub title: String,
+    pub(crate) title: String,
     /// The criterion's points, as the rubric has them.
-    pub maximum: Points,
+    pub(crate) maximum: Points,
     /// Whether the criterion and its comments are hidden from students.
-    pub is_hidden: bool,
+    pub(crate) is_hidden: bool,
 }
 
 impl ManualCriterion {

@@ -33,14 +33,14 @@ pub(super) struct MarkerFiles(BTreeMap<String, BTreeMap<String, String>>);
 /// The entries that one copy of a marker's file has, and another copy lacks.
 pub(super) struct ExtraEntries<'a> {
     /// The path of the file within the marker's folder.
-    pub file: &'a str,
-    pub marker: &'a str,
-    pub count: usize,
+    pub(crate) file: &'a str,
+    pub(crate) marker: &'a str,
+    pub(crate) count: usize,
 }
 
 impl MarkerFiles {
     /// Reads all markers' files of the class in `dir`.
-    pub fn read(dir: &Path) -> io::Result<Self> {
+    pub(crate) fn read(dir: &Path) -> io::Result<Self> {
         let mut files = BTreeSet::from([DEDUCTIONS_FILE.to_owned()]);
         for marker in list_names(&dir.join(MARKS))? {
             for folder in [STUDENTS, TEAMS] {
@@ -52,7 +52,7 @@ impl MarkerFiles {
     }
 
     /// Reads only the files of deductions, and the files about `student` if one is given.
-    pub fn read_for(dir: &Path, student: Option<&Student>) -> io::Result<Self> {
+    pub(crate) fn read_for(dir: &Path, student: Option<&Student>) -> io::Result<Self> {
         let mut files = student.map(files_about).unwrap_or_default();
         files.push(DEDUCTIONS_FILE.to_owned());
         Self::read_files(dir, files)
@@ -80,17 +80,17 @@ impl MarkerFiles {
         Ok(found)
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// Returns the entries about `student` and their team.
-    pub fn history(&self, student: &Student) -> History {
+    pub(crate) fn history(&self, student: &Student) -> History {
         self.parse(&files_about(student))
     }
 
     /// Returns the entries that define deductions.
-    pub fn deduction_history(&self) -> History {
+    pub(crate) fn deduction_history(&self) -> History {
         self.parse(&[DEDUCTIONS_FILE.to_owned()])
     }
 
@@ -124,7 +124,7 @@ impl MarkerFiles {
 
     /// Adds `entries` to their marker's `file` in the class in `dir`, either all or none. The
     /// caller must have held the marker's [`lock`] since it read `self`.
-    pub fn append(&self, dir: &Path, file: &str, entries: &[Entry]) -> io::Result<()> {
+    pub(crate) fn append(&self, dir: &Path, file: &str, entries: &[Entry]) -> io::Result<()> {
         let Some(first) = entries.first() else {
             return Ok(());
         };
@@ -149,7 +149,7 @@ impl MarkerFiles {
 
     /// Returns a remark on each file in `marks/` that has no effect, or whose last entry is cut
     /// off. `self` must have been read from the class in `dir`, which has these `students`.
-    pub fn describe_unused<'a>(
+    pub(crate) fn describe_unused<'a>(
         &self,
         dir: &Path,
         students: impl Iterator<Item = &'a Student>,
@@ -184,13 +184,13 @@ impl MarkerFiles {
     }
 
     /// Returns whether `other` has an entry that these files lack.
-    pub fn lacks_entries_of(&self, other: &Self) -> bool {
+    pub(crate) fn lacks_entries_of(&self, other: &Self) -> bool {
         !other.count_entries_missing_from(self).is_empty()
     }
 
     /// Counts, for each of these files, the entries that the same file in `other` lacks. Files
     /// without such entries are left out.
-    pub fn count_entries_missing_from(&self, other: &Self) -> Vec<ExtraEntries<'_>> {
+    pub(crate) fn count_entries_missing_from(&self, other: &Self) -> Vec<ExtraEntries<'_>> {
         let mut counts = Vec::new();
         for (file, texts_by_marker) in &self.0 {
             for (marker, text) in texts_by_marker {
@@ -213,7 +213,7 @@ impl MarkerFiles {
 
 impl ExtraEntries<'_> {
     /// Returns whom the file is about: `ada` for a student's file, and `team red` for a team's.
-    pub fn subject(&self) -> String {
+    pub(crate) fn subject(&self) -> String {
         let path = self.file.strip_suffix(EXTENSION).unwrap_or(self.file);
         match path.split_once('/') {
             Some((TEAMS, name)) => format!("team {name}"),

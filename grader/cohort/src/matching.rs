@@ -156,9 +156,9 @@ fn match_authors<'a>(uploads: &'a [Upload], candidates: &[Candidate<'_>]) -> Vec
 
 /// The failure to find a student's line in another list of the class.
 pub(super) struct NoCertainLine {
-    pub doubt: Doubt,
+    pub(crate) doubt: Doubt,
     /// The indices of the lines that might be the student's.
-    pub possible_lines: Vec<usize>,
+    pub(crate) possible_lines: Vec<usize>,
 }
 
 /// Finds the indices of each student's lines in another list of the class, such as an LMS's sheet.

@@ -10,7 +10,7 @@ use super::sheet::normalize;
 use super::time;
 
 pub(crate) const IDENTIFIER: &[&str] = &["Identifier", "Identifiant"];
-pub const NAME: &[&str] = &["Full name", "Nom complet"];
+pub(crate) const NAME: &[&str] = &["Full name", "Nom complet"];
 pub(crate) const EMAIL: &[&str] = &["Email address", "Adresse de courriel"];
 pub(crate) const LOGIN: &[&str] = &["Username", "Nom d'utilisateur"];
 pub(crate) const ID_NUMBER: &[&str] = &["ID number", "Numéro d'identification"];
@@ -19,7 +19,7 @@ pub(crate) const STATUS: &[&str] = &["Status", "Statut"];
 pub(crate) const GROUP: &[&str] = &["Group", "Groupe"];
 /// Present, and filled in for everybody, only if someone has an override.
 pub(crate) const DUE: &[&str] = &["Due date", "Date limite"];
-pub const GRADE: &[&str] = &["Grade", "Note"];
+pub(crate) const GRADE: &[&str] = &["Grade", "Note"];
 pub(crate) const MAXIMUM: &[&str] = &["Maximum grade", "Note maximale"];
 pub(crate) const WORKFLOW: &[&str] = &["Marking workflow state", "Statut du flux d'évaluation"];
 pub(crate) const EDITABLE: &[&str] = &["Grade can be changed", "La note peut être modifiée"];
@@ -101,16 +101,16 @@ pub enum Stage {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Status {
-    pub stage: Stage,
+    pub(crate) stage: Stage,
     /// The time of the last change to the files, to the minute.
-    pub submitted_at: Option<Timestamp>,
+    pub(crate) submitted_at: Option<Timestamp>,
     /// The student's due date, with any override but without extensions.
-    pub due: Option<Timestamp>,
+    pub(crate) due: Option<Timestamp>,
     /// The end of an extension.
-    pub extension: Option<Timestamp>,
+    pub(crate) extension: Option<Timestamp>,
     /// If the work is late, the least and the greatest delay that Moodle's rounded text can stand
     /// for.
-    pub late: Option<(SignedDuration, SignedDuration)>,
+    pub(crate) late: Option<(SignedDuration, SignedDuration)>,
 }
 
 /// A part of a `Status` cell has an extension or a delay in an unknown form.
@@ -128,7 +128,7 @@ impl Status {
     ///
     /// The first part of the cell gives the stage. The other parts are skipped unless they give a
     /// delay or an extension. The end of an extension is read in `zone`.
-    pub fn parse(text: &str, zone: &TimeZone) -> Result<Self, UnreadableStatus> {
+    pub(crate) fn parse(text: &str, zone: &TimeZone) -> Result<Self, UnreadableStatus> {
         let mut status = Self::default();
         for (index, part) in text.split(" -").enumerate() {
             let words = normalize(part);

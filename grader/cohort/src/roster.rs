@@ -43,7 +43,7 @@ pub struct Roster {
     /// The students, in the order of the file.
     pub(super) lines: Vec<Line>,
     /// Problems that concern the whole roster, such as unknown columns.
-    pub warnings: Vec<String>,
+    pub(crate) warnings: Vec<String>,
     /// The name of the zone in which the roster's times were read, if `--time-zone` gave one.
     pub(super) time_zone: Option<String>,
     /// The name of the course's zone when the roster was read, if a time in the roster depends on
@@ -68,15 +68,15 @@ pub struct Roster {
 #[serde(default)]
 pub(super) struct Line {
     /// The identity, and the times that the instructor gave.
-    pub student: Student,
+    pub(crate) student: Student,
     /// The names of the student's uploads, separated by `|`, or empty to match them automatically.
-    pub upload: String,
+    pub(crate) upload: String,
     /// The student's line in a Moodle worksheet.
-    pub moodle: Option<Status>,
+    pub(crate) moodle: Option<Status>,
     /// The student as the instructor wrote them, if a worksheet has since filled in parts of
     /// `student`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub written: Option<Box<Student>>,
+    pub(crate) written: Option<Box<Student>>,
 }
 
 impl Roster {

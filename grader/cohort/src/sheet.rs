@@ -42,19 +42,19 @@ impl ExtraCells {
 /// A table whose lines are all as long as its header.
 #[derive(Debug, Clone)]
 pub(super) struct Sheet {
-    pub header: Vec<String>,
-    pub lines: Vec<Vec<String>>,
+    pub(crate) header: Vec<String>,
+    pub(crate) lines: Vec<Vec<String>>,
     /// For each of `lines`, its line number in the file, from 1.
-    pub line_numbers: Vec<u64>,
+    pub(crate) line_numbers: Vec<u64>,
     /// The indices of the lines that had text beyond the last heading. That text is dropped.
-    pub cut_lines: Vec<usize>,
-    pub delimiter: u8,
+    pub(crate) cut_lines: Vec<usize>,
+    pub(crate) delimiter: u8,
     has_bom: bool,
 }
 
 impl Sheet {
     /// Reads UTF-8 text with commas, semicolons or tabs.
-    pub fn parse(bytes: &[u8]) -> Result<Self, SheetError> {
+    pub(crate) fn parse(bytes: &[u8]) -> Result<Self, SheetError> {
         let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
         Self::read(text, ExtraCells::Blank)
     }
@@ -127,14 +127,14 @@ impl Sheet {
     }
 
     /// Returns the first column that has one of these titles.
-    pub fn column(&self, titles: &[&str]) -> Option<usize> {
+    pub(crate) fn column(&self, titles: &[&str]) -> Option<usize> {
         self.header
             .iter()
             .position(|title| is_one_of(title, titles))
     }
 
     /// Returns the cell of `line` under one of these titles, or an empty text.
-    pub fn cell<'a>(&self, line: &'a [String], titles: &[&str]) -> &'a str {
+    pub(crate) fn cell<'a>(&self, line: &'a [String], titles: &[&str]) -> &'a str {
         match self.column(titles) {
             Some(column) => line[column].trim(),
             None => "",
@@ -151,7 +151,7 @@ impl Sheet {
     }
 
     /// Keeps only these columns, in this order.
-    pub fn select(&mut self, columns: &[usize]) {
+    pub(crate) fn select(&mut self, columns: &[usize]) {
         self.header = pick_cells(&self.header, columns);
         for line in &mut self.lines {
             *line = pick_cells(line, columns);
@@ -159,7 +159,7 @@ impl Sheet {
     }
 
     /// Returns the table as CSV, with the delimiter and the byte order mark of the original file.
-    pub fn render(&self) -> io::Result<Vec<u8>> {
+    pub(crate) fn render(&self) -> io::Result<Vec<u8>> {
         let mut bytes = Vec::new();
         if self.has_bom {
             bytes.extend_from_slice(BYTE_ORDER_MARK.as_bytes());

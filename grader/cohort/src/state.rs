@@ -25,7 +25,7 @@ use moulinette_report::diff::Marks;
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct ClassState {
     /// The format version.
-    pub format: Format,
+    pub(crate) format: Format,
     /// The last change that was recorded in the history.
     pub revision: Revision,
     /// The changed settings of a run that saved this state but has not recorded its marks yet.
@@ -52,11 +52,11 @@ pub struct ClassState {
     /// The students, sorted by ID. They follow from the uploads and the roster.
     pub students: Vec<Student>,
     /// The students whom the instructor removed. Their uploads are kept.
-    pub removed: Vec<Student>,
+    pub(crate) removed: Vec<Student>,
     /// Every upload, in order of arrival.
     pub uploads: Vec<Upload>,
     /// The names of the files and folders in the latest download that belong to no upload.
-    pub ignored: Vec<String>,
+    pub(crate) ignored: Vec<String>,
     /// The latest roster, plus the lines of students whom only earlier rosters list.
     pub roster: Option<Roster>,
     /// The students whom only an earlier roster lists.

@@ -40,7 +40,7 @@ impl Status {
     }
 
     /// Returns whether a student with this status has a mark.
-    pub fn has_mark(self) -> bool {
+    pub(crate) fn has_mark(self) -> bool {
         matches!(self, Self::Graded | Self::Provisional | Self::Empty)
     }
 }

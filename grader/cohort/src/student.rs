@@ -31,7 +31,7 @@ pub struct StudentId(String);
 
 impl StudentId {
     /// Converts any text, replacing all but letters, digits and inner `.-_@+` with `_`.
-    pub fn new(text: &str) -> Self {
+    pub(crate) fn new(text: &str) -> Self {
         let mut id = String::new();
         for c in text[..text.floor_char_boundary(MAX_ID_BYTES)].chars() {
             let is_safe = c.is_alphanumeric() || (!id.is_empty() && ".-@+".contains(c));
@@ -63,29 +63,29 @@ pub struct Student {
     /// The full name.
     pub name: String,
     /// The email address.
-    pub email: String,
+    pub(crate) email: String,
     /// Moodle's participant number, Canvas's user ID, Gradescope's SID or the GitHub username.
-    pub lms_id: String,
+    pub(crate) lms_id: String,
     /// The platform that `lms_id` is from, or [`Platform::Folders`] if that is not known.
-    pub lms_platform: Platform,
+    pub(crate) lms_platform: Platform,
     /// All identifiers of the student: the roster's `id` as it was written, logins and student
     /// numbers.
-    pub identifiers: Vec<String>,
+    pub(crate) identifiers: Vec<String>,
     /// Whether the identity comes from a roster, and not from an upload.
-    pub on_roster: bool,
+    pub(crate) on_roster: bool,
     /// The name of the team. Its members have the same upload.
-    pub team: String,
+    pub(crate) team: String,
     /// The section, which may have due dates of its own.
-    pub section: String,
+    pub(crate) section: String,
     /// The submission time of the upload that counts. In a line of a roster, this is the time that
     /// the roster gives.
-    pub submitted_at: Option<Timestamp>,
+    pub(crate) submitted_at: Option<Timestamp>,
     /// Calendar days added to every due date.
-    pub extension_days: u16,
+    pub(crate) extension_days: u16,
     /// A personal due date. It replaces each due date of the course that is earlier.
-    pub due: Option<Timestamp>,
+    pub(crate) due: Option<Timestamp>,
     /// The uploads of the student and the team, in order of arrival.
-    pub attempts: Vec<Attempt>,
+    pub(crate) attempts: Vec<Attempt>,
     /// The upload that counts; `None` for an absentee.
     pub upload: Option<Upload>,
     /// Whether this is the author of an upload that belongs to nobody on the roster. Always `false`
@@ -93,14 +93,14 @@ pub struct Student {
     pub unmatched: bool,
     /// The names of uploads to put in the roster's `upload` column, if an upload is probably the
     /// student's.
-    pub suggestion: BTreeSet<String>,
+    pub(crate) suggestion: BTreeSet<String>,
     /// Problems that matching found.
-    pub attention: Vec<Attention>,
+    pub(crate) attention: Vec<Attention>,
 }
 
 impl Student {
     /// Returns the name followed by the ID, or the ID alone if the name adds nothing.
-    pub fn label(&self) -> String {
+    pub(crate) fn label(&self) -> String {
         if self.name.is_empty() || self.name == self.id.as_str() {
             self.id.to_string()
         } else {
@@ -165,14 +165,14 @@ impl Student {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attempt {
     /// The index of the upload in the class's list of uploads.
-    pub upload: usize,
+    pub(crate) upload: usize,
     /// The submission time, if known.
-    pub submitted_at: Option<Timestamp>,
+    pub(crate) submitted_at: Option<Timestamp>,
 }
 
 impl Attempt {
     /// Returns an attempt whose time is not known yet.
-    pub fn of(upload: usize) -> Self {
+    pub(crate) fn of(upload: usize) -> Self {
         Self {
             upload,
             submitted_at: None,
@@ -187,13 +187,13 @@ pub struct Upload {
     /// Name_123_assignsubmission_file`.
     pub name: String,
     /// The authors and the time of the upload, as the download gives them.
-    pub found: Found,
+    pub(crate) found: Found,
     /// A digest of the graded sources, which names their stored copy. Empty if there is an `error`.
     pub key: String,
     /// The key of the stored copy of the files that are not graded. Empty if there are no such
     /// files.
     #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub other_files: String,
+    pub(crate) other_files: String,
     /// The versions that the upload had when it was read for other exercises, or by another
     /// release of moulinette.
     #[serde(
@@ -201,34 +201,34 @@ pub struct Upload {
         default,
         skip_serializing_if = "Vec::is_empty"
     )]
-    pub earlier_versions: Vec<String>,
+    pub(crate) earlier_versions: Vec<String>,
     /// For each exercise that the upload was read for, a digest of the graded sources, or `None` if
     /// the upload lacks the exercise.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub work: Work,
+    pub(crate) work: Work,
     /// For each exercise that the upload was read for, a digest of the text files that are not
     /// graded. The map is empty if those files are not known.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub other_texts: OtherTexts,
+    pub(crate) other_texts: OtherTexts,
     /// The name of the authors' team, if the same authors have handed in together before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub team: Option<String>,
+    pub(crate) team: Option<String>,
     /// The reason why the upload could not be read, if it could not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub error: Option<String>,
+    pub(crate) error: Option<String>,
     /// The number of the download that first brought this upload, from 1. Only downloads that
     /// brought a new upload are counted.
-    pub download: u32,
+    pub(crate) download: u32,
     /// Whether the latest download has this upload.
     pub is_current: bool,
     /// The submission times that rosters gave for this upload, by student.
-    pub roster_times: BTreeMap<StudentId, Timestamp>,
+    pub(crate) roster_times: BTreeMap<StudentId, Timestamp>,
 }
 
 impl Upload {
     /// Returns the name of the upload for display. If the upload has several attempts, the name
     /// includes the file that tells this attempt from the others.
-    pub fn label(&self) -> String {
+    pub(crate) fn label(&self) -> String {
         match self.found.version.as_str() {
             "" => self.name.clone(),
             version => format!("{} ({version})", self.name),

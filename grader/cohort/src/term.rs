@@ -56,7 +56,7 @@ pub struct Totals<'a> {
     /// The lines of `grades.csv`.
     pub rows: Vec<Row<'a>>,
     /// For each of `rows`, the student's statement: all their marks, and how the total follows.
-    pub statements: Vec<Statement>,
+    statements: Vec<Statement>,
     /// The things that need attention. An entry of the kind `pending` stops the run, unless
     /// `--allow-pending` is given.
     pub attention: AttentionList<'a>,

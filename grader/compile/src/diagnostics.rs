@@ -28,9 +28,9 @@ const MAX_TEXT: usize = 1000;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Message {
     /// The severity.
-    pub level: Level,
+    pub(crate) level: Level,
     /// `E0599` for an error, the name of the lint for a warning, or empty.
-    pub code: String,
+    pub(crate) code: String,
     /// The first line, free of control characters.
     pub text: String,
     /// The whole message with its excerpts, as the compiler prints it on a terminal without
@@ -41,18 +41,18 @@ pub struct Message {
     /// Spans of the notes below the message.
     pub related: Vec<Span>,
     /// The texts of the message's `help:` lines.
-    pub help: Vec<String>,
+    pub(crate) help: Vec<String>,
     /// The first change to the code that the compiler suggests.
-    pub suggestion: Option<Suggestion>,
+    pub(crate) suggestion: Option<Suggestion>,
 }
 
 /// A change to the code.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Suggestion {
     /// The text of the `help:` line that proposes the change.
-    pub help: String,
+    pub(crate) help: String,
     /// The spans to replace, each with its new text, which is not escaped.
-    pub edits: Vec<(Span, String)>,
+    pub(crate) edits: Vec<(Span, String)>,
 }
 
 /// The severity of a message.
@@ -70,17 +70,17 @@ pub enum Level {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Span {
     /// The file, as the compiler names it.
-    pub file: String,
+    pub(crate) file: String,
     /// The byte range in the file.
     pub bytes: Range<usize>,
     /// The first line, from 1.
-    pub line: u32,
+    pub(crate) line: u32,
     /// The first column, in characters, from 1.
-    pub column: u32,
+    pub(crate) column: u32,
     /// Whether this is the main location of the message.
-    pub primary: bool,
+    pub(crate) primary: bool,
     /// The label shown beside the span, or an empty string.
-    pub label: String,
+    pub(crate) label: String,
     /// The macro calls that produced this code, innermost first.
     pub expanded_at: Vec<CallSite>,
 }
@@ -89,27 +89,27 @@ pub struct Span {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CallSite {
     /// The file, as the compiler names it.
-    pub file: String,
+    file: String,
     /// The byte range in the file.
-    pub bytes: Range<usize>,
+    bytes: Range<usize>,
     /// The first line, from 1.
-    pub line: u32,
+    line: u32,
 }
 
 /// The location of a [`Span`] itself, or of one of its [`CallSite`]s.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Place<'a> {
     /// The file, as the compiler names it.
-    pub file: &'a str,
+    pub(crate) file: &'a str,
     /// The byte range in the file.
-    pub bytes: Range<usize>,
+    pub(crate) bytes: Range<usize>,
     /// The first line, from 1.
-    pub line: u32,
+    line: u32,
 }
 
 impl Message {
     /// Returns whether the message is an error, which stops the build.
-    pub fn is_error(&self) -> bool {
+    pub(crate) fn is_error(&self) -> bool {
         self.level == Level::Error
     }
 

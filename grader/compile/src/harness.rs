@@ -13,7 +13,7 @@ use moulinette_host::toolchain::Toolchain;
 use moulinette_submission::sources::Sources;
 
 /// The source of the crate.
-pub const SOURCE: &str = concat!(
+pub(crate) const SOURCE: &str = concat!(
     include_str!("harness/lib.rs.in"),
     include_str!("hash_keys.rs.in")
 );
@@ -22,7 +22,7 @@ pub const SOURCE: &str = concat!(
 pub const LIBRARY: &str = "libmoulinette_harness.rlib";
 
 /// Redirects the start and the end of a test program, and the start of its threads, to the harness.
-pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit,--wrap=pthread_create";
+pub(crate) const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit,--wrap=pthread_create";
 
 /// The line that the harness adds to standard error when a thread cannot be started.
 ///

@@ -115,7 +115,7 @@ pub fn of_starter(context: &Context) -> Result<Includes, PrepareError> {
 
 impl Includes {
     /// Adds the inputs of `other`.
-    pub fn extend(&mut self, other: Self) {
+    fn extend(&mut self, other: Self) {
         self.files.extend(other.files);
         self.generated.extend(other.generated);
         self.variables.extend(other.variables);

@@ -58,16 +58,16 @@ const STANDARD: &[&str] = &[
 #[derive(Debug, Default)]
 pub struct Macros {
     /// The macros that are called, as in `name!(..)`.
-    pub called: BTreeSet<String>,
+    pub(crate) called: BTreeSet<String>,
     /// The macros that are defined with `macro_rules!`.
-    pub defined: BTreeSet<String>,
+    pub(crate) defined: BTreeSet<String>,
     /// Names of any kind that a `use` item renames, or imports from outside the standard library.
-    pub imported: BTreeSet<String>,
+    pub(crate) imported: BTreeSet<String>,
 }
 
 impl Macros {
     /// Reads the names in `texts`.
-    pub fn of<'t>(texts: impl IntoIterator<Item = &'t String>) -> Self {
+    pub(crate) fn of<'t>(texts: impl IntoIterator<Item = &'t String>) -> Self {
         let texts: Vec<_> = texts.into_iter().collect();
         with_lexer(|| {
             let mut macros = Self::default();
@@ -112,7 +112,7 @@ impl Macros {
 
     /// Returns the standard macros that the texts neither redefine nor import from elsewhere. The
     /// `tested` macros, which the student is asked to write, are left out.
-    pub fn standard(&self, tested: &BTreeSet<String>) -> BTreeSet<String> {
+    pub(crate) fn standard(&self, tested: &BTreeSet<String>) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
         for &name in STANDARD {
             let has_other_meaning = self.defined.contains(name) || self.imported.contains(name);
@@ -177,7 +177,7 @@ fn unqualified_calls(tokens: &Tokens, names: &BTreeSet<String>) -> Vec<usize> {
 ///
 /// These definitions also apply to the calls that [`qualify`] cannot rewrite: calls in attributes,
 /// and calls in the macros of other crates.
-pub fn restore<'n>(names: impl Iterator<Item = &'n String>, alias: &str) -> String {
+pub(crate) fn restore<'n>(names: impl Iterator<Item = &'n String>, alias: &str) -> String {
     let mut definitions = String::new();
     for name in names {
         definitions += &format!(
@@ -197,7 +197,7 @@ pub(crate) fn import_standard(tested: &BTreeSet<String>, alias: &str) -> String 
 }
 
 /// Appends `_ALIAS` to the definitions and calls of the macros `names`.
-pub fn rename(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
+pub(crate) fn rename(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
     if names.is_empty() {
         return text.to_owned();
     }

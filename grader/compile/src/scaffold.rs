@@ -22,15 +22,15 @@ pub enum Parts {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Scaffold {
     /// The crate's name.
-    pub name: &'static str,
+    pub(crate) name: &'static str,
     /// The text of `main.rs`.
-    pub main: String,
+    pub(crate) main: String,
     /// The check sources by file name. Partial compilation may edit these.
-    pub checks: Vec<(String, String)>,
+    pub(crate) checks: Vec<(String, String)>,
 }
 
 /// Generates the sources of a runner with the driver, the workloads or both, as `parts` says.
-pub fn runner(package: &Package, parts: Parts) -> Scaffold {
+pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
     let protocol = format!("{}_protocol", package.exercise.id.crate_name());
     // The protocol crate defines the steps of scripts. Load it even without a driver: rustc reuses
     // generic code from loaded crates, so a runner must load the same ones as the reference's

@@ -35,7 +35,7 @@ type Edit<'a> = (&'a str, Patch);
 /// # Errors
 ///
 /// Returns the first error of `compile`.
-pub fn apply<T, E>(
+pub(crate) fn apply<T, E>(
     shims: &[Shim],
     files: &Files,
     mut compile: impl FnMut(Files) -> Result<Option<T>, E>,

@@ -77,7 +77,7 @@ pub struct Expansion {
 /// # Errors
 ///
 /// Returns the first mistake, such as a type that cannot be compared.
-pub fn expand(course: &Course, id: &ExerciseId, text: &str) -> Result<Expansion, Diagnostic> {
+fn expand(course: &Course, id: &ExerciseId, text: &str) -> Result<Expansion, Diagnostic> {
     Expansion::new(course.tree(), id, text).map_err(|mistake| mistake.locate(course, id, text))
 }
 

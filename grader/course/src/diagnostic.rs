@@ -11,7 +11,7 @@ pub struct Diagnostic {
     /// The file, relative to the course's root.
     pub file: String,
     /// The location, unless the problem concerns the whole file.
-    pub location: Option<Location>,
+    pub(crate) location: Option<Location>,
     /// The problem, in lower case, with keys and values in backticks.
     pub message: String,
     /// A suggested fix.
@@ -22,16 +22,16 @@ pub struct Diagnostic {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Location {
     /// The line's number, from 1.
-    pub line: usize,
+    pub(crate) line: usize,
     /// The line itself.
-    pub text: String,
+    text: String,
     /// The highlighted byte range of `text`.
-    pub span: Range<usize>,
+    span: Range<usize>,
 }
 
 impl Diagnostic {
     /// Creates a problem that concerns a whole file, and so has no location.
-    pub fn about(
+    pub(crate) fn about(
         file: impl Into<String>,
         message: impl Into<String>,
         remedy: impl Into<String>,
@@ -73,7 +73,7 @@ impl Diagnostic {
 
 impl Location {
     /// Locates a byte range in `text`. A range over several lines is cut to the first.
-    pub fn of(text: &str, bytes: Range<usize>) -> Self {
+    pub(crate) fn of(text: &str, bytes: Range<usize>) -> Self {
         let start = text.floor_char_boundary(bytes.start);
         let end = text.floor_char_boundary(bytes.end.max(start));
 

@@ -24,9 +24,9 @@ pub use shims::shims;
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Problem {
     /// The file's path.
-    pub file: String,
+    pub(crate) file: String,
     /// The 1-based line, or 0 for the whole file.
-    pub line: u32,
+    pub(crate) line: u32,
     /// The mistake and its remedy.
     pub message: String,
 }

@@ -2,7 +2,7 @@
 //! folders on every system, and the path of the top folder is empty.
 
 /// Returns the folder of `file`, without a final slash: `src/list` for `src/list/iter.rs`.
-pub fn folder_of(file: &str) -> &str {
+pub(crate) fn folder_of(file: &str) -> &str {
     match file.rsplit_once('/') {
         Some((folder, _name)) => folder,
         None => "",

@@ -48,7 +48,7 @@ pub struct FileUse {
 
 impl FileUse {
     /// Returns whether nothing is recorded.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 

@@ -39,9 +39,9 @@ pub struct Course {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Drafts {
     /// The function name of each draft. Empty if a stray bracket or quote hides the names.
-    pub names: Vec<String>,
+    pub(crate) names: Vec<String>,
     /// The text of `checks.rs` without the accepted checks. Each line keeps its number.
-    pub text: String,
+    pub(crate) text: String,
 }
 
 /// A file of `rubrics/` that was replaced by a file from outside the course, as with `--rubrics`.

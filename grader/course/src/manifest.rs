@@ -71,7 +71,7 @@ pub struct DeclaredTarget<'m> {
     /// The root file, relative to the package.
     pub path: Option<&'m str>,
     /// Whether `cargo test` runs the target's tests.
-    pub test: Option<bool>,
+    pub(crate) test: Option<bool>,
     /// Whether libtest provides the `main` function for the target's tests.
     pub harness: Option<bool>,
 }
@@ -148,7 +148,7 @@ impl Manifest {
     }
 
     /// Returns whether cargo looks in `tests/` for tests that the manifest does not declare.
-    pub fn discovers_tests(&self) -> bool {
+    pub(crate) fn discovers_tests(&self) -> bool {
         let setting = self.get(&["package", "autotests"]);
         setting.and_then(Value::as_bool).unwrap_or(true)
     }

@@ -32,7 +32,7 @@ mod undecided;
 pub use places::Places;
 
 /// The path of `spec.rs` in a crate.
-pub const SPEC: &str = "tests/spec.rs";
+const SPEC: &str = "tests/spec.rs";
 
 /// The contents of a crate's files, by path in the crate.
 type CrateFiles<'a> = BTreeMap<&'a str, &'a [u8]>;

@@ -4,6 +4,6 @@
 //! loading and the policy ([`moulinette_submission`]), the build ([`moulinette_compile`]), the
 //! checks ([`run`]) and scoring ([`moulinette_score`]).
 
-pub mod drafts;
+mod drafts;
 pub mod grade;
 pub mod run;

@@ -57,7 +57,7 @@ pub struct RunOptions {
 /// Public checks are cargo's tests and the cases of programs. Hidden checks are decided by the
 /// exercise's judge. Both are called *functional* checks, in contrast to budgets, which limit
 /// performance.
-pub async fn run_checks(
+pub(crate) async fn run_checks(
     context: &Context,
     programs: &Programs,
     scope: &Scope,

@@ -18,9 +18,9 @@ static LISTENER: OnceLock<fn(&str)> = OnceLock::new();
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Holder {
     /// The ID of the process.
-    pub pid: i32,
+    pub(crate) pid: i32,
     /// Whether the process is stopped, as by Ctrl-Z.
-    pub is_suspended: bool,
+    pub(crate) is_suspended: bool,
 }
 
 /// Sets the function that shows announcements. Only the first call has an effect.
@@ -29,7 +29,7 @@ pub fn listen(listener: fn(&str)) {
 }
 
 /// Passes a message to the listener, if there is one.
-pub fn announce(message: &str) {
+pub(crate) fn announce(message: &str) {
     if let Some(listener) = LISTENER.get() {
         listener(message);
     }
@@ -37,7 +37,7 @@ pub fn announce(message: &str) {
 
 /// Returns the holder of the lock on `path`, unless `/proc` hides it, as it does for the processes
 /// of other containers.
-pub fn holder(path: &Path) -> Option<Holder> {
+pub(crate) fn holder(path: &Path) -> Option<Holder> {
     let file = fs::metadata(path).ok()?;
     let major = nix::sys::stat::major(file.dev());
     let minor = nix::sys::stat::minor(file.dev());

@@ -111,11 +111,6 @@ impl Workdir {
     pub fn discard(&self, scratch: &Path) -> Result<(), WorkdirError> {
         remove_tree(scratch).map_err(|error| WorkdirError(self.path.clone(), error))
     }
-
-    /// Removes the directory. Unlike dropping it, this reports errors.
-    pub fn close(self) -> io::Result<()> {
-        remove_tree(&self.path)
-    }
 }
 
 impl Drop for Workdir {
@@ -209,7 +204,7 @@ mod tests {
         let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
         let expected = if sandbox::is_root() { 0o711 } else { 0o700 };
         assert_eq!((mode(workdir.path()), mode(&scratch)), (expected, 0o755));
-        workdir.close().unwrap();
+        drop(workdir);
         assert_eq!(fs::read_dir(parent.path()).unwrap().count(), 0);
     }
 

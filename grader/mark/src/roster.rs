@@ -25,9 +25,9 @@ pub(crate) struct Keys {
 
 /// A student who works alone, or one member of a team.
 pub(crate) struct Member {
-    pub id: String,
+    pub(crate) id: String,
     /// Absent if names are hidden.
-    pub name: Option<String>,
+    pub(crate) name: Option<String>,
 }
 
 /// A student or a team in the page's list.

@@ -50,7 +50,7 @@ pub enum Origin {
 #[error("the due date of {exercise} differs between the assignments `{}`; choose one with `--assignment`", .assignments.join("`, `"))]
 pub struct AmbiguousDueDate {
     /// The exercise.
-    pub exercise: ExerciseId,
+    exercise: ExerciseId,
     /// The names of the exercise's assignments that have dates.
     pub assignments: Vec<String>,
 }

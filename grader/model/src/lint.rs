@@ -95,7 +95,7 @@ impl Lint {
     }
 
     /// Returns the tool that the lint needs. A lint that forbids only keywords needs no tool.
-    pub fn tool(&self) -> Option<Tool> {
+    fn tool(&self) -> Option<Tool> {
         if self.rustfmt {
             return Some(Tool::Rustfmt);
         }

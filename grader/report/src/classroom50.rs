@@ -64,7 +64,7 @@ impl Submission {
 /// without points shows the overall result.
 ///
 /// A scorecard without a mark scores 0 of 0, as the service does for its own errors.
-pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> String {
+pub(crate) fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> String {
     let (score, maximum) = match card.mark {
         Some(mark) => {
             let maximum = max_score.hundredths().div_ceil(100) as u32;

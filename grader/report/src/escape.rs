@@ -90,7 +90,7 @@ pub(crate) fn markdown_prose(text: &str) -> String {
 }
 
 /// Escapes all Markdown syntax.
-pub fn markdown(text: &str) -> String {
+pub(crate) fn markdown(text: &str) -> String {
     let mut shown = String::with_capacity(text.len());
     for c in line(text).chars() {
         match c {
@@ -133,14 +133,14 @@ fn longest_run(line: &str) -> usize {
 }
 
 /// Escapes the message of a workflow command.
-pub fn command(text: &str) -> String {
+pub(crate) fn command(text: &str) -> String {
     text.replace('%', "%25")
         .replace('\r', "%0D")
         .replace('\n', "%0A")
 }
 
 /// Escapes a property value of a workflow command.
-pub fn property(text: &str) -> String {
+pub(crate) fn property(text: &str) -> String {
     command(text).replace(':', "%3A").replace(',', "%2C")
 }
 

@@ -11,9 +11,9 @@ const OMISSION: &str = "[...]";
 /// A block of quoted text.
 pub(crate) struct Excerpt {
     /// The heading of the block, in the current language.
-    pub heading: String,
+    pub(crate) heading: String,
     /// The escaped lines of the block; never empty.
-    pub lines: Vec<String>,
+    pub(crate) lines: Vec<String>,
     /// Whether the block is a log, whose last lines matter more than its first lines.
     is_log: bool,
 }

@@ -26,7 +26,7 @@ const LABELS: [(&str, &str); 4] = [
 /// Checks that did not pass for the same reason.
 pub struct Failure<'c> {
     /// The checks; never empty. Those of a single requirement come first.
-    pub checks: Vec<&'c CheckScore>,
+    pub(crate) checks: Vec<&'c CheckScore>,
 }
 
 /// Groups the checks that did not pass by cause. An exercise that was not graded has no failures.
@@ -160,19 +160,19 @@ fn panic_message(check: &CheckScore) -> Option<&str> {
 
 impl<'c> Failure<'c> {
     /// Returns a group of only `check`.
-    pub fn of(check: &'c CheckScore) -> Self {
+    pub(crate) fn of(check: &'c CheckScore) -> Self {
         Self {
             checks: vec![check],
         }
     }
 
     /// Returns the check that represents the group.
-    pub fn first(&self) -> &'c CheckScore {
+    pub(crate) fn first(&self) -> &'c CheckScore {
         self.checks[0]
     }
 
     /// Returns the requirement that the failure is about, if that is known.
-    pub fn requirement(&self, exercise: &'c ExerciseScore) -> Option<&'c RequirementScore> {
+    pub(crate) fn requirement(&self, exercise: &'c ExerciseScore) -> Option<&'c RequirementScore> {
         requirements::only_candidate(exercise, self.first())
     }
 
@@ -188,7 +188,7 @@ impl<'c> Failure<'c> {
     }
 
     /// Returns the failure message, which may span several lines.
-    pub fn reason(&self) -> &'c str {
+    fn reason(&self) -> &'c str {
         reason(self.first())
     }
 
@@ -250,7 +250,7 @@ impl<'c> Failure<'c> {
     }
 
     /// Returns the file and line at which the submission panicked, if known.
-    pub fn location(&self) -> Option<(&'c str, u32)> {
+    pub(crate) fn location(&self) -> Option<(&'c str, u32)> {
         self.checks.iter().find_map(|check| location(check))
     }
 
@@ -260,7 +260,7 @@ impl<'c> Failure<'c> {
     }
 
     /// Returns whether one of the checks is critical.
-    pub fn is_critical(&self) -> bool {
+    fn is_critical(&self) -> bool {
         self.checks.iter().any(|check| check.critical)
     }
 
@@ -270,7 +270,7 @@ impl<'c> Failure<'c> {
     }
 
     /// Returns a heading such as `spec/test_merge and 2 more failed`.
-    pub fn title(&self) -> String {
+    pub(crate) fn title(&self) -> String {
         let checks = match self.checks.len() - 1 {
             0 => self.first().id.to_string(),
             others => tr!("and-more", names = self.first().id, count = others),
@@ -284,7 +284,7 @@ impl<'c> Failure<'c> {
     }
 
     /// Returns the verdict as a phrase that can follow the names of the checks.
-    pub fn outcome(&self) -> String {
+    pub(crate) fn outcome(&self) -> String {
         let check = self.first();
         match (check.verdict, check.resource) {
             (Verdict::Passed, _) => tr!("outcome-passed"),

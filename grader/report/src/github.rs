@@ -48,7 +48,7 @@ struct Annotation {
 }
 
 /// Renders one workflow command per line. `directory` is the submission's path in the repository.
-pub fn render(card: &Scorecard, directory: &str) -> String {
+pub(crate) fn render(card: &Scorecard, directory: &str) -> String {
     // Three groups are about the whole submission, and one follows for each exercise. An annotation
     // whose message is empty is dropped by `take_turns`.
     let missing_exercises = Vec::from_iter(overall::missing(card));

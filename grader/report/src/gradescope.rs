@@ -40,7 +40,7 @@ struct Test {
 }
 
 /// Renders the results, scaled so that the tests' maximum scores add up to `max_score`.
-pub fn render(card: &Scorecard, max_score: Points) -> String {
+pub(crate) fn render(card: &Scorecard, max_score: Points) -> String {
     let maximum = Exact::from(max_score);
     // An incomplete grading has no mark. Its score is then the sum of the tests.
     let overall_score = card

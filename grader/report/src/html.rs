@@ -37,7 +37,7 @@ type Section<'c> = (&'c ExerciseScore, Vec<Failure<'c>>);
 
 /// Renders the scorecard as an HTML document: the mark, gates and notices, a table of the
 /// exercises, the hand marks, the details of each exercise, the code, and the concepts to review.
-pub fn render(card: &Scorecard, options: &Options) -> String {
+pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     let headline = escape::line(&overall::headline(card));
     let sections: Vec<Section<'_>> = view::submitted(card)
         .map(|exercise| (exercise, failures::by_priority(exercise)))

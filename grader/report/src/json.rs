@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::escape;
 
 /// Serialises `value` with a final newline. The extra escapes do not change the parsed value.
-pub fn render(value: &impl Serialize) -> String {
+pub(crate) fn render(value: &impl Serialize) -> String {
     let text = serde_json::to_string_pretty(value).expect("reports have only string keys");
     let mut output = String::with_capacity(text.len() + 1);
     for c in text.chars() {

@@ -22,7 +22,7 @@ const FAILED: Option<NonSuccessKind> = Some(NonSuccessKind::Failure);
 const ERROR: Option<NonSuccessKind> = Some(NonSuccessKind::Error);
 
 /// Renders the XML document. `directory` is the submission's path in the repository.
-pub fn render(card: &Scorecard, directory: &str) -> String {
+pub(crate) fn render(card: &Scorecard, directory: &str) -> String {
     let mut report = Report::new("moulinette");
     report.set_time(duration(card.timing.wall_ms));
 

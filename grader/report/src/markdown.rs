@@ -12,7 +12,7 @@ use super::{gates, hand_marks, lints, overall, view};
 const MAX_DETAIL_BYTES: usize = 600 << 10;
 
 /// Renders the scorecard as a Markdown document.
-pub fn render(card: &Scorecard) -> String {
+pub(crate) fn render(card: &Scorecard) -> String {
     let mut text = format!("# {}\n\n", markdown(&overall::headline(card)));
     for notice in gates::texts(card)
         .into_iter()

@@ -19,7 +19,7 @@ const MAX_NOTE_CHARS: usize = 400;
 ///
 /// A gate is a condition such as `--fail-under`. If one is not met, the headline names it instead
 /// of saying whether the mark passes.
-pub fn headline(card: &Scorecard) -> String {
+pub(crate) fn headline(card: &Scorecard) -> String {
     let Some(mark) = card.mark else {
         return if card.incomplete {
             tr!("no-mark")
@@ -69,7 +69,7 @@ pub fn headline(card: &Scorecard) -> String {
 }
 
 /// Lists the exercises that were not submitted, with long runs written as ranges.
-pub fn missing(card: &Scorecard) -> Option<String> {
+pub(crate) fn missing(card: &Scorecard) -> Option<String> {
     let runs = card.exercises.chunk_by(|previous, next| {
         let is_consecutive = previous
             .id
@@ -178,7 +178,7 @@ fn ignored_folders(folders: &[String]) -> String {
 }
 
 /// Describes each manual adjustment.
-pub fn adjustments(card: &Scorecard) -> Vec<String> {
+pub(crate) fn adjustments(card: &Scorecard) -> Vec<String> {
     let mut lines = Vec::new();
     for applied in &card.adjustments {
         let line = match &applied.exercise {

@@ -19,12 +19,12 @@ pub struct Page {
     text: String,
     colors: bool,
     /// The number of columns.
-    pub width: usize,
+    pub(crate) width: usize,
 }
 
 impl Page {
     /// Creates an empty page.
-    pub fn new(options: &Options) -> Self {
+    pub(crate) fn new(options: &Options) -> Self {
         Self {
             text: String::new(),
             colors: options.colors,
@@ -33,14 +33,14 @@ impl Page {
     }
 
     /// Ends the current paragraph with one empty line.
-    pub fn blank(&mut self) {
+    pub(crate) fn blank(&mut self) {
         if !self.text.ends_with("\n\n") {
             self.text.push('\n');
         }
     }
 
     /// Adds a line of differently styled parts, without wrapping.
-    pub fn row(&mut self, parts: &[(Style, &str)]) {
+    pub(crate) fn row(&mut self, parts: &[(Style, &str)]) {
         for (style, text) in parts.iter().filter(|(_, text)| !text.is_empty()) {
             let style = if self.colors { *style } else { PLAIN };
             self.text += &format!("{style}{}{style:#}", escape::disarm(&escape::line(text)));
@@ -49,7 +49,7 @@ impl Page {
     }
 
     /// Adds a line without wrapping, so that it can be copied.
-    pub fn code(&mut self, indent: usize, style: Style, text: &str) {
+    pub(crate) fn code(&mut self, indent: usize, style: Style, text: &str) {
         self.row(&[(PLAIN, &" ".repeat(indent)), (style, text.trim_end())]);
     }
 
@@ -65,7 +65,7 @@ impl Page {
     /// Adds wrapped text with a hanging indent. Empty text adds nothing.
     ///
     /// An advised command is never wrapped, since it could not be pasted then.
-    pub fn text(&mut self, indent: usize, style: Style, text: &str) {
+    pub(crate) fn text(&mut self, indent: usize, style: Style, text: &str) {
         let is_too_long = text.chars().count() > self.width - indent;
         if is_too_long && let Some(start) = find_command(text) {
             let (sentence, command) = text.split_at(start);
@@ -95,7 +95,7 @@ impl Page {
     }
 
     /// Returns the text, without trailing spaces and with one final newline.
-    pub fn finish(self) -> String {
+    pub(crate) fn finish(self) -> String {
         let lines: Vec<&str> = self.text.lines().map(str::trim_end).collect();
         lines.join("\n").trim_matches('\n').to_owned() + "\n"
     }

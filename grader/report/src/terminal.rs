@@ -28,7 +28,7 @@ const MAX_DETAILED: usize = 6;
 const MAX_INVARIANT_LINES: usize = 3;
 
 /// Renders the table of submitted exercises, the things to fix, the notices and the overall result.
-pub fn render(card: &Scorecard, options: &Options) -> String {
+pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     let mut page = Page::new(options);
     let submitted: Vec<&ExerciseScore> = view::submitted(card).collect();
 

@@ -30,14 +30,14 @@ const MAX_NAMED: usize = 3;
 pub(crate) const MAX_INLINE_CHARS: usize = 60;
 
 /// Returns the exercises that were submitted, whether graded or not.
-pub fn submitted(card: &Scorecard) -> impl Iterator<Item = &ExerciseScore> {
+pub(crate) fn submitted(card: &Scorecard) -> impl Iterator<Item = &ExerciseScore> {
     card.exercises
         .iter()
         .filter(|exercise| exercise.state != State::Missing)
 }
 
 /// Formats a mark, as a range if it has a higher upper bound.
-pub fn range((mark, at_most): (Points, Option<Points>)) -> String {
+pub(crate) fn range((mark, at_most): (Points, Option<Points>)) -> String {
     let first = decimal(mark.number());
     match at_most.filter(|at_most| *at_most > mark) {
         Some(at_most) => tr!("range", first = first, last = decimal(at_most.number())),
@@ -55,7 +55,7 @@ pub(crate) fn ungraded_reason(exercise: &ExerciseScore) -> String {
 }
 
 /// Returns the escaped ID and title of an exercise.
-pub fn name(exercise: &ExerciseScore) -> String {
+pub(crate) fn name(exercise: &ExerciseScore) -> String {
     id_and_title(&exercise.id, &exercise.title)
 }
 
@@ -69,7 +69,7 @@ pub fn id_and_title(id: &ExerciseId, title: &str) -> String {
 }
 
 /// Returns the "Checks passed" cell of an exercise.
-pub fn state(exercise: &ExerciseScore) -> String {
+pub(crate) fn state(exercise: &ExerciseScore) -> String {
     match exercise.state {
         State::Missing => tr!("state-missing"),
         State::Unfinished => tr!("state-unfinished"),
@@ -84,7 +84,7 @@ pub fn state(exercise: &ExerciseScore) -> String {
 }
 
 /// Describes the outcome of an exercise in one phrase.
-pub fn summary(exercise: &ExerciseScore) -> String {
+pub(crate) fn summary(exercise: &ExerciseScore) -> String {
     match exercise.state {
         State::Graded => tr!(
             "summary-graded",
@@ -160,7 +160,7 @@ pub(crate) fn first_checks<'c>(mut ids: impl Iterator<Item = &'c CheckId>) -> St
 }
 
 /// Formats a concept as `title (code)`, or as its code if it has no title.
-pub fn concept(card: &Scorecard, code: &str) -> String {
+fn concept(card: &Scorecard, code: &str) -> String {
     match card
         .concepts
         .get(code)
@@ -208,7 +208,7 @@ pub fn count(number: usize, noun: &str) -> String {
 }
 
 /// Formats the mark of an exercise, or a dash if it was not graded.
-pub fn mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
+pub(crate) fn mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
     match exercise.state {
         State::Unfinished => "-".to_owned(),
         _ => range(card.marks_of(exercise)),
@@ -226,12 +226,12 @@ pub(crate) fn short_mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
 }
 
 /// Formats points with their unit.
-pub fn points(points: Points) -> String {
+pub(crate) fn points(points: Points) -> String {
     tr!("points", count = points)
 }
 
 /// Returns whether an exercise was graded and has no open checks.
-pub fn is_solved(exercise: &ExerciseScore) -> bool {
+pub(crate) fn is_solved(exercise: &ExerciseScore) -> bool {
     exercise.state == State::Graded && exercise.open().next().is_none()
 }
 
@@ -244,7 +244,7 @@ pub(crate) fn total_weight(card: &Scorecard) -> Exact {
 }
 
 /// Returns the rounded mean of `marks`, unless there are none.
-pub fn mean(marks: impl Iterator<Item = Points>) -> Option<Points> {
+pub(crate) fn mean(marks: impl Iterator<Item = Points>) -> Option<Points> {
     let weighted: Vec<_> = marks.map(|mark| (Exact::from(mark), Weight::ONE)).collect();
     if weighted.is_empty() {
         return None;

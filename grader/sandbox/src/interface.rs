@@ -51,7 +51,7 @@ pub struct Launcher {
 
 impl Launcher {
     /// Wraps a command line that reserves nothing.
-    pub fn new(argv: Vec<OsString>) -> Self {
+    pub(crate) fn new(argv: Vec<OsString>) -> Self {
         Self::guarded(argv, None, ())
     }
 

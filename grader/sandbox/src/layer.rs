@@ -58,18 +58,5 @@ pub enum LayerName {
     Cgroup,
 }
 
-impl LayerName {
-    /// Returns the name used in scorecards.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::User => "user",
-            Self::Namespaces => "namespaces",
-            Self::Landlock => "landlock",
-            Self::Seccomp => "seccomp",
-            Self::Cgroup => "cgroup",
-        }
-    }
-}
-
 /// Layers to disable, to simulate a host that lacks them.
 pub type Without = std::collections::BTreeSet<LayerName>;

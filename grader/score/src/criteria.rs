@@ -14,9 +14,9 @@ use moulinette_model::verdict::Verdict;
 /// The points of a criterion and of each of its checks.
 pub(crate) struct Marked {
     /// By check, in the criterion's order. These are rounded, and only shown.
-    pub checks: Vec<(CheckId, Score)>,
+    pub(crate) checks: Vec<(CheckId, Score)>,
     /// The total, after applying the cap.
-    pub earned: Exact,
+    pub(crate) earned: Exact,
 }
 
 /// The hand marks of one exercise, or `None` while they are awaited.

@@ -8,9 +8,9 @@ use moulinette_model::rules::{BonusLimit, CourseRules};
 /// The overall percentage. The bounds are equal unless a check was inconclusive.
 pub(crate) struct Mean {
     /// The percentage if every inconclusive check failed.
-    pub lower: Exact,
+    pub(crate) lower: Exact,
     /// The percentage if every inconclusive check passed.
-    pub upper: Exact,
+    pub(crate) upper: Exact,
 }
 
 /// Returns the weighted mean of the exercises, limited to 100 unless the course allows more.

@@ -168,7 +168,7 @@ pub struct ExerciseScore {
     pub exact: Exact,
     /// `percentage_at_most` before rounding.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub exact_at_most: Option<Exact>,
+    pub(crate) exact_at_most: Option<Exact>,
     /// How much the exercise counts in the mean.
     pub weight: Weight,
     /// Whether some check could not be decided.
@@ -206,9 +206,9 @@ pub struct ExerciseScore {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub comments: Vec<Comment>,
     /// The resource limits per process.
-    pub limits: ProcessLimits,
+    pub(crate) limits: ProcessLimits,
     /// The network access that the checks had.
-    pub network: Network,
+    pub(crate) network: Network,
     /// Digests of what this mark depends on.
     pub digests: ExerciseDigests,
 }
@@ -251,16 +251,16 @@ pub struct CriterionScore {
     pub title: String,
     /// The `title` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub title_translations: Translations,
+    pub(crate) title_translations: Translations,
     /// How passed checks become points.
-    pub rule: Rule,
+    pub(crate) rule: Rule,
     /// The points that each finding of its lints costs, if it deducts per finding.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_finding: Option<Points>,
     /// Whether the criterion's points come on top of the 100.
     pub bonus: bool,
     /// Whether students see the criterion.
-    pub visibility: Visibility,
+    pub(crate) visibility: Visibility,
     /// Whether the criterion is marked by hand.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub manual: bool,
@@ -271,9 +271,9 @@ pub struct CriterionScore {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub comment: String,
     /// The number of passed checks.
-    pub passed: u32,
+    pub(crate) passed: u32,
     /// The number of checks.
-    pub total: u32,
+    pub(crate) total: u32,
     /// Points earned and available.
     pub points: Score,
 }
@@ -353,7 +353,7 @@ pub struct VoidedCheck {
     pub reason: String,
     /// The `reason` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub reason_translations: Translations,
+    pub(crate) reason_translations: Translations,
     /// The check and its outcome.
     pub check: CheckScore,
 }
@@ -367,7 +367,7 @@ pub struct RequirementScore {
     pub text: String,
     /// The `text` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub text_translations: Translations,
+    pub(crate) text_translations: Translations,
     /// Whether the requirement only lists items that the checks of other requirements call. It is
     /// then at fault only if a check does not compile.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -381,9 +381,9 @@ pub struct RequirementScore {
     /// The concepts of the course that the requirement is about.
     pub concepts: Vec<String>,
     /// The number of passed checks.
-    pub passed: u32,
+    pub(crate) passed: u32,
     /// The number of checks.
-    pub total: u32,
+    pub(crate) total: u32,
 }
 
 /// An invariant that the checks did not confirm.
@@ -407,7 +407,7 @@ pub struct ConceptScore {
     pub title: String,
     /// The `title` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub title_translations: Translations,
+    pub(crate) title_translations: Translations,
     /// The number of passed checks that cover the concept.
     pub passed: u32,
     /// The number of checks that cover the concept.

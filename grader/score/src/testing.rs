@@ -16,9 +16,9 @@ use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 /// An exercise with its rubric.
 #[derive(Debug, Clone)]
 pub struct Subject {
-    pub exercise: Exercise,
+    pub(crate) exercise: Exercise,
     pub rubric: Rubric,
-    pub checks: Vec<CheckInfo>,
+    pub(crate) checks: Vec<CheckInfo>,
 }
 
 pub fn exercise_id(id: &str) -> ExerciseId {
@@ -53,7 +53,7 @@ pub fn criterion(id: &str, worth: f64, checks: &[&str]) -> Criterion {
     }
 }
 
-pub fn penalties() -> Penalties {
+fn penalties() -> Penalties {
     let price = |each, cap| Penalty {
         each: points(each),
         cap: points(cap),
@@ -149,7 +149,7 @@ pub fn findings(kind: FindingKind, count: u32) -> Vec<Finding> {
 }
 
 impl Subject {
-    pub fn with(&self, results: RunResults) -> ExerciseResult<'_> {
+    pub(crate) fn with(&self, results: RunResults) -> ExerciseResult<'_> {
         ExerciseResult {
             exercise: &self.exercise,
             rubric: &self.rubric,

@@ -36,7 +36,7 @@ pub mod rewrite;
 pub mod sources;
 pub mod student_manifest;
 pub mod suppressions;
-pub mod targets;
+mod targets;
 pub mod tokens;
 
 /// Returns whether a read failed because of the host, and not because of the upload's contents.

@@ -59,7 +59,7 @@ pub struct Item {
     /// For a `mod name;`, the file that holds the module.
     pub file: Option<String>,
     /// For a `mod name;` whose file does not exist, the paths at which the compiler looks for it.
-    pub missing_files: Vec<String>,
+    pub(crate) missing_files: Vec<String>,
 }
 
 /// A module whose items are not read yet.

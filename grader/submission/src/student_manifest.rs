@@ -175,7 +175,7 @@ impl StudentManifest {
     }
 
     /// Returns whether the library is a procedural macro.
-    pub fn is_proc_macro(&self) -> bool {
+    pub(crate) fn is_proc_macro(&self) -> bool {
         self.library().is_some_and(|library| library.proc_macro)
     }
 

@@ -31,7 +31,7 @@ pub struct Targets {
 
 impl Targets {
     /// Finds the crates of `exercise` among the loaded `sources`.
-    pub fn find(sources: &Sources, manifest: &StudentManifest, exercise: &Exercise) -> Self {
+    pub(crate) fn find(sources: &Sources, manifest: &StudentManifest, exercise: &Exercise) -> Self {
         let mut programs = Vec::new();
         for program in &exercise.programs {
             if let Some(path) = find_program(sources, manifest, exercise, program) {

@@ -25,9 +25,9 @@ pub fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
 #[derive(Debug, Clone)]
 pub struct Token {
     /// The word, punctuation, literal or group that the token is.
-    pub kind: Kind,
+    kind: Kind,
     /// The position in the text. It is valid only on the thread that read the text.
-    pub span: Span,
+    span: Span,
 }
 
 /// The kind of a token. Comments are dropped, and doc comments become attributes.
@@ -72,16 +72,16 @@ pub(crate) enum AttributeStyle {
 /// The position of one attribute among the tokens.
 pub(crate) struct Attribute {
     /// The index of the attribute's name.
-    pub name: usize,
+    pub(crate) name: usize,
     /// The indices of the attribute's tokens, from `#` to `]`.
-    pub tokens: Range<usize>,
+    pub(crate) tokens: Range<usize>,
 }
 
 /// A list of attributes that follow each other in the code.
 pub(crate) struct Attributes {
-    pub list: Vec<Attribute>,
+    pub(crate) list: Vec<Attribute>,
     /// The index of the token after the last attribute.
-    pub end: usize,
+    pub(crate) end: usize,
 }
 
 /// A group whose closing token is not in the list yet.
@@ -191,7 +191,7 @@ impl Tokens {
     }
 
     /// Returns whether there is no token.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.list.is_empty()
     }
 
@@ -290,7 +290,7 @@ impl Tokens {
     }
 
     /// Returns the 1-based line and column of a token.
-    pub fn position(&self, at: usize) -> (u32, u32) {
+    pub(crate) fn position(&self, at: usize) -> (u32, u32) {
         let start = self.span(at).start();
         let line = u32::try_from(start.line).unwrap_or(u32::MAX);
         let column = u32::try_from(start.column + 1).unwrap_or(u32::MAX);
@@ -372,7 +372,7 @@ impl Tokens {
 
     /// Returns the tokens that are in none of the `ranges` of indices. The ranges must be sorted by
     /// their start, and must contain only whole groups.
-    pub fn without(self, ranges: &[Range<usize>]) -> Self {
+    pub(crate) fn without(self, ranges: &[Range<usize>]) -> Self {
         if ranges.is_empty() {
             return self;
         }

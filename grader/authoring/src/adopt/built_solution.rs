@@ -8,14 +8,14 @@ use moulinette_model::run_results::CheckRecord;
 
 /// A compiled solution, and the results of the first run of its tests.
 pub(super) struct BuiltSolution<'a> {
-    pub grader: &'a Grader,
+    pub(super) grader: &'a Grader,
     /// The temporary course of the trial, with the exercise's listing.
-    pub course: &'a Course,
+    pub(super) course: &'a Course,
     /// The exercise in that course.
-    pub package: &'a Package,
+    pub(super) package: &'a Package,
     /// The seed and the other options of the first run.
-    pub options: RunOptions,
-    pub build: &'a Build,
+    pub(super) options: RunOptions,
+    pub(super) build: &'a Build,
     /// The result of each test in the first run.
-    pub checks: &'a [CheckRecord],
+    pub(super) checks: &'a [CheckRecord],
 }

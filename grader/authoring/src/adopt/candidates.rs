@@ -21,9 +21,9 @@ use moulinette_course::manifest::Manifest;
 #[derive(Default)]
 pub(super) struct Candidates {
     /// The starters. A course may have none.
-    pub starters: Vec<Crate>,
-    pub solutions: Vec<Crate>,
-    pub tests: Vec<Crate>,
+    pub(super) starters: Vec<Crate>,
+    pub(super) solutions: Vec<Crate>,
+    pub(super) tests: Vec<Crate>,
 }
 
 impl Candidates {
@@ -31,7 +31,7 @@ impl Candidates {
     /// `summary`.
     ///
     /// Fails if the folder of starters or the folder of solutions holds no crate.
-    pub fn find(
+    pub(super) fn find(
         inputs: &Inputs<'_>,
         cargo: &mut Cargo,
         summary: &mut Summary,

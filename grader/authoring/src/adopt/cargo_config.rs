@@ -53,10 +53,10 @@ const HARMLESS_KEYS: [&str; 26] = [
 #[derive(Debug, Default)]
 pub(super) struct AdoptedConfig {
     /// The `--cfg` options and environment variables to write into exercise.toml.
-    pub config: CargoConfig,
+    pub(super) config: CargoConfig,
     /// A line for the summary about each setting that is not applied, or that is revealed to
     /// students.
-    pub warnings: BTreeSet<String>,
+    pub(super) warnings: BTreeSet<String>,
 }
 
 /// One configuration file.

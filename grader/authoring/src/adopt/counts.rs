@@ -10,31 +10,31 @@ use moulinette_model::ids::CheckId;
 #[derive(Debug, Clone)]
 pub(super) struct Counts {
     /// The number of graded tests, including the cases.
-    pub tests: usize,
+    pub(super) tests: usize,
     /// The number of graded cases.
-    pub cases: usize,
+    pub(super) cases: usize,
     /// The number of graded cases that are secret.
-    pub secret_cases: usize,
+    pub(super) secret_cases: usize,
     /// The number of tests that are not graded because they have `#[ignore]`.
-    pub ignored: usize,
+    pub(super) ignored: usize,
     /// The number of graded tests in `src/`.
-    pub unit_tests: usize,
+    pub(super) unit_tests: usize,
     /// The number of checks that the starter passes, or `None` if the starter does not compile.
-    pub starter_passes: Option<usize>,
+    pub(super) starter_passes: Option<usize>,
     /// A warning that names the test functions in the sources that the compiler did not list.
-    pub unlisted_warning: Option<String>,
+    pub(super) unlisted_warning: Option<String>,
     /// The lines that say which files of the solution's folder students get.
-    pub file_decisions: Vec<String>,
+    pub(super) file_decisions: Vec<String>,
     /// The test files and test modules, by which assignments could divide the tests.
-    pub groups: Vec<String>,
+    pub(super) groups: Vec<String>,
     /// The slowest test, if the limit on CPU time was raised because of it.
-    pub slowest: Option<CheckId>,
+    pub(super) slowest: Option<CheckId>,
 }
 
 impl Counts {
     /// Counts the tests of `package`, an exercise of `course`. `starter_passes` is only copied into
     /// the result.
-    pub fn of(course: &Course, package: &Package, starter_passes: Option<usize>) -> Self {
+    pub(super) fn of(course: &Course, package: &Package, starter_passes: Option<usize>) -> Self {
         let suite = &package.suite;
         let programs = &suite.listing.programs;
 

@@ -7,16 +7,16 @@ use moulinette_course::manifest::Manifest;
 /// An editable copy of a starter, a solution or a helper.
 pub(super) struct CrateCopy<'c> {
     /// The original crate.
-    pub source: &'c Crate,
+    pub(super) source: &'c Crate,
     /// The files, by path in the crate.
-    pub files: Files,
+    pub(super) files: Files,
     /// The manifest, which replaces the `Cargo.toml` in `files` when the copy joins the course.
-    pub manifest: Manifest,
+    pub(super) manifest: Manifest,
 }
 
 impl<'c> CrateCopy<'c> {
     /// Reads the files and the manifest of the crate `source`.
-    pub fn read(source: &'c Crate) -> Result<Self, AdoptError> {
+    pub(super) fn read(source: &'c Crate) -> Result<Self, AdoptError> {
         Ok(Self {
             source,
             files: source.files()?,
@@ -26,7 +26,7 @@ impl<'c> CrateCopy<'c> {
 
     /// Gives the copy the lockfile of the workspace that the crate `owner` belongs to. Does nothing
     /// if `owner` has no dependencies, or if its workspace has no lockfile.
-    pub fn add_lockfile_of(&mut self, owner: &Crate) -> Result<(), AdoptError> {
+    pub(super) fn add_lockfile_of(&mut self, owner: &Crate) -> Result<(), AdoptError> {
         let lockfile = owner.workspace.join("Cargo.lock");
         if lockfile.exists() && !owner.package.dependencies.is_empty() {
             let bytes = fs_err::read(lockfile)?;
@@ -36,7 +36,7 @@ impl<'c> CrateCopy<'c> {
     }
 
     /// Returns the paths of the Rust files in `tests/`.
-    pub fn test_files(&self) -> Vec<String> {
+    pub(super) fn test_files(&self) -> Vec<String> {
         let paths = self.files.keys();
         paths.filter(|path| is_test_file(path)).cloned().collect()
     }

@@ -16,29 +16,29 @@ use super::{AdoptError, Files};
 #[derive(Debug, Clone)]
 pub(super) struct Crate {
     /// The canonical path of the crate's folder.
-    pub dir: PathBuf,
+    pub(super) dir: PathBuf,
     /// The path of the crate's folder below the folder that was searched. It is empty if the
     /// searched folder is the crate itself.
-    pub folder: String,
+    pub(super) folder: String,
     /// The root folder of the crate's workspace, which may be `dir`.
-    pub workspace: PathBuf,
-    pub package: Package,
+    pub(super) workspace: PathBuf,
+    pub(super) package: Package,
 }
 
 /// The crates of one exercise.
 pub(super) struct Pair {
     /// The crate that gives the exercise its names: the starter, or the solution if the course has
     /// no starters.
-    pub starter: Crate,
+    pub(super) starter: Crate,
     /// Whether `starter` is a real starter, and not a second copy of the solution.
-    pub has_starter: bool,
-    pub solution: Crate,
+    pub(super) has_starter: bool,
+    pub(super) solution: Crate,
     /// The crate whose tests replace the solution's tests, if there is one.
-    pub tests: Option<Crate>,
+    pub(super) tests: Option<Crate>,
 }
 
 impl Pair {
-    pub fn without_starter(solution: &Crate) -> Self {
+    pub(super) fn without_starter(solution: &Crate) -> Self {
         Self {
             starter: solution.clone(),
             has_starter: false,
@@ -51,7 +51,7 @@ impl Pair {
 impl Crate {
     /// Returns the name by which the instructor knows the crate: its folder, or else its package
     /// name.
-    pub fn label(&self) -> &str {
+    pub(super) fn label(&self) -> &str {
         if self.folder.is_empty() {
             &self.package.name
         } else {
@@ -60,7 +60,7 @@ impl Crate {
     }
 
     /// Returns the names by which the crate is matched with the other crates of its exercise.
-    pub fn names(&self) -> Names<'_> {
+    pub(super) fn names(&self) -> Names<'_> {
         Names {
             folder: &self.folder,
             package: &self.package.name,
@@ -78,7 +78,7 @@ impl Crate {
     }
 
     /// Reads the files of the crate. The files of other crates inside its folder are left out.
-    pub fn files(&self) -> Result<Files, AdoptError> {
+    pub(super) fn files(&self) -> Result<Files, AdoptError> {
         let is_nested_crate = |folder: &Path| {
             folder.join("Cargo.toml").exists() && !is_target_folder(folder, &self.dir)
         };
@@ -86,19 +86,19 @@ impl Crate {
     }
 
     /// Returns whether the crate's folder or package has a name such as `lab_test`.
-    pub fn is_named_like_tests(&self) -> bool {
+    pub(super) fn is_named_like_tests(&self) -> bool {
         let names = [self.folder_name(), self.package.name.as_str()];
         names.iter().any(|name| Role::Tests.stem(name).is_some())
     }
 
     /// Returns the canonical folders of the other crates that this crate depends on by path.
-    pub fn path_dependencies(&self) -> BTreeSet<PathBuf> {
+    pub(super) fn path_dependencies(&self) -> BTreeSet<PathBuf> {
         self.path_dependencies_if(|_| true)
     }
 
     /// Like [`Self::path_dependencies`], but considers only the dependencies that `is_wanted`
     /// accepts.
-    pub fn path_dependencies_if(
+    pub(super) fn path_dependencies_if(
         &self,
         is_wanted: impl Fn(&Dependency) -> bool,
     ) -> BTreeSet<PathBuf> {
@@ -115,18 +115,18 @@ impl Crate {
         folders
     }
 
-    pub fn library(&self) -> Option<&Target> {
+    pub(super) fn library(&self) -> Option<&Target> {
         let mut targets = self.package.targets.iter();
         targets.find(|target| target.is_lib() || target.is_rlib())
     }
 
-    pub fn programs(&self) -> impl Iterator<Item = &Target> {
+    pub(super) fn programs(&self) -> impl Iterator<Item = &Target> {
         self.package.targets.iter().filter(|target| target.is_bin())
     }
 
     /// Returns the root file of one of the crate's targets, as a path in the crate such as
     /// `src/lib.rs`.
-    pub fn root(&self, target: &Target) -> String {
+    pub(super) fn root(&self, target: &Target) -> String {
         let dir = self.package.manifest_path.with_file_name("");
         relative(target.src_path.as_std_path(), dir.as_std_path())
     }
@@ -155,7 +155,7 @@ pub(super) struct Cargo {
 
 impl Cargo {
     /// Describes the package in the canonical folder `dir`. Its [`Crate::folder`] is empty.
-    pub fn describe(&mut self, dir: &Path) -> Result<Crate, AdoptError> {
+    pub(super) fn describe(&mut self, dir: &Path) -> Result<Crate, AdoptError> {
         if !self.crates.contains_key(dir) {
             self.add_workspace_of(dir)?;
         }

@@ -19,22 +19,22 @@ const DEFINITIONS: [&str; 8] = [
 /// The ways in which the tests of a solution differ from the tests of its starter.
 pub(super) struct Differences {
     /// Whether the starter has a test file or unit tests that the solution changes.
-    pub changes_tests: bool,
+    pub(super) changes_tests: bool,
     /// The names of the test items that both crates have with different code, by file.
-    pub changed_tests: BTreeMap<String, Vec<String>>,
+    pub(super) changed_tests: BTreeMap<String, Vec<String>>,
     /// Whether the starter shows students any unit test.
-    pub shows_unit_tests: bool,
+    pub(super) shows_unit_tests: bool,
     /// Whether the starter's library and programs differ from the solution's outside their tests.
-    pub changes_code: bool,
+    pub(super) changes_code: bool,
     /// The names of the solution's items that its unit tests use, but that no file for students
     /// mentions.
-    pub unknown_items: Vec<String>,
+    pub(super) unknown_items: Vec<String>,
 }
 
 impl Differences {
     /// Compares the files of an exercise's `template` with the files of its `reference`. The crate
     /// `solution` supplies the root files of both.
-    pub fn find(solution: &Crate, template: &Files, reference: &Files) -> Self {
+    pub(super) fn find(solution: &Crate, template: &Files, reference: &Files) -> Self {
         let shown = Items::read(solution, template);
         let graded = Items::read(solution, reference);
 

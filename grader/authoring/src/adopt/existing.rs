@@ -50,7 +50,7 @@ pub(super) struct Existing {
     exercises: BTreeMap<ExerciseId, ExistingExercise>,
     record: Record,
     /// Whether the course's `rubrics/course.toml` declares any assignment.
-    pub has_assignments: bool,
+    pub(super) has_assignments: bool,
 }
 
 /// An exercise that the course has already.
@@ -66,7 +66,7 @@ struct ExistingExercise {
 impl Existing {
     /// Reads the course at `root`, or returns an empty course if there is no `root`. The rubrics
     /// and listings are not validated, because the adoption may be about to correct them.
-    pub fn read(root: Option<&Path>, runtimes: Blob) -> Result<Self, AdoptError> {
+    pub(super) fn read(root: Option<&Path>, runtimes: Blob) -> Result<Self, AdoptError> {
         let Some(root) = root else {
             return Ok(Self::default());
         };
@@ -94,7 +94,7 @@ impl Existing {
     ///
     /// A derived name depends on which other crates are adopted, so it could otherwise change from
     /// one adoption to the next.
-    pub fn keep_names(&self, pairs: &[Pair], mut names: Vec<Name>) -> Vec<Name> {
+    pub(super) fn keep_names(&self, pairs: &[Pair], mut names: Vec<Name>) -> Vec<Name> {
         for (id, known) in &self.exercises {
             let mut candidates = Vec::new();
             for (index, pair) in pairs.iter().enumerate() {
@@ -117,7 +117,7 @@ impl Existing {
     /// Returns `exercise` if the course can take it, either as an addition or as the next version
     /// of an existing exercise. Fails if an addition has the ID or the folder of an existing
     /// exercise.
-    pub fn admit(&mut self, mut exercise: NewExercise) -> Result<NewExercise, AdoptError> {
+    pub(super) fn admit(&mut self, mut exercise: NewExercise) -> Result<NewExercise, AdoptError> {
         let known = self.exercises.get(&exercise.name.id);
         let is_update = known.is_some_and(|known| known.folder == exercise.name.folder);
 
@@ -172,7 +172,7 @@ impl Existing {
     /// Returns the files of the temporary course in which the `exercises` have their trials. These
     /// are the files that the course would have after the adoption, but without hidden checks and
     /// budgets, and with rubrics that give each test equal points.
-    pub fn trial_files(&self, exercises: &[NewExercise]) -> Result<Files, AdoptError> {
+    pub(super) fn trial_files(&self, exercises: &[NewExercise]) -> Result<Files, AdoptError> {
         let mut files = Files::new();
         for exercise in exercises {
             files.extend(self.public_files(exercise)?);
@@ -226,7 +226,7 @@ impl Existing {
 
     /// Returns a conflict if `exercise` changes a helper that an existing exercise uses, and that
     /// existing exercise is not among the exercises that have `passed` a trial with the change.
-    pub fn find_helper_conflict(
+    pub(super) fn find_helper_conflict(
         &self,
         exercise: &NewExercise,
         passed: &BTreeSet<ExerciseId>,
@@ -251,7 +251,7 @@ impl Existing {
 
     /// Returns a line that tells the instructor that the course keeps its old version of an
     /// `exercise` whose trial has failed. Returns an empty text if the course has no such exercise.
-    pub fn explain_failure(&self, exercise: &NewExercise) -> Result<String, AdoptError> {
+    pub(super) fn explain_failure(&self, exercise: &NewExercise) -> Result<String, AdoptError> {
         let id = &exercise.name.id;
         if !self.exercises.contains_key(id) {
             return Ok(String::new());

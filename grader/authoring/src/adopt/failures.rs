@@ -43,7 +43,7 @@ const FLAKY: &str = "the solution passes it only in some runs";
 #[derive(Debug, Default)]
 pub(super) struct Failures {
     /// The tests that are not graded, each with the reason.
-    pub skipped: BTreeMap<CheckId, Skip>,
+    pub(super) skipped: BTreeMap<CheckId, Skip>,
     /// The outcome under `cargo test` of each test that cargo was asked to run.
     under_cargo: BTreeMap<CheckId, CargoVerdict>,
     /// The tests that have had an inconclusive verdict.
@@ -58,9 +58,9 @@ pub(super) struct Failures {
 #[derive(Debug)]
 pub(super) struct Skip {
     /// The reason for exercise.toml. Students may read it, so it quotes no output of the solution.
-    pub reason: String,
+    reason: String,
     /// The first line of the test's failure. Only the instructor sees it.
-    pub detail: String,
+    detail: String,
 }
 
 impl Failures {
@@ -68,7 +68,7 @@ impl Failures {
     ///
     /// Otherwise skips the failed tests or adds their needs to `settings`, and returns `false`. The
     /// trial must then be repeated.
-    pub async fn examine(
+    pub(super) async fn examine(
         &mut self,
         solution: &BuiltSolution<'_>,
         settings: &mut Settings,
@@ -250,7 +250,7 @@ impl Failures {
     }
 
     /// Returns the table `[tests.skip]` of exercise.toml, or an empty text if no test is skipped.
-    pub fn to_toml(&self) -> String {
+    pub(super) fn to_toml(&self) -> String {
         if self.skipped.is_empty() {
             return String::new();
         }
@@ -264,7 +264,7 @@ impl Failures {
 
     /// Returns a line for each skipped test, with its reason and its failure. A further line
     /// reports each error that keeps cargo from building a skipped test.
-    pub fn describe(&self) -> Vec<String> {
+    pub(super) fn describe(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (id, Skip { reason, detail }) in &self.skipped {
             lines.push(format!("`{id}` is skipped: {reason} ({detail})"));

@@ -29,7 +29,7 @@ struct Substitute {
 }
 
 impl Helpers {
-    pub fn new(cargo: Cargo) -> Self {
+    pub(super) fn new(cargo: Cargo) -> Self {
         Self {
             cargo,
             names: BTreeMap::new(),
@@ -71,7 +71,7 @@ impl Helpers {
     /// `crates/`. If `dir` holds a solution, the helper is the starter of that solution.
     ///
     /// Fails if `dir` holds a solution that has no starter.
-    pub fn resolve(&mut self, dir: &Path) -> Result<(Crate, String), AdoptError> {
+    pub(super) fn resolve(&mut self, dir: &Path) -> Result<(Crate, String), AdoptError> {
         let used_dir = match self.substitutes.get(dir) {
             Some(starter) => &starter.dir,
             None => dir,

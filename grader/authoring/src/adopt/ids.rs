@@ -15,10 +15,10 @@ use moulinette_model::ids::{ExerciseId, MAX_EXERCISE_CHARS};
 /// The names by which an exercise is found in a submission.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Name {
-    pub id: ExerciseId,
+    pub(super) id: ExerciseId,
     /// The folder in which students submit the exercise: the shortest end of the starter's path
     /// that no other starter has. `None` if that folder is named like the ID.
-    pub folder: Option<String>,
+    pub(super) folder: Option<String>,
 }
 
 /// The names that a starter already has.

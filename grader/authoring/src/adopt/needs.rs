@@ -47,14 +47,14 @@ pub(super) struct Search<'a> {
     /// host can grant them.
     permissions: Vec<Needs>,
     /// The reason why this host cannot grant some permission, if that is so.
-    pub unsupported: Option<Message>,
+    pub(super) unsupported: Option<Message>,
     build: Build,
 }
 
 impl<'a> Search<'a> {
     /// Builds the tests that the `solution` has failed with `settings`, and lists the permissions
     /// that are worth trying.
-    pub async fn new(
+    pub(super) async fn new(
         solution: &'a BuiltSolution<'a>,
         settings: &'a Settings,
         failures: &[&CheckRecord],
@@ -103,7 +103,7 @@ impl<'a> Search<'a> {
     }
 
     /// Finds the narrowest additions to the settings with which the test of a `failure` passes.
-    pub async fn find(&self, failure: &CheckRecord) -> Result<SearchOutcome, AdoptError> {
+    pub(super) async fn find(&self, failure: &CheckRecord) -> Result<SearchOutcome, AdoptError> {
         let id = &failure.id;
         let all_permissions = self.permissions.last().cloned().unwrap_or_default();
 

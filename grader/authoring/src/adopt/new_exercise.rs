@@ -38,28 +38,28 @@ const MAX_QUOTED_LINES: usize = 8;
 
 /// An exercise that joins the course if it passes its trial.
 pub(super) struct NewExercise {
-    pub name: Name,
+    pub(super) name: Name,
     /// The name by which the instructor knows the exercise: the starter's folder or package.
-    pub label: String,
+    pub(super) label: String,
     /// The permissions and limits for exercise.toml. A trial widens them as the solution requires.
-    pub settings: Settings,
+    pub(super) settings: Settings,
     /// The tests that the solution has failed in the trials so far.
-    pub failures: Failures,
+    pub(super) failures: Failures,
     /// The files that are copied from the instructor's crates, by path in the course.
-    pub copies: Files,
+    pub(super) copies: Files,
     /// The names of the exercise's helpers in the course's `crates/` folder.
-    pub helpers: BTreeSet<String>,
+    pub(super) helpers: BTreeSet<String>,
     /// The files that were taken out of the template's `tests/`. A trial may put some back.
-    pub starter_tests: StarterTests,
+    pub(super) starter_tests: StarterTests,
     /// The facts about the crates that the summary may have to warn about.
-    pub notes: Notes,
+    pub(super) notes: Notes,
     description: Description,
 }
 
 impl NewExercise {
     /// Reads the crates of `pair` and their helpers, and edits them into the template and the
     /// reference of an exercise called `name`.
-    pub fn new(
+    pub(super) fn new(
         pair: &Pair,
         name: Name,
         inputs: &Inputs<'_>,
@@ -137,7 +137,7 @@ impl NewExercise {
 
     /// Returns all files of the exercise, by path in the course: the copied files, and the
     /// generated settings, statement and rubric.
-    pub fn files(&self) -> Files {
+    pub(super) fn files(&self) -> Files {
         let id = &self.name.id;
         let mut files = self.copies.clone();
 
@@ -191,7 +191,7 @@ impl NewExercise {
 
     /// Returns the summary's text about an exercise whose trial has failed with `error`: the first
     /// lines of the error, and the likely causes.
-    pub fn explain(&self, error: &AdoptError) -> String {
+    pub(super) fn explain(&self, error: &AdoptError) -> String {
         let mut reason = shorten(&error.to_string());
 
         if let AdoptError::Trial(TrialError::NotBuilt { .. }) = error

@@ -19,8 +19,8 @@ pub(super) enum Role {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Names<'c> {
     /// The crate's path below the folder that was searched.
-    pub folder: &'c str,
-    pub package: &'c str,
+    pub(super) folder: &'c str,
+    pub(super) package: &'c str,
 }
 
 /// The result of the search for one starter's solution, or for its crate of tests.
@@ -97,7 +97,7 @@ impl Role {
     ///
     /// For a solution, `1/lab_ref` and `1/solution-lab` become `1/lab`, and `1/solution` becomes
     /// `1/`.
-    pub fn stem(self, path: &str) -> Option<String> {
+    pub(super) fn stem(self, path: &str) -> Option<String> {
         let name_start = path.rfind('/').map_or(0, |slash| slash + 1);
         let (parent, name) = path.split_at(name_start);
         let is_role = |word: &str| self.words().contains(&word.to_lowercase().as_str());
@@ -118,7 +118,7 @@ impl Role {
 impl Names<'_> {
     /// Returns whether this crate is named like the crate `exercise` plus a word for `role`, as
     /// `lab_test` is named after `lab`, `lab_starter` and `lab_ref`.
-    pub fn is_named_after(self, exercise: Names<'_>, role: Role) -> bool {
+    pub(super) fn is_named_after(self, exercise: Names<'_>, role: Role) -> bool {
         for key in [Key::Path, Key::Package, Key::FolderName] {
             let Some(own_stem) = role.stem(&key.value(self)) else {
                 continue;

@@ -82,14 +82,14 @@ impl Need {
 pub(super) struct Settings {
     /// Whether the solution breaks a rule of the policy that no setting lifts. The rubric then has
     /// no penalty for the policy.
-    pub waives_policy: bool,
+    pub(super) waives_policy: bool,
     /// The kinds of tests to grade. The list is empty if all kinds are graded.
-    pub kinds: Vec<&'static str>,
+    pub(super) kinds: Vec<&'static str>,
     /// The settings that were taken from `.cargo/config.toml`.
-    pub cargo: CargoConfig,
+    pub(super) cargo: CargoConfig,
     /// The needs of the graded tests. They are granted in addition to `allows`, `network` and
     /// `limits`.
-    pub needs: Needs,
+    pub(super) needs: Needs,
     /// Whether tests with `#[ignore]` are graded.
     ignored: bool,
     /// The restricted modules that the solution or the starter uses, and `unsafe` if either has
@@ -349,7 +349,7 @@ impl Settings {
     }
 
     /// Returns a line for the summary about each unusual setting, such as `limits.threads = 2048`.
-    pub fn describe(&self) -> Vec<String> {
+    pub(super) fn describe(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.waives_policy {
             lines.push("no `policy` penalty".to_owned());

@@ -165,7 +165,7 @@ impl Crates {
         Ok(())
     }
 
-    pub fn write(self, out: &mut Writer<'_>) -> Result<(), HandoutError> {
+    pub(super) fn write(self, out: &mut Writer<'_>) -> Result<(), HandoutError> {
         for (path, bytes) in self.files {
             out.write_course_file(&path, bytes)?;
         }

@@ -13,13 +13,13 @@ use moulinette_host::{cache, glibc, permissions, signals};
 pub(super) struct Writer<'a> {
     root: &'a Path,
     /// The digest of each file written so far, by relative path.
-    pub digests: BTreeMap<String, String>,
+    pub(super) digests: BTreeMap<String, String>,
     /// The oldest glibc that loads all programs and procedural macros written so far.
-    pub glibc: glibc::Version,
+    pub(super) glibc: glibc::Version,
 }
 
 impl<'a> Writer<'a> {
-    pub fn new(root: &'a Path) -> Self {
+    pub(super) fn new(root: &'a Path) -> Self {
         Self {
             root,
             digests: BTreeMap::new(),
@@ -28,7 +28,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Writes a file. A library that several exercises share is written only once.
-    pub fn write_file(
+    pub(super) fn write_file(
         &mut self,
         path: &str,
         contents: impl AsRef<[u8]>,

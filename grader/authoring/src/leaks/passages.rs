@@ -45,9 +45,9 @@ pub(super) enum Kind {
 
 /// A text to search for.
 pub(super) struct Passage {
-    pub kind: Kind,
+    pub(super) kind: Kind,
     /// The path in the course of the file that the passage comes from.
-    pub source: String,
+    pub(super) source: String,
     /// The passage, without white space.
     text: Vec<u8>,
 }

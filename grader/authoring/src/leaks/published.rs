@@ -26,15 +26,15 @@ const PUBLIC_SOURCES: [&str; 6] = [
 /// A published file or doctest that must be searched for the solution.
 pub(super) struct File<'a> {
     /// The file's path in the course, or below `OUT_DIR`.
-    pub location: String,
+    pub(super) location: String,
     /// The name by which `may_publish` refers to the file: its path in the student's crate, the
     /// check ID of a doctest, or else its location.
-    pub name: String,
-    pub bytes: Cow<'a, [u8]>,
+    pub(super) name: String,
+    pub(super) bytes: Cow<'a, [u8]>,
     /// Whether the reference's build script wrote the file.
-    pub is_generated: bool,
+    pub(super) is_generated: bool,
     /// Whether the file is Rust code of a helper, or Rust code that the build script wrote.
-    pub is_library_code: bool,
+    pub(super) is_library_code: bool,
 }
 
 /// Everything that students get of one exercise, apart from compiled files.
@@ -42,9 +42,9 @@ pub(super) struct File<'a> {
 pub(super) struct Published<'a> {
     /// The texts that the instructor wrote for students: the starter's code, the tests and the
     /// statement. They are not searched, and every passage in them counts as public.
-    pub for_students: Vec<Cow<'a, [u8]>>,
+    pub(super) for_students: Vec<Cow<'a, [u8]>>,
     /// All other published files, which are searched for the solution.
-    pub searched: Vec<File<'a>>,
+    pub(super) searched: Vec<File<'a>>,
     /// The paths of the Rust files in `src/` that both crates have with the same contents, and that
     /// neither crate compiles.
     stray_code: BTreeSet<String>,

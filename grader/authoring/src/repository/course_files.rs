@@ -65,7 +65,7 @@ pub(super) struct CourseFiles {
 impl Record {
     /// Reads the record of the repository at `root`. A missing or damaged record counts as empty,
     /// which is safe: no existing file is then changed.
-    pub fn read(root: &Path) -> Self {
+    pub(super) fn read(root: &Path) -> Self {
         let bytes = fs::read(root.join(RECORD)).unwrap_or_default();
         let mut record: Self = toml::from_slice(&bytes).unwrap_or_default();
         record.0.retain(|path, _| written::is_inside(path));
@@ -73,13 +73,13 @@ impl Record {
     }
 
     /// Returns whether the record lists any file of the exercise `id`.
-    pub fn has(&self, id: &ExerciseId) -> bool {
+    pub(super) fn has(&self, id: &ExerciseId) -> bool {
         self.0.values().any(|entry| entry.exercises.contains(id))
     }
 
     /// Returns the assignments whose tests the student has received for the exercise `id`. There
     /// are none unless the exercise is divided into weeks.
-    pub fn assignments(&self, id: &ExerciseId) -> impl Iterator<Item = &String> {
+    pub(super) fn assignments(&self, id: &ExerciseId) -> impl Iterator<Item = &String> {
         let entry = self.0.get(&manifest_path(id));
         entry.into_iter().flat_map(|entry| &entry.assignments)
     }
@@ -92,7 +92,7 @@ impl Record {
 
 impl CourseFiles {
     /// Adds the `files` of an exercise, in the current language.
-    pub fn add(&mut self, id: &ExerciseId, files: Files) {
+    pub(super) fn add(&mut self, id: &ExerciseId, files: Files) {
         self.add_translation(&files);
         for path in files.keys() {
             let exercises = self.exercises.entry(path.clone()).or_default();
@@ -102,13 +102,13 @@ impl CourseFiles {
     }
 
     /// Records the assignments whose tests are among the files of an exercise.
-    pub fn set_assignments(&mut self, id: &ExerciseId, names: BTreeSet<String>) {
+    pub(super) fn set_assignments(&mut self, id: &ExerciseId, names: BTreeSet<String>) {
         self.assignments.insert(manifest_path(id), names);
     }
 
     /// Records the digests of `files`, so that a student's files with these contents count as up to
     /// date.
-    pub fn add_translation(&mut self, files: &Files) {
+    pub(super) fn add_translation(&mut self, files: &Files) {
         for (path, bytes) in files {
             let digests = self.digests.entry(path.clone()).or_default();
             digests.insert(digest(bytes));
@@ -117,7 +117,7 @@ impl CourseFiles {
 
     /// Notes that the student has moved the exercise `id` to `folder`, so that its files are
     /// updated there.
-    pub fn rename(&mut self, id: &ExerciseId, folder: &str) {
+    pub(super) fn rename(&mut self, id: &ExerciseId, folder: &str) {
         self.renamed.insert(id.to_string(), folder.to_owned());
     }
 

@@ -7,12 +7,12 @@ use moulinette_model::locale::{self, Language};
 #[derive(Clone, Copy)]
 pub(super) struct Template {
     /// The path in the repository.
-    pub path: &'static str,
+    pub(super) path: &'static str,
     /// The English text, with placeholders such as `@RUST@`.
     text: &'static str,
     /// A text that an existing file must contain in order to stand in for this template. It is
     /// empty if any file will do.
-    pub required: &'static str,
+    pub(super) required: &'static str,
 }
 
 /// The files that every repository gets.

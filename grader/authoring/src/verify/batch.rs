@@ -26,13 +26,13 @@ const MIN_MEMBERS: usize = 2;
 /// A compiled case: a runner, and the number that selects the case in it.
 #[derive(Clone)]
 pub(super) struct Version {
-    pub runner: Arc<Executable>,
-    pub number: usize,
+    pub(super) runner: Arc<Executable>,
+    pub(super) number: usize,
 }
 
 impl Version {
     /// Returns the environment in which the runner's library behaves as this version.
-    pub fn environment(&self) -> Vec<(OsString, OsString)> {
+    pub(super) fn environment(&self) -> Vec<(OsString, OsString)> {
         select_version(self.number)
     }
 }
@@ -45,11 +45,11 @@ fn select_version(number: usize) -> Vec<(OsString, OsString)> {
 #[derive(Clone, Copy)]
 pub(super) struct Member<'a> {
     /// The index of the case, which is also its version number in the binary.
-    pub number: usize,
-    pub sources: &'a Sources,
+    pub(super) number: usize,
+    pub(super) sources: &'a Sources,
     /// The checks that are run on a mutant. `None` for a case that needs all checks, and its own
     /// warnings.
-    pub checks: Option<&'a [CheckId]>,
+    pub(super) checks: Option<&'a [CheckId]>,
 }
 
 /// The batches of an exercise. A case is in at most one.
@@ -62,7 +62,7 @@ impl<'a> Batches<'a> {
     /// A member is a case to compile. It is a variant of a base if it differs from the base only in
     /// function bodies. A large group is split into several batches, and a group that is too small
     /// to save any work gets none.
-    pub fn group(
+    pub(super) fn group(
         grader: &'a Grader,
         package: &'a Package,
         reference: &'a Sources,
@@ -102,7 +102,7 @@ impl<'a> Batches<'a> {
 
     /// Runs the public and hidden checks in `scope` on case `number`. Returns `None` if the case
     /// must be compiled separately.
-    pub async fn check(
+    pub(super) async fn check(
         &self,
         number: usize,
         scope: &Scope,
@@ -117,7 +117,7 @@ impl<'a> Batches<'a> {
     }
 
     /// Returns the runner of case `number`, if it has been built in a batch.
-    pub fn version(&self, number: usize) -> Option<Version> {
+    pub(super) fn version(&self, number: usize) -> Option<Version> {
         for batch in &self.0 {
             if let Some(Some(binary)) = batch.binary.get()
                 && binary.versions.has(number)

@@ -48,7 +48,7 @@ type VersionChange<'c> = (usize, &'c Change);
 impl<'r> Metamutant<'r> {
     /// Batches the numbered versions that differ from the base only in function bodies. `entry` is
     /// the crate root.
-    pub fn of<'m>(
+    pub(super) fn of<'m>(
         base: &'r Sources,
         entry: &'r str,
         versions: impl IntoIterator<Item = (usize, &'m Sources)>,
@@ -72,12 +72,12 @@ impl<'r> Metamutant<'r> {
     }
 
     /// Returns the number of versions.
-    pub fn len(&self) -> usize {
+    pub(super) fn len(&self) -> usize {
         self.changes.len()
     }
 
     /// Returns whether a version is in the batch.
-    pub fn has(&self, number: usize) -> bool {
+    pub(super) fn has(&self, number: usize) -> bool {
         self.changes.contains_key(&number)
     }
 
@@ -99,7 +99,7 @@ impl<'r> Metamutant<'r> {
     }
 
     /// Returns the combined sources. They behave as the base unless a known version is selected.
-    pub fn sources(&self) -> Sources {
+    pub(super) fn sources(&self) -> Sources {
         let (sources, _) = self.assemble();
         sources
     }

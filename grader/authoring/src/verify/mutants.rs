@@ -48,18 +48,18 @@ pub struct Declaration {
     pub(super) harmless: bool,
     /// Whether the mistake shows only in some interleavings of threads.
     #[serde(default)]
-    pub race: bool,
+    race: bool,
     file: String,
     find: String,
     replace: String,
     /// The checks that must fail.
-    pub caught_by: Vec<CheckId>,
+    pub(super) caught_by: Vec<CheckId>,
 }
 
 /// A declared mutant, applied to the reference.
 pub struct Mutant {
     /// Its entry in mutants.toml.
-    pub declared: Declaration,
+    pub(super) declared: Declaration,
     /// The file and the name, for diagnostics.
     pub(super) location: String,
     pub(super) sources: Sources,

@@ -12,22 +12,22 @@ use syn::{Block, ReturnType, Signature, Type, TypeImplTrait, TypeParamBound};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Body {
     /// The byte range, braces included.
-    pub bytes: Range<usize>,
+    pub(super) bytes: Range<usize>,
     /// The bounds of an `impl Trait` return type. Each version returns a different type, so the
     /// results are boxed.
-    pub bounds: Option<String>,
+    pub(super) bounds: Option<String>,
 }
 
 /// A file and the bodies that can be switched at run time. This excludes `const fn` and functions
 /// with a nested `impl Trait` in their return type.
 pub(super) struct Outline<'t> {
-    pub text: &'t str,
-    pub bodies: Vec<Body>,
+    pub(super) text: &'t str,
+    pub(super) bodies: Vec<Body>,
 }
 
 impl<'t> Outline<'t> {
     /// Finds the bodies in `text`. A file with a syntax error has none.
-    pub fn of(text: &'t str) -> Self {
+    pub(super) fn of(text: &'t str) -> Self {
         let mut outline = Self {
             text,
             bodies: Vec::new(),
@@ -39,7 +39,7 @@ impl<'t> Outline<'t> {
     }
 
     /// Returns the file's tokens without bodies and comments.
-    pub fn outside(&self) -> String {
+    pub(super) fn outside(&self) -> String {
         let mut without_bodies = String::new();
         let mut copied_until = 0;
         for body in &self.bodies {

@@ -26,7 +26,7 @@ const MISMATCH: &str = "does not match expected.toml";
 #[serde(deny_unknown_fields)]
 pub struct Expected {
     /// A description of the sample.
-    pub about: String,
+    about: String,
     /// The range of the expected percentage.
     pub points: Range,
     /// The verdicts: `default`, and the checks that differ from it.
@@ -88,7 +88,7 @@ pub(super) struct Sample {
 }
 
 impl Sample {
-    pub fn all(course: &Course, exercise: &ExerciseId) -> Vec<Self> {
+    pub(super) fn all(course: &Course, exercise: &ExerciseId) -> Vec<Self> {
         let mut all = Vec::new();
         for entry in course.entries(&format!("{}/{exercise}", samples::FOLDER)) {
             let name = format!("{exercise}/{entry}");

@@ -17,7 +17,7 @@ pub(super) struct Progress {
 
 impl Progress {
     /// Starts the display for `total` uploads.
-    pub fn start(total: usize, common: &Common) -> Self {
+    pub(super) fn start(total: usize, common: &Common) -> Self {
         let style =
             ProgressStyle::with_template("{elapsed_precise} {wide_bar} {pos}/{len} uploads{msg}");
         let bar = ProgressBar::new(total as u64)
@@ -37,7 +37,7 @@ impl Progress {
     }
 
     /// Shows that `done` uploads are finished, with the time left. The bar never moves back.
-    pub fn set(&self, done: usize) {
+    pub(super) fn set(&self, done: usize) {
         if done as u64 <= self.bar.position() {
             return;
         }
@@ -59,7 +59,7 @@ impl Progress {
     }
 
     /// Prints `line` above the bar.
-    pub fn print(&self, line: &str) {
+    pub(super) fn print(&self, line: &str) {
         if !self.quiet {
             // A closed standard error must not stop grading.
             let _ = self.bar.suspend(|| writeln!(io::stderr(), "{line}"));

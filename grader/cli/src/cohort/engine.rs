@@ -84,7 +84,12 @@ impl EngineArgs {
     }
 
     /// Creates the grader of this process. With Slurm, each task creates a grader of its own.
-    pub fn grader(&self, course: Course, seed: u64, common: &Common) -> Result<Grader, CliError> {
+    pub(super) fn grader(
+        &self,
+        course: Course,
+        seed: u64,
+        common: &Common,
+    ) -> Result<Grader, CliError> {
         // A login node runs no submissions, so it need not meet `strict`.
         let sandbox = match (self.engine, self.host.sandbox) {
             (Engine::Slurm, SandboxArg::Strict) => SandboxArg::Auto,
@@ -99,7 +104,7 @@ impl EngineArgs {
 
     /// Grades `uploads` on this machine or with Slurm. First builds the kit (the precompiled
     /// libraries and programs) of each exercise that they contain.
-    pub fn grade(
+    pub(super) fn grade(
         &self,
         class: &Class,
         uploads: &[&Upload],

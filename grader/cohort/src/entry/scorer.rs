@@ -17,15 +17,15 @@ mod manual;
 
 /// Scores the students of a class. Nothing is compiled or written.
 pub(crate) struct Scorer<'a> {
-    pub class: &'a Class,
-    pub catalog: &'a Catalog,
+    pub(crate) class: &'a Class,
+    pub(crate) catalog: &'a Catalog,
     decisions: Decisions,
     hand_marks: Store<'a>,
 }
 
 impl<'a> Scorer<'a> {
     /// Creates a scorer for `class`. Fails if its adjustments or its sheet are invalid.
-    pub fn new(class: &'a Class, catalog: &'a Catalog) -> Result<Self, CohortError> {
+    pub(crate) fn new(class: &'a Class, catalog: &'a Catalog) -> Result<Self, CohortError> {
         Ok(Self {
             class,
             catalog,
@@ -47,7 +47,7 @@ impl<'a> Scorer<'a> {
     }
 
     /// Scores the attempt that counts. Fails if stored results cannot be read.
-    pub fn mark<'s>(&self, student: &'s Student) -> Result<Entry<'s>, CohortError> {
+    pub(crate) fn mark<'s>(&self, student: &'s Student) -> Result<Entry<'s>, CohortError> {
         self.mark_with_free_days(student, 0)
     }
 

@@ -13,17 +13,17 @@ use moulinette_model::scale::Scale;
 /// A grade in the LMS that kept a student's mark from being exported.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Dispute {
-    pub student: StudentId,
+    pub(crate) student: StudentId,
     /// The grade in the LMS, from 0 to `maximum`.
-    pub grade: f64,
+    pub(super) grade: f64,
     /// The LMS's grade for full points.
-    pub maximum: f64,
+    pub(super) maximum: f64,
 }
 
 impl Dispute {
     /// Returns whether exporting `mark` would give another grade than the LMS has. `mark` and
     /// `pass_mark` are on `scale`.
-    pub fn contradicts(&self, mark: Points, scale: Scale, pass_mark: Points) -> bool {
+    pub(crate) fn contradicts(&self, mark: Points, scale: Scale, pass_mark: Points) -> bool {
         let maximum = Exact::decimal(self.maximum);
         let to_grade = |mark| scale.convert(mark, pass_mark, &maximum).number();
 
@@ -35,7 +35,7 @@ impl Dispute {
 
     /// Returns a remark if the student's mark in `rows` still differs from the grade in the LMS.
     /// The remark comes with the index of the student in `rows`.
-    pub fn review(&self, rows: &[Row<'_>]) -> Option<(usize, Attention)> {
+    pub(crate) fn review(&self, rows: &[Row<'_>]) -> Option<(usize, Attention)> {
         let index = rows.iter().position(|row| row.student.id == self.student)?;
         let row = &rows[index];
         if !self.contradicts(row.mark?, row.scale, row.pass_mark) {

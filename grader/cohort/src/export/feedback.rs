@@ -23,11 +23,11 @@ pub type Report<'a> = dyn Fn(&Student, &[&Student]) -> io::Result<String> + 'a;
 /// A file of the zip.
 pub(super) struct Delivery<'a> {
     /// The name of the participant or the group, for people who open the zip.
-    pub name: String,
+    name: String,
     /// The number of the participant or the group in Moodle.
-    pub number: String,
+    pub(super) number: String,
     /// The students who will get the file.
-    pub students: Vec<&'a Student>,
+    pub(super) students: Vec<&'a Student>,
 }
 
 /// The reason why a group gets no file.

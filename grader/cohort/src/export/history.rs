@@ -30,17 +30,17 @@ pub struct History {
 pub(super) struct LmsGrade {
     /// The LMS's number of the student in this assignment.
     #[serde(skip)]
-    pub key: String,
+    pub(super) key: String,
     /// The text in the grade's cell. It is no number if the student has no grade.
-    pub grade: String,
+    pub(super) grade: String,
     /// The time of the last change to the grade. Only Moodle gives it.
-    pub graded_at: Option<Timestamp>,
+    pub(super) graded_at: Option<Timestamp>,
     /// The time of the last change to the work. Only Moodle gives it.
-    pub submitted_at: Option<Timestamp>,
+    pub(super) submitted_at: Option<Timestamp>,
     /// Whether the last change to the work was that Moodle opened a new attempt.
-    pub is_reopened: bool,
+    pub(super) is_reopened: bool,
     /// The name of the student's group, or empty.
-    pub group: String,
+    pub(super) group: String,
 }
 
 /// The exports for one student.
@@ -70,11 +70,11 @@ pub(super) enum Standing {
 
 impl LmsGrade {
     /// Returns the grade as a number, or `None` if the student has no grade.
-    pub fn number(&self) -> Option<f64> {
+    pub(super) fn number(&self) -> Option<f64> {
         sheet::number(&self.grade)
     }
 
-    pub fn equals(&self, grade: f64) -> bool {
+    pub(super) fn equals(&self, grade: f64) -> bool {
         self.number() == Some(grade)
     }
 

@@ -25,23 +25,23 @@ const MAX_SUGGESTED: usize = 5;
 /// A sheet that was downloaded from an LMS, with the students that it lists.
 #[derive(Debug, Clone)]
 pub(super) struct Table {
-    pub sheet: Sheet,
+    pub(super) sheet: Sheet,
     /// The students of the sheet. Headings and staff are left out.
-    pub lines: Vec<Line>,
+    pub(super) lines: Vec<Line>,
     /// For each of `lines`, its index in `sheet.lines`.
-    pub positions: Vec<usize>,
+    pub(super) positions: Vec<usize>,
     /// For each of `lines`, the grade that the LMS has.
-    pub shown: Vec<LmsGrade>,
+    pub(super) shown: Vec<LmsGrade>,
     /// The earlier exports.
-    pub history: History,
+    history: History,
 }
 
 /// The marks that the lines of a [`Table`] get.
 pub(super) struct Recipients<'a> {
     /// For each line, the row whose mark the line gets, or the reason why it gets no mark.
-    pub rows: Vec<Result<&'a Row<'a>, Refusal>>,
+    pub(super) rows: Vec<Result<&'a Row<'a>, Refusal>>,
     /// Warnings about marks that have no line.
-    pub warnings: Vec<String>,
+    warnings: Vec<String>,
 }
 
 /// The reason why a line of a sheet gets no mark.
@@ -99,7 +99,7 @@ fn explain(kind: Withheld) -> &'static str {
 
 impl Table {
     /// Parses the students of `sheet` like a roster, and reads their grades from `grade_column`.
-    pub fn new(sheet: Sheet, grade_column: usize) -> Result<Self, RosterError> {
+    pub(super) fn new(sheet: Sheet, grade_column: usize) -> Result<Self, RosterError> {
         // In UTC, the times keep the values that the sheet shows.
         let (positions, lines): (Vec<usize>, Vec<Line>) =
             roster::parse_lines(&sheet, &TimeZone::UTC)?
@@ -133,7 +133,7 @@ impl Table {
     ///
     /// If there is no history, the grades in the last exported `file` count as exported. `parse`
     /// reads that file, and returns `None` if the file proves nothing.
-    pub fn recall(
+    pub(super) fn recall(
         &mut self,
         dir: &Path,
         file: &str,
@@ -162,7 +162,7 @@ impl Table {
     /// nothing if `allowed` permits overwriting.
     ///
     /// `grade_of` converts a student's mark to a grade out of `maximum`.
-    pub fn protect_grades(
+    pub(super) fn protect_grades(
         &self,
         recipients: &mut Recipients<'_>,
         allowed: &[Withheld],
@@ -241,7 +241,7 @@ impl Table {
     }
 
     /// Returns the name and ID of the student on the line with this index.
-    pub fn name(&self, line: usize) -> String {
+    pub(super) fn name(&self, line: usize) -> String {
         self.lines[line].student.label()
     }
 
@@ -346,7 +346,7 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
 impl Recipients<'_> {
     /// Returns a remark for each student whose mark is refused because of a grade or a reopened
     /// attempt in the LMS. Each remark comes with the index of the student in `rows`.
-    pub fn conflicts(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
+    pub(super) fn conflicts(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
         let mut remarks = Vec::new();
         for recipient in &self.rows {
             let Err(refusal) = recipient else { continue };
@@ -376,7 +376,7 @@ impl Recipients<'_> {
     ///
     /// The result has the caller's `warnings` first, then the warnings about single lines, and
     /// last the warnings about marks that fit no line.
-    pub fn finish(
+    pub(super) fn finish(
         self,
         table: &Table,
         mut sheet: Sheet,

@@ -7,7 +7,7 @@ use moulinette_model::points::Points;
 /// The heading of a column that has the points or the comments for a criterion.
 pub(super) struct Heading {
     /// The criterion's name, such as `ex00/design`.
-    pub criterion: String,
+    pub(super) criterion: String,
     is_comment: bool,
     /// The maximum that a heading such as `ex00/design (max 20)` gives.
     stated_maximum: Option<Points>,
@@ -16,7 +16,7 @@ pub(super) struct Heading {
 impl Heading {
     /// Parses `ex00/design`, `ex00/design (max 20)` or `ex00/design comment`. Returns `None` for a
     /// heading without a slash, which is about no criterion.
-    pub fn parse(text: &str) -> Option<Self> {
+    pub(super) fn parse(text: &str) -> Option<Self> {
         let text = normalize(text);
         if !text.contains('/') {
             return None;
@@ -44,15 +44,15 @@ impl Heading {
 /// column.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Columns {
-    pub points: Option<usize>,
-    pub comment: Option<usize>,
+    pub(super) points: Option<usize>,
+    pub(super) comment: Option<usize>,
     /// The maximum in the heading of the column of points, if the heading gives one.
-    pub stated_maximum: Option<Points>,
+    pub(super) stated_maximum: Option<Points>,
 }
 
 impl Columns {
     /// Finds the first column of points and the first column of comments for `criterion`.
-    pub fn find(sheet: &Sheet, criterion: &ManualCriterion) -> Self {
+    pub(super) fn find(sheet: &Sheet, criterion: &ManualCriterion) -> Self {
         let mut columns = Self::default();
         for (column, text) in sheet.header.iter().enumerate() {
             let Some(heading) = Heading::parse(text) else {
@@ -72,7 +72,7 @@ impl Columns {
         columns
     }
 
-    pub fn contains(self, column: usize) -> bool {
+    pub(super) fn contains(self, column: usize) -> bool {
         self.points == Some(column) || self.comment == Some(column)
     }
 }

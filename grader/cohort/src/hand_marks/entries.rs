@@ -14,7 +14,7 @@ impl HandSheet {
     ///
     /// A member of a team gets the entries of the team's rows, and then those of their own rows.
     /// Their own points for a criterion replace the team's points.
-    pub fn history(&self, state: &ClassState, student: &Student) -> History {
+    pub(crate) fn history(&self, state: &ClassState, student: &Student) -> History {
         let own_rows = self.rows_of(student.id.as_str());
         let Some(team) = team_owner(student) else {
             return self.shared_history(state, student);
@@ -37,7 +37,7 @@ impl HandSheet {
 
     /// Returns the sheet's entries about the team of `student`, without the rows of single members.
     /// For a student without a team, returns the entries of their own rows.
-    pub fn shared_history(&self, state: &ClassState, student: &Student) -> History {
+    pub(crate) fn shared_history(&self, state: &ClassState, student: &Student) -> History {
         let owner = team_owner(student).unwrap_or_else(|| student.id.to_string());
 
         let mut history = History::default();
@@ -53,7 +53,7 @@ impl HandSheet {
     /// The values do not depend on the order of the rows, or on how owners and numbers are spelled.
     /// A value names its attempt only if the number makes the value count for other work than it
     /// otherwise would, as in `12 for attempt 2`.
-    pub fn values(&self, state: &ClassState) -> BTreeMap<String, Vec<String>> {
+    pub(crate) fn values(&self, state: &ClassState) -> BTreeMap<String, Vec<String>> {
         let mut values: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for row in self.rows().filter(|row| row.has_known_owner) {
             for cell in &row.cells {

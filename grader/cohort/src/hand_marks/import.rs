@@ -16,7 +16,11 @@ use moulinette_model::points::Points;
 impl HandSheet {
     /// Returns the judgements of `class`, with a judgement added for each new cell of this sheet.
     /// `saved` is the state of the class before this run.
-    pub fn import(&self, class: &Class, saved: &ClassState) -> Result<Judgements, CohortError> {
+    pub(crate) fn import(
+        &self,
+        class: &Class,
+        saved: &ClassState,
+    ) -> Result<Judgements, CohortError> {
         let state_of_old_copy = self.read_state_of_old_copy(class, saved);
         let mut importer = Importer {
             sheet: self,

@@ -23,7 +23,7 @@ pub(super) struct Owners {
 }
 
 impl Owners {
-    pub fn of(students: &[&Student]) -> Self {
+    pub(super) fn of(students: &[&Student]) -> Self {
         let mut owners = Self {
             owners_by_full_name: index_by_full_name(students),
             ..Self::default()
@@ -50,7 +50,7 @@ impl Owners {
 
     /// Returns the owner that a row names as `written`: the owner with exactly that name, or else
     /// the only owner whose name a spreadsheet may have changed into `written`.
-    pub fn find(&self, written: &str) -> Option<&str> {
+    pub(super) fn find(&self, written: &str) -> Option<&str> {
         if let Some((owner, _)) = self.attempt_counts.get_key_value(written) {
             return Some(owner);
         }
@@ -63,12 +63,12 @@ impl Owners {
     }
 
     /// Returns the number of attempts of `owner`, or `None` if the class has no such owner.
-    pub fn attempt_count(&self, owner: &str) -> Option<usize> {
+    pub(super) fn attempt_count(&self, owner: &str) -> Option<usize> {
         self.attempt_counts.get(owner).copied()
     }
 
     /// Returns whether `full_name` is known in the class, but belongs to another owner than `owner`.
-    pub fn is_name_of_other(&self, full_name: &str, owner: &str) -> bool {
+    pub(super) fn is_name_of_other(&self, full_name: &str, owner: &str) -> bool {
         match self.owners_by_full_name.get(&fold(full_name)) {
             Some(owners) => !owners.contains(owner),
             None => false,

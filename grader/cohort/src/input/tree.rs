@@ -56,7 +56,7 @@ struct ZipEntry {
 
 impl Tree {
     /// Opens a folder or an archive. The class directory `output` is left out of all listings.
-    pub fn open(path: &Path, output: &Path) -> Result<Self, ArchiveError> {
+    pub(super) fn open(path: &Path, output: &Path) -> Result<Self, ArchiveError> {
         if path.is_dir() {
             return Ok(Self {
                 root: path.to_owned(),
@@ -96,7 +96,7 @@ impl Tree {
     }
 
     /// Lists a folder, without hidden entries and the class directory.
-    pub fn list(&self, folder: &str) -> io::Result<Entries> {
+    pub(super) fn list(&self, folder: &str) -> io::Result<Entries> {
         let mut entries = self.list_all(folder)?;
         entries.retain(|name, _| !name.starts_with('.'));
         Ok(entries)
@@ -134,7 +134,7 @@ impl Tree {
     }
 
     /// Passes the contents of a file to `parse`.
-    pub fn read<T, E: From<io::Error>>(
+    pub(super) fn read<T, E: From<io::Error>>(
         &self,
         file: &str,
         parse: fn(&mut dyn BufRead) -> Result<T, E>,
@@ -177,7 +177,7 @@ impl Tree {
 
     /// Returns a folder on disk that holds the `parts` of one upload. If the folder is temporary, a
     /// [`Workdir`] is returned too, and dropping the `Workdir` deletes the folder.
-    pub fn stage(&self, parts: &[Part]) -> Result<(PathBuf, Option<Workdir>), ArchiveError> {
+    pub(super) fn stage(&self, parts: &[Part]) -> Result<(PathBuf, Option<Workdir>), ArchiveError> {
         // An upload that is one folder on disk is read in place.
         if self.zip.is_none()
             && let [part] = parts

@@ -42,7 +42,7 @@ impl MarkerName {
     }
 
     /// Returns the name as text.
-    pub fn as_str(&self) -> &str {
+    pub(crate) fn as_str(&self) -> &str {
         &self.0
     }
 }
@@ -77,38 +77,38 @@ impl TryFrom<String> for MarkerName {
 /// One action of a marker: a line of a marker's file, or a filled cell of the sheet.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Entry {
-    pub format: Format,
+    pub(crate) format: Format,
     /// An ID that is unique among the entries of the marker.
-    pub id: String,
-    pub marker: MarkerName,
+    pub(crate) id: String,
+    pub(crate) marker: MarkerName,
     /// The time of writing. It is only shown, so that no mark depends on a marker's clock.
-    pub time: Timestamp,
+    pub(crate) time: Timestamp,
     /// The [version](crate::work) of the upload that the marker saw. It is empty in an entry that
     /// defines a deduction.
     #[serde(rename = "upload", default, skip_serializing_if = "String::is_empty")]
-    pub version: String,
-    pub exercise: ExerciseId,
+    pub(crate) version: String,
+    pub(crate) exercise: ExerciseId,
     #[serde(flatten)]
-    pub action: Action,
+    pub(crate) action: Action,
     /// The [references](Self::reference) of the entries that this entry sets aside.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub replaces: Vec<String>,
+    pub(crate) replaces: Vec<String>,
     /// The entry's origin in the sheet, or `None` for a line of a marker's file.
     #[serde(skip)]
-    pub sheet_origin: Option<SheetOrigin>,
+    pub(crate) sheet_origin: Option<SheetOrigin>,
 }
 
 /// The row of `hand-marks.csv` from which an [`Entry`] was read.
 #[derive(Debug, Clone)]
 pub(crate) struct SheetOrigin {
     /// The number of the row, as a spreadsheet shows it.
-    pub row: usize,
+    pub(crate) row: usize,
     /// The number in the row's column `attempt`, if any.
-    pub attempt: Option<usize>,
+    pub(crate) attempt: Option<usize>,
     /// Whether the row is for one member of a team, and not for the whole team.
-    pub is_for_one_member: bool,
+    pub(crate) is_for_one_member: bool,
     /// Further versions that the entry is for, besides [`Entry::version`].
-    pub other_versions: Vec<String>,
+    pub(crate) other_versions: Vec<String>,
 }
 
 /// The effect of an [`Entry`].
@@ -142,49 +142,49 @@ pub(crate) enum Action {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Remark {
     /// The comment's ID. A later entry of the same marker with this ID changes the comment.
-    pub comment: String,
+    pub(crate) comment: String,
     /// The criterion that the comment is about, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub criterion: Option<CriterionId>,
+    pub(crate) criterion: Option<CriterionId>,
     /// The lines that the comment is about, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub place: Option<Place>,
+    pub(crate) place: Option<Place>,
     /// The marker's words, in Markdown.
-    pub text: String,
+    pub(crate) text: String,
     /// The ID of the deduction that the comment applies, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub deduction: Option<String>,
+    pub(crate) deduction: Option<String>,
     /// The marker who wrote the comment, if another marker carried it over to newer work.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub author: Option<MarkerName>,
+    pub(crate) author: Option<MarkerName>,
 }
 
 /// The points and the text that one entry gives to a deduction.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Definition {
     /// The deduction's ID, which all markers share.
-    pub deduction: String,
-    pub criterion: CriterionId,
+    pub(crate) deduction: String,
+    pub(crate) criterion: CriterionId,
     /// The points that the deduction costs.
-    pub points: Points,
+    pub(crate) points: Points,
     /// The criterion's maximum, as the marker saw it.
-    pub maximum: Points,
+    pub(crate) maximum: Points,
     /// The explanation for the student, in Markdown.
-    pub text: String,
+    pub(crate) text: String,
 }
 
 /// The entries of all markers on one subject: a student, or the deductions. The entries of each
 /// marker are in the order of writing.
 #[derive(Debug, Default)]
 pub(crate) struct History {
-    pub entries: Vec<Entry>,
+    pub(crate) entries: Vec<Entry>,
     /// A message for each line of a file, and each row of the sheet, that cannot be used.
-    pub problems: Vec<String>,
+    pub(crate) problems: Vec<String>,
 }
 
 impl Entry {
     /// Creates an entry with the current time, which replaces no other entry.
-    pub fn new(
+    pub(crate) fn new(
         marker: &MarkerName,
         id: &str,
         version: &str,
@@ -205,12 +205,12 @@ impl Entry {
     }
 
     /// Returns the name by which other entries refer to this entry: `MARKER/ID`.
-    pub fn reference(&self) -> String {
+    pub(crate) fn reference(&self) -> String {
         format!("{}/{}", self.marker, self.id)
     }
 
     /// Returns the versions of the uploads that the entry is for.
-    pub fn versions(&self) -> Vec<&str> {
+    pub(crate) fn versions(&self) -> Vec<&str> {
         let mut versions = vec![self.version.as_str()];
         if let Some(origin) = &self.sheet_origin {
             versions.extend(origin.other_versions.iter().map(String::as_str));
@@ -219,29 +219,29 @@ impl Entry {
     }
 
     /// Returns the time of writing, or `None` for a cell of the sheet, which records no times.
-    pub fn known_time(&self) -> Option<Timestamp> {
+    pub(crate) fn known_time(&self) -> Option<Timestamp> {
         self.sheet_origin.is_none().then_some(self.time)
     }
 
     /// Returns the number of the sheet's row that has the entry, if the entry is from the sheet.
-    pub fn row(&self) -> Option<usize> {
+    pub(crate) fn row(&self) -> Option<usize> {
         self.sheet_origin.as_ref().map(|origin| origin.row)
     }
 
     /// Returns whether the entry is from the sheet's row for one member of a team.
-    pub fn is_for_one_member(&self) -> bool {
+    pub(crate) fn is_for_one_member(&self) -> bool {
         let origin = self.sheet_origin.as_ref();
         origin.is_some_and(|origin| origin.is_for_one_member)
     }
 }
 
 impl History {
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.entries.is_empty() && self.problems.is_empty()
     }
 
     /// Returns the entry of `marker` that has this `id`.
-    pub fn find(&self, marker: &MarkerName, id: &str) -> Option<&Entry> {
+    pub(crate) fn find(&self, marker: &MarkerName, id: &str) -> Option<&Entry> {
         let mut entries = self.entries.iter();
         entries.find(|entry| entry.marker == *marker && entry.id == id)
     }

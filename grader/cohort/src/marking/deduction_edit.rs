@@ -17,19 +17,19 @@ use moulinette_model::points::Points;
 #[derive(Debug, Clone, Deserialize)]
 pub struct DeductionEdit {
     /// The deduction's ID, which the caller chooses for a new deduction.
-    pub deduction: String,
+    deduction: String,
     /// The name of the criterion, such as `ex00/design`. It cannot change.
-    pub criterion: String,
+    criterion: String,
     /// The points that the deduction costs.
-    pub points: Points,
+    points: Points,
     /// The criterion's maximum, as the marker saw it.
-    pub maximum: Points,
+    maximum: Points,
     /// The explanation for the student, in Markdown.
-    pub text: String,
+    text: String,
     /// The [definitions](super::Deduction::versions) that the marker saw and replaces. The list is
     /// empty for a new deduction.
     #[serde(default)]
-    pub replaces: Vec<String>,
+    replaces: Vec<String>,
 }
 
 impl Marking {

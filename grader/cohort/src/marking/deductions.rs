@@ -18,9 +18,9 @@ const MAX_NAME_CHARS: usize = 50;
 /// The current deductions of a class.
 pub(super) struct Deductions {
     /// The deductions in the order of their creation.
-    pub list: Vec<Deduction>,
+    pub(super) list: Vec<Deduction>,
     /// The entries that define the deductions.
-    pub history: History,
+    pub(super) history: History,
 }
 
 /// A definition of a deduction, with the entry that holds the definition.
@@ -28,7 +28,7 @@ type Defining<'a> = (&'a Entry, &'a Definition);
 
 impl Deductions {
     /// Works out the current deductions from all markers' definitions.
-    pub fn new(history: History) -> Self {
+    pub(super) fn new(history: History) -> Self {
         let mut definitions_by_id: BTreeMap<&str, Vec<Defining<'_>>> = BTreeMap::new();
         for entry in &history.entries {
             if let Action::Deduction(definition) = &entry.action {
@@ -44,7 +44,7 @@ impl Deductions {
     }
 
     /// Returns the deduction with this `id`.
-    pub fn get(&self, id: &str) -> Option<&Deduction> {
+    pub(super) fn get(&self, id: &str) -> Option<&Deduction> {
         self.list.iter().find(|deduction| deduction.id == id)
     }
 }

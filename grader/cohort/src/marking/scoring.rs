@@ -13,7 +13,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 impl Standing<'_> {
     /// Returns the points on which all markers agree. The points of each criterion come with the
     /// general comments on that criterion, which a report shows directly below the points.
-    pub fn hand_marks(&self) -> HandMarks {
+    pub(crate) fn hand_marks(&self) -> HandMarks {
         let mut marks = HandMarks::new();
         for criterion in &self.rules.criteria {
             let Some(points) = self.criterion_marks(criterion).points else {
@@ -37,13 +37,13 @@ impl Standing<'_> {
     }
 
     /// Returns whether the current upload has any comments.
-    pub fn has_comments(&self) -> bool {
+    pub(crate) fn has_comments(&self) -> bool {
         !self.current_comments().is_empty()
     }
 
     /// Puts the comments that [`Self::hand_marks`] leaves out into `card`, and into the scorecard
     /// that the student sees before the due date.
-    pub fn add_comments(&self, card: &mut Scorecard) {
+    pub(crate) fn add_comments(&self, card: &mut Scorecard) {
         for exercise in &mut card.exercises {
             exercise.comments = self.list_comments(exercise);
         }

@@ -26,12 +26,12 @@ pub(crate) struct Standing<'a> {
 
 /// The entries on files of one exercise that differ from the files of the current upload.
 pub(super) struct OtherWork<'a> {
-    pub exercise: &'a ExerciseId,
+    pub(super) exercise: &'a ExerciseId,
     /// The version of an upload that has those files.
-    pub version: &'a str,
+    pub(super) version: &'a str,
     /// The number of the student's last attempt with that version, if they have such an attempt.
-    pub attempt: Option<usize>,
-    pub tally: Tally<'a>,
+    pub(super) attempt: Option<usize>,
+    pub(super) tally: Tally<'a>,
 }
 
 impl<'a> Standing<'a> {

@@ -16,13 +16,13 @@ use moulinette_course::catalog::Catalog;
 pub(crate) struct Store<'a> {
     class: &'a Class,
     files: &'a MarkerFiles,
-    pub sheet: Arc<HandSheet>,
+    pub(crate) sheet: Arc<HandSheet>,
     pub(super) rules: Rules,
 }
 
 impl<'a> Store<'a> {
     /// Returns the hand marks that the state of `class` holds. Fails if the sheet is invalid.
-    pub fn of(class: &'a Class, catalog: &Catalog) -> Result<Self, CohortError> {
+    pub(crate) fn of(class: &'a Class, catalog: &Catalog) -> Result<Self, CohortError> {
         let sheet = Arc::new(HandSheet::of(class, catalog)?);
         Ok(Self::new(class, catalog, &class.state.marks_files, sheet))
     }
@@ -48,7 +48,7 @@ impl<'a> Store<'a> {
     }
 
     /// Returns all markers' entries that count for `student`.
-    pub fn history(&self, student: &Student) -> History {
+    pub(crate) fn history(&self, student: &Student) -> History {
         let of_sheet = self.sheet.history(&self.class.state, student);
         self.add_marker_files(of_sheet, student)
     }
@@ -62,7 +62,7 @@ impl<'a> Store<'a> {
 
     /// Sorts the `history` of `student` by the work that its entries are on. `version` is the
     /// [version](crate::work) of the upload that is to be marked.
-    pub fn standing<'h>(
+    pub(crate) fn standing<'h>(
         &'h self,
         student: &Student,
         history: &'h History,

@@ -11,36 +11,36 @@ use moulinette_model::points::Points;
 
 /// The criteria and deductions by which entries become points. They are the same for all students.
 pub(super) struct Rules {
-    pub criteria: Vec<ManualCriterion>,
-    pub deductions: Deductions,
+    pub(super) criteria: Vec<ManualCriterion>,
+    pub(super) deductions: Deductions,
 }
 
 /// All markers' entries on one exercise of one student that were made for the same files.
 #[derive(Default)]
 pub(super) struct Tally<'a> {
-    pub entries: Vec<&'a Entry>,
+    pub(super) entries: Vec<&'a Entry>,
 }
 
 /// The entries that make up one marker's points for one criterion.
 #[derive(Default)]
 pub(super) struct Assessment<'a> {
     /// The starting points, if the marker set any.
-    pub start: Option<Start>,
+    pub(super) start: Option<Start>,
     /// The IDs of the deductions that the marker applied.
-    pub deductions: BTreeSet<&'a str>,
+    deductions: BTreeSet<&'a str>,
     /// The entries that set the starting points, apply the deductions, or overrule other markers.
     /// There is at least one.
-    pub entries: Vec<&'a Entry>,
+    pub(super) entries: Vec<&'a Entry>,
     /// The markers whose points count instead.
-    pub overruled_by: BTreeSet<&'a MarkerName>,
+    overruled_by: BTreeSet<&'a MarkerName>,
 }
 
 /// The points from which a marker's deductions are subtracted.
 #[derive(Clone, Copy)]
 pub(super) struct Start {
-    pub points: Points,
+    pub(super) points: Points,
     /// The criterion's maximum, as the marker saw it.
-    pub marked_maximum: Points,
+    pub(super) marked_maximum: Points,
 }
 
 /// Assessments by their marker, and by their row if the marker is the sheet. Two rows for the same
@@ -77,7 +77,7 @@ pub(super) enum Obstacle {
 
 impl Obstacle {
     /// Returns the stage of a criterion whose points have this obstacle.
-    pub fn stage(&self) -> Stage {
+    pub(super) fn stage(&self) -> Stage {
         match self {
             Self::OtherMaximum { .. } | Self::DeductionForOtherMaximum { .. } => Stage::Outdated,
             _ => Stage::Disputed,
@@ -87,7 +87,7 @@ impl Obstacle {
 
 impl<'a> Tally<'a> {
     /// Returns the latest text of each comment that was not removed, in the order of creation.
-    pub fn comments(&self) -> Vec<(&'a Entry, &'a Remark)> {
+    pub(super) fn comments(&self) -> Vec<(&'a Entry, &'a Remark)> {
         let mut comments: Vec<(&Entry, &Remark)> = Vec::new();
         for &entry in &self.entries {
             let has_id = |(other, remark): &(&Entry, &Remark), id: &str| {
@@ -109,7 +109,7 @@ impl<'a> Tally<'a> {
 
     /// Returns an assessment for each marker who has set points for `criterion`, or has applied one
     /// of its deductions. The assessments are sorted by the marker's name.
-    pub fn assessments(&self, criterion: &CriterionId) -> Vec<Assessment<'a>> {
+    pub(super) fn assessments(&self, criterion: &CriterionId) -> Vec<Assessment<'a>> {
         let mut assessments = Assessments::new();
 
         // A marker's last starting points replace their earlier ones.
@@ -177,7 +177,7 @@ impl<'a> Tally<'a> {
 
     /// Returns the first assessment of `criterion` that is not overruled, and its points. Returns
     /// `None` unless all assessments that are not overruled give those same points.
-    pub fn agreed(
+    pub(super) fn agreed(
         &self,
         criterion: &ManualCriterion,
         rules: &Rules,
@@ -194,22 +194,26 @@ impl<'a> Tally<'a> {
 
 impl<'a> Assessment<'a> {
     /// Returns the marker who gives these points.
-    pub fn marker(&self) -> &'a MarkerName {
+    pub(super) fn marker(&self) -> &'a MarkerName {
         &self.entries[0].marker
     }
 
-    pub fn is_overruled(&self) -> bool {
+    pub(super) fn is_overruled(&self) -> bool {
         !self.overruled_by.is_empty()
     }
 
     /// Returns whether the points are from the sheet's row for one member of a team.
-    pub fn is_for_one_member(&self) -> bool {
+    pub(super) fn is_for_one_member(&self) -> bool {
         self.entries[0].is_for_one_member()
     }
 
     /// Returns the marker's points for the criterion: the starting points minus all deductions,
     /// but at least 0. The starting points default to the criterion's maximum.
-    pub fn points(&self, criterion: &ManualCriterion, rules: &Rules) -> Result<Points, Obstacle> {
+    pub(super) fn points(
+        &self,
+        criterion: &ManualCriterion,
+        rules: &Rules,
+    ) -> Result<Points, Obstacle> {
         let mut points = self.starting_points(criterion.maximum)?;
         for id in &self.deductions {
             points = points.less(find_cost(id, criterion.maximum, &rules.deductions)?);
@@ -244,7 +248,7 @@ impl<'a> Assessment<'a> {
     }
 
     /// Returns the assessment in the form that the marking page shows.
-    pub fn describe(&self, criterion: &ManualCriterion, rules: &Rules) -> Given {
+    pub(super) fn describe(&self, criterion: &ManualCriterion, rules: &Rules) -> Given {
         let points = self.points(criterion, rules);
         let times = self.entries.iter().filter_map(|entry| entry.known_time());
         Given {

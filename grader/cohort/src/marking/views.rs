@@ -79,15 +79,15 @@ pub struct Given {
     /// Whether the points are from the sheet's row for one member of a team.
     pub is_for_one_member: bool,
     /// The time of the marker's last change to the points. The sheet records no times.
-    pub time: Option<Timestamp>,
+    pub(super) time: Option<Timestamp>,
     /// The starting points, if the marker set any. They default to the criterion's maximum.
-    pub start: Option<Points>,
+    pub(super) start: Option<Points>,
     /// The starting points minus the marker's deductions, or `None` if there is a `problem`.
-    pub points: Option<Points>,
+    pub(super) points: Option<Points>,
     /// The reason why the points cannot be used, if there is one.
-    pub problem: Option<String>,
+    pub(super) problem: Option<String>,
     /// The markers whose points count instead, if any.
-    pub overruled_by: Vec<MarkerName>,
+    pub(super) overruled_by: Vec<MarkerName>,
 }
 
 /// A marker's comment, which may apply a deduction.
@@ -96,23 +96,23 @@ pub struct Comment {
     /// The comment's ID, which is unique among the comments of its marker.
     pub id: String,
     /// The marker who saved the comment. Only that marker can remove it.
-    pub marker: MarkerName,
+    pub(super) marker: MarkerName,
     /// The marker who wrote the comment, if `marker` only carried it over and so cannot edit it.
-    pub author: Option<MarkerName>,
+    pub(crate) author: Option<MarkerName>,
     /// Whether the comment is from the sheet's row for one member of a team.
     pub is_for_one_member: bool,
     /// The time of the last change to the comment. The sheet records no times.
-    pub time: Option<Timestamp>,
+    pub(super) time: Option<Timestamp>,
     /// The exercise that the comment is about.
-    pub exercise: ExerciseId,
+    pub(super) exercise: ExerciseId,
     /// The name of the criterion that the comment is about, if any.
-    pub criterion: Option<String>,
+    pub(super) criterion: Option<String>,
     /// The lines that the comment is about, or `None` for a general comment.
-    pub place: Option<Place>,
+    pub(super) place: Option<Place>,
     /// The marker's words in Markdown. Students see them after the text of the deduction.
     pub text: String,
     /// The ID of the deduction that the comment applies, if any.
-    pub deduction: Option<String>,
+    pub(super) deduction: Option<String>,
 }
 
 impl Comment {
@@ -138,9 +138,9 @@ impl Comment {
 #[derive(Debug, Clone, Serialize)]
 pub struct Earlier {
     /// The exercise whose files have changed.
-    pub exercise: ExerciseId,
+    pub(super) exercise: ExerciseId,
     /// The points on which the markers agreed, by the criterion's name.
-    pub points: BTreeMap<String, Points>,
+    pub(super) points: BTreeMap<String, Points>,
     /// The comments, at the lines that they would get if they were carried over.
     pub comments: Vec<Comment>,
     /// The files that have changed since the marks were given.
@@ -160,18 +160,18 @@ pub struct FileChange {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Deduction {
     /// The deduction's ID, which all markers share.
-    pub id: String,
+    pub(super) id: String,
     /// The name of the criterion from which the points are deducted.
-    pub criterion: String,
+    pub(super) criterion: String,
     /// The cost in points, or `None` if two markers gave it different costs at the same time.
-    pub points: Option<Points>,
+    pub(super) points: Option<Points>,
     /// The criterion's maximum when the deduction was saved.
-    pub maximum: Points,
+    pub(super) maximum: Points,
     /// The explanation in Markdown. If two markers changed it at the same time, it has both texts.
     pub text: String,
     /// The references of the deduction's current definitions, which an edit must name to replace
     /// them.
-    pub versions: Vec<String>,
+    pub(super) versions: Vec<String>,
 }
 
 /// The effect that changing a deduction would have on one student's points for its criterion.
@@ -180,7 +180,7 @@ pub struct Effect {
     /// The student's ID.
     pub student: StudentId,
     /// The student's name, or their ID if the name is unknown.
-    pub name: String,
+    pub(super) name: String,
     /// The student's present points, or `None` if the points wait.
     pub before: Option<Points>,
     /// The student's points after the change, or `None` if the points would wait.

@@ -13,7 +13,7 @@ use moulinette_model::adjustment::Adjustment;
 impl<'a> Standing<'a> {
     /// Returns whether the current upload has points that disagree or cannot be used, for an
     /// exercise whose mark none of the `adjustments` replaces.
-    pub fn has_unusable_points(&self, adjustments: &[Adjustment]) -> bool {
+    pub(crate) fn has_unusable_points(&self, adjustments: &[Adjustment]) -> bool {
         for criterion in &self.rules.criteria {
             if adjustments
                 .iter()
@@ -33,7 +33,7 @@ impl<'a> Standing<'a> {
 
     /// Returns the names of the criteria whose points were given for other work, or out of another
     /// maximum.
-    pub fn outdated_criteria(&self) -> Vec<&'a str> {
+    pub(crate) fn outdated_criteria(&self) -> Vec<&'a str> {
         let mut names = Vec::new();
         for criterion in &self.rules.criteria {
             if self.criterion_marks(criterion).stage == Stage::Outdated {
@@ -45,7 +45,7 @@ impl<'a> Standing<'a> {
 
     /// Reports the lines and rows that cannot be read, the points that disagree, and the entries
     /// that do not apply. `attempt` is the number of the current upload, if the student has one.
-    pub fn review(&self, attempt: Option<usize>) -> Vec<Attention> {
+    pub(crate) fn review(&self, attempt: Option<usize>) -> Vec<Attention> {
         let mut texts = BTreeSet::from_iter(self.history.problems.iter().cloned());
         for criterion in &self.rules.criteria {
             texts.extend(self.describe_unusable_points(criterion));

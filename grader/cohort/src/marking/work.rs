@@ -23,11 +23,11 @@ pub(super) type Starter = BTreeMap<String, Vec<String>>;
 #[derive(Debug, Clone, Serialize)]
 pub struct Work {
     /// The student's ID.
-    pub student: StudentId,
+    student: StudentId,
     /// The student's name, or their ID if the name is unknown.
-    pub name: String,
+    name: String,
     /// The student's team. It is empty if they have no team.
-    pub team: String,
+    team: String,
     /// The version of the upload. An edit repeats it, to say which files the marker saw.
     pub upload: String,
     /// The number of the attempt, which counts from 1. It is `None` for an absentee.

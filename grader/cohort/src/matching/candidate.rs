@@ -5,14 +5,14 @@ use crate::{Platform, Student};
 
 /// A name or an identifier in the forms in which it is compared, strictest first.
 pub(super) struct Forms<'a> {
-    pub exact: &'a str,
-    pub lower: String,
+    pub(super) exact: &'a str,
+    pub(super) lower: String,
     /// Without case, accents and punctuation.
-    pub folded: String,
+    pub(super) folded: String,
 }
 
 impl<'a> Forms<'a> {
-    pub fn of(text: &'a str) -> Self {
+    pub(super) fn of(text: &'a str) -> Self {
         Self {
             exact: text,
             lower: text.to_lowercase(),
@@ -23,25 +23,25 @@ impl<'a> Forms<'a> {
 
 /// A line of a roster, with its names in all forms.
 pub(super) struct Candidate<'a> {
-    pub student: &'a Student,
+    pub(super) student: &'a Student,
     /// Whether the student is in a real team, and not in a placeholder such as `N/A`.
-    pub has_team: bool,
+    pub(super) has_team: bool,
     /// The identifiers that a folder may be named after. A student without any identifier has their
     /// name here.
-    pub identifiers: Vec<Forms<'a>>,
+    pub(super) identifiers: Vec<Forms<'a>>,
     /// The name without case, accents and punctuation, in each rotation of its words. The family
     /// name may come first or last.
     rotations: Vec<String>,
-    pub lower_name: String,
-    pub moodle_name: String,
-    pub canvas_name: String,
-    pub team: Forms<'a>,
-    pub moodle_teams: [String; 2],
-    pub canvas_team: String,
+    pub(super) lower_name: String,
+    pub(super) moodle_name: String,
+    pub(super) canvas_name: String,
+    pub(super) team: Forms<'a>,
+    pub(super) moodle_teams: [String; 2],
+    pub(super) canvas_team: String,
 }
 
 impl<'a> Candidate<'a> {
-    pub fn new(student: &'a Student) -> Self {
+    pub(super) fn new(student: &'a Student) -> Self {
         let mut identifiers: Vec<&str> = student.identifiers.iter().map(String::as_str).collect();
         identifiers.push(&student.lms_id);
         identifiers.push(&student.email);

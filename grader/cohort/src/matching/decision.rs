@@ -37,8 +37,8 @@ pub(crate) enum Doubt {
 pub(super) struct Decision {
     /// The indices of the owners' lines if the match is certain, and otherwise the indices of the
     /// possible owners' lines.
-    pub lines: Vec<usize>,
-    pub outcome: Result<Basis, Doubt>,
+    pub(super) lines: Vec<usize>,
+    pub(super) outcome: Result<Basis, Doubt>,
 }
 
 impl Decision {

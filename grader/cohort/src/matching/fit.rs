@@ -35,8 +35,8 @@ pub(super) enum Evidence {
 /// it concerns the student's team.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Fit {
-    pub person: Evidence,
-    pub team: Evidence,
+    pub(super) person: Evidence,
+    pub(super) team: Evidence,
 }
 
 impl Fit {

@@ -14,7 +14,7 @@ const NEGATED: &str =
     "team group groupe partner pair applicable available assigned yet equipe binome objet encore";
 
 /// Removes case, accents and punctuation: `Zoé O'Neil` becomes `zoeoneil`.
-pub fn fold(name: &str) -> String {
+pub(crate) fn fold(name: &str) -> String {
     let ascii = deunicode::deunicode(name).to_lowercase();
     ascii.replace(|c: char| !c.is_alphanumeric(), "")
 }

@@ -45,7 +45,7 @@ impl Account {
 
 impl UnlistedAuthors {
     /// Starts an empty list, whose IDs will differ from those of the `enrolled` students.
-    pub fn new(enrolled: &[Student]) -> Self {
+    pub(super) fn new(enrolled: &[Student]) -> Self {
         Self {
             students: Vec::new(),
             by_account: BTreeMap::new(),
@@ -59,7 +59,12 @@ impl UnlistedAuthors {
     /// Gives the upload to its author as an attempt, and adds the author to the list if this is
     /// their first upload. `remark` says why no student of the roster got the upload, and is `None`
     /// if there is no roster.
-    pub fn add(&mut self, upload: &Upload, authorship: &Authorship<'_>, remark: Option<Attention>) {
+    pub(super) fn add(
+        &mut self,
+        upload: &Upload,
+        authorship: &Authorship<'_>,
+        remark: Option<Attention>,
+    ) {
         let author = authorship.author;
 
         // An author is recognised across uploads by their account on the platform.

@@ -81,7 +81,7 @@ const CANVAS_TOTALS: [&str; 9] = [
 /// The meanings of all columns of a sheet.
 pub(super) struct Columns {
     /// The LMS that wrote the sheet, or [`Platform::Folders`] if none did.
-    pub platform: Platform,
+    pub(super) platform: Platform,
     meanings: Vec<Column>,
 }
 
@@ -90,7 +90,7 @@ impl Columns {
     /// platform's headings take precedence over moulinette's own, which are listed in `OWN`.
     ///
     /// Fails if one of moulinette's own headings is repeated, since either column could be meant.
-    pub fn of(sheet: &Sheet) -> Result<Self, RosterError> {
+    pub(super) fn of(sheet: &Sheet) -> Result<Self, RosterError> {
         let headings: Vec<String> = sheet
             .header
             .iter()
@@ -123,7 +123,7 @@ impl Columns {
     }
 
     /// Returns the last column with this meaning.
-    pub fn position(&self, column: Column) -> Option<usize> {
+    pub(super) fn position(&self, column: Column) -> Option<usize> {
         self.meanings.iter().rposition(|meaning| *meaning == column)
     }
 
@@ -140,7 +140,7 @@ impl Columns {
 
     /// Returns the last cell of `line` that has this meaning and is not blank, or an empty text. A
     /// column that the instructor appended thus overrides the column of the LMS.
-    pub fn cell<'a>(&self, line: &'a [String], column: Column) -> &'a str {
+    pub(super) fn cell<'a>(&self, line: &'a [String], column: Column) -> &'a str {
         self.cells(line, column).pop().unwrap_or_default()
     }
 

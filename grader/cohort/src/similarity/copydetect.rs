@@ -17,21 +17,21 @@ use moulinette_host::{scheduler, signals};
 #[derive(Debug, Deserialize)]
 pub(super) struct Comparison {
     /// The most similar pairs, in descending order.
-    pub pairs: Vec<[Side; 2]>,
+    pub(super) pairs: Vec<[Side; 2]>,
     /// Documents with almost nothing besides the starter code.
-    pub trivial: Vec<usize>,
+    pub(super) trivial: Vec<usize>,
     /// Documents that exceeded a resource limit.
-    pub skipped: Vec<usize>,
+    pub(super) skipped: Vec<usize>,
 }
 
 /// One document of a pair.
 #[derive(Debug, Deserialize)]
 pub(super) struct Side {
-    pub document: usize,
+    pub(super) document: usize,
     /// The fraction of this document's code, from 0 to 1, that the other document has too.
-    pub share: f64,
+    pub(super) share: f64,
     /// The ranges of matching lines. Lines are counted from 0, through all files of the document.
-    pub passages: Vec<Range<usize>>,
+    pub(super) passages: Vec<Range<usize>>,
 }
 
 /// A failure to run `compare.py`.
@@ -58,7 +58,7 @@ pub(super) struct Copydetect {
 
 impl Copydetect {
     /// Writes the script into `scratch`, and checks that it can import copydetect.
-    pub fn locate(scratch: &Path) -> Result<Self, SimilarityError> {
+    pub(super) fn locate(scratch: &Path) -> Result<Self, SimilarityError> {
         let python = find_python();
 
         // With `python -c`, modules would be imported from the working directory.
@@ -76,7 +76,11 @@ impl Copydetect {
     }
 
     /// Finds the most similar pairs of documents in `corpus`, up to `max_pairs` of them.
-    pub fn compare(&self, corpus: &Corpus, max_pairs: u16) -> Result<Comparison, SimilarityError> {
+    pub(super) fn compare(
+        &self,
+        corpus: &Corpus,
+        max_pairs: u16,
+    ) -> Result<Comparison, SimilarityError> {
         let documents = corpus.authors.len().to_string();
         let pairs = max_pairs.to_string();
         let json = self

@@ -27,10 +27,10 @@ pub(super) enum Author {
 
 /// The documents of one exercise, numbered from 0.
 pub(super) struct Corpus {
-    pub exercise: ExerciseId,
-    pub folder: PathBuf,
+    pub(super) exercise: ExerciseId,
+    pub(super) folder: PathBuf,
     /// The authors of each document.
-    pub authors: Vec<Vec<Author>>,
+    pub(super) authors: Vec<Vec<Author>>,
     /// The number of each document, by its [`digest`].
     numbers: HashMap<blake3::Hash, usize>,
 }
@@ -87,7 +87,7 @@ impl Corpus {
         Ok(())
     }
 
-    pub fn read(&self, number: usize) -> io::Result<Document> {
+    pub(super) fn read(&self, number: usize) -> io::Result<Document> {
         Ok(serde_json::from_slice(&fs::read(self.path(number))?)?)
     }
 

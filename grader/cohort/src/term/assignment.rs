@@ -28,10 +28,10 @@ mod recorded;
 /// An assignment of the term, with the class that holds its marks.
 pub(super) struct Graded {
     /// The name of the assignment, or the name of the directory if the class has no assignment.
-    pub name: String,
-    pub class: Class,
+    pub(super) name: String,
+    pub(super) class: Class,
     /// The rules with which the marks were recorded.
-    pub rules: CourseRules,
+    pub(super) rules: CourseRules,
     /// The course with the rubrics of the recorded marks.
     course: Course,
     decisions: Decisions,
@@ -44,7 +44,7 @@ pub(super) struct Graded {
 
 impl Graded {
     /// Reads the class in `dir`, which was graded with `course`.
-    pub fn open(dir: &Path, course: &Course) -> Result<Self, CohortError> {
+    pub(super) fn open(dir: &Path, course: &Course) -> Result<Self, CohortError> {
         let class = Class::open(dir)?;
 
         // Use the rubrics and settings that the class was scored with, in place of the course's.
@@ -74,7 +74,7 @@ impl Graded {
     }
 
     /// Returns the latest due date of the exercises, without any student's extension or section.
-    pub fn due(&self) -> Option<Timestamp> {
+    pub(super) fn due(&self) -> Option<Timestamp> {
         self.due_of(&Student::default())
     }
 
@@ -88,7 +88,7 @@ impl Graded {
 
     /// Returns a remark for each file that was edited since the marks were recorded, and for each
     /// upload that belongs to no student.
-    pub fn review(&self) -> Result<Vec<Attention>, CohortError> {
+    pub(super) fn review(&self) -> Result<Vec<Attention>, CohortError> {
         let rescore = advise!("rescore {} --apply", self.class.dir.display());
         let mut notes = Vec::new();
         for file in self.unapplied_edits()? {
@@ -152,7 +152,7 @@ impl Graded {
     }
 
     /// Returns a remark that starts with the name of the assignment.
-    pub fn note(&self, concern: Concern, text: &str) -> Attention {
+    pub(super) fn note(&self, concern: Concern, text: &str) -> Attention {
         Attention::new(concern, format!("{}: {text}", self.name))
     }
 }

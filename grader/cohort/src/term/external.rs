@@ -17,7 +17,7 @@ use moulinette_report::class::term::TermAssignment;
 
 /// The marks of all students for one `[[term.external]]`.
 pub(super) struct ExternalMarks {
-    pub part: TermAssignment,
+    pub(super) part: TermAssignment,
     /// For each person of the term, the mark or the reason why the file gives no mark.
     work: Vec<Result<Work, NoMark>>,
 }
@@ -324,7 +324,7 @@ fn match_people(people: &[Person], lines: &[Line]) -> Vec<Result<usize, NoMark>>
 impl ExternalMarks {
     /// Returns these marks as an entry in the statement of the person with the index `person`. Adds
     /// a remark to `attention` if the person was absent or has no valid mark.
-    pub fn entry(&self, person: usize, attention: &mut Vec<Attention>) -> TermEntry {
+    pub(super) fn entry(&self, person: usize, attention: &mut Vec<Attention>) -> TermEntry {
         let TermAssignment { name, source, .. } = &self.part;
         let work = match &self.work[person] {
             Ok(work) => work.clone(),

@@ -12,11 +12,11 @@ mod lookalikes;
 /// A student of the term.
 pub(super) struct Person {
     /// The student's identity, with remarks on doubts about that identity.
-    pub student: Student,
+    pub(super) student: Student,
     /// For each class, the student's index in that class, or `None` if the class lacks the student.
-    pub places: Vec<Option<usize>>,
+    pub(super) places: Vec<Option<usize>>,
     /// Whether a class that lacks this student may have them under another identity.
-    pub is_doubtful: bool,
+    pub(super) is_doubtful: bool,
 }
 
 /// A student as one class knows them.

@@ -17,17 +17,17 @@ use super::SUBMISSION;
 #[derive(Debug)]
 pub(super) struct Item {
     /// The item's name in reports, such as `Stack::pop`.
-    pub name: String,
+    pub(super) name: String,
     /// The word that a test contains if it uses the item.
-    pub keyword: String,
+    pub(super) keyword: String,
     /// The type that the item should have or return, such as `Option<T>`.
-    pub expected: String,
+    pub(super) expected: String,
     /// The generics, parameters and `where` clause of a function in which `value` is valid.
-    pub header: String,
+    pub(super) header: String,
     /// An expression that uses the submission's item, and gives a reference to the resulting value.
-    pub value: String,
+    pub(super) value: String,
     /// Whether `value` awaits a future.
-    pub is_async: bool,
+    pub(super) is_async: bool,
 }
 
 /// The module, struct or `impl` block that contains a declaration.

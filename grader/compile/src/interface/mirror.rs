@@ -23,11 +23,11 @@ use moulinette_submission::tokens::with_lexer;
 #[derive(Debug, Default)]
 pub(super) struct Mirror {
     /// The module's imports and type aliases, as Rust code.
-    pub scope: Vec<String>,
+    pub(super) scope: Vec<String>,
     /// The public items that the module itself declares.
-    pub own_items: Vec<Item>,
+    pub(super) own_items: Vec<Item>,
     /// The mirrors of the submodules, by name.
-    pub modules: BTreeMap<String, Mirror>,
+    pub(super) modules: BTreeMap<String, Mirror>,
 }
 
 /// The parsed items of each module, by the module's path.
@@ -35,7 +35,7 @@ type Parsed = BTreeMap<String, Vec<syn::Item>>;
 
 impl Mirror {
     /// Reads the library in `sources`. An item with a syntax error is left out.
-    pub fn read(sources: &Sources, suite: &Suite) -> Self {
+    pub(super) fn read(sources: &Sources, suite: &Suite) -> Self {
         let Some(library) = suite.library() else {
             return Self::default();
         };
@@ -85,13 +85,13 @@ impl Mirror {
     }
 
     /// Returns the public items of this module and of all its submodules.
-    pub fn items(&self) -> Box<dyn Iterator<Item = &Item> + '_> {
+    pub(super) fn items(&self) -> Box<dyn Iterator<Item = &Item> + '_> {
         let below = self.modules.values().flat_map(Self::items);
         Box::new(self.own_items.iter().chain(below))
     }
 
     /// Returns whether one of the [`Self::items`] has this name.
-    pub fn declares(&self, name: &str) -> bool {
+    pub(super) fn declares(&self, name: &str) -> bool {
         self.items().any(|item| item.name == name)
     }
 }

@@ -38,14 +38,14 @@ pub(super) struct Probe<'a> {
 
 /// An item whose type differs in the submission. The types are as the compiler prints them.
 pub(super) struct Mismatch {
-    pub item: String,
-    pub expected: String,
-    pub found: String,
+    pub(super) item: String,
+    pub(super) expected: String,
+    pub(super) found: String,
 }
 
 impl<'a> Probe<'a> {
     /// Creates a probe for the items of `mirror` that `is_compared` accepts.
-    pub fn new(
+    pub(super) fn new(
         mirror: &'a Mirror,
         crate_name: &'a str,
         is_compared: impl Fn(&Item) -> bool,
@@ -57,7 +57,7 @@ impl<'a> Probe<'a> {
         }
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.items.is_empty()
     }
 
@@ -65,7 +65,7 @@ impl<'a> Probe<'a> {
     ///
     /// The probe declares an unused struct for each of the `decoys`. The compiler then prints the
     /// whole path of every other type with such a name.
-    pub fn source(&self, decoys: &BTreeSet<&str>) -> String {
+    pub(super) fn source(&self, decoys: &BTreeSet<&str>) -> String {
         let crate_name = self.crate_name;
         let mut source = format!("extern crate {crate_name} as {SUBMISSION};\n{PRELUDE}");
 
@@ -109,7 +109,7 @@ impl<'a> Probe<'a> {
     /// `None` if the compiler did not check the whole probe.
     ///
     /// All other errors are ignored. They concern items that the submission lacks.
-    pub fn mismatches(&self, messages: &[Message]) -> Option<Vec<Mismatch>> {
+    pub(super) fn mismatches(&self, messages: &[Message]) -> Option<Vec<Mismatch>> {
         let mut reported: Vec<_> = messages.iter().filter_map(parse_error).collect();
         reported.sort_unstable();
         // The comparison of `CONTROL` has the number 0, and must have failed.

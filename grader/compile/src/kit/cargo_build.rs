@@ -36,49 +36,49 @@ const OFTEN_ALLOWED: [&str; 6] = [
 
 /// One build of the kit of one exercise.
 pub(super) struct Build<'a> {
-    pub workspace: &'a Path,
-    pub target: &'a Path,
+    pub(super) workspace: &'a Path,
+    pub(super) target: &'a Path,
     /// The destination of the libraries that submissions are compiled with.
-    pub libraries: &'a Path,
+    pub(super) libraries: &'a Path,
     /// The folder that the judge is copied to. The judge cannot stay in cargo's target, where all
     /// its versions have the same path.
-    pub judges: &'a Path,
+    pub(super) judges: &'a Path,
     /// The destination of the reference's generated code, if the exercise has any.
-    pub generated: Option<PathBuf>,
-    pub has_judge: bool,
-    pub judge_build: JudgeBuild,
-    pub is_instrumented: bool,
-    pub has_races: bool,
-    pub course: &'a Course,
-    pub exercise: &'a ExerciseId,
-    pub config: &'a CargoConfig,
-    pub toolchain: &'a Toolchain,
+    pub(super) generated: Option<PathBuf>,
+    pub(super) has_judge: bool,
+    pub(super) judge_build: JudgeBuild,
+    pub(super) is_instrumented: bool,
+    pub(super) has_races: bool,
+    pub(super) course: &'a Course,
+    pub(super) exercise: &'a ExerciseId,
+    pub(super) config: &'a CargoConfig,
+    pub(super) toolchain: &'a Toolchain,
 }
 
 /// The result of a successful build.
 pub(super) struct Output {
     /// The packages of the workspace and their dependencies.
-    pub metadata: Metadata,
-    pub artifacts: Artifacts,
+    pub(super) metadata: Metadata,
+    pub(super) artifacts: Artifacts,
 }
 
 /// The files that a build left in cargo's target.
 #[derive(Default)]
 pub(super) struct Artifacts {
     /// The rlib or procedural macro of each package.
-    pub libraries: BTreeMap<PackageId, PathBuf>,
+    pub(super) libraries: BTreeMap<PackageId, PathBuf>,
     /// The `.rmeta` file of each of those rlibs, where cargo has written one.
-    pub metadata_files: BTreeMap<PackageId, PathBuf>,
+    pub(super) metadata_files: BTreeMap<PackageId, PathBuf>,
     /// The features that each of those libraries was built with.
-    pub features: BTreeMap<PackageId, Vec<String>>,
-    pub judge: Option<PathBuf>,
+    pub(super) features: BTreeMap<PackageId, Vec<String>>,
+    pub(super) judge: Option<PathBuf>,
     /// The output of each package's build script.
-    pub scripts: BTreeMap<PackageId, BuildScript>,
+    pub(super) scripts: BTreeMap<PackageId, BuildScript>,
 }
 
 impl Build<'_> {
     /// Builds the workspace, and reports the progress to `observer`.
-    pub fn run(&self, observer: &dyn Observer) -> Result<Output, KitError> {
+    pub(super) fn run(&self, observer: &dyn Observer) -> Result<Output, KitError> {
         let metadata = self.metadata()?;
         observer.on(Event::KitStarted {
             exercise: self.exercise.clone(),
@@ -93,7 +93,7 @@ impl Build<'_> {
     }
 
     /// Returns the package of the reference, if the workspace has it.
-    pub fn reference<'m>(&self, metadata: &'m Metadata) -> Option<&'m PackageId> {
+    pub(super) fn reference<'m>(&self, metadata: &'m Metadata) -> Option<&'m PackageId> {
         let manifest = format!("reference/{}/Cargo.toml", self.exercise);
         let mut packages = metadata.packages.iter();
         let reference = packages.find(|package| package.manifest_path.ends_with(&manifest))?;

@@ -32,7 +32,7 @@ pub enum CargoVerdict {
 
 impl CargoVerdict {
     /// The wall time that a test gets.
-    pub const TIMEOUT: Duration = Duration::from_secs(120);
+    const TIMEOUT: Duration = Duration::from_secs(120);
 }
 
 impl Kit {

@@ -67,16 +67,16 @@ pub struct Library {
     pub name: String,
     /// The name of its package, with `_` in place of `-`.
     #[serde(default)]
-    pub package: String,
+    pub(crate) package: String,
     /// Whether the course takes the crate from another source than crates.io, such as a path.
     #[serde(default)]
-    pub has_own_source: bool,
+    pub(crate) has_own_source: bool,
     /// The compiled file.
     pub path: PathBuf,
     /// The version of its package.
-    pub version: semver::Version,
+    pub(crate) version: semver::Version,
     /// The features that the package defines and that this build lacks.
-    pub disabled_features: Vec<String>,
+    pub(crate) disabled_features: Vec<String>,
 }
 
 impl ExerciseKit {
@@ -141,7 +141,7 @@ impl ExerciseKit {
     }
 
     /// Returns the files that are missing or have changed since they were built.
-    pub fn damaged(&self) -> Vec<PathBuf> {
+    pub(crate) fn damaged(&self) -> Vec<PathBuf> {
         let mut damaged = Vec::new();
         for (path, expected) in &self.digests {
             let is_intact = cache::digest(path).is_ok_and(|actual| actual == *expected);

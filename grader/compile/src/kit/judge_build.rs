@@ -33,8 +33,8 @@ pub enum JudgeBuild {
 
 /// The manifests of the two packages into which the package of an exercise's checks is split.
 pub(super) struct Manifests {
-    pub judge: Manifest,
-    pub protocol: Manifest,
+    pub(super) judge: Manifest,
+    pub(super) protocol: Manifest,
 }
 
 /// Returns the folder of the protocol's package in the workspace. The folder is as deep as the

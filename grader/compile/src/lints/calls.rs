@@ -20,9 +20,9 @@ const NOTE: &str = "moulinette-function-";
 /// One use of a function, as a call or as a value.
 pub(super) struct Call<'a> {
     /// The definition that contains the use, or `None` if the use is outside all definitions.
-    pub caller: Option<&'a Definition>,
+    pub(super) caller: Option<&'a Definition>,
     /// The function that is used.
-    pub callee: &'a Definition,
+    pub(super) callee: &'a Definition,
 }
 
 /// The offsets in one file at which a [`deprecation`] was inserted, in ascending order.

@@ -24,7 +24,7 @@ const LINTS_OF_BODIES: [&str; 4] = [
 
 /// The result of one run of clippy, with what is needed to assign its messages to lints.
 pub(super) struct Report {
-    pub checked: Checked,
+    pub(super) checked: Checked,
     /// The lints and groups of the installed clippy. Empty if only the compiler was run.
     names: Names,
     /// The paths that any of the lints forbids.

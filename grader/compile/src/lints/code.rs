@@ -15,14 +15,14 @@ use moulinette_submission::policy::Admitted;
 /// The code of a submission.
 pub(super) struct Code {
     /// The files that may be code, by path. Some may not be part of any crate.
-    pub files: BTreeMap<String, File>,
-    pub starter: Starter,
+    pub(super) files: BTreeMap<String, File>,
+    pub(super) starter: Starter,
 }
 
 /// One file of a submission.
 pub(super) struct File {
-    pub text: String,
-    pub outline: Outline,
+    pub(super) text: String,
+    pub(super) outline: Outline,
     /// For each fragment of the outline, whether the starter supplied it. A fragment is a small
     /// piece of code, such as a statement or a signature.
     is_supplied: Vec<bool>,
@@ -33,7 +33,7 @@ pub(super) struct File {
 impl Code {
     /// Reads the files of a submission, and finds the parts that the starter supplied. Code that
     /// `cfg` disables is ignored.
-    pub fn read(context: &Context, admitted: &Admitted, cfg: &Cfg) -> Self {
+    pub(super) fn read(context: &Context, admitted: &Admitted, cfg: &Cfg) -> Self {
         let starter = Starter::read(context, cfg);
 
         // If the starter has a statement once, only one copy in the submission counts as supplied.
@@ -46,7 +46,7 @@ impl Code {
     }
 
     /// Returns a finding without a suggestion at these `bytes` of the file `path`.
-    pub fn finding(
+    pub(super) fn finding(
         &self,
         path: &str,
         bytes: &Range<usize>,
@@ -100,13 +100,13 @@ impl File {
     }
 
     /// Returns whether the starter supplied all the code at `bytes`.
-    pub fn is_supplied(&self, bytes: &Range<usize>) -> bool {
+    pub(super) fn is_supplied(&self, bytes: &Range<usize>) -> bool {
         let supplied = &self.is_supplied[self.fragments_at(bytes)];
         !supplied.is_empty() && !supplied.contains(&false)
     }
 
     /// Returns whether `bytes` start with a signature that the starter supplied.
-    pub fn has_supplied_signature(&self, bytes: &Range<usize>) -> bool {
+    pub(super) fn has_supplied_signature(&self, bytes: &Range<usize>) -> bool {
         self.fragments_at(bytes).next().is_some_and(|first| {
             self.outline.fragments[first].kind == FragmentKind::Signature && self.is_supplied[first]
         })
@@ -121,7 +121,7 @@ impl File {
     }
 
     /// Returns the line and the column, both from 1, of the byte at `offset`.
-    pub fn position(&self, offset: usize) -> (u32, u32) {
+    pub(super) fn position(&self, offset: usize) -> (u32, u32) {
         let offset = self.text.floor_char_boundary(offset);
         let line = self.line_starts.partition_point(|start| *start <= offset);
         let line_start = self.line_starts[line - 1];
@@ -131,7 +131,7 @@ impl File {
 
     /// Returns the byte range of the line `number`, without its line break. Lines count from 1. For
     /// a line beyond the end of the file, the range is empty.
-    pub fn line(&self, number: usize) -> Range<usize> {
+    pub(super) fn line(&self, number: usize) -> Range<usize> {
         let length = self.text.len();
         let start = self.line_starts.get(number.saturating_sub(1));
         let end = self.line_starts.get(number.max(1)).map(|next| next - 1);

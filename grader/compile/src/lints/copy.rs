@@ -12,11 +12,11 @@ use moulinette_submission::suppressions;
 #[derive(Default)]
 pub(super) struct SourceCopy {
     /// The text of each file, by path.
-    pub texts: BTreeMap<String, String>,
+    pub(super) texts: BTreeMap<String, String>,
     /// The bytes of the attributes that were disabled, by path.
-    pub disabled: BTreeMap<String, Vec<Range<usize>>>,
+    pub(super) disabled: BTreeMap<String, Vec<Range<usize>>>,
     /// Whether the copy may still have suppressions that could not be disabled.
-    pub has_suppressions: bool,
+    pub(super) has_suppressions: bool,
 }
 
 impl Linter<'_> {

@@ -64,7 +64,7 @@ impl Covered {
     ///
     /// Without the helpers, a student could get around the lint by moving a call into a new
     /// function.
-    pub fn find(
+    pub(super) fn find(
         functions: &[String],
         files: &[&File],
         starter: &Starter,
@@ -136,7 +136,7 @@ impl Covered {
 
     /// Returns whether these `bytes` of `file` are in a covered definition, or in a macro call that
     /// the student has added outside all definitions.
-    pub fn contains(&self, file: &File, bytes: &Range<usize>, starter: &Starter) -> bool {
+    pub(super) fn contains(&self, file: &File, bytes: &Range<usize>, starter: &Starter) -> bool {
         let definition = file.outline.definition_at(bytes);
         if self.has_definition(definition) {
             return true;

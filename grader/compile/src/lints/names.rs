@@ -13,7 +13,7 @@ pub(super) struct Names(BTreeMap<String, Vec<String>>);
 impl Names {
     /// Reads the output of `clippy-driver -Whelp`. Each of its rows has a lint and its level, or a
     /// group and its lints.
-    pub fn parse(help: &str) -> Self {
+    pub(super) fn parse(help: &str) -> Self {
         let mut names = BTreeMap::new();
         for line in help.lines() {
             let Some((name, rest)) = line.trim_start().split_once(' ') else {
@@ -34,12 +34,12 @@ impl Names {
 
     /// Returns the lints of the group `name`, or the single lint `name`. The result is empty if
     /// clippy does not know the name.
-    pub fn expand(&self, name: &str) -> &[String] {
+    pub(super) fn expand(&self, name: &str) -> &[String] {
         self.0.get(&clippy_name(name)).map_or(&[], Vec::as_slice)
     }
 
     /// Returns the lints of clippy that `lint` selects.
-    pub fn selected_by(&self, lint: &Lint) -> BTreeSet<String> {
+    pub(super) fn selected_by(&self, lint: &Lint) -> BTreeSet<String> {
         let mut selected = BTreeSet::new();
         for name in &lint.clippy {
             selected.extend(self.expand(name).iter().cloned());
@@ -51,7 +51,7 @@ impl Names {
     }
 
     /// Returns the names of all lints and groups.
-    pub fn all(&self) -> impl Iterator<Item = &String> {
+    pub(super) fn all(&self) -> impl Iterator<Item = &String> {
         self.0.keys()
     }
 }

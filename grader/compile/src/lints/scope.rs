@@ -23,7 +23,7 @@ pub(super) struct Scope<'a> {
 impl<'a> Scope<'a> {
     /// Returns the scope of `lint`. `compiled` are the files that the compiler read. Only a lint
     /// with `functions` needs the `calls`.
-    pub fn of(
+    pub(super) fn of(
         lint: &Lint,
         code: &'a Code,
         compiled: &BTreeSet<String>,
@@ -49,13 +49,13 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns whether the lint applies to these `bytes` of `file`.
-    pub fn contains(&self, file: &File, bytes: &Range<usize>) -> bool {
+    pub(super) fn contains(&self, file: &File, bytes: &Range<usize>) -> bool {
         let covered = self.covered.as_ref();
         covered.is_none_or(|covered| covered.contains(file, bytes, &self.code.starter))
     }
 
     /// Returns whether the student has written any of the code that the lint applies to.
-    pub fn has_work(&self) -> bool {
+    pub(super) fn has_work(&self) -> bool {
         self.files.iter().any(|(_, file)| {
             file.outline.fragments.iter().any(|fragment| {
                 self.code.starter.is_work(fragment) && self.contains(file, &fragment.bytes)
@@ -65,7 +65,7 @@ impl<'a> Scope<'a> {
 
     /// Returns the file and the line of the first `cfg` that the student has added, and that gives
     /// `build` other code than the lints have seen.
-    pub fn find_switch(&self, build: OtherBuild) -> Option<(&str, u32)> {
+    pub(super) fn find_switch(&self, build: OtherBuild) -> Option<(&str, u32)> {
         for (path, file) in &self.files {
             for switch in &file.outline.switches {
                 let (line, _) = file.position(switch.bytes.start);
@@ -79,7 +79,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns a finding for each loop of the student's that `lint` forbids.
-    pub fn forbidden_loops(&self, lint: &Lint) -> Vec<LintFinding> {
+    pub(super) fn forbidden_loops(&self, lint: &Lint) -> Vec<LintFinding> {
         let mut findings = Vec::new();
         for (path, file) in &self.files {
             for bytes in &file.outline.loops {

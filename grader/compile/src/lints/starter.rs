@@ -17,9 +17,9 @@ use moulinette_submission::student_manifest::StudentManifest;
 pub(super) struct Starter {
     /// How many fragments the starter has with each key. A fragment is a small piece of code, such
     /// as a statement or a signature.
-    pub counts: BTreeMap<String, usize>,
+    pub(super) counts: BTreeMap<String, usize>,
     /// The `rust-version` in the starter's manifest; may be empty.
-    pub rust_version: String,
+    pub(super) rust_version: String,
     /// The exact form of each fragment, which tells whether the student has changed it.
     exact: BTreeSet<String>,
     /// The paths of the starter's definitions, and the names of its traits.
@@ -34,7 +34,7 @@ pub(super) struct Starter {
 
 impl Starter {
     /// Reads the starter of an exercise. The result is empty if the exercise has no starter.
-    pub fn read(context: &Context, cfg: &Cfg) -> Self {
+    pub(super) fn read(context: &Context, cfg: &Cfg) -> Self {
         let course = &context.env.course;
         let sources = reference::starter(course, &context.package);
 
@@ -89,19 +89,19 @@ impl Starter {
     }
 
     /// Returns whether the starter has a definition with this path, or a trait with this name.
-    pub fn declares(&self, name: &str) -> bool {
+    pub(super) fn declares(&self, name: &str) -> bool {
         self.names.contains(name)
     }
 
     /// Returns whether the starter has a struct, an enum or a union with this name.
-    pub fn has_type(&self, name: &str) -> bool {
+    pub(super) fn has_type(&self, name: &str) -> bool {
         self.types.contains(name)
     }
 
     /// Returns whether a fragment of a submission counts as work on the exercise: new code, or a
     /// changed signature of one of the starter's functions. Attributes, imports and placeholders
     /// such as `todo!()` do not count.
-    pub fn is_work(&self, fragment: &Fragment) -> bool {
+    pub(super) fn is_work(&self, fragment: &Fragment) -> bool {
         let is_new = !self.exact.contains(&fragment.exact);
         match fragment.kind {
             FragmentKind::Attribute | FragmentKind::Import | FragmentKind::Placeholder => false,
@@ -111,13 +111,13 @@ impl Starter {
     }
 
     /// Returns whether the starter has exactly this line, including its white space.
-    pub fn has_line(&self, line: &str) -> bool {
+    pub(super) fn has_line(&self, line: &str) -> bool {
         self.lines.contains(line)
     }
 
     /// Returns whether a file of the starter contains exactly this `passage`, including its white
     /// space.
-    pub fn has_text(&self, passage: &str) -> bool {
+    pub(super) fn has_text(&self, passage: &str) -> bool {
         self.texts.iter().any(|text| text.contains(passage))
     }
 }

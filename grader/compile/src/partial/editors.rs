@@ -16,18 +16,18 @@ use moulinette_course::module_tree;
 #[derive(Debug, Clone, Copy)]
 pub struct Editable<'a> {
     /// The folder that the compiler's paths are relative to.
-    pub root: &'a Path,
+    pub(crate) root: &'a Path,
     /// The folder below `root` that holds the files.
-    pub folder: &'a str,
+    pub(crate) folder: &'a str,
     /// The path below `folder` and the text of each file.
-    pub files: &'a [(String, String)],
+    pub(crate) files: &'a [(String, String)],
     /// The file that is the crate's root, if it is known. `files` may then also hold the files of
     /// other crates.
-    pub entry: Option<&'a str>,
+    pub(crate) entry: Option<&'a str>,
     /// The path of the function that disabled code calls. It takes a message and does not return.
-    pub stub: &'a str,
+    pub(crate) stub: &'a str,
     /// Whether the files hold tests or a driver.
-    pub role: Role,
+    pub(crate) role: Role,
 }
 
 impl Editable<'_> {
@@ -50,7 +50,7 @@ pub struct Editors<'a> {
 
 impl<'a> Editors<'a> {
     /// Creates the editors. Nothing is parsed yet, because most submissions need no edits.
-    pub fn new(sources: Editable<'a>) -> Self {
+    pub(crate) fn new(sources: Editable<'a>) -> Self {
         Self {
             sources,
             editors: Vec::new(),
@@ -63,7 +63,7 @@ impl<'a> Editors<'a> {
     /// all parts of the files that have errors.
     ///
     /// Returns the path and the new text of each file that changed.
-    pub fn apply(&mut self, messages: &[Message], everything: bool) -> Vec<(&str, &str)> {
+    pub(crate) fn apply(&mut self, messages: &[Message], everything: bool) -> Vec<(&str, &str)> {
         self.open_files(messages);
         let old_texts: Vec<String> = self
             .editors
@@ -100,7 +100,7 @@ impl<'a> Editors<'a> {
     }
 
     /// Returns the parts that were disabled.
-    pub fn finish(self) -> Losses {
+    pub(crate) fn finish(self) -> Losses {
         let mut losses = Losses::default();
         for editor in self.editors {
             losses.parts.extend(editor.lost);

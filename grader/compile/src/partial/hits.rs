@@ -12,11 +12,11 @@ use crate::diagnostics::{Message, Place, Span};
 /// A compiler error located in one file.
 pub(super) struct Hit<'m> {
     /// The compiler's message.
-    pub message: &'m Message,
+    pub(super) message: &'m Message,
     /// The byte ranges that caused the error.
-    pub places: Vec<Range<usize>>,
+    pub(super) places: Vec<Range<usize>>,
     /// The byte ranges of the error's secondary spans.
-    pub mentioned: Vec<Range<usize>>,
+    pub(super) mentioned: Vec<Range<usize>>,
 }
 
 /// A span that lies in the editor's file.

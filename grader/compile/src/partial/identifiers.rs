@@ -18,14 +18,14 @@ pub(super) struct Identifiers(Vec<Identifier>);
 #[derive(Debug)]
 pub(super) struct Identifier {
     /// The identifier's byte range.
-    pub bytes: Range<usize>,
+    pub(super) bytes: Range<usize>,
     /// The identifier's text.
-    pub text: String,
+    pub(super) text: String,
     /// Whether the identifier is looked up in the file's scope, unlike `.name`, `x::name` and
     /// `'name`.
-    pub starts_path: bool,
+    pub(super) starts_path: bool,
     /// The identifier's role, guessed from the neighbouring tokens.
-    pub usage: Usage,
+    pub(super) usage: Usage,
 }
 
 /// The role of an identifier.
@@ -54,19 +54,22 @@ struct Context {
 
 impl Identifiers {
     /// Collects the identifiers in `tokens`.
-    pub fn of(tokens: TokenStream) -> Self {
+    pub(super) fn of(tokens: TokenStream) -> Self {
         let mut identifiers = Vec::new();
         collect(tokens, Context::default(), &mut identifiers);
         Self(identifiers)
     }
 
     /// Returns all identifiers, in order.
-    pub fn all(&self) -> &[Identifier] {
+    pub(super) fn all(&self) -> &[Identifier] {
         &self.0
     }
 
     /// Returns the identifiers in a byte range, in order.
-    pub fn within(&self, bytes: &Range<usize>) -> impl Iterator<Item = &Identifier> + use<'_> {
+    pub(super) fn within(
+        &self,
+        bytes: &Range<usize>,
+    ) -> impl Iterator<Item = &Identifier> + use<'_> {
         let first = self
             .0
             .partition_point(|identifier| identifier.bytes.start < bytes.start);

@@ -20,7 +20,7 @@ use moulinette_course::source_edit::{Patch, blank, bytes};
 #[derive(Debug)]
 pub(super) struct Import {
     /// The module that contains the item.
-    pub module: Module,
+    pub(super) module: Module,
     whole: Range<usize>,
     tree: Node,
 }
@@ -43,19 +43,19 @@ struct Node {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Leaf {
     /// The name in this file; empty for a glob or `_`.
-    pub name: String,
+    pub(super) name: String,
     /// The whole path of what is imported, such as `demo::extra::Flat` or `demo::*`.
-    pub path: String,
+    pub(super) path: String,
 }
 
 impl Leaf {
     /// Returns the first segment of the path.
-    pub fn root(&self) -> &str {
+    pub(super) fn root(&self) -> &str {
         self.path.split("::").next().unwrap_or_default()
     }
 
     /// Returns the last segment of the path, which is the name before any `as`.
-    pub fn original_name(&self) -> &str {
+    pub(super) fn original_name(&self) -> &str {
         self.path.rsplit("::").next().unwrap_or_default()
     }
 
@@ -66,7 +66,7 @@ impl Leaf {
 
 impl Import {
     /// Parses a `use` item.
-    pub fn of(item: &ItemUse, module: &Module) -> Self {
+    pub(super) fn of(item: &ItemUse, module: &Module) -> Self {
         Self {
             module: module.clone(),
             whole: bytes(item),
@@ -75,19 +75,19 @@ impl Import {
     }
 
     /// Returns whether the item contains the start of `bytes`.
-    pub fn contains(&self, bytes: &Range<usize>) -> bool {
+    pub(super) fn contains(&self, bytes: &Range<usize>) -> bool {
         self.whole.contains(&bytes.start)
     }
 
     /// Returns whether the item imports from the standard library, the runner or a protocol crate.
     /// The submission cannot break such an import.
-    pub fn is_ours(&self) -> bool {
+    pub(super) fn is_ours(&self) -> bool {
         let root = self.tree.first_leaf().root();
         ["std", "core", "alloc", "runner"].contains(&root) || root.ends_with("_protocol")
     }
 
     /// Returns all imported names.
-    pub fn leaves(&self) -> Vec<&Leaf> {
+    pub(super) fn leaves(&self) -> Vec<&Leaf> {
         self.tree.leaves()
     }
 
@@ -97,7 +97,7 @@ impl Import {
     }
 
     /// Returns the patches that remove the marked subtrees from `text`, the item's file.
-    pub fn patches(&self, text: &str) -> Vec<Patch> {
+    pub(super) fn patches(&self, text: &str) -> Vec<Patch> {
         if self.tree.is_lost() {
             return vec![(self.whole.clone(), blank(&text[self.whole.clone()]))];
         }

@@ -16,7 +16,7 @@ pub struct Loss {
     /// The compiler's original error message.
     pub message: String,
     /// The error code, such as `E0599`. May be empty.
-    pub code: String,
+    pub(super) code: String,
 }
 
 impl Loss {
@@ -81,7 +81,7 @@ impl Losses {
     ///
     /// Macros make up the names of tests, so there may be no disabled part with exactly that name.
     /// The reason then comes from the part that resembles the test most.
-    pub fn reason(&self, test: &str) -> Option<&Loss> {
+    pub(crate) fn reason(&self, test: &str) -> Option<&Loss> {
         // `max_by_key` returns the last of equals, and the earliest part is wanted.
         let closest = self
             .parts
@@ -99,16 +99,16 @@ impl Losses {
 #[derive(Debug, Clone)]
 pub struct Disabled {
     /// The file's path.
-    pub file: String,
+    pub(crate) file: String,
     /// The part's name, which may be empty. Methods and fields have names such as `Clocks::tick`.
-    pub name: String,
+    pub(crate) name: String,
     /// The reason.
     pub loss: Loss,
     /// Whether the part exists only to be compiled, like `const _: () = ..` or a function without
     /// callers.
     pub is_assertion: bool,
     /// Whether the program may list fewer tests without the part.
-    pub may_hide_tests: bool,
+    pub(crate) may_hide_tests: bool,
     module: Module,
     /// The position of a case in its list.
     case: Option<usize>,

@@ -52,7 +52,7 @@ pub(super) struct Definition {
 
 impl Definition {
     /// Reads `item`, which defines the macro `name` in `module`.
-    pub fn of(name: &Ident, item: &ItemMacro, module: &Module) -> Self {
+    pub(super) fn of(name: &Ident, item: &ItemMacro, module: &Module) -> Self {
         Self {
             name: name.to_string(),
             module: module.clone(),

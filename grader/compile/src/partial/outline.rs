@@ -37,38 +37,38 @@ pub(super) use stubs::Stub;
 #[derive(Debug)]
 pub(super) struct Outline {
     /// All parts except imports. A parent comes before its children.
-    pub parts: Vec<Part>,
+    pub(super) parts: Vec<Part>,
     /// The `use` items.
-    pub imports: Vec<Import>,
+    pub(super) imports: Vec<Import>,
     /// Every identifier.
-    pub identifiers: Identifiers,
+    pub(super) identifiers: Identifiers,
     /// The field initializers in a hand-written `impl Default for Driver`.
-    pub initializers: Vec<Initializer>,
+    pub(super) initializers: Vec<Initializer>,
     /// The `macro_rules!` items.
-    pub macros: Vec<Definition>,
+    pub(super) macros: Vec<Definition>,
     /// The name in each `mod name;` item.
-    pub file_modules: Vec<String>,
+    file_modules: Vec<String>,
 }
 
 /// An item, method or field.
 #[derive(Debug)]
 pub(super) struct Part {
     /// The kind of syntax.
-    pub kind: Kind,
+    pub(super) kind: Kind,
     /// The identifier. Empty for an `impl`, a macro call, a case and a [`Kind::Member`].
-    pub name: String,
+    pub(super) name: String,
     /// The name in reports: `clock`, `Driver::clock`, `Clocks::tick`.
-    pub qualified_name: String,
+    pub(super) qualified_name: String,
     /// The byte range, including attributes.
-    pub whole: Range<usize>,
+    pub(super) whole: Range<usize>,
     /// The index of the enclosing part.
-    pub parent: Option<usize>,
+    pub(super) parent: Option<usize>,
     /// Whether generated code refers to this part of a driver, so that it cannot be removed.
-    pub is_required: bool,
+    pub(super) is_required: bool,
     /// The module that contains the part.
-    pub module: Module,
+    pub(super) module: Module,
     /// Whether the part is a test, or generates tests from cases.
-    pub is_test: bool,
+    pub(super) is_test: bool,
 }
 
 /// The kind of a [`Part`].
@@ -127,7 +127,7 @@ impl Part {
 
 impl Outline {
     /// Parses `text`, the contents of `module`, into parts.
-    pub fn of(text: &str, module: &Module, role: Role) -> syn::Result<Self> {
+    pub(super) fn of(text: &str, module: &Module, role: Role) -> syn::Result<Self> {
         let tokens: TokenStream = text.parse()?;
         let file: syn::File = syn::parse_str(text)?;
 
@@ -161,7 +161,7 @@ impl Outline {
     }
 
     /// Returns the indices of the direct children of `parent`.
-    pub fn children(&self, parent: usize) -> Vec<usize> {
+    pub(super) fn children(&self, parent: usize) -> Vec<usize> {
         (0..self.parts.len())
             .filter(|&index| self.parts[index].parent == Some(parent))
             .collect()

@@ -100,7 +100,7 @@ impl Fault {
 
 impl<'a> Round<'a> {
     /// Starts a round without edits. `outline` must be that of the editor's current text.
-    pub fn new(editor: &'a Editor, outline: &'a mut Outline) -> Self {
+    pub(super) fn new(editor: &'a Editor, outline: &'a mut Outline) -> Self {
         Self {
             editor,
             text: &editor.text,

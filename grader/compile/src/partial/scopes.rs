@@ -29,11 +29,11 @@ pub(super) const GLOB: &str = "*";
 #[derive(Debug, Clone)]
 pub(super) struct Removed {
     /// The identifier, or [`GLOB`].
-    pub name: String,
+    pub(super) name: String,
     /// The module that had the name. `None` for a macro, whose scope is textual.
-    pub module: Option<Module>,
+    pub(super) module: Option<Module>,
     /// The reason.
-    pub loss: Loss,
+    pub(super) loss: Loss,
 }
 
 /// The names that the modules of a test program declare and import.
@@ -69,7 +69,7 @@ struct Lookup {
 impl Scopes {
     /// Replaces the known modules with those of `outlines`. The facts about how names were used
     /// accumulate over all updates.
-    pub fn update<'o>(&mut self, outlines: impl IntoIterator<Item = &'o Outline>) {
+    pub(super) fn update<'o>(&mut self, outlines: impl IntoIterator<Item = &'o Outline>) {
         self.modules.clear();
         for outline in outlines {
             self.add_items(outline);

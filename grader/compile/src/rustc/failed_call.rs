@@ -28,7 +28,7 @@ const BUILT_IN_CRATES: [&str; 5] = ["std", "core", "alloc", "test", "proc_macro"
 
 /// One run of the compiler or of another tool of the build, and whether its failure is in doubt.
 pub(super) struct Call {
-    pub outcome: Outcome,
+    pub(super) outcome: Outcome,
     doubt: Option<RepetitionCause>,
 }
 

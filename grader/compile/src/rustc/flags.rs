@@ -30,7 +30,7 @@ pub(super) const MISSING_DOCS: &str = "--force-warn=missing_docs";
 pub(super) const DEBUG_INFO: &[&str] = &["-Cdebuginfo=1", "-Cstrip=none"];
 
 /// Returns a digest of the flags, for the names of stored programs.
-pub fn digest() -> String {
+pub(crate) fn digest() -> String {
     let flags = [COMMON, &[MEASURED, OPTIMISED]].concat().join(" ");
     blake3::hash(flags.as_bytes()).to_hex()[..8].to_owned()
 }

@@ -48,11 +48,11 @@ pub enum Emit {
 #[derive(Clone, Copy)]
 pub(super) struct Unit<'a> {
     /// The name of the program, or `None` for the library.
-    pub program: Option<&'a str>,
+    pub(super) program: Option<&'a str>,
     /// The root file, relative to `root`.
     entry: &'a str,
     root: &'a Path,
-    pub emit: Emit,
+    pub(super) emit: Emit,
     /// An edition to use in place of the manifest's.
     edition: Option<&'a str>,
 }
@@ -151,7 +151,7 @@ impl Builder<'_> {
 
     /// Like [`Self::submission`], but adds the findings of the policy stage. The inner error is the
     /// final result of a submission that is refused or does not compile.
-    pub fn crates(
+    pub(crate) fn crates(
         &self,
         admitted: &Admitted,
         emit: Emit,

@@ -27,22 +27,22 @@ const RUST_VERSION: &str = "CARGO_PKG_RUST_VERSION";
 #[derive(Debug, Default)]
 pub(crate) struct ClippyOptions {
     /// The text of clippy.toml.
-    pub settings: String,
+    pub(crate) settings: String,
     /// The flags that enable clippy's lints, such as `--warn=clippy::len_zero`.
-    pub flags: Vec<String>,
+    pub(crate) flags: Vec<String>,
     /// The `rust-version` of the package; may be empty.
-    pub rust_version: String,
+    pub(crate) rust_version: String,
 }
 
 /// The result of type-checking all crates of a submission.
 #[derive(Debug, Default)]
 pub(crate) struct Checked {
     /// The messages about all crates.
-    pub messages: Vec<Message>,
+    pub(crate) messages: Vec<Message>,
     /// The submitted files that the compiler read.
-    pub files: BTreeSet<String>,
+    pub(crate) files: BTreeSet<String>,
     /// The outcome of the call that failed, if one did. The other fields are then incomplete.
-    pub failure: Option<Outcome>,
+    pub(crate) failure: Option<Outcome>,
 }
 
 impl Builder<'_> {

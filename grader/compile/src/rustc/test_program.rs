@@ -21,13 +21,13 @@ pub struct TestProgram {
     /// The copy of the package that the program was compiled in. Its tests may read this folder.
     pub root: PathBuf,
     /// The paths of the tests that the program has.
-    pub listed: BTreeSet<String>,
+    pub(crate) listed: BTreeSet<String>,
     /// For each unit test that is in another module than in the reference, its path in this
     /// program, by its path in the reference.
-    pub moved: BTreeMap<String, String>,
+    pub(super) moved: BTreeMap<String, String>,
     /// For each unit test whose module the submission lacks, a message that says so, by the test's
     /// path in the reference.
-    pub absent: BTreeMap<String, String>,
+    pub(super) absent: BTreeMap<String, String>,
     /// The items that were disabled because they did not compile.
     pub lost: Losses,
 }
@@ -36,7 +36,7 @@ pub struct TestProgram {
 #[derive(Debug, Clone, Default)]
 pub struct Crates {
     /// The library, if the submission has one.
-    pub library: Option<PathBuf>,
+    pub(super) library: Option<PathBuf>,
     /// The executables of its programs, by name.
     pub programs: BTreeMap<String, PathBuf>,
 }
@@ -68,7 +68,7 @@ impl Builder<'_> {
     /// # Errors
     ///
     /// Returns [`BuildError::Checks`] if no part of it compiles.
-    pub fn test_program(
+    pub(crate) fn test_program(
         &self,
         admitted: &Admitted,
         crates: &Crates,

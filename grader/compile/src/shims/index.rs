@@ -25,16 +25,16 @@ struct Impl {
 /// A struct without generic parameters.
 pub(super) struct Struct<'a> {
     name: String,
-    pub file: &'a str,
+    pub(super) file: &'a str,
     /// The byte offset just after the declaration.
-    pub end: usize,
+    pub(super) end: usize,
     /// For each field that is not `pub`, the byte range of its visibility, which may be empty.
-    pub private_fields: BTreeMap<String, Range<usize>>,
+    pub(super) private_fields: BTreeMap<String, Range<usize>>,
 }
 
 impl<'a> Index<'a> {
     /// Indexes source texts by path. Skips files that cannot be tokenized.
-    pub fn of(files: &'a BTreeMap<String, String>) -> Self {
+    pub(super) fn of(files: &'a BTreeMap<String, String>) -> Self {
         let mut index = Self::default();
         for (file, text) in files {
             if let Ok(tokens) = text.parse() {

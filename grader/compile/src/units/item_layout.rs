@@ -15,10 +15,10 @@ use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 
 /// The text of a file with some of the course's test items.
 pub(super) struct Layout {
-    pub code: String,
+    pub(super) code: String,
     /// Whether the submission has all the items unchanged and in the same order. If so, each is on
     /// the same line as in the submission, and otherwise on the same line as in the reference.
-    pub matches_submission: bool,
+    pub(super) matches_submission: bool,
 }
 
 /// A name that a `use` item imports.

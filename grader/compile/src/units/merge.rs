@@ -31,28 +31,28 @@ type Files = BTreeMap<String, String>;
 /// The inputs of a merge.
 pub struct Merge<'a> {
     /// The course's tests.
-    pub tests: &'a UnitTests,
+    pub(crate) tests: &'a UnitTests,
     /// The submission's Rust files.
-    pub files: &'a Files,
+    pub(crate) files: &'a Files,
     /// The root of the submission's crate.
-    pub entry: &'a str,
+    pub(crate) entry: &'a str,
     /// The configuration, without `test`.
-    pub cfg: &'a Cfg,
+    pub(crate) cfg: &'a Cfg,
     /// The name under which the submission's programs import its library.
-    pub library_name: &'a str,
+    pub(crate) library_name: &'a str,
     /// The name under which the harness is imported.
-    pub alias: &'a str,
+    pub(crate) alias: &'a str,
     /// The folder that the result will be written to.
-    pub root: &'a Path,
+    pub(crate) root: &'a Path,
 }
 
 /// The sources of a program of unit tests.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Merged {
     /// The submission's files, with their line numbers unchanged.
-    pub submitted: Files,
+    pub(crate) submitted: Files,
     /// The files with the course's code.
-    pub course: Files,
+    pub(crate) course: Files,
 }
 
 /// The macros that decide how the course's code and the submission's are rewritten.
@@ -88,7 +88,7 @@ impl Merge<'_> {
     ///
     /// With `keep_helpers`, a module that is named `tests` but lacks `#[cfg(test)]` counts as
     /// library code, since it may have an `impl` or a macro that the library needs.
-    pub fn modules(&self, keep_helpers: bool) -> Vec<Module> {
+    pub(crate) fn modules(&self, keep_helpers: bool) -> Vec<Module> {
         if keep_helpers {
             modules::read_by_attributes(self.files, self.entry, self.cfg)
         } else {
@@ -100,7 +100,7 @@ impl Merge<'_> {
     ///
     /// With `keep_helpers`, the submission keeps the imports of its test modules, and its
     /// `#[cfg(test)]` items that are neither tests nor duplicates of the course's items.
-    pub fn apply(&self, keep_helpers: bool) -> Merged {
+    pub(crate) fn apply(&self, keep_helpers: bool) -> Merged {
         // Find the macros of the submission that could replace those that the course's tests call.
         let macro_plan = self.plan_macros();
 

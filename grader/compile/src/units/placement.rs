@@ -20,15 +20,15 @@ use moulinette_submission::tokens::{Tokens, with_lexer};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Placement {
     /// The code, with the modules that it goes into.
-    pub tests: UnitTests,
+    pub(crate) tests: UnitTests,
     /// The path of each test in the submission's crate, by its path in the reference.
-    pub paths: BTreeMap<String, String>,
+    pub(crate) paths: BTreeMap<String, String>,
 }
 
 impl Placement {
     /// Returns the placement that leaves all `tests` in the modules that have them in the
     /// reference. `listed` are the paths of the tests.
-    pub fn unchanged(tests: &UnitTests, listed: &[String]) -> Self {
+    pub(crate) fn unchanged(tests: &UnitTests, listed: &[String]) -> Self {
         let paths = listed.iter().map(|path| (path.clone(), path.clone()));
         Self {
             tests: tests.clone(),
@@ -40,7 +40,7 @@ impl Placement {
     /// own copy of them. The tests of one module of the reference move together.
     ///
     /// Returns `None` if the submission's `modules` have no copy of any test.
-    pub fn follow(&self, modules: &[Module]) -> Option<Self> {
+    pub(crate) fn follow(&self, modules: &[Module]) -> Option<Self> {
         let submitted = test_functions(modules);
 
         // Group the tests by their module in the reference. Each test has its whole path and its
@@ -118,7 +118,7 @@ impl Placement {
     /// Returns a placement in which no test module of the course has the path of one of the
     /// submission's ordinary `modules`. A test module that would clash gets `_` and the `alias`
     /// appended to its name.
-    pub fn avoid_clashes(&self, modules: &[Module], alias: &str) -> Self {
+    pub(crate) fn avoid_clashes(&self, modules: &[Module], alias: &str) -> Self {
         let mut library_modules = BTreeSet::new();
         for module in modules.iter().filter(|module| !module.is_test) {
             library_modules.insert(&module.path);

@@ -28,16 +28,20 @@ const KINDS: [(&str, BudgetUnit); 4] = [
 /// A budget of a `checks.rs`, with the function that it measures.
 pub(super) struct Budget {
     /// The limit and the sizes, in the same form as a `[[budget]]` of exercise.toml.
-    pub settings: exercise::Budget,
+    pub(super) settings: exercise::Budget,
     /// The operation to measure.
-    pub function: Function,
+    pub(super) function: Function,
     /// The expressions that compute the function's arguments, other than `size`.
-    pub inputs: Vec<Pair>,
+    pub(super) inputs: Vec<Pair>,
 }
 
 impl Budget {
     /// Reads the function `item`, whose `#[budget(..)]` is `attribute`.
-    pub fn new(item: &ItemFn, attribute: &Attribute, header: &Header) -> Result<Self, Mistake> {
+    pub(super) fn new(
+        item: &ItemFn,
+        attribute: &Attribute,
+        header: &Header,
+    ) -> Result<Self, Mistake> {
         let function = Function::new(&item.sig, Some(&item.block))?;
         validate_function(&function, header)?;
         let name = &function.name;

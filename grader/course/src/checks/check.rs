@@ -34,33 +34,33 @@ const REFERENCE_PANICS: [(&str, bool); 2] = [("error", false), ("skip", true)];
 /// random sequence of `operations` on the object follows.
 pub(super) struct Check {
     /// The requirements and the summary from the doc comment.
-    pub header: Header,
+    pub(super) header: Header,
     /// The step that runs the body of the check's own function.
-    pub first: Step,
+    pub(super) first: Step,
     /// The methods that a script may call on the object. Empty if there is no object.
-    pub operations: Vec<Step>,
+    pub(super) operations: Vec<Step>,
     /// The type that `first` constructs, if the check has operations.
-    pub object: Option<Type>,
+    pub(super) object: Option<Type>,
     /// The function or closure that judges the result, in place of a comparison with the reference.
-    pub accept: Option<Expr>,
+    pub(super) accept: Option<Expr>,
     /// The number of scripts to generate.
-    pub cases: u32,
+    pub(super) cases: u32,
     /// Whether an input on which the reference panics is skipped. Otherwise it is an error.
-    pub skips_panics: bool,
+    pub(super) skips_panics: bool,
 }
 
 /// A step of the generated protocol: one call of a check's function or of an operation.
 pub(super) struct Step {
     /// The name of the step in the protocol.
-    pub id: String,
+    pub(super) id: String,
     function: Function,
     /// The shape of each argument, in order.
-    pub shapes: Vec<Shape>,
+    pub(super) shapes: Vec<Shape>,
     /// The shape of the return type.
-    pub result: Shape,
+    pub(super) result: Shape,
     /// The generators of the arguments. An [enumerable](Shape::is_enumerable) argument may have
     /// none.
-    pub inputs: Vec<Pair>,
+    pub(super) inputs: Vec<Pair>,
 }
 
 impl Deref for Step {
@@ -76,7 +76,7 @@ impl Check {
     ///
     /// If the function returns a type with operations, the check takes its methods from
     /// `all_operations`. `declarations` has the types that signatures may name.
-    pub fn new(
+    pub(super) fn new(
         item: &ItemFn,
         attribute: &Attribute,
         header: Header,
@@ -133,7 +133,7 @@ impl Check {
     }
 
     /// Returns the first step, followed by the operations.
-    pub fn steps(&self) -> impl Iterator<Item = &Step> {
+    pub(super) fn steps(&self) -> impl Iterator<Item = &Step> {
         std::iter::once(&self.first).chain(&self.operations)
     }
 }

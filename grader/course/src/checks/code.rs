@@ -10,7 +10,7 @@ use crate::source_edit::{Patch, bytes};
 /// The text of a generated file, with a map from its pieces back to `checks.rs`.
 #[derive(Debug, Default)]
 pub(super) struct Code {
-    pub text: String,
+    pub(super) text: String,
     pieces: Vec<Piece>,
 }
 
@@ -28,18 +28,18 @@ struct Piece {
 
 impl Code {
     /// Appends text that cannot fail to compile through a mistake of the author.
-    pub fn push(&mut self, text: &str) {
+    pub(super) fn push(&mut self, text: &str) {
         self.text += text;
     }
 
     /// Appends generated `text`. A compiler error in that text is shown at the bytes `original` of
     /// `checks.rs`, together with `advice`, which may be empty.
-    pub fn push_for(&mut self, original: Range<usize>, advice: &str, text: &str) {
+    pub(super) fn push_for(&mut self, original: Range<usize>, advice: &str, text: &str) {
         self.push_piece(text, original, Some(advice.to_owned()));
     }
 
     /// Appends the author's text of `syntax`, which was parsed from `source`.
-    pub fn copy(&mut self, source: &str, syntax: &impl ToTokens) {
+    pub(super) fn copy(&mut self, source: &str, syntax: &impl ToTokens) {
         self.copy_range(source, bytes(syntax));
     }
 
@@ -47,7 +47,12 @@ impl Code {
     ///
     /// Lifetime parameters become `'_`. If `syntax` is from a method of the type `owner`, then
     /// `self` becomes `this`, and `Self` becomes `owner`.
-    pub fn copy_detached(&mut self, source: &str, syntax: &impl ToTokens, owner: Option<&str>) {
+    pub(super) fn copy_detached(
+        &mut self,
+        source: &str,
+        syntax: &impl ToTokens,
+        owner: Option<&str>,
+    ) {
         let mut patches = Vec::new();
         detach(syntax.to_token_stream(), owner, &mut patches);
 
@@ -79,7 +84,7 @@ impl Code {
     ///
     /// Returns the bytes of `checks.rs` and the advice for the error, which may be empty. Returns
     /// `None` if the range has no origin in `checks.rs`.
-    pub fn origin(&self, generated: &Range<usize>) -> Option<(Range<usize>, &str)> {
+    pub(super) fn origin(&self, generated: &Range<usize>) -> Option<(Range<usize>, &str)> {
         // Widen an empty range to one byte, so that it overlaps the piece that it lies in.
         let generated_end = generated.end.max(generated.start + 1);
         let overlaps = |piece: &&Piece| {

@@ -29,7 +29,7 @@ const RESERVED: [&str; 14] = [
 #[derive(Clone, Copy)]
 pub(super) struct Converter<'a> {
     /// The start of the paths of the protocol's items, such as `lab_protocol::`.
-    pub prefix: &'a str,
+    pub(super) prefix: &'a str,
 }
 
 /// The code that produced a value which is to be encoded.
@@ -44,7 +44,7 @@ pub(super) enum Source {
 
 impl Converter<'_> {
     /// Returns the wire type of `shape`, as Rust code.
-    pub fn wire_type(self, shape: &Shape) -> String {
+    pub(super) fn wire_type(self, shape: &Shape) -> String {
         let prefix = self.prefix;
         match shape {
             Shape::Bool => "bool".to_owned(),
@@ -83,7 +83,7 @@ impl Converter<'_> {
     /// Returns an expression that encodes `value` as the wire type of `shape`.
     ///
     /// `value` is a Rust expression whose type is a reference to `shape`.
-    pub fn encode(self, shape: &Shape, value: &str, source: Source) -> String {
+    pub(super) fn encode(self, shape: &Shape, value: &str, source: Source) -> String {
         let encode = |shape: &Shape, value: &str| self.encode(shape, value, source);
         let is_generated = source == Source::Generator;
         let wire = self.wire_type(shape);
@@ -134,7 +134,7 @@ impl Converter<'_> {
     ///
     /// `value` is a Rust expression of the wire type. Where `shape` has a reference, the expression
     /// leaks the target, so that the reference stays valid for the rest of the script.
-    pub fn decode(self, shape: &Shape, value: &str) -> String {
+    pub(super) fn decode(self, shape: &Shape, value: &str) -> String {
         let decode = |shape: &Shape, value: &str| self.decode(shape, value);
         // Writes code that maps each element, bound to `pattern`, to `item`, and collects the
         // results.
@@ -194,7 +194,7 @@ impl Converter<'_> {
 
     /// Like [`Self::decode`], for a value that is needed only during one step. If `shape` is a
     /// reference, the expression borrows a temporary instead of leaking the target.
-    pub fn decode_temporary(self, shape: &Shape, value: &str) -> String {
+    pub(super) fn decode_temporary(self, shape: &Shape, value: &str) -> String {
         match shape {
             Shape::Reference { is_mutable, target } => {
                 let borrow = if *is_mutable { "&mut " } else { "&" };
@@ -214,7 +214,7 @@ pub(super) fn tuple(elements: impl IntoIterator<Item = String>) -> String {
 
 impl Variant {
     /// Returns the path of this variant of the type `owner`. For a struct, that is `owner` itself.
-    pub fn path(&self, owner: &str) -> String {
+    pub(super) fn path(&self, owner: &str) -> String {
         match &self.name {
             Some(name) => format!("{owner}::{name}"),
             None => owner.to_owned(),

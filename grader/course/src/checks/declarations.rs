@@ -22,14 +22,14 @@ type ByName = BTreeMap<String, Vec<Declaration>>;
 /// The declaration of an enum, a struct or a type alias.
 pub(super) struct Declaration {
     /// The path by which `checks.rs` can name the type, such as `lists::Error`.
-    pub path: String,
-    pub item: Item,
+    pub(super) path: String,
+    pub(super) item: Item,
 }
 
 impl Declarations {
     /// Collects the types of the exercise `id` from the course's `files`. `items` are the top-level
     /// items of the exercise's `checks.rs`.
-    pub fn read(files: &Tree, id: &ExerciseId, items: &[Item]) -> Self {
+    pub(super) fn read(files: &Tree, id: &ExerciseId, items: &[Item]) -> Self {
         let mut own = ByName::new();
         for item in items {
             if let Some((name, _)) = declared_type(item) {
@@ -53,7 +53,7 @@ impl Declarations {
     ///
     /// `checks.rs` is searched first, then the starter, and then the reference. The starter comes
     /// before the reference because students get the starter's types.
-    pub fn find(&self, name: &str) -> &[Declaration] {
+    pub(super) fn find(&self, name: &str) -> &[Declaration] {
         if let Some(own) = self.own.get(name) {
             return own;
         }
@@ -69,7 +69,7 @@ impl Declarations {
     }
 
     /// Returns whether `checks.rs` itself declares `name`.
-    pub fn is_own(&self, name: &str) -> bool {
+    pub(super) fn is_own(&self, name: &str) -> bool {
         self.own.contains_key(name)
     }
 }

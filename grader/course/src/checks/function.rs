@@ -8,30 +8,30 @@ use super::settings::{Pair, Settings};
 /// The function of a check, an operation or a budget. Its body calls the submission.
 #[derive(Clone)]
 pub(super) struct Function {
-    pub name: Ident,
+    pub(super) name: Ident,
     /// The `self` parameter of an operation.
-    pub receiver: Option<Receiver>,
+    pub(super) receiver: Option<Receiver>,
     /// The parameters other than `self`.
-    pub arguments: Vec<Argument>,
+    pub(super) arguments: Vec<Argument>,
     /// The return type. `None` if the signature has none.
-    pub output: Option<Type>,
+    pub(super) output: Option<Type>,
     /// The body. An operation may have none, and then calls the submission's method of the same
     /// name.
-    pub body: Option<Block>,
+    pub(super) body: Option<Block>,
 }
 
 /// A parameter of a [`Function`].
 #[derive(Clone)]
 pub(super) struct Argument {
-    pub name: Ident,
+    pub(super) name: Ident,
     /// Whether the parameter is declared as `mut name`.
-    pub is_mutable: bool,
-    pub ty: Type,
+    pub(super) is_mutable: bool,
+    pub(super) ty: Type,
 }
 
 impl Function {
     /// Reads a function. Fails if it is generic or `async`, or if a parameter is a pattern.
-    pub fn new(signature: &Signature, body: Option<&Block>) -> Result<Self, Mistake> {
+    pub(super) fn new(signature: &Signature, body: Option<&Block>) -> Result<Self, Mistake> {
         if let Some(parameter) = signature.generics.type_params().next() {
             let message = "a check cannot have type parameters";
             let remedy = "choose a type, such as `u32`";
@@ -72,14 +72,14 @@ impl Function {
     }
 
     /// Returns the return type, which is `()` if none is written.
-    pub fn output_type(&self) -> Type {
+    pub(super) fn output_type(&self) -> Type {
         let unit = || parse_quote_spanned!(self.name.span()=> ());
         self.output.clone().unwrap_or_else(unit)
     }
 
     /// Removes from `settings` the pairs that give values to the function's arguments, and returns
     /// these pairs. Fails if a pair such as `(a, b) = ..` also names something that is no argument.
-    pub fn take_inputs(&self, settings: &mut Settings) -> Result<Vec<Pair>, Mistake> {
+    pub(super) fn take_inputs(&self, settings: &mut Settings) -> Result<Vec<Pair>, Mistake> {
         let mut inputs = Vec::new();
         for argument in &self.arguments {
             inputs.extend(settings.take_pair(&argument.name.to_string()));
@@ -95,7 +95,7 @@ impl Function {
     }
 
     /// Returns the index of the argument `name`.
-    pub fn position(&self, name: &Ident) -> Option<usize> {
+    pub(super) fn position(&self, name: &Ident) -> Option<usize> {
         self.arguments
             .iter()
             .position(|argument| argument.name == *name)

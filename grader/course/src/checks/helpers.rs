@@ -30,7 +30,7 @@ pub(super) struct Uses {
 
 impl Uses {
     /// Adds the names in the signature and the body of `function`.
-    pub fn add_function(&mut self, function: &Function) {
+    pub(super) fn add_function(&mut self, function: &Function) {
         let mut locals = Locals::default();
         for argument in &function.arguments {
             locals.names.insert(argument.name.to_string());
@@ -45,7 +45,7 @@ impl Uses {
     }
 
     /// Adds the names in `expression`.
-    pub fn add_expression(&mut self, expression: &Expr) {
+    pub(super) fn add_expression(&mut self, expression: &Expr) {
         let mut locals = Locals::default();
         locals.visit_expr(expression);
         self.add_tokens(expression.to_token_stream(), &locals);
@@ -94,7 +94,7 @@ impl Uses {
     ///
     /// Fails if a used helper is the `accept` function of a check, since students would then get
     /// it.
-    pub fn copy_helpers(mut self, file: &File<'_>, code: &mut Code) -> Result<(), Mistake> {
+    pub(super) fn copy_helpers(mut self, file: &File<'_>, code: &mut Code) -> Result<(), Mistake> {
         // A used helper may use further helpers, so repeat until no new helper is found.
         let mut used = BTreeSet::new();
         while let Some(index) = self.find_new_helper(file, &used) {

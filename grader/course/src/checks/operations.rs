@@ -28,7 +28,7 @@ struct Operation {
 
 impl Operations {
     /// Adds the methods of an `impl` block. Fails if the block is generic, or has other items.
-    pub fn add(&mut self, block: &ItemImpl) -> Result<(), Mistake> {
+    pub(super) fn add(&mut self, block: &ItemImpl) -> Result<(), Mistake> {
         if let Some(parameter) = block.generics.type_params().next() {
             let message = "operations cannot have type parameters";
             let remedy = "choose a type, as in `impl Stack<u32>`";
@@ -59,7 +59,7 @@ impl Operations {
     ///
     /// That is `output` itself, or the `T` of an `Option<T>` or a `Result<T, _>`. Returns `None` if
     /// neither type has operations.
-    pub fn constructed_by(&self, output: &Type) -> Option<Type> {
+    pub(super) fn constructed_by(&self, output: &Type) -> Option<Type> {
         if self.has_owner(output) {
             return Some(output.clone());
         }
@@ -82,7 +82,7 @@ impl Operations {
     ///
     /// `list` is the check's option `operations`, such as `[push, pop]`. Without that option, the
     /// check calls all operations of the type. Fails if `list` names an unknown operation.
-    pub fn select(
+    pub(super) fn select(
         &mut self,
         object: &Type,
         list: Option<&Expr>,
@@ -114,7 +114,7 @@ impl Operations {
     }
 
     /// Fails if there is an operation that no check calls.
-    pub fn require_used(&self) -> Result<(), Mistake> {
+    pub(super) fn require_used(&self) -> Result<(), Mistake> {
         let Some(unused) = self.all.iter().find(|operation| !operation.is_used) else {
             return Ok(());
         };

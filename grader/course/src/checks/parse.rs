@@ -16,11 +16,11 @@ use crate::discovery::Header;
 /// A parsed `checks.rs`.
 pub(super) struct File<'a> {
     /// The text of the file.
-    pub source: &'a str,
-    pub checks: Vec<Check>,
-    pub budgets: Vec<Budget>,
+    pub(super) source: &'a str,
+    pub(super) checks: Vec<Check>,
+    pub(super) budgets: Vec<Budget>,
     /// All other items, such as imports and generators.
-    pub helpers: Vec<&'a Item>,
+    pub(super) helpers: Vec<&'a Item>,
 }
 
 /// Parses `text` as a Rust file, and returns its top-level items.
@@ -36,7 +36,7 @@ pub(super) fn items(text: &str) -> Result<Vec<Item>, Mistake> {
 impl<'a> File<'a> {
     /// Sorts the `items` that were parsed from `source`, and reads the checks and budgets among
     /// them.
-    pub fn new(
+    pub(super) fn new(
         source: &'a str,
         items: &'a [Item],
         declarations: &Declarations,

@@ -22,8 +22,8 @@ pub(super) struct Settings {
 
 /// One entry of an attribute: `name = value`, or `(a, b) = value` with several names.
 pub(super) struct Pair {
-    pub names: Vec<Ident>,
-    pub value: Expr,
+    pub(super) names: Vec<Ident>,
+    pub(super) value: Expr,
 }
 
 impl Pair {
@@ -47,7 +47,7 @@ impl Pair {
 
 impl Settings {
     /// Reads the pairs of `attribute`. Fails if an entry is not a pair, or if a name is set twice.
-    pub fn of(attribute: &Attribute) -> Result<Self, Mistake> {
+    pub(super) fn of(attribute: &Attribute) -> Result<Self, Mistake> {
         let mut settings = Self::default();
         let has_parentheses = !matches!(attribute.meta, Meta::Path(_));
         if !has_parentheses {
@@ -72,7 +72,7 @@ impl Settings {
     }
 
     /// Removes and returns the pair that sets `name`.
-    pub fn take_pair(&mut self, name: &str) -> Option<Pair> {
+    pub(super) fn take_pair(&mut self, name: &str) -> Option<Pair> {
         self.known.push(format!("`{name}`"));
         let mut pairs = self.pairs.iter();
         let index = pairs.position(|pair| pair.names.iter().any(|own| own == name))?;
@@ -80,12 +80,12 @@ impl Settings {
     }
 
     /// Removes the pair that sets `name`, and returns its value.
-    pub fn take(&mut self, name: &str) -> Option<Expr> {
+    pub(super) fn take(&mut self, name: &str) -> Option<Expr> {
         self.take_pair(name).map(|pair| pair.value)
     }
 
     /// Removes the option `name`, and returns its value, which must be a number in `range`.
-    pub fn take_number<T>(
+    pub(super) fn take_number<T>(
         &mut self,
         name: &str,
         range: RangeInclusive<T>,
@@ -100,7 +100,7 @@ impl Settings {
 
     /// Removes the option `name`, whose value must be one of the words in `choices`, and returns
     /// the meaning of that word. If the option is not set, returns the meaning of the first word.
-    pub fn take_choice<T: Copy>(
+    pub(super) fn take_choice<T: Copy>(
         &mut self,
         name: &str,
         choices: &[(&str, T)],
@@ -128,7 +128,7 @@ impl Settings {
     }
 
     /// Fails with `remedy` if the attribute sets `name`, an option that version 2.0 removed.
-    pub fn refuse_removed(&self, name: &str, remedy: &str) -> Result<(), Mistake> {
+    pub(super) fn refuse_removed(&self, name: &str, remedy: &str) -> Result<(), Mistake> {
         let mut given_names = self.pairs.iter().flat_map(|pair| &pair.names);
         let Some(given) = given_names.find(|given| *given == name) else {
             return Ok(());
@@ -139,7 +139,7 @@ impl Settings {
     }
 
     /// Fails if a pair is left, since its name is then neither an argument nor an option.
-    pub fn finish(self) -> Result<(), Mistake> {
+    pub(super) fn finish(self) -> Result<(), Mistake> {
         let Some(name) = self.pairs.iter().flat_map(|pair| &pair.names).next() else {
             return Ok(());
         };

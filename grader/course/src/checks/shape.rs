@@ -59,19 +59,19 @@ pub(super) enum List {
 /// An enum or a struct that the exercise declares.
 #[derive(Debug, Clone)]
 pub(super) struct Data {
-    pub name: String,
+    pub(super) name: String,
     /// The path by which generated code names the exercise's own type.
-    pub path: String,
+    pub(super) path: String,
     /// The variants of an enum. A struct is stored as one variant without a name.
-    pub variants: Vec<Variant>,
+    pub(super) variants: Vec<Variant>,
 }
 
 /// A variant of an enum, or the body of a struct.
 #[derive(Debug, Clone)]
 pub(super) struct Variant {
-    pub name: Option<String>,
+    pub(super) name: Option<String>,
     /// The name or the index of each field, with its shape.
-    pub fields: Vec<(String, Shape)>,
+    pub(super) fields: Vec<(String, Shape)>,
 }
 
 /// The option `errors` of a check, which says how the errors of two `Result`s are compared.
@@ -90,7 +90,7 @@ impl Shape {
     ///
     /// `errors` says how much of an `Err` is kept. `object` is the type of the check's object, if
     /// the check has operations.
-    pub fn of(
+    pub(super) fn of(
         ty: &Type,
         declarations: &Declarations,
         errors: Errors,
@@ -101,7 +101,7 @@ impl Shape {
     }
 
     /// Returns the shape behind any references: `u8` for `&&u8`.
-    pub fn referent(&self) -> &Self {
+    pub(super) fn referent(&self) -> &Self {
         match self {
             Self::Reference { target, .. } => target.referent(),
             _ => self,
@@ -110,7 +110,7 @@ impl Shape {
 
     /// Returns whether the type is a `bool` or an enum without fields. An argument of such a type
     /// needs no generator, because the grader can list all its values.
-    pub fn is_enumerable(&self) -> bool {
+    pub(super) fn is_enumerable(&self) -> bool {
         match self.referent() {
             Self::Bool => true,
             Self::Data(data) => {
@@ -122,7 +122,7 @@ impl Shape {
     }
 
     /// Returns this shape, followed by every shape that is nested in it at any depth.
-    pub fn parts(&self) -> Vec<&Self> {
+    pub(super) fn parts(&self) -> Vec<&Self> {
         let children: Vec<&Self> = match self {
             Self::Reference { target: inner, .. }
             | Self::Pointer(_, inner)

@@ -31,7 +31,7 @@ pub enum DateError {
 
 impl DateError {
     /// Returns the advice that goes with the message.
-    pub fn remedy(&self) -> &'static str {
+    pub(super) fn remedy(&self) -> &'static str {
         match self {
             Self::Invalid => {
                 "write `2027-01-31T23:59:00+01:00`; with `time_zone` set, the offset and the time are optional"
@@ -47,7 +47,11 @@ impl DateError {
 
 /// Parses a date in TOML's syntax. `zone` is the course's time zone, which a date without a UTC
 /// offset needs. A date without a time stands for the start or the end of its day, as `bound` says.
-pub fn parse(text: &str, bound: Bound, zone: Option<&TimeZone>) -> Result<Timestamp, DateError> {
+pub(super) fn parse(
+    text: &str,
+    bound: Bound,
+    zone: Option<&TimeZone>,
+) -> Result<Timestamp, DateError> {
     // Brackets would name a time zone, as in `[Europe/Paris]`, which TOML does not allow.
     if text.contains('[') {
         return Err(DateError::Brackets);

@@ -11,7 +11,7 @@ use toml::de::DeValue;
 use super::file_schemas;
 
 /// Returns the JSON schema of `F`, with every subschema written out in place of a reference.
-pub fn schema<F: JsonSchema>() -> Value {
+pub(super) fn schema<F: JsonSchema>() -> Value {
     let settings = SchemaSettings::default().with(|settings| settings.inline_subschemas = true);
     settings
         .into_generator()

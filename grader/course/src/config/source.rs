@@ -37,7 +37,7 @@ pub struct Source<'a> {
 /// # Errors
 ///
 /// Returns the problems in file order. Deserialization stops at the first value of a wrong type.
-pub fn parse<F: DeserializeOwned + JsonSchema, T>(
+pub(super) fn parse<F: DeserializeOwned + JsonSchema, T>(
     file: &str,
     text: &str,
     validate: impl FnOnce(F, &mut Source<'_>) -> Option<T>,
@@ -108,12 +108,12 @@ impl Source<'_> {
     }
 
     /// Returns whether no problem was reported so far.
-    pub fn is_valid(&self) -> bool {
+    pub(super) fn is_valid(&self) -> bool {
         self.problems.is_empty()
     }
 
     /// Returns whether a problem was reported on the line where the value at `path` starts.
-    pub fn has_problem_at(&self, path: &str) -> bool {
+    pub(super) fn has_problem_at(&self, path: &str) -> bool {
         let Some(span) = self.span(path) else {
             return false;
         };
@@ -123,12 +123,12 @@ impl Source<'_> {
     }
 
     /// Reports a problem at `path`, or at its closest ancestor that exists in the file.
-    pub fn report(&mut self, path: &str, message: impl Display, remedy: &str) {
+    pub(super) fn report(&mut self, path: &str, message: impl Display, remedy: &str) {
         self.push(self.span(path), message, remedy);
     }
 
     /// Returns the value at `path` as it is written.
-    pub fn written(&self, path: &str) -> &str {
+    pub(super) fn written(&self, path: &str) -> &str {
         self.span(path).map_or("", |span| &self.text[span])
     }
 

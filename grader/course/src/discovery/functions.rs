@@ -12,11 +12,11 @@ use crate::module_tree::Module;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Documented {
     /// The 1-based line of the function's name.
-    pub line: u32,
+    pub(crate) line: u32,
     /// The requirements and the summary in the function's doc comment. Either may be empty.
-    pub header: Header,
+    pub(crate) header: Header,
     /// Whether the function has an attribute such as `#[test]`, `#[tokio::test]` or `#[rstest]`.
-    pub looks_like_test: bool,
+    pub(crate) looks_like_test: bool,
 }
 
 /// A function that returns the text of a file by its path in the crate.

@@ -6,9 +6,9 @@ use syn::{Attribute, Expr, Lit, Meta};
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Header {
     /// The requirements, `R1`, `R3`, in the order given.
-    pub requirements: Vec<String>,
+    pub(crate) requirements: Vec<String>,
     /// The first paragraph without the requirements, on one line.
-    pub summary: String,
+    pub(crate) summary: String,
 }
 
 /// The reason why a doc comment is not a header. The message is meant to follow the function's

@@ -23,13 +23,13 @@ const MISPLACED: &str = "this check would not run: make it a top-level function 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Check {
     /// The name of its function.
-    pub name: String,
+    pub(crate) name: String,
     /// The file that defines it.
-    pub file: String,
+    pub(super) file: String,
     /// The 1-based line of its name.
-    pub line: u32,
+    pub(super) line: u32,
     /// Its requirements and summary.
-    pub header: Header,
+    pub(crate) header: Header,
 }
 
 /// Returns the checks of a judge.rs, ordered by their first requirement, then by file and line.

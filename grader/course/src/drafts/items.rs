@@ -24,13 +24,13 @@ pub(super) enum Role {
 
 /// A top-level item of `checks.rs`.
 pub(super) struct Item {
-    pub role: Role,
+    pub(super) role: Role,
     /// The name of the function. For a block with `#[operations]`, the name of its type.
-    pub name: String,
+    pub(super) name: String,
     /// Every identifier that occurs in the item.
-    pub identifiers: BTreeSet<String>,
+    pub(super) identifiers: BTreeSet<String>,
     /// The byte range of the item in the file, including its attributes.
-    pub bytes: Range<usize>,
+    pub(super) bytes: Range<usize>,
 }
 
 /// Splits the `tokens` of a file into items. An item ends with a semicolon or with a block in

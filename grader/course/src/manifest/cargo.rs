@@ -69,7 +69,11 @@ impl CargoManifest {
     /// # Errors
     ///
     /// Fails if the package inherits a value that the workspace lacks.
-    pub fn complete(&mut self, workspace: Option<&Self>, files: &[&str]) -> Result<(), Error> {
+    pub(crate) fn complete(
+        &mut self,
+        workspace: Option<&Self>,
+        files: &[&str],
+    ) -> Result<(), Error> {
         let root = workspace
             .filter(|_| self.needs_workspace_inheritance())
             .map(|root| (&*root.fields, Path::new("../..")));

@@ -41,7 +41,7 @@ pub struct Dependency<'m> {
     /// The purpose of the table that has the entry.
     pub kind: DependencyKind,
     /// The keys that lead to that table, such as `["target", "cfg(unix)", "dependencies"]`.
-    pub table_keys: Vec<&'m str>,
+    pub(super) table_keys: Vec<&'m str>,
     /// The version or the table of settings, to be written into another manifest.
     pub entry: &'m Value,
 }
@@ -130,7 +130,7 @@ impl Manifest {
     }
 
     /// Returns the entries of `[workspace.dependencies]`.
-    pub fn workspace_dependencies(&self) -> Vec<Dependency<'_>> {
+    pub(crate) fn workspace_dependencies(&self) -> Vec<Dependency<'_>> {
         self.dependencies_in(&["workspace", "dependencies"], DependencyKind::Workspace)
     }
 

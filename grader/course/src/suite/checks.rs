@@ -172,7 +172,7 @@ fn describe(test: &Test, header: Header, listed: &Listed) -> CheckInfo {
 
 impl Test {
     /// Returns the only check of an exercise without tests.
-    pub fn compiles() -> (Self, CheckInfo) {
+    pub(crate) fn compiles() -> (Self, CheckInfo) {
         let test = Self {
             id: CheckId::new(CheckKind::Spec, COMPILES),
             program: None,

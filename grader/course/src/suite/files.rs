@@ -18,7 +18,7 @@ pub(super) struct Crates<'a> {
     course: &'a Course,
     exercise: &'a Exercise,
     /// The files of `reference/ID`, with the exercise's `spec.rs` as [`SPEC`].
-    pub reference: CrateFiles<'a>,
+    pub(super) reference: CrateFiles<'a>,
     /// The files of `templates/ID`.
     starter: CrateFiles<'a>,
 }

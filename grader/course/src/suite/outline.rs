@@ -26,39 +26,39 @@ pub(super) enum Store {
 /// A file or an item with test code.
 #[derive(Debug)]
 pub(super) struct Source {
-    pub store: Store,
+    pub(super) store: Store,
     /// The file of the reference that holds the code.
-    pub file: String,
+    pub(super) file: String,
     /// The path of the module or function that the code defines. `None` for a macro call or an
     /// import.
-    pub path: Option<String>,
+    path: Option<String>,
 }
 
 /// A module, or a function with an attribute.
 #[derive(Debug)]
 pub(super) struct Declaration {
     /// The path of the module or function in the test program.
-    pub path: String,
+    pub(super) path: String,
     /// The index in [`Outline::sources`] of the code that holds the declaration.
-    pub source: usize,
+    pub(super) source: usize,
     /// The bytes of the declaration in that code, including its attributes.
-    pub bytes: Range<usize>,
-    pub is_module: bool,
+    pub(super) bytes: Range<usize>,
+    pub(super) is_module: bool,
     /// Whether this is a module that offers helpers or macros to other modules.
-    pub has_exports: bool,
+    pub(super) has_exports: bool,
 }
 
 /// The files, modules and functions of one test program. The outline of doctests is empty.
 #[derive(Debug, Default)]
 pub(super) struct Outline {
-    pub sources: Vec<Source>,
-    pub declarations: Vec<Declaration>,
+    pub(super) sources: Vec<Source>,
+    pub(super) declarations: Vec<Declaration>,
 }
 
 impl Outline {
     /// Reads the code of the test program `listed`. A file that is missing or invalid counts as
     /// empty.
-    pub fn read(suite: &Suite, listed: &Listed) -> Self {
+    pub(super) fn read(suite: &Suite, listed: &Listed) -> Self {
         let mut reader = Reader {
             suite,
             listed,
@@ -79,7 +79,7 @@ impl Outline {
 
     /// Returns the files that hold the test with the path `test`, or a test module around that
     /// test. The outermost file comes first.
-    pub fn files_of(&self, test: &str) -> Vec<&str> {
+    pub(super) fn files_of(&self, test: &str) -> Vec<&str> {
         let mut files = Vec::new();
         for source in &self.sources {
             if let Some(path) = &source.path

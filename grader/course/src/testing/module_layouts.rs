@@ -10,11 +10,11 @@ pub struct Layout {
     /// The rule that the layout shows.
     pub name: &'static str,
     /// The path and the text of each file that `rustc --test` reads. The first is the crate root.
-    pub compiled: &'static [(&'static str, &'static str)],
+    compiled: &'static [(&'static str, &'static str)],
     /// Empty files that rustc reads only in another configuration.
-    pub configured_out: &'static [&'static str],
+    pub(crate) configured_out: &'static [&'static str],
     /// Empty files that only a wrong rule would lead to.
-    pub unused: &'static [&'static str],
+    unused: &'static [&'static str],
 }
 
 impl Layout {

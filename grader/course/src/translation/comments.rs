@@ -12,7 +12,7 @@ pub struct Comment<'a> {
     /// The indices of the comment's lines in the file, from 0.
     pub lines: Range<usize>,
     /// The indentation and the delimiter, such as `///`.
-    pub prefix: &'a str,
+    prefix: &'a str,
     /// The lines without their prefix and the space after it.
     pub text: String,
     /// The key of the comment's translation, such as `tick-3fa2c1`. It consists of the name of the
@@ -22,7 +22,7 @@ pub struct Comment<'a> {
 
 impl Comment<'_> {
     /// Returns the lines of a comment that has this comment's prefix, but the new `text`.
-    pub fn render(&self, text: &str) -> String {
+    pub(super) fn render(&self, text: &str) -> String {
         let mut rendered = String::new();
         for line in text.lines() {
             rendered.push_str(self.prefix);

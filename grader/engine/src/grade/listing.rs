@@ -60,7 +60,7 @@ pub async fn complete(
 
 /// Returns the text of `tests.lock` for a package from [`Package::unlisted`]. The text is cached in
 /// the kit.
-pub async fn list(grader: &Grader, package: &Package) -> Result<String, RunError> {
+async fn list(grader: &Grader, package: &Package) -> Result<String, RunError> {
     let stage = BuildStage::new(grader, package);
     list_with_stage(grader, package, &stage).await
 }

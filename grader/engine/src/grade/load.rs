@@ -16,9 +16,9 @@ use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
 #[derive(Debug)]
 pub struct Loaded {
     /// The exercises to list on the scorecard.
-    pub catalog: Arc<Catalog>,
+    pub(super) catalog: Arc<Catalog>,
     /// The submitted sources.
-    pub submission: Submission,
+    pub(super) submission: Submission,
 }
 
 /// Reads the submission that `request` names. Returns it with a catalog of the exercises that its

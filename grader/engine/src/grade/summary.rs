@@ -29,20 +29,20 @@ const GRADED_PARTS: [&str; 6] = [
 
 /// The results of one exercise, before scoring.
 pub(super) struct Graded<'a> {
-    pub package: &'a Package,
-    pub results: RunResults,
+    pub(super) package: &'a Package,
+    pub(super) results: RunResults,
     /// The digest of the sources, if there are any.
-    pub digest: Option<blake3::Hash>,
-    pub cached: bool,
-    pub wall_ms: f64,
-    pub stages_ms: BTreeMap<&'static str, f64>,
-    pub build_repetitions: Vec<Repetition>,
+    pub(super) digest: Option<blake3::Hash>,
+    pub(super) cached: bool,
+    pub(super) wall_ms: f64,
+    pub(super) stages_ms: BTreeMap<&'static str, f64>,
+    pub(super) build_repetitions: Vec<Repetition>,
 }
 
 /// The facts about a grading that belong to no single exercise.
 pub(super) struct Summary<'a> {
     /// The queue for jobs that concern the whole submission.
-    pub queue: Queue,
+    pub(super) queue: Queue,
     env: &'a Environment,
     seed: u64,
     request: &'a Request,
@@ -50,7 +50,7 @@ pub(super) struct Summary<'a> {
 }
 
 impl<'a> Summary<'a> {
-    pub fn start(env: &'a Environment, seed: u64, request: &'a Request) -> Self {
+    pub(super) fn start(env: &'a Environment, seed: u64, request: &'a Request) -> Self {
         Self {
             queue: env.scheduler.queue(),
             env,
@@ -61,7 +61,7 @@ impl<'a> Summary<'a> {
     }
 
     /// Combines the results of all exercises.
-    pub fn finish(&self, graded: Vec<Graded<'_>>, submission: &Submission) -> Grading {
+    pub(super) fn finish(&self, graded: Vec<Graded<'_>>, submission: &Submission) -> Grading {
         let stages_ms = self.total_stages_ms(&graded);
         let tools = self.tool_versions(&graded);
 
@@ -141,7 +141,7 @@ impl<'a> Summary<'a> {
 
 impl<'a> Graded<'a> {
     /// Wraps results that took no time, were not cached and have no digest.
-    pub fn new(package: &'a Package, results: RunResults) -> Self {
+    pub(super) fn new(package: &'a Package, results: RunResults) -> Self {
         Self {
             package,
             results,
@@ -154,7 +154,7 @@ impl<'a> Graded<'a> {
     }
 
     /// Like [`Self::new`], with the time that the jobs of `queue` have taken.
-    pub fn timed(package: &'a Package, results: RunResults, queue: &Queue) -> Self {
+    pub(super) fn timed(package: &'a Package, results: RunResults, queue: &Queue) -> Self {
         Self {
             wall_ms: queue.elapsed_ms(),
             stages_ms: queue.stages_ms(),

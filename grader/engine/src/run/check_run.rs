@@ -27,20 +27,20 @@ pub struct CheckRun {
     /// The verdict and its details.
     pub record: CheckRecord,
     /// Why the host may have caused the verdict, or `None` if the verdict is beyond doubt.
-    pub doubt: Option<Cause>,
+    pub(super) doubt: Option<Cause>,
 }
 
 /// The circumstances that decide whether a failure is in doubt.
 #[derive(Clone, Copy)]
 pub(super) struct Conditions {
     /// The limits of the submission.
-    pub limits: Limits,
+    pub(super) limits: Limits,
     /// Whether the exercise lets the submission start other programs.
-    pub starts_programs: bool,
+    pub(super) starts_programs: bool,
     /// Whether the submission has a means to send itself a signal.
-    pub may_signal_itself: bool,
+    pub(super) may_signal_itself: bool,
     /// Whether the host's CPU clock leaves out the time that a process waits.
-    pub has_exact_cpu_clock: bool,
+    pub(super) has_exact_cpu_clock: bool,
 }
 
 impl Conditions {

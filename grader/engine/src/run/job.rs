@@ -19,7 +19,7 @@ use moulinette_model::run_results::CheckRecord;
 /// A running job and the submission that it checks.
 pub(super) struct CheckJob<'a> {
     /// The exercise.
-    pub context: &'a Context,
+    pub(super) context: &'a Context,
     programs: &'a Programs,
     options: &'a RunOptions,
 }
@@ -45,7 +45,7 @@ pub(super) async fn check_job<T: Send + 'static>(
 
 impl CheckJob<'_> {
     /// Runs public checks in order, so that the limits of each depend only on the checks before it.
-    pub fn public(
+    pub(super) fn public(
         &self,
         ids: &[CheckId],
         mut hangs: Hangs,
@@ -88,7 +88,11 @@ impl CheckJob<'_> {
     }
 
     /// Runs hidden checks in one judge. `hangs` comes from the public checks.
-    pub fn hidden(&self, ids: &[CheckId], hangs: Hangs) -> Result<Vec<CheckRecord>, RunError> {
+    pub(super) fn hidden(
+        &self,
+        ids: &[CheckId],
+        hangs: Hangs,
+    ) -> Result<Vec<CheckRecord>, RunError> {
         self.settle(ids, |checking, ids| {
             let names: Vec<_> = ids.iter().map(CheckId::name).collect();
             let check_runs = checking.hidden(&names, hangs);

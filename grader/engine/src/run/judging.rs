@@ -50,9 +50,9 @@ pub(super) fn for_judge(
 /// The output of a judge.
 pub(super) struct Judged {
     /// The events before [`Event::Done`].
-    pub events: Vec<Event>,
+    pub(super) events: Vec<Event>,
     /// The judge's job, which includes the submission's processes.
-    pub outcome: Outcome,
+    pub(super) outcome: Outcome,
 }
 
 /// Handles the `error` of a judge. If the submission could have killed or stopped the judge,

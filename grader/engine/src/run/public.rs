@@ -55,16 +55,16 @@ const THREAD_REFUSED: &str = "a thread could not be started";
 
 /// Runs the public checks of one submission, in folders of its own.
 pub(super) struct Testing<'a> {
-    pub context: &'a Context,
-    pub tests: &'a Tests,
-    pub options: &'a RunOptions,
+    pub(super) context: &'a Context,
+    pub(super) tests: &'a Tests,
+    pub(super) options: &'a RunOptions,
     /// The parent of the folders that tests run in.
-    pub workdir: &'a Workdir,
+    pub(super) workdir: &'a Workdir,
     /// Whether a missing program of the reference may be built. Building can wait for another job.
-    pub may_build: bool,
+    pub(super) may_build: bool,
     /// The hangs whose run is in doubt. They shorten the time limits of later checks like confirmed
     /// hangs, but they are forgotten when the checks are repeated.
-    pub suspected: Cell<Hangs>,
+    pub(super) suspected: Cell<Hangs>,
 }
 
 /// The result of looking for the test of a check.
@@ -93,7 +93,7 @@ impl Testing<'_> {
     /// # Errors
     ///
     /// Fails if the sandbox cannot run the process.
-    pub fn run(&self, id: &CheckId, hangs: &mut Hangs) -> Result<CheckRun, RunError> {
+    pub(super) fn run(&self, id: &CheckId, hangs: &mut Hangs) -> Result<CheckRun, RunError> {
         let (test, program) = match self.find(id) {
             Lookup::Runnable(test, program) => (test, program),
             Lookup::Settled(check_run) => return Ok(*check_run),

@@ -23,21 +23,21 @@ use moulinette_model::verdict::Verdict;
 /// The tests to run and the files to observe, by path in the package.
 pub(crate) struct Question {
     /// The public checks to run. Either all of them are secret, or none is.
-    pub tests: Vec<CheckId>,
+    pub(crate) tests: Vec<CheckId>,
     /// The files that the tests may read.
-    pub files: BTreeSet<String>,
+    pub(crate) files: BTreeSet<String>,
     /// The subset of `files` whose path or folder appears in the code. The tests may need these
     /// files without reading them.
-    pub named: BTreeSet<String>,
+    pub(crate) named: BTreeSet<String>,
 }
 
 /// The outcome of running the tests of a [`Question`].
 #[derive(Default)]
 pub(crate) struct Reads {
     /// The files that a test reads, or fails without.
-    pub files: BTreeSet<String>,
+    pub(crate) files: BTreeSet<String>,
     /// Whether a test did not pass. Such a test may have stopped before it read all its files.
-    pub has_failure: bool,
+    pub(crate) has_failure: bool,
 }
 
 /// Runs the tests of `question` in one job, and returns the files that they depend on. `programs`

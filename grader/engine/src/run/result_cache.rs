@@ -67,7 +67,7 @@ impl ResultCache {
 
     /// Returns the cell for the results of `key`. All gradings of that key which are in progress in
     /// this process get the same cell, so that only one of them does the work.
-    pub fn in_flight(&self, key: Key) -> Arc<OnceCell<RunResults>> {
+    pub(crate) fn in_flight(&self, key: Key) -> Arc<OnceCell<RunResults>> {
         let mut cells = self
             .in_flight
             .lock()

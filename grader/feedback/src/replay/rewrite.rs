@@ -26,16 +26,16 @@ pub(super) enum Origin {
 /// Rewrites the files of one exercise.
 pub(super) struct Rewriter {
     /// The name of the protocol's crate.
-    pub protocol: String,
+    pub(super) protocol: String,
     /// Whether the runner's `tokio` feature counts as enabled.
-    pub has_tokio: bool,
+    pub(super) has_tokio: bool,
     /// The top-level items of the runner that the rewritten files name.
-    pub runner_items: BTreeSet<String>,
+    pub(super) runner_items: BTreeSet<String>,
 }
 
 impl Rewriter {
     /// Returns the rewritten text. Invalid code is left for the compiler to report.
-    pub fn rewrite(&mut self, text: &str, origin: Origin) -> String {
+    pub(super) fn rewrite(&mut self, text: &str, origin: Origin) -> String {
         let mut remover = Remover {
             text,
             origin,

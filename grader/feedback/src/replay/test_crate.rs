@@ -32,9 +32,9 @@ const MAX_OUTPUT_CHARS: usize = 600;
 #[derive(Debug, Clone)]
 pub struct TestCrate {
     /// The text of the crate root.
-    pub root: String,
+    pub(super) root: String,
     /// The support module, by path relative to `tests/`.
-    pub support: BTreeMap<String, String>,
+    pub(super) support: BTreeMap<String, String>,
 }
 
 impl TestCrate {

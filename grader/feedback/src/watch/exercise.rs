@@ -33,7 +33,7 @@ pub(super) struct Watched<'a> {
 impl<'a> Watched<'a> {
     /// Starts to watch an exercise. If `grade` has cached results for the `initial` sources, those
     /// results count as the previous run.
-    pub fn new(
+    pub(super) fn new(
         grader: &'a Grader,
         package: &'a Package,
         initial: Option<&LoadOutcome>,
@@ -77,7 +77,10 @@ impl<'a> Watched<'a> {
     }
 
     /// Runs all checks on a version of the exercise. Dropping the future cancels the run.
-    pub async fn run(&mut self, loaded: Option<LoadOutcome>) -> Result<RunResults, RunError> {
+    pub(super) async fn run(
+        &mut self,
+        loaded: Option<LoadOutcome>,
+    ) -> Result<RunResults, RunError> {
         let started = Instant::now();
         self.current.get_mut().clear();
 

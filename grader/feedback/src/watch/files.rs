@@ -29,7 +29,7 @@ impl Files {
         deprecated,
         reason = "`AsyncFd::new` is sound here, because `Inotify` owns its descriptor"
     )]
-    pub fn watch(root: &Path, poll: bool) -> io::Result<Self> {
+    pub(super) fn watch(root: &Path, poll: bool) -> io::Result<Self> {
         let inotify = if poll {
             None
         } else {
@@ -44,7 +44,7 @@ impl Files {
     }
 
     /// Waits until a file may have changed since the last call.
-    pub async fn changed(&mut self) -> io::Result<()> {
+    pub(super) async fn changed(&mut self) -> io::Result<()> {
         let Some(inotify) = &mut self.inotify else {
             sleep(POLL_INTERVAL).await;
             return Ok(());

@@ -76,7 +76,7 @@ pub(super) struct History<R> {
 
 impl<R: Run> History<R> {
     /// Creates the history of `count` steps that have not been run.
-    pub fn new(count: usize) -> Self {
+    pub(super) fn new(count: usize) -> Self {
         let mut steps = Vec::new();
         steps.resize_with(count, || Step {
             accepted: None,
@@ -89,7 +89,7 @@ impl<R: Run> History<R> {
     ///
     /// If `run_steps` fails, records an interrupted run for each of these steps, and returns the
     /// error.
-    pub fn run_pending<E>(
+    pub(super) fn run_pending<E>(
         &mut self,
         run_steps: impl FnOnce(&[usize]) -> Result<Vec<R>, E>,
     ) -> Result<(), E> {
@@ -117,12 +117,12 @@ impl<R: Run> History<R> {
     }
 
     /// Returns whether every step is settled.
-    pub fn is_settled(&self) -> bool {
+    pub(super) fn is_settled(&self) -> bool {
         self.steps.iter().all(Step::is_settled)
     }
 
     /// Returns whether the grader observed trouble on the host during a run of an unsettled step.
-    pub fn has_seen_trouble(&self) -> bool {
+    pub(super) fn has_seen_trouble(&self) -> bool {
         let pending = self.steps.iter().filter(|step| !step.is_settled());
         let mut doubtful = pending.flat_map(|step| &step.doubtful);
         doubtful.any(|discarded| discarded.cause != Cause::Unknown)
@@ -130,7 +130,7 @@ impl<R: Run> History<R> {
 
     /// Records that the control has failed. For each unsettled step whose latest run failed for an
     /// unknown cause, the host then counts as the cause.
-    pub fn blame_host(&mut self) {
+    pub(super) fn blame_host(&mut self) {
         for step in self.steps.iter_mut().filter(|step| !step.is_settled()) {
             if let Some(last) = step.doubtful.last_mut()
                 && last.cause == Cause::Unknown
@@ -145,7 +145,7 @@ impl<R: Run> History<R> {
     /// # Panics
     ///
     /// Panics if the last run of a step was interrupted.
-    pub fn finish(self) -> Vec<Settled<R>> {
+    pub(super) fn finish(self) -> Vec<Settled<R>> {
         let mut settled = Vec::new();
         for mut step in self.steps {
             let last = step.accepted.or_else(|| step.doubtful.pop()?.run);

@@ -16,19 +16,19 @@ tokio::task_local! {
 /// The state that a job shares with the scheduler.
 #[derive(Debug, Clone, Default)]
 pub(super) struct CurrentJob {
-    pub cancel: CancellationToken,
+    pub(super) cancel: CancellationToken,
     /// The root of the process tree that the job started last, or 0.
-    pub supervisor_pid: Arc<AtomicU32>,
+    pub(super) supervisor_pid: Arc<AtomicU32>,
 }
 
 impl CurrentJob {
     /// Returns the job that this thread runs, if any.
-    pub fn get() -> Option<Self> {
+    pub(super) fn get() -> Option<Self> {
         CURRENT.try_with(Self::clone).ok()
     }
 
     /// Runs `work` as this job.
-    pub fn enter<T>(self, work: impl FnOnce() -> T) -> T {
+    pub(super) fn enter<T>(self, work: impl FnOnce() -> T) -> T {
         CURRENT.sync_scope(self, work)
     }
 }

@@ -31,7 +31,7 @@ struct Priority {
 
 #[derive(Debug)]
 pub(super) struct Dispatcher {
-    pub jobs: usize,
+    pub(super) jobs: usize,
     host: HostSlots,
     state: Mutex<State>,
 }
@@ -66,7 +66,7 @@ enum Entry {
 }
 
 impl Dispatcher {
-    pub fn new(jobs: usize, host: HostSlots) -> Arc<Self> {
+    pub(super) fn new(jobs: usize, host: HostSlots) -> Arc<Self> {
         Arc::new(Self {
             jobs,
             host,

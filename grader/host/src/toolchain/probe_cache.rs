@@ -20,14 +20,14 @@ pub(super) struct ProbeCache {
 
 impl ProbeCache {
     /// Opens the probe cache below `cache`.
-    pub fn new(cache: &Path) -> Self {
+    pub(super) fn new(cache: &Path) -> Self {
         Self {
             directory: cache.join("toolchain-probes"),
         }
     }
 
     /// Returns the output cached under `key`, or calls `ask` and caches its output.
-    pub fn get<E>(
+    pub(super) fn get<E>(
         &self,
         key: Option<Key>,
         ask: impl FnOnce() -> Result<String, E>,

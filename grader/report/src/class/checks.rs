@@ -21,17 +21,17 @@ const EXAMPLE_COLUMNS: usize = 240;
 
 #[derive(Debug, Default)]
 pub(super) struct ExerciseStats {
-    pub title: String,
-    pub checks: Vec<CheckStats>,
+    pub(super) title: String,
+    pub(super) checks: Vec<CheckStats>,
     positions: HashMap<CheckId, usize>,
     /// Keyed by the state and by the positions of the failed checks in `checks`.
-    pub groups: BTreeMap<(State, Vec<usize>), Group>,
+    pub(super) groups: BTreeMap<(State, Vec<usize>), Group>,
 }
 
 #[derive(Debug)]
 pub(super) struct CheckStats {
-    pub id: CheckId,
-    pub summary: String,
+    pub(super) id: CheckId,
+    pub(super) summary: String,
     results: Vec<StudentResult>,
 }
 
@@ -58,19 +58,19 @@ impl StudentResult {
 /// Students who fail exactly the same checks.
 #[derive(Debug, Default)]
 pub(super) struct Group {
-    pub rows: Vec<usize>,
+    pub(super) rows: Vec<usize>,
     /// The row of one member of the group, with one of that member's failures as an example. `None`
     /// for a group of one student, which bounds the size of the page.
-    pub example: Option<(usize, String)>,
+    pub(super) example: Option<(usize, String)>,
 }
 
 /// A check with its failure rates among strong students and among the others.
 pub(super) struct Suspect<'a> {
-    pub check: &'a CheckStats,
-    pub strong: Ratio,
-    pub others: Ratio,
+    pub(super) check: &'a CheckStats,
+    pub(super) strong: Ratio,
+    pub(super) others: Ratio,
     /// The rows of the strong students who fail the check.
-    pub rows: Vec<usize>,
+    pub(super) rows: Vec<usize>,
 }
 
 /// Returns the checks whose verdict is about the student's work, not about the grader.
@@ -82,7 +82,7 @@ pub(super) fn decided(exercise: &ExerciseScore) -> impl Iterator<Item = &CheckSc
 
 impl ExerciseStats {
     /// Records the result of the student in `row`, and groups them with others who fail alike.
-    pub fn add(&mut self, row: usize, card: &Scorecard, exercise: &ExerciseScore) {
+    pub(super) fn add(&mut self, row: usize, card: &Scorecard, exercise: &ExerciseScore) {
         self.title.clone_from(&exercise.title);
         let failed = match exercise.state {
             State::Missing | State::Unfinished => return,

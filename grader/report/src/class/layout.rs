@@ -31,7 +31,7 @@ pub fn document(title: &str, body: &Markup) -> String {
 }
 
 /// Returns the body of a page with these sections, each given by its anchor, title and contents.
-pub fn sections(sections: &[(&str, &str, Markup)]) -> Markup {
+pub(crate) fn sections(sections: &[(&str, &str, Markup)]) -> Markup {
     html! {
         p.faint { "For the course staff only: this page shows every student's results." }
         nav { @for (id, title, _) in sections { a href={ "#" (id) } { (title) } } }

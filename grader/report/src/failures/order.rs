@@ -13,9 +13,9 @@ use super::{Failure, candidates, group};
 pub struct Section<'c> {
     /// The requirement that the failures are about. `None` if their checks test no requirement, or
     /// test several and the broken one is not known.
-    pub requirement: Option<&'c RequirementScore>,
+    pub(crate) requirement: Option<&'c RequirementScore>,
     /// The failures; never empty.
-    pub failures: Vec<Failure<'c>>,
+    pub(crate) failures: Vec<Failure<'c>>,
 }
 
 /// The sort key of a failure. Each field is a reason to show the failure later, and the strongest
@@ -131,7 +131,7 @@ fn counterexample_length(check: &CheckScore) -> (usize, usize) {
 
 /// Groups the failures into sections. The sections are sorted by the [`Rank`] of their first
 /// failure, and then by the position of their requirement in the statement.
-pub fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
+pub(crate) fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
     let ranking = Ranking::new(exercise, exercise.failed_critical());
     let mut failures = group(exercise);
     failures.sort_by_cached_key(|failure| (ranking.rank(failure), !failure.is_critical()));

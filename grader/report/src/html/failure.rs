@@ -21,7 +21,7 @@ pub(crate) fn anchor(exercise: &ExerciseScore, failure: &Failure<'_>) -> String 
 ///
 /// A failure is a group of checks with the same cause. The first check represents the group, and
 /// the others are named at the end.
-pub fn render(
+pub(super) fn render(
     card: &Scorecard,
     exercise: &ExerciseScore,
     failure: &Failure<'_>,

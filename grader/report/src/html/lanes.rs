@@ -39,7 +39,7 @@ pub(crate) fn definitions() -> Markup {
 }
 
 /// Draws `run` with one group per row.
-pub fn render(run: &Run<'_>) -> Markup {
+pub(super) fn render(run: &Run<'_>) -> Markup {
     let mut lanes = Lanes {
         run,
         kinds: Vec::new(),

@@ -20,7 +20,7 @@ const MAX_COST: f64 = 1e15;
 const AXIS_MARGIN: f64 = 1.4;
 
 /// Renders bars for one input size, or curves and a table for several.
-pub fn render(measurement: &Measurement) -> Markup {
+pub(super) fn render(measurement: &Measurement) -> Markup {
     match measurement.points.as_slice() {
         [] => html! {},
         [point] => one_size(measurement, point),

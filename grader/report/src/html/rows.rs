@@ -12,43 +12,43 @@ const MAX_BADGE_CHARS: usize = 14;
 
 /// A message and the row in which it was sent.
 pub struct Message<'d> {
-    pub row: usize,
-    pub from: usize,
-    pub to: usize,
-    pub label: &'d str,
+    pub(super) row: usize,
+    pub(super) from: usize,
+    pub(super) to: usize,
+    pub(super) label: &'d str,
     /// Whether the message is neither delivered nor lost by the end of the run.
-    pub in_flight: bool,
+    pub(super) in_flight: bool,
 }
 
 /// One moment of a run.
 #[derive(Default)]
 pub struct Row<'d> {
     /// The step that begins in this row, if any.
-    pub step: Option<&'d Step>,
+    pub(super) step: Option<&'d Step>,
     /// Whether the row belongs to the violating step.
-    pub violates: bool,
-    pub event: Option<&'d Event>,
+    pub(super) violates: bool,
+    pub(super) event: Option<&'d Event>,
     /// The node at which the event happens.
-    pub node: Option<usize>,
+    pub(super) node: Option<usize>,
     /// The IDs of the messages sent.
-    pub sent: Vec<u32>,
+    pub(super) sent: Vec<u32>,
     /// The short form of each state whose short form changed.
-    pub badges: BTreeMap<usize, &'d str>,
-    pub after: Snapshot<'d>,
+    pub(super) badges: BTreeMap<usize, &'d str>,
+    pub(super) after: Snapshot<'d>,
 }
 
 /// The nodes and the network at one moment.
 #[derive(Clone, Default)]
 pub struct Snapshot<'d> {
-    pub states: BTreeMap<usize, &'d str>,
-    pub crashed: BTreeSet<usize>,
+    pub(super) states: BTreeMap<usize, &'d str>,
+    pub(super) crashed: BTreeSet<usize>,
     /// The groups of the partition; empty if there is none.
-    pub groups: &'d [Vec<usize>],
+    pub(super) groups: &'d [Vec<usize>],
 }
 
 impl Snapshot<'_> {
     /// Returns the index of the group that contains `node`.
-    pub fn group(&self, node: usize) -> usize {
+    pub(super) fn group(&self, node: usize) -> usize {
         self.groups
             .iter()
             .take_while(|group| !group.contains(&node))
@@ -58,11 +58,11 @@ impl Snapshot<'_> {
 
 /// A run in rows. The first row has no event and stands for everything before the others.
 pub struct Run<'d> {
-    pub nodes: &'d [String],
-    pub rows: Vec<Row<'d>>,
-    pub messages: BTreeMap<u32, Message<'d>>,
+    pub(super) nodes: &'d [String],
+    pub(super) rows: Vec<Row<'d>>,
+    pub(super) messages: BTreeMap<u32, Message<'d>>,
     /// Whether the first row stands for omitted events.
-    pub truncated: bool,
+    pub(super) truncated: bool,
 }
 
 impl<'d> Run<'d> {
@@ -70,7 +70,7 @@ impl<'d> Run<'d> {
     ///
     /// One more row precedes them. It has no event, and holds the state that all omitted rows lead
     /// to.
-    pub fn new(diagram: &'d SpaceTime, max_rows: usize) -> Self {
+    pub(super) fn new(diagram: &'d SpaceTime, max_rows: usize) -> Self {
         let mut run = Self {
             nodes: &diagram.nodes,
             rows: vec![Row::default()],
@@ -104,7 +104,7 @@ impl<'d> Run<'d> {
     }
 
     /// Returns the name of a node.
-    pub fn name(&self, node: usize) -> &'d str {
+    pub(super) fn name(&self, node: usize) -> &'d str {
         self.nodes.get(node).map_or("?", String::as_str)
     }
 

@@ -13,7 +13,7 @@ use moulinette_model::locale::tr;
 
 /// Renders the last `max_rows` rows of `diagram` as a list and a picture, with the final state of
 /// each node. The controls for stepping through the rows are hidden until the script enables them.
-pub fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
+pub(super) fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
     let run = Run::new(diagram, max_rows);
     let last = run.rows.len() - 1;
     html! {

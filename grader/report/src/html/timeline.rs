@@ -9,7 +9,7 @@ use moulinette_model::diagram::{Operation, Placement};
 use moulinette_model::locale::tr;
 
 /// Renders a grid with one row per call or return. Boxes share a row only if they are concurrent.
-pub fn render(operations: &[Operation]) -> Markup {
+pub(super) fn render(operations: &[Operation]) -> Markup {
     let mut operations: Vec<&Operation> = operations.iter().collect();
     operations.sort_by_key(|operation| operation.called_at);
 

@@ -25,7 +25,7 @@ const MAX_LINT_FINDINGS: usize = 3;
 
 /// Returns a heading that names the first thing to fix: the first compiler error, or else the first
 /// failure, or else the penalties.
-pub fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
+pub(crate) fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
     if let Some(error) = exercise.errors.first() {
         let label = tr!("state-build-failed");
         return tr!("labelled", label = label, text = error.message);

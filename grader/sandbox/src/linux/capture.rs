@@ -26,20 +26,20 @@ pub(super) struct Capture {
     /// A compiler's or a judge's output is parsed, so it must be complete.
     needs_all_output: bool,
     /// Whether any bytes were dropped.
-    pub truncated: bool,
+    pub(crate) truncated: bool,
     /// Whether bytes that the caller needs were dropped, which ends the job.
-    pub overflow: bool,
+    pub(crate) overflow: bool,
 }
 
 /// The output of a job that has ended.
 pub(super) struct Output {
-    pub stdout: Vec<u8>,
-    pub stderr: Vec<u8>,
-    pub channel: Vec<u8>,
+    pub(crate) stdout: Vec<u8>,
+    pub(crate) stderr: Vec<u8>,
+    pub(crate) channel: Vec<u8>,
 }
 
 impl Capture {
-    pub fn new(job: &Job) -> Self {
+    pub(crate) fn new(job: &Job) -> Self {
         Self {
             limit: usize::try_from(job.limits.output).unwrap_or(usize::MAX),
             needs_all_output: job.profile != Profile::Run,
@@ -48,7 +48,7 @@ impl Capture {
     }
 
     /// Appends as many of `bytes` as fit.
-    pub fn push(&mut self, stream: Stream, bytes: &[u8]) {
+    pub(crate) fn push(&mut self, stream: Stream, bytes: &[u8]) {
         let printed = self.stdout.len() + self.stderr.len();
         let (used, buffer) = match stream {
             Stream::Stdout => (printed, &mut self.stdout),
@@ -81,7 +81,7 @@ impl Capture {
     }
 
     /// Appends the tail to standard error, and shortens the rest to stay within the limit.
-    pub fn finish(mut self) -> Output {
+    pub(crate) fn finish(mut self) -> Output {
         self.stderr.truncate(self.limit - self.stderr_tail.len());
         self.stderr.append(&mut self.stderr_tail);
         self.stdout.truncate(self.limit - self.stderr.len());

@@ -40,7 +40,7 @@ pub(super) struct Cgroups {
 
 impl Cgroups {
     /// Finds a writable hierarchy and removes stale groups.
-    pub fn open() -> Result<Self, NoHierarchy> {
+    pub(crate) fn open() -> Result<Self, NoHierarchy> {
         static OPENED: AtomicU32 = AtomicU32::new(0);
 
         let kind = hierarchy::create_parent_group()?;
@@ -54,7 +54,7 @@ impl Cgroups {
     }
 
     /// Returns the group of a slot.
-    pub fn group(&self, slot: u32) -> Group {
+    pub(crate) fn group(&self, slot: u32) -> Group {
         let directories = self.directories(slot);
         let (members_file, events_file) = match self.kind {
             Kind::Unified(_) => ("cgroup.procs", "memory.events"),
@@ -74,7 +74,7 @@ impl Cgroups {
     }
 
     /// Gives the group of a slot the limits of a job; the caller holds the slot.
-    pub fn prepare(&self, slot: u32, limits: &Limits) -> io::Result<()> {
+    pub(crate) fn prepare(&self, slot: u32, limits: &Limits) -> io::Result<()> {
         if let Ok(mut used) = self.used.lock() {
             used.insert(slot);
         }
@@ -177,7 +177,7 @@ impl Cgroups {
     }
 
     /// Removes the groups that this grader has used; its jobs have ended.
-    pub fn close(&self) {
+    pub(crate) fn close(&self) {
         let used_slots = match self.used.lock() {
             Ok(used) => used.clone(),
             Err(_) => BTreeSet::new(),

@@ -22,13 +22,13 @@ use crate::{Job, Outcome, Resource, Termination};
 
 /// The raw results of a supervisor that has exited.
 pub(super) struct Finished {
-    pub capture: Capture,
+    pub(crate) capture: Capture,
     /// The report as JSON. Empty if the supervisor died, or stayed stopped and had to be killed.
-    pub report: Vec<u8>,
+    pub(crate) report: Vec<u8>,
     /// The supervisor's own exit status, for error messages.
-    pub status: String,
+    pub(crate) status: String,
     /// Whether the supervisor ended by itself, rather than by a signal.
-    pub has_exited: bool,
+    pub(crate) has_exited: bool,
 }
 
 /// Runs the supervisor command `argv` and blocks until it has exited.

@@ -13,14 +13,14 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Group {
     /// The file that lists and accepts members, in each hierarchy.
-    pub members: Vec<OsString>,
+    pub(crate) members: Vec<OsString>,
     /// The file with the `oom_kill` counter.
-    pub events: OsString,
+    pub(crate) events: OsString,
 }
 
 impl Group {
     /// Moves this single-threaded process, and so its future children, into the group.
-    pub fn join(&self) -> io::Result<()> {
+    pub(crate) fn join(&self) -> io::Result<()> {
         for file in &self.members {
             // The ID 0 stands for the writer.
             fs::write(file, "0")?;
@@ -29,7 +29,7 @@ impl Group {
     }
 
     /// Kills all members. There are some only if a supervisor was killed.
-    pub fn kill(&self) {
+    pub(crate) fn kill(&self) {
         for file in &self.members {
             let members = fs::read_to_string(file).unwrap_or_default();
             for pid in members.lines().filter_map(|line| line.parse().ok()) {
@@ -43,13 +43,13 @@ impl Group {
     }
 
     /// Returns the number of out-of-memory kills in the group.
-    pub fn killed_for_memory(&self) -> u64 {
+    pub(crate) fn killed_for_memory(&self) -> u64 {
         let events = fs::read_to_string(&self.events).unwrap_or_default();
         counter(&events, "oom_kill")
     }
 
     /// Returns how often the group has reached its own memory limit, rather than that of a parent.
-    pub fn memory_limit_hits(&self) -> u64 {
+    pub(crate) fn memory_limit_hits(&self) -> u64 {
         let read = |name| {
             let file = Path::new(&self.events).with_file_name(name);
             fs::read_to_string(file).unwrap_or_default()

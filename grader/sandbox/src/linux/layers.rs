@@ -45,14 +45,14 @@ pub(super) struct Layers(Vec<Layer>);
 
 impl Layers {
     /// Creates a list that contains only supervision.
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let mut layers = Self(Vec::new());
         layers.add("supervision", LayerState::Active);
         layers
     }
 
     /// Records a layer.
-    pub fn add(&mut self, name: &str, state: LayerState) {
+    pub(crate) fn add(&mut self, name: &str, state: LayerState) {
         self.0.push(Layer {
             name: name.to_owned(),
             state,
@@ -65,7 +65,7 @@ impl Layers {
     /// A layer is one means of isolation, such as Landlock. `support` says which ones worked when a
     /// probe process tried them on this host, and `without` names those that are disabled.
     /// `shared_proc` says that the namespaces work only with the host's `/proc`.
-    pub fn add_probed(
+    pub(crate) fn add_probed(
         &mut self,
         support: &Support,
         shared_proc: bool,
@@ -130,14 +130,14 @@ impl Layers {
     }
 
     /// Returns whether a layer is active.
-    pub fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         self.0
             .iter()
             .any(|layer| layer.name == name && layer.state == LayerState::Active)
     }
 
     /// Returns a message with a remedy for each unmet requirement of strict mode.
-    pub fn below_strict(&self) -> Vec<String> {
+    pub(crate) fn below_strict(&self) -> Vec<String> {
         let mut messages = Vec::new();
         for requirement in &STRICT_REQUIREMENTS {
             let is_met = requirement.layers.iter().any(|layer| self.has(layer));
@@ -174,7 +174,7 @@ impl Layers {
     }
 
     /// Returns all layers.
-    pub fn all(&self) -> &[Layer] {
+    pub(crate) fn all(&self) -> &[Layer] {
         &self.0
     }
 }

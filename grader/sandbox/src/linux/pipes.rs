@@ -41,14 +41,14 @@ type SupervisorEnds = Vec<(OwnedFd, RawFd)>;
 
 /// Everything that the grader has read from a job's pipes.
 pub(super) struct Received {
-    pub capture: Capture,
+    pub(crate) capture: Capture,
     /// The supervisor's report. Empty if the supervisor died, and `None` if it stays stopped.
-    pub report: Option<Vec<u8>>,
+    pub(crate) report: Option<Vec<u8>>,
 }
 
 impl Pipes {
     /// Creates the pipes, and returns both ends.
-    pub fn open(job: &Job) -> io::Result<(Self, SupervisorEnds)> {
+    pub(crate) fn open(job: &Job) -> io::Result<(Self, SupervisorEnds)> {
         let (control, peer) = std::os::unix::net::UnixStream::pair()?;
         control.set_nonblocking(true)?;
         let mut ends = vec![(peer.into(), CONTROL)];
@@ -75,7 +75,7 @@ impl Pipes {
 
     /// Writes the job's input and collects its output, until the supervisor has reported, died or
     /// stayed stopped. Asks it to kill a job that is cancelled, stalls or overflows its output.
-    pub async fn communicate(mut self, job: &Job, supervisor: Pid) -> io::Result<Received> {
+    pub(crate) async fn communicate(mut self, job: &Job, supervisor: Pid) -> io::Result<Received> {
         let capture = RefCell::new(Capture::new(job));
         // This token is cancelled with the job, or by an output stream that exceeds its limit.
         let stop = job.cancel.child_token();

@@ -9,7 +9,7 @@ use super::group::Group;
 use crate::{Limits, Network, Profile};
 
 /// The first argument of a sandbox child.
-pub const ARGUMENT: &str = "__sandbox";
+pub(crate) const ARGUMENT: &str = "__sandbox";
 
 /// The descriptor from which a program reads its channel. It follows the standard streams.
 pub(super) const CHANNEL_IN: i32 = 3;
@@ -36,48 +36,48 @@ pub(super) const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Policy {
     /// The child's role.
-    pub stage: Stage,
+    pub(crate) stage: Stage,
     /// The program's working directory.
-    pub dir: OsString,
+    pub(crate) dir: OsString,
     /// The program's environment.
-    pub env: Vec<(OsString, OsString)>,
+    pub(crate) env: Vec<(OsString, OsString)>,
     /// The resource limits.
-    pub limits: Limits,
+    pub(crate) limits: Limits,
     /// The kind of program.
-    pub profile: Profile,
+    pub(crate) profile: Profile,
     /// Readable files and directory trees, besides the system libraries.
-    pub reads: Vec<OsString>,
+    pub(crate) reads: Vec<OsString>,
     /// The network access.
-    pub network: Network,
+    pub(crate) network: Network,
     /// Whether a submission's program may start others.
-    pub children: bool,
+    pub(crate) children: bool,
     /// Whether resource limits and no-new-privs are applied.
-    pub confined: bool,
+    pub(crate) confined: bool,
     /// The resource limits that the host does not let a process lower, by layer name.
-    pub refused_limits: Vec<String>,
+    pub(crate) refused_limits: Vec<String>,
     /// The optional layers to apply.
-    pub isolation: Isolation,
+    pub(crate) isolation: Isolation,
     /// The control group to join.
-    pub group: Option<Group>,
+    pub(crate) group: Option<Group>,
     /// The program's user ID, if it differs from the caller's.
-    pub uid: Option<u32>,
+    pub(crate) uid: Option<u32>,
     /// Where the program's descriptors 3 and 4 come from.
-    pub channel: Channel,
+    pub(crate) channel: Channel,
 }
 
 /// The layers of confinement that a host may lack.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(super) struct Isolation {
     /// The owner of the namespaces, if they are used.
-    pub namespaces: Option<Owner>,
+    pub(crate) namespaces: Option<Owner>,
     /// Whether the supervisor has created a PID namespace.
-    pub processes: bool,
+    pub(crate) processes: bool,
     /// Whether jobs that start programs get the host's `/proc`, because a new one cannot be mounted.
-    pub shared_proc: bool,
+    pub(crate) shared_proc: bool,
     /// Whether Landlock is used.
-    pub landlock: bool,
+    pub(crate) landlock: bool,
     /// Whether seccomp is used.
-    pub seccomp: bool,
+    pub(crate) seccomp: bool,
 }
 
 /// The role of a sandbox child.
@@ -114,22 +114,22 @@ pub(super) enum Channel {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Report {
     /// How the program ended.
-    pub end: End,
+    pub(crate) end: End,
     /// The cpu time of all processes of the job, nanoseconds.
-    pub cpu: u64,
+    pub(crate) cpu: u64,
     /// The wall-clock time, in nanoseconds.
-    pub wall: u64,
+    pub(crate) wall: u64,
     /// The largest resident size of a process of the job, bytes.
-    pub max_rss: u64,
+    pub(crate) max_rss: u64,
     /// See [`Outcome::paused`](crate::Outcome::paused).
-    pub paused: bool,
+    pub(crate) paused: bool,
     /// See [`Outcome::host_out_of_memory`](crate::Outcome::host_out_of_memory).
-    pub host_out_of_memory: bool,
+    pub(crate) host_out_of_memory: bool,
 }
 
 impl Report {
     /// Creates a report without measurements.
-    pub fn unmeasured(end: End) -> Self {
+    pub(crate) fn unmeasured(end: End) -> Self {
         Self {
             end,
             cpu: 0,
@@ -167,12 +167,12 @@ pub(super) enum End {
 
 impl Policy {
     /// Whether the supervisor is given the lock of a slot.
-    pub fn has_slot(&self) -> bool {
+    pub(crate) fn has_slot(&self) -> bool {
         self.uid.is_some() || self.group.is_some()
     }
 
     /// Returns whether the job is meant to start other programs.
-    pub fn starts_programs(&self) -> bool {
+    pub(crate) fn starts_programs(&self) -> bool {
         self.profile == Profile::Compile || self.children
     }
 
@@ -180,7 +180,7 @@ impl Policy {
     ///
     /// A job that cannot fork needs none. A user namespace around the supervisor would not map the
     /// job's own user, who then keeps the job apart instead.
-    pub fn pid_namespace(&self) -> Option<Owner> {
+    pub(crate) fn pid_namespace(&self) -> Option<Owner> {
         let owner = self.isolation.namespaces?;
         let may_fork = self.starts_programs() || !self.isolation.seccomp;
         let is_possible = owner == Owner::Root || self.uid.is_none();
@@ -192,7 +192,7 @@ impl Policy {
     }
 
     /// Serializes the policy as a command-line argument.
-    pub fn to_argument(&self) -> OsString {
+    pub(crate) fn to_argument(&self) -> OsString {
         serde_json::to_string(self)
             .expect("a policy is plain data")
             .into()
@@ -213,22 +213,22 @@ pub(crate) enum Owner {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Support {
     /// The way in which namespaces can be created.
-    pub namespaces: Result<Owner, String>,
+    pub(crate) namespaces: Result<Owner, String>,
     /// The Landlock ABI version.
-    pub landlock: Result<i32, String>,
+    pub(crate) landlock: Result<i32, String>,
     /// Whether seccomp filters work.
-    pub seccomp: Result<(), String>,
+    pub(crate) seccomp: Result<(), String>,
     /// Whether the control group can be joined.
-    pub group: Result<(), String>,
+    pub(crate) group: Result<(), String>,
     /// The resource limits that cannot be lowered: the layer's name, and the reason.
-    pub refused_limits: Vec<(String, String)>,
+    pub(crate) refused_limits: Vec<(String, String)>,
     /// Other defects of the host, in the same form.
-    pub defects: Vec<(String, String)>,
+    pub(crate) defects: Vec<(String, String)>,
 }
 
 impl Support {
     /// Marks every layer as unavailable for the same reason.
-    pub fn none(reason: &str) -> Self {
+    pub(crate) fn none(reason: &str) -> Self {
         Self {
             namespaces: Err(reason.to_owned()),
             landlock: Err(reason.to_owned()),

@@ -55,7 +55,7 @@ pub struct Lease {
 
 impl Slots {
     /// Opens the current user's slot directory. With `users`, each slot has a user ID.
-    pub fn open(users: Option<UserRange>) -> Result<Self, SlotsError> {
+    pub(crate) fn open(users: Option<UserRange>) -> Result<Self, SlotsError> {
         let directory = match identity::host_user() {
             0 => PathBuf::from(DIRECTORY),
             user => PathBuf::from(format!("/run/user/{user}/moulinette")),
@@ -101,7 +101,7 @@ impl Slots {
     }
 
     /// Locks the first free slot.
-    pub fn lease(&self) -> Result<Lease, SandboxError> {
+    pub(crate) fn lease(&self) -> Result<Lease, SandboxError> {
         for index in 0..SLOT_COUNT {
             let uid = self.users.map(|(range, offset)| range.user(offset, index));
             // Graders that share the directory may start at different users.
@@ -127,7 +127,7 @@ impl Slots {
 
 impl Lease {
     /// Returns the slot's user ID, which is also its group ID.
-    pub fn uid(&self) -> Option<u32> {
+    pub(crate) fn uid(&self) -> Option<u32> {
         self.uid
     }
 

@@ -14,8 +14,8 @@ use procfs::process::Process;
 /// A range of user IDs for jobs. It is followed by as many IDs for [`guard`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct UserRange {
-    pub first: u32,
-    pub count: u32,
+    pub(crate) first: u32,
+    pub(crate) count: u32,
 }
 
 /// The usual range. It lies above the IDs that systemd gives to containers.
@@ -31,12 +31,12 @@ pub(super) const SMALL: UserRange = UserRange {
 
 impl UserRange {
     /// Returns whether `uid` is a job's user in this range.
-    pub fn contains(self, uid: u32) -> bool {
+    pub(crate) fn contains(self, uid: u32) -> bool {
         (self.first..self.first + self.count).contains(&uid)
     }
 
     /// Returns the user of a slot, in a container whose users start at `offset`.
-    pub fn user(self, offset: u32, slot: u32) -> u32 {
+    pub(crate) fn user(self, offset: u32, slot: u32) -> u32 {
         self.first + (offset % self.count + slot) % self.count
     }
 }

@@ -17,9 +17,9 @@ pub struct Timing {
     /// How long the grading took, milliseconds.
     pub wall_ms: f64,
     /// The number of parallel jobs.
-    pub jobs: u32,
+    pub(crate) jobs: u32,
     /// Durations of single stages, milliseconds.
-    pub stages_ms: BTreeMap<String, f64>,
+    pub(crate) stages_ms: BTreeMap<String, f64>,
     /// The exercises.
     pub exercises: BTreeMap<ExerciseId, ExerciseTiming>,
 }
@@ -30,12 +30,12 @@ pub struct ExerciseTiming {
     /// Milliseconds.
     pub wall_ms: f64,
     /// Whether the results were cached. Check timings are then those of the original run.
-    pub cached: bool,
+    pub(crate) cached: bool,
     /// The exercise's checks.
     pub checks: BTreeMap<CheckId, CheckTiming>,
     /// The compiler calls of this grading that had to be repeated.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub build_repetitions: Vec<Repetition>,
+    pub(crate) build_repetitions: Vec<Repetition>,
 }
 
 /// How long one check took, and what was measured.
@@ -44,7 +44,7 @@ pub struct CheckTiming {
     /// Wall time, milliseconds.
     pub wall_ms: f64,
     /// Cpu time of the submission's processes, milliseconds.
-    pub cpu_ms: f64,
+    pub(crate) cpu_ms: f64,
     /// The figures of a budget.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measurement: Option<Measurement>,

@@ -38,9 +38,9 @@ const NO_KNOWN_FILE: &str = "no-known-file";
 /// The folders of an upload that hold the files of one exercise.
 pub(super) struct Upload<'a> {
     /// The name of the upload itself, such as `week2.zip`.
-    pub name: &'a str,
+    pub(super) name: &'a str,
     /// The folders with the files. No folder is inside another.
-    pub folders: &'a [&'a Folder],
+    pub(super) folders: &'a [&'a Folder],
 }
 
 /// Reads `upload` as a set of files that replace or extend the starter's. `as_crate` is the result

@@ -12,29 +12,29 @@ use moulinette_model::ids::ExerciseId;
 #[derive(Debug, Clone)]
 pub struct Folder {
     /// The location on disk.
-    pub path: PathBuf,
+    pub(crate) path: PathBuf,
     /// The path within the upload, such as `hw.zip/ex00`; empty for the upload itself.
-    pub name: String,
+    pub(crate) name: String,
     /// The number of components of `name`.
-    pub depth: usize,
+    pub(crate) depth: usize,
     /// Whether the folder was extracted from an archive, or is inside such a folder.
-    pub archived: bool,
+    pub(super) archived: bool,
     /// How much Rust code the folder has.
-    pub contents: Contents,
+    pub(super) contents: Contents,
     /// The exercise that the folder seems to hold. A folder without a label of its own has the
     /// label of the folder above it.
-    pub label: Option<Label>,
+    pub(crate) label: Option<Label>,
 }
 
 /// The exercise that a folder seems to hold, and the evidence for that.
 #[derive(Debug, Clone)]
 pub struct Label {
     /// The exercise.
-    pub id: ExerciseId,
+    pub(super) id: ExerciseId,
     /// How well the folder's name, or other evidence, matches the exercise.
-    pub quality: Match,
+    pub(super) quality: Match,
     /// The depth of the folder that got the label. The folders below that folder inherit the label.
-    pub depth: usize,
+    pub(super) depth: usize,
 }
 
 /// A key that sorts the candidates for one exercise, with the best candidate first. The fields are

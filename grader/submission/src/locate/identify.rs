@@ -47,7 +47,7 @@ pub enum Contents {
 }
 
 /// Returns how much Rust code `folder` has. Symbolic links are not followed.
-pub fn contents(folder: &Path) -> Contents {
+pub(super) fn contents(folder: &Path) -> Contents {
     let src = folder.join("src");
     if folder.is_symlink() {
         Contents::Empty
@@ -74,7 +74,7 @@ fn has_rust_file(folder: &Path, max_depth: usize) -> bool {
 
 /// Returns the exercise that a folder name refers to. If several IDs of `course` fit, the longest
 /// wins. In a course of numbered exercises, the result may be a number that the course lacks.
-pub fn by_name(name: &str, course: &[ExerciseId]) -> Option<(ExerciseId, Match)> {
+pub(super) fn by_name(name: &str, course: &[ExerciseId]) -> Option<(ExerciseId, Match)> {
     let name_words = words(name);
     let mut matches = Vec::new();
     for id in course {

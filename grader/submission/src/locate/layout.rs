@@ -18,27 +18,27 @@ const MAX_NAMED: usize = 5;
 #[derive(Debug, Default)]
 pub struct Layout {
     /// The best folder for each exercise that was found, or several in case of a tie.
-    pub exercises: BTreeMap<ExerciseId, Vec<Folder>>,
+    pub(crate) exercises: BTreeMap<ExerciseId, Vec<Folder>>,
     /// For each exercise, all folders that have a crate of the exercise, best first. This includes
     /// the folders in `exercises`.
-    pub copies: BTreeMap<ExerciseId, Vec<Folder>>,
+    pub(crate) copies: BTreeMap<ExerciseId, Vec<Folder>>,
     /// The name of the uploaded folder or archive.
-    pub name: String,
+    pub(crate) name: String,
     /// All folders of the upload that have Rust code.
     pub(super) with_code: Vec<Folder>,
     /// The exercises that were found, and that are known by name but not graded.
-    pub others: BTreeSet<ExerciseId>,
+    pub(crate) others: BTreeSet<ExerciseId>,
     /// Folders that contain no exercise.
-    pub ignored: Vec<String>,
+    pub(crate) ignored: Vec<String>,
     /// The visited folders that belong to no exercise, including the upload itself.
-    pub unassigned: Vec<Folder>,
+    pub(crate) unassigned: Vec<Folder>,
     /// Messages about choices that were made and parts that could not be read.
-    pub notes: Vec<Message>,
+    pub(crate) notes: Vec<Message>,
     /// Whether the upload contains no exercise at all, requested or not.
-    pub is_empty: bool,
+    pub(crate) is_empty: bool,
     /// Whether the upload is a folder named after the only exercise in it. Never true of an
     /// archive, whose name the student chose.
-    pub is_single_exercise: bool,
+    pub(crate) is_single_exercise: bool,
     /// Keeps extracted files on disk until the layout is dropped.
     pub(super) _scratch: Option<Workdir>,
 }
@@ -97,7 +97,7 @@ impl Layout {
     ///
     /// If the exercise has a crate, that is its only folder, and if several crates tie there is no
     /// folder. Otherwise the result has the outermost folders with code of the exercise.
-    pub fn folders_with_files(&self, id: &ExerciseId) -> Vec<&Folder> {
+    pub(crate) fn folders_with_files(&self, id: &ExerciseId) -> Vec<&Folder> {
         match self.exercises[id].as_slice() {
             [best] if best.contents == Contents::Crate => return vec![best],
             [tied, ..] if tied.contents == Contents::Crate => return Vec::new(),

@@ -29,13 +29,13 @@ const GENERATED: [&str; 3] = ["target", "__MACOSX", "node_modules"];
 #[derive(Default)]
 pub struct Search {
     /// The visited folders.
-    pub folders: Vec<Folder>,
+    pub(super) folders: Vec<Folder>,
     /// Parts of the upload that could not be read, as messages for the student.
-    pub notes: Vec<Message>,
+    pub(super) notes: Vec<Message>,
     /// Owns the extracted files.
-    pub scratch: Option<Workdir>,
+    pub(super) scratch: Option<Workdir>,
     /// Archives that were seen but not opened yet.
-    pub archives: VecDeque<Folder>,
+    pub(super) archives: VecDeque<Folder>,
     course: Vec<ExerciseId>,
     /// The number of archives that were opened.
     opened: usize,
@@ -44,7 +44,7 @@ pub struct Search {
 
 impl Search {
     /// Starts a search for the exercises of `course`.
-    pub fn new(course: &[ExerciseId]) -> Self {
+    pub(super) fn new(course: &[ExerciseId]) -> Self {
         Self {
             course: course.to_vec(),
             ..Self::default()
@@ -52,7 +52,7 @@ impl Search {
     }
 
     /// Visits `root` and the folders below it, and queues the archives in them.
-    pub fn walk(&mut self, root: Folder) -> Result<(), LoadError> {
+    pub(super) fn walk(&mut self, root: Folder) -> Result<(), LoadError> {
         let mut queue = VecDeque::from([root]);
         while let Some(mut folder) = queue.pop_front() {
             folder.contents = identify::contents(&folder.path);
@@ -159,7 +159,7 @@ impl Search {
     }
 
     /// Extracts an archive and walks its contents. A bad archive becomes a note.
-    pub fn open(&mut self, archive: Folder) -> Result<(), LoadError> {
+    pub(super) fn open(&mut self, archive: Folder) -> Result<(), LoadError> {
         self.opened += 1;
         if self.opened > MAX_ARCHIVES {
             // Drop the archives that are still queued, so that the note is added only once.

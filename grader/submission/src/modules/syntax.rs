@@ -8,12 +8,12 @@ use crate::tokens::{AttributeStyle, Attributes, Kind, Tokens};
 pub(super) struct ItemSyntax<'t> {
     tokens: &'t Tokens,
     /// The item's first token, which may start an attribute.
-    pub start: usize,
-    pub attributes: Attributes,
+    pub(super) start: usize,
+    pub(super) attributes: Attributes,
     /// The item's first token after any attributes and qualifiers, such as `fn` or `mod`.
-    pub keyword_at: usize,
+    pub(super) keyword_at: usize,
     /// The token after the item.
-    pub end: usize,
+    pub(super) end: usize,
 }
 
 impl<'t> ItemSyntax<'t> {

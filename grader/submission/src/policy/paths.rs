@@ -10,11 +10,11 @@ const MAX_SEGMENTS: usize = 4;
 /// A path in an import, a type or an expression.
 pub(super) struct Path<'t> {
     /// The leading segments, without `self` and `*`.
-    pub segments: Vec<&'t str>,
+    pub(super) segments: Vec<&'t str>,
     /// Index of the first token, or of the leaf in a `use` tree.
-    pub at: usize,
+    pub(super) at: usize,
     /// For an import, the name that it defines, or `*`.
-    pub binding: Option<&'t str>,
+    pub(super) binding: Option<&'t str>,
 }
 
 /// The braces of a `use` tree, such as those of `std::{fs, io}`.

@@ -66,9 +66,9 @@ const PANIC_HOOK: Rule = Rule {
 
 /// Library items whose use has a penalty.
 pub(super) struct Restricted {
-    pub rule: Rule,
+    pub(super) rule: Rule,
     /// A path of two segments.
-    pub module: &'static str,
+    pub(super) module: &'static str,
     /// The restricted items of the module. Empty means the whole module.
     items: &'static [&'static str],
 }
@@ -101,7 +101,7 @@ impl Restricted {
     }
 
     /// Returns the name of the restricted item that `path` refers to, if any.
-    pub fn find(&self, path: &[&str]) -> Option<String> {
+    pub(super) fn find(&self, path: &[&str]) -> Option<String> {
         let is_in_module = self.module.split("::").eq(path.iter().copied().take(2));
         if !is_in_module {
             return None;
@@ -118,7 +118,7 @@ impl Restricted {
     }
 
     /// Returns the names relevant to this rule that `use path::*` imports.
-    pub fn children(&self, path: &[&str]) -> Vec<&'static str> {
+    pub(super) fn children(&self, path: &[&str]) -> Vec<&'static str> {
         match self.module.split_once("::") {
             Some((library, module)) if path == [library] => vec![module],
             Some((library, module)) if path == [library, module] => self.items.to_vec(),

@@ -22,14 +22,14 @@ use moulinette_model::ids::ExerciseId;
 /// The inputs and the result of merging one exercise. Files are listed by path in the course.
 pub(super) struct Merged {
     /// The files that the course has now.
-    pub old: Files,
+    pub(super) old: Files,
     /// The files that this adoption has made from the crates.
-    pub adopted: Files,
+    pub(super) adopted: Files,
     /// The result: the files that the course is to have.
-    pub files: Files,
+    pub(super) files: Files,
     /// The decision for each file that differs between `old` and `adopted`, except exercise.toml
     /// and the listing.
-    pub outcomes: BTreeMap<String, Outcome>,
+    pub(super) outcomes: BTreeMap<String, Outcome>,
 }
 
 /// The decision about a file that differs between the course and the new exercise.
@@ -49,7 +49,7 @@ pub(super) enum Outcome {
 impl Merged {
     /// Returns the paths of the files that the merge adds, changes or removes in the course, except
     /// exercise.toml and the listing.
-    pub fn changed_paths(&self) -> Vec<&String> {
+    pub(super) fn changed_paths(&self) -> Vec<&String> {
         let mut paths = Vec::new();
         for (path, outcome) in &self.outcomes {
             if matches!(outcome, Outcome::Updated | Outcome::Replaced) {
@@ -61,7 +61,7 @@ impl Merged {
 
     /// Returns the paths of the files in the template, the reference and the helpers for which the
     /// instructor's edit wins over the adopted version.
-    pub fn kept_crate_files(&self) -> Vec<String> {
+    pub(super) fn kept_crate_files(&self) -> Vec<String> {
         let mut paths = Vec::new();
         for (path, outcome) in &self.outcomes {
             let is_in_crate = !path.starts_with("exercises/") && !path.starts_with("rubrics/");

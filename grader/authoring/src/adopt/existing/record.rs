@@ -25,14 +25,14 @@ const HEADER: &str =
 #[serde(default)]
 pub(super) struct Record {
     /// The digest of each file, by path in the course.
-    pub files: BTreeMap<String, String>,
+    pub(super) files: BTreeMap<String, String>,
     /// The contents of each exercise's exercise.toml, which is merged key by key.
-    pub settings: BTreeMap<ExerciseId, Table>,
+    pub(super) settings: BTreeMap<ExerciseId, Table>,
 }
 
 impl Record {
     /// Reads the record of the course at `root`. A course without the file has an empty record.
-    pub fn read(root: &Path) -> Result<Self, AdoptError> {
+    pub(super) fn read(root: &Path) -> Result<Self, AdoptError> {
         let bytes = read_file(root, RECORD)?.unwrap_or_default();
         let mut record: Self =
             toml::from_slice(&bytes).map_err(|error| ExistingError::DamagedRecord {
@@ -49,7 +49,7 @@ impl Record {
     }
 
     /// Returns the recorded paths that are inside one of the `folders`, such as `reference/ID`.
-    pub fn paths_in<'a>(
+    pub(super) fn paths_in<'a>(
         &'a self,
         folders: &'a BTreeSet<String>,
     ) -> impl Iterator<Item = &'a String> {
@@ -60,7 +60,7 @@ impl Record {
 
     /// Records the `adopted` files of the exercise `id` and of its helpers, in place of their
     /// earlier versions.
-    pub fn insert(&mut self, id: &ExerciseId, adopted: &Files) -> Result<(), AdoptError> {
+    pub(super) fn insert(&mut self, id: &ExerciseId, adopted: &Files) -> Result<(), AdoptError> {
         let folders = paths::folders(adopted);
         let outdated: Vec<String> = self.paths_in(&folders).cloned().collect();
         for path in outdated {
@@ -77,7 +77,7 @@ impl Record {
     }
 
     /// Returns the text of `adopted.lock`.
-    pub fn to_toml(&self) -> String {
+    pub(super) fn to_toml(&self) -> String {
         HEADER.to_owned() + &toml::to_string(self).expect("a record is plain data")
     }
 }

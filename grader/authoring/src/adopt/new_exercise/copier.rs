@@ -14,15 +14,15 @@ pub(super) struct Copier<'h> {
     /// The helpers of the whole course.
     helpers: &'h mut Helpers,
     /// The files that were copied so far, by path in the course.
-    pub files: Files,
+    pub(super) files: Files,
     /// The names in `crates/` of the helpers that were copied so far.
-    pub helper_names: BTreeSet<String>,
+    pub(super) helper_names: BTreeSet<String>,
     /// The names of the copied helpers that are the unsolved starters of other exercises.
-    pub unsolved_helpers: Vec<String>,
+    pub(super) unsolved_helpers: Vec<String>,
 }
 
 impl<'h> Copier<'h> {
-    pub fn new(helpers: &'h mut Helpers) -> Self {
+    pub(super) fn new(helpers: &'h mut Helpers) -> Self {
         Self {
             helpers,
             files: Files::new(),
@@ -32,14 +32,18 @@ impl<'h> Copier<'h> {
     }
 
     /// Adds `files` below a `folder` of the course.
-    pub fn add_files(&mut self, folder: &str, files: Files) {
+    pub(super) fn add_files(&mut self, folder: &str, files: Files) {
         for (path, bytes) in files {
             self.files.insert(format!("{folder}/{path}"), bytes);
         }
     }
 
     /// Adds a crate as a `folder` of the course, and adds the helpers that the crate depends on.
-    pub fn add_crate(&mut self, folder: &str, copy: CrateCopy<'_>) -> Result<(), AdoptError> {
+    pub(super) fn add_crate(
+        &mut self,
+        folder: &str,
+        copy: CrateCopy<'_>,
+    ) -> Result<(), AdoptError> {
         let CrateCopy {
             source,
             mut files,

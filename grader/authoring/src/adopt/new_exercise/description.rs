@@ -14,17 +14,17 @@ const POINTS_TABLE: &str = "| Criterion | Points | Requirements |\n|---|---:|---
 /// The keys of exercise.toml that describe an exercise.
 pub(super) struct Description {
     /// The name of the starter's folder, or else of the starter's package.
-    pub title: String,
+    pub(super) title: String,
     /// The first line of the description in the starter's manifest.
-    pub summary: String,
+    pub(super) summary: String,
     /// The root file of the solution, such as `src/lib.rs`.
-    pub entry: String,
+    pub(super) entry: String,
 }
 
 impl Description {
     /// Describes the exercise of `pair`. Fails if the solution is a kind of crate that cannot be
     /// graded.
-    pub fn of(pair: &Pair) -> Result<Self, CrateError> {
+    pub(super) fn of(pair: &Pair) -> Result<Self, CrateError> {
         let title = pair.starter.label().rsplit('/').next().unwrap_or_default();
         Ok(Self {
             title: title.to_owned(),
@@ -35,7 +35,7 @@ impl Description {
 
     /// Returns the text of statement.md: the starter's `readme` and a table of points. Without a
     /// README, a title and one sentence take its place.
-    pub fn statement(&self, readme: Option<&[u8]>) -> String {
+    pub(super) fn statement(&self, readme: Option<&[u8]>) -> String {
         let text = match readme {
             // A line that starts with `{{` would be read as a placeholder. A space prevents that.
             Some(bytes) => String::from_utf8_lossy(bytes).replace("\n{{", "\n {{"),

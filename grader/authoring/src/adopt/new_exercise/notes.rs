@@ -8,19 +8,19 @@ use crate::adopt::differences::Differences;
 /// the exercise is adopted, and likely causes if the exercise fails its trial.
 pub(in crate::adopt) struct Notes {
     /// The differences between the starter's tests and the graded tests.
-    pub differences: Differences,
+    pub(crate) differences: Differences,
     /// The starter's test files that are not graded, because the reference lacks them.
-    pub ungraded_test_files: Vec<String>,
+    pub(crate) ungraded_test_files: Vec<String>,
     /// The solution's own tests that other tests replace: file names, `unit tests` and `doctests`.
-    pub replaced_tests: Vec<String>,
+    pub(crate) replaced_tests: Vec<String>,
     /// Whether the exercise's crate of tests has doctests, which are not graded.
-    pub drops_doctests: bool,
+    pub(crate) drops_doctests: bool,
     /// The warnings about `.cargo/config.toml`, such as the settings that are not applied.
-    pub config_warnings: BTreeSet<String>,
+    pub(crate) config_warnings: BTreeSet<String>,
     /// The helpers that are the unsolved starters of other exercises.
-    pub unsolved_helpers: Vec<String>,
+    pub(super) unsolved_helpers: Vec<String>,
     /// The solution's dependencies that were removed, because students must not get them.
-    pub withheld_dependencies: Vec<String>,
+    pub(super) withheld_dependencies: Vec<String>,
 }
 
 impl Notes {

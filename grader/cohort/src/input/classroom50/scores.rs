@@ -19,14 +19,14 @@ pub enum ScoresError {
 
 /// A line of `scores.csv`: one submission of one student.
 pub(super) struct Score {
-    pub author: Author,
+    pub(super) author: Author,
     /// The graded repository in lower case, or empty if the student has no submission.
-    pub repository: String,
+    pub(super) repository: String,
     /// The first digits of the graded commit's ID, or empty.
     commit: String,
-    pub time: Option<Timestamp>,
-    pub is_late: bool,
-    pub is_overridden: bool,
+    pub(super) time: Option<Timestamp>,
+    pub(super) is_late: bool,
+    pub(super) is_overridden: bool,
 }
 
 impl Score {

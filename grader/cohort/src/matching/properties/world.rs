@@ -59,13 +59,13 @@ const PLATFORMS: &[Platform] = &[
 
 #[derive(Debug, Clone)]
 pub(super) struct Person {
-    pub id: &'static str,
+    pub(super) id: &'static str,
     name: &'static str,
-    pub number: u32,
-    pub team: &'static str,
+    pub(super) number: u32,
+    pub(super) team: &'static str,
     is_listed: bool,
     /// The way in which they name or sign their upload, if they hand one in.
-    pub habit: Option<usize>,
+    pub(super) habit: Option<usize>,
 }
 
 impl Person {
@@ -80,11 +80,11 @@ impl Person {
 
 #[derive(Debug, Clone)]
 pub(super) struct World {
-    pub platform: Platform,
-    pub people: Vec<Person>,
+    pub(super) platform: Platform,
+    pub(super) people: Vec<Person>,
     /// Whether the LMS collects one upload per group.
-    pub by_groups: bool,
-    pub columns: Columns,
+    pub(super) by_groups: bool,
+    pub(super) columns: Columns,
 }
 
 /// The optional columns that the roster has.
@@ -203,7 +203,7 @@ impl World {
     }
 
     /// Writes the roster, with the `upload` cell that `confirm` gives for each person.
-    pub fn roster(&self, confirm: impl Fn(&Person) -> String) -> String {
+    pub(super) fn roster(&self, confirm: impl Fn(&Person) -> String) -> String {
         let mut text = "id,name,email,lms_id,team,upload".to_owned();
         for person in self.listed() {
             let cells = self.cells(person).join("\",\"");
@@ -312,7 +312,7 @@ impl World {
     }
 
     /// Returns the uploads, each with the people whose work it is.
-    pub fn download(&self) -> (Vec<Upload>, Vec<Vec<&Person>>) {
+    pub(super) fn download(&self) -> (Vec<Upload>, Vec<Vec<&Person>>) {
         let mut uploads: Vec<Upload> = Vec::new();
         let mut authors = Vec::new();
         for person in &self.people {
@@ -368,7 +368,7 @@ impl World {
         }
     }
 
-    pub fn worksheet(&self) -> Worksheet {
+    pub(super) fn worksheet(&self) -> Worksheet {
         let has_groups = self.by_groups && self.platform == Platform::Moodle;
         let group_heading = if has_groups { "Group" } else { "Department" };
         let mut text = format!(
@@ -390,7 +390,7 @@ impl World {
         Worksheet::parse(text.as_bytes()).unwrap()
     }
 
-    pub fn gradebook(&self) -> Gradebook {
+    pub(super) fn gradebook(&self) -> Gradebook {
         let mut text = "Student,ID,SIS Login ID,Section,Lab (5)\nPoints Possible,,,,100".to_owned();
         for person in &self.people {
             text += &format!(

@@ -63,7 +63,7 @@ impl Graded {
     }
 
     /// Returns a scorer for the class, or `None` if free late days cannot change any of its marks.
-    pub fn scorer(&self) -> Result<Option<Scorer<'_>>, CohortError> {
+    pub(crate) fn scorer(&self) -> Result<Option<Scorer<'_>>, CohortError> {
         match &self.catalog {
             Some(catalog) => Ok(Some(Scorer::new(&self.class, catalog)?)),
             None => Ok(None),

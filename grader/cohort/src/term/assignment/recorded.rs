@@ -59,7 +59,7 @@ impl Graded {
     /// returns a remark if the work is missing, pending or in doubt.
     ///
     /// `place` is the student's index in the class, or `None` if the class lacks the student.
-    pub fn entry(
+    pub(crate) fn entry(
         &self,
         place: Option<usize>,
         rules: &CourseRules,

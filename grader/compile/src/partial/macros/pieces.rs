@@ -24,11 +24,11 @@ pub(super) enum Piece {
 
 /// A repetition in a macro's rule, which has the form `$(body) separator operator`.
 pub(super) struct Repetition {
-    pub body: Vec<Piece>,
+    pub(super) body: Vec<Piece>,
     /// The tokens between two repetitions of the body, such as `,`. May be empty.
-    pub separator: Vec<Piece>,
+    pub(super) separator: Vec<Piece>,
     /// `*`, `+` or `?`.
-    pub operator: String,
+    pub(super) operator: String,
 }
 
 /// A side of the `=>` in a rule.

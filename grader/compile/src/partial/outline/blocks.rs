@@ -33,24 +33,24 @@ const INNER_ATTRIBUTE_TOKENS: usize = 3;
 /// The contents of a call of one of the [`BLOCKS`].
 #[derive(Debug, Default)]
 pub(super) struct Block {
-    pub items: Vec<BlockItem>,
+    pub(super) items: Vec<BlockItem>,
     /// A text that ends the call and starts another with the same settings. May be empty.
-    pub divider: String,
+    pub(super) divider: String,
 }
 
 /// A function or static in a [`Block`].
 #[derive(Debug)]
 pub(super) struct BlockItem {
     /// The identifier, or an empty string if it has no plain one.
-    pub name: String,
-    pub whole: Range<usize>,
-    pub is_test: bool,
+    pub(super) name: String,
+    pub(super) whole: Range<usize>,
+    pub(super) is_test: bool,
 }
 
 impl Block {
     /// Splits the arguments of `call`, which was parsed from `text`. The result is empty unless
     /// the macro is among the [`BLOCKS`], those known to treat each item separately.
-    pub fn of(call: &ItemMacro, text: &str) -> Self {
+    pub(super) fn of(call: &ItemMacro, text: &str) -> Self {
         let name = last_segment(&call.mac.path);
         if !BLOCKS.contains(&name.as_str()) {
             return Self::default();

@@ -28,9 +28,9 @@ pub(in crate::partial) const DISABLED_CASE: &str = "not_compiled_case";
 pub(in crate::partial) struct Case {
     /// The number of the list that the case belongs to, within its function. The cases of one list
     /// have arguments of the same types.
-    pub list: usize,
+    pub(crate) list: usize,
     /// The position of the case in its list, from 1.
-    pub number: usize,
+    pub(crate) number: usize,
     syntax: Syntax,
     /// The arguments, on one line.
     arguments: String,
@@ -58,7 +58,7 @@ impl Case {
     /// arguments of `intact`, another case of the same list, and a new name.
     ///
     /// `stub` is the path of a function that takes a message and does not return.
-    pub fn replacement(&self, text: &str, intact: &Self, stub: &str) -> String {
+    pub(crate) fn replacement(&self, text: &str, intact: &Self, stub: &str) -> String {
         let number = self.number;
         let arguments = &intact.arguments;
         match self.syntax {

@@ -16,9 +16,9 @@ use moulinette_course::source_edit::bytes;
 #[derive(Debug)]
 pub(in crate::partial) struct Initializer {
     /// The field's name.
-    pub field: String,
+    pub(crate) field: String,
     /// Name and value, `clocks: BTreeMap::new()` or `clocks`.
-    pub whole: Range<usize>,
+    pub(crate) whole: Range<usize>,
 }
 
 impl Outline {

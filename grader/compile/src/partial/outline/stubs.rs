@@ -39,7 +39,7 @@ impl Stub {
     }
 
     /// Returns the block `{ function("reason") }`, with as many lines as `body`.
-    pub fn replace(self, body: &str, function: &str, reason: &str) -> String {
+    pub(crate) fn replace(self, body: &str, function: &str, reason: &str) -> String {
         let call = format!("{function}({reason:?})");
         match self {
             Self::Future => instead(body, &format!("{{ async move {{ {call} "), "} }"),

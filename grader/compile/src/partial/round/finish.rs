@@ -14,20 +14,20 @@ use moulinette_course::source_edit::{Patch, blank, instead, patch};
 
 /// The edited text, with the parts and names that the round disabled.
 pub(in crate::partial) struct Edited {
-    pub text: String,
+    pub(crate) text: String,
     /// The parts that were disabled.
-    pub lost: Vec<Disabled>,
+    pub(crate) lost: Vec<Disabled>,
     /// The names that went out of a scope.
-    pub removed: Vec<Removed>,
+    pub(crate) removed: Vec<Removed>,
     /// The reason for the round's first error.
-    pub first_loss: Option<Loss>,
+    pub(crate) first_loss: Option<Loss>,
     /// The reason for each name that was removed.
-    pub causes: BTreeMap<String, Loss>,
+    pub(crate) causes: BTreeMap<String, Loss>,
 }
 
 impl Round<'_> {
     /// Applies the recorded edits, and returns the new text with a record of the disabled parts.
-    pub fn finish(mut self) -> Edited {
+    pub(crate) fn finish(mut self) -> Edited {
         // A disabled case of a parameterized test is replaced with a copy of another case. If there
         // is none to copy, the whole test is removed.
         self.remove_tests_without_cases();

@@ -36,7 +36,7 @@ const EMPTY_VALUES: [&str; 6] = [
 impl Round<'_> {
     /// Disables the imports and parts that an error points to. Returns `false` if none of them can
     /// be disabled.
-    pub fn resolve(&mut self, hit: &Hit<'_>) -> bool {
+    pub(crate) fn resolve(&mut self, hit: &Hit<'_>) -> bool {
         if self.editor.role == Role::Tests && DUPLICATE.contains(&hit.message.code.as_str()) {
             self.record_first_loss(&Loss::of(hit.message));
             return false;

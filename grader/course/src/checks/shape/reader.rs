@@ -36,7 +36,7 @@ pub(super) enum Unsupported {
 
 impl Unsupported {
     /// Returns the advice that goes with the message.
-    pub fn remedy(&self) -> &'static str {
+    pub(super) fn remedy(&self) -> &'static str {
         match self {
             Self::NoVariant | Self::UnknownError => {
                 "name the error's type in the `Result`, or change the option `errors`"

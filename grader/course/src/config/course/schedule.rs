@@ -14,11 +14,11 @@ use moulinette_model::rules::{Assignment, CourseRules, HiddenResults, LatePolicy
 
 /// Resolves the dates and exercise IDs of the file. An invalid date is reported, and left out.
 pub(super) struct Resolver<'a, 's> {
-    pub source: &'a mut Source<'s>,
+    pub(super) source: &'a mut Source<'s>,
     /// The IDs of the course's exercises.
-    pub known: &'a [String],
+    pub(super) known: &'a [String],
     /// The course's `time_zone`.
-    pub zone: Option<TimeZone>,
+    pub(super) zone: Option<TimeZone>,
 }
 
 impl Resolver<'_, '_> {

@@ -19,9 +19,9 @@ use moulinette_model::points::Weight;
 #[derive(Clone, Copy)]
 pub(super) struct Known<'a> {
     /// The checks that the rubric must assign to criteria.
-    pub checks: &'a [CheckInfo],
+    pub(super) checks: &'a [CheckInfo],
     /// The tests that `[tests.skip]` leaves out. The rubric must not name them.
-    pub skipped: &'a [CheckId],
+    pub(super) skipped: &'a [CheckId],
 }
 
 impl Known<'_> {
@@ -31,7 +31,7 @@ impl Known<'_> {
 
     /// Returns the remedy for a `selector` that matches no check. It is `fallback`, unless the
     /// selector names a skipped test or resembles the ID of a check.
-    pub fn remedy_for(self, selector: &str, fallback: &str) -> String {
+    pub(super) fn remedy_for(self, selector: &str, fallback: &str) -> String {
         if self.is_skipped(selector) {
             return SKIPPED_REMEDY.to_owned();
         }

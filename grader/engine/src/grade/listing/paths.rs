@@ -18,7 +18,7 @@ pub(super) struct Paths {
     /// The path components of each literal. A placeholder of a format string is replaced by `*`.
     patterns: Vec<Vec<String>>,
     /// Whether the code mentions `fs` or `fs_err`, and so may open files itself.
-    pub uses_file_system: bool,
+    pub(super) uses_file_system: bool,
 }
 
 impl Paths {

@@ -25,11 +25,11 @@ const NO_ANSWER: &str = "the case has no expected result, because the reference'
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Failure {
     /// One line for the student.
-    pub detail: String,
+    pub(super) detail: String,
     /// The expected output around the first difference. Empty if the outputs do not differ.
-    pub expected: String,
+    pub(super) expected: String,
     /// The program's output at the same place.
-    pub actual: String,
+    pub(super) actual: String,
 }
 
 /// Returns the failure of a program that exited with `status`, or `None` if it passes `case`.

@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 
 /// A mounted hierarchy of control groups.
 pub(super) struct Mount<'a> {
-    pub point: &'a Path,
+    pub(crate) point: &'a Path,
     /// The group that is visible at the mount point.
     root: &'a Path,
     /// `cgroup` for version 1, and `cgroup2` for version 2.
-    pub file_system: &'a str,
+    pub(crate) file_system: &'a str,
     /// Separated by commas. With version 1, they include the controllers.
-    pub options: &'a str,
+    pub(crate) options: &'a str,
 }
 
 impl<'a> Mount<'a> {
@@ -43,7 +43,7 @@ impl<'a> Mount<'a> {
     }
 
     /// Returns the directory of a group that is named as in `/proc/self/cgroup`.
-    pub fn directory_of(&self, group: &str) -> PathBuf {
+    pub(crate) fn directory_of(&self, group: &str) -> PathBuf {
         match Path::new(group).strip_prefix(self.root) {
             Ok(below) => self.point.join(below),
             // In a cgroup namespace, paths are relative to the mount point.

@@ -25,7 +25,7 @@ pub(super) struct Namespaces<'a> {
     allowed_paths: &'a [AllowedPath],
     /// A tree whose parents may be closed to this process. It must be the working directory, which
     /// is the only way to it that a new mount namespace keeps.
-    pub entered: Option<&'a Path>,
+    pub(crate) entered: Option<&'a Path>,
     /// The network namespace, if one is needed. It is slow to create, and unnecessary when seccomp
     /// denies all sockets.
     network: Option<Network>,
@@ -45,7 +45,7 @@ enum Proc {
 
 impl<'a> Namespaces<'a> {
     /// Returns the namespaces that a policy asks for.
-    pub fn of(policy: &Policy, allowed_paths: &'a [AllowedPath]) -> Self {
+    pub(crate) fn of(policy: &Policy, allowed_paths: &'a [AllowedPath]) -> Self {
         let isolation = policy.isolation;
         let needs_network_namespace = policy.network == Network::Loopback || !isolation.seccomp;
         let proc = if isolation.processes && !isolation.shared_proc {

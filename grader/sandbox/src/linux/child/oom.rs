@@ -23,7 +23,7 @@ pub(super) struct OomCounters {
 }
 
 impl OomCounters {
-    pub fn read(policy: &Policy) -> Self {
+    pub(crate) fn read(policy: &Policy) -> Self {
         match &policy.group {
             Some(group) => Self {
                 kills_in_group: group.killed_for_memory(),
@@ -43,7 +43,7 @@ impl OomCounters {
     }
 
     /// Returns whether a process of the job's group was killed since `before`.
-    pub fn has_killed_in_group(self, before: Self) -> bool {
+    pub(crate) fn has_killed_in_group(self, before: Self) -> bool {
         self.kills_in_group > before.kills_in_group
     }
 
@@ -53,7 +53,7 @@ impl OomCounters {
     /// The host's counter includes the kills in other jobs' groups, which a submission can provoke.
     /// The host's counter is therefore used only if `may_have_lost_process` says that one of this
     /// job's processes may have been killed.
-    pub fn has_host_run_out(self, before: Self, may_have_lost_process: bool) -> bool {
+    pub(crate) fn has_host_run_out(self, before: Self, may_have_lost_process: bool) -> bool {
         let is_within_limit = self.limit_hits == before.limit_hits;
         let has_killed_on_host = self.kills_on_host > before.kills_on_host;
         (has_killed_on_host && may_have_lost_process)

@@ -24,7 +24,7 @@ const ASSUMED_HOST_TASKS: u64 = 1 << 15;
 /// One resource limit.
 pub(super) struct Rlimit {
     /// The layer that is listed as unavailable if the host refuses this limit.
-    pub layer: &'static str,
+    pub(crate) layer: &'static str,
     resource: Resource,
     value: u64,
 }
@@ -39,7 +39,7 @@ impl Rlimit {
     }
 
     /// Sets the limit, or leaves a stricter one.
-    pub fn set(&self) -> io::Result<()> {
+    pub(crate) fn set(&self) -> io::Result<()> {
         let soft = self.value;
         // SIGXCPU comes one second before SIGKILL.
         let hard = if self.resource == Resource::RLIMIT_CPU {
@@ -55,7 +55,7 @@ impl Rlimit {
 
     /// Returns whether this is the limit on tasks. A new user namespace applies its creator's limit
     /// to all tasks of the user, so this one must be set after entering it.
-    pub fn is_on_tasks(&self) -> bool {
+    pub(crate) fn is_on_tasks(&self) -> bool {
         self.resource == Resource::RLIMIT_NPROC
     }
 }

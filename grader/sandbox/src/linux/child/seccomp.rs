@@ -41,7 +41,7 @@ pub(super) struct Rights {
 }
 
 impl Rights {
-    pub fn of(policy: &Policy) -> Self {
+    pub(crate) fn of(policy: &Policy) -> Self {
         Self {
             network: policy.network,
             fork: policy.starts_programs(),

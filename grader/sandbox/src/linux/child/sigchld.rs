@@ -13,7 +13,7 @@ pub(super) struct ChildSignals(SignalFd);
 
 impl ChildSignals {
     /// Blocks `SIGCHLD`, so that it is delivered only through the descriptor.
-    pub fn open() -> io::Result<Self> {
+    pub(crate) fn open() -> io::Result<Self> {
         let mut signals = SigSet::empty();
         signals.add(Signal::SIGCHLD);
         signals.thread_block()?;
@@ -24,7 +24,7 @@ impl ChildSignals {
 
     /// Waits until a child has ended or `timeout` has passed. It may return earlier, so the caller
     /// must check again in any case.
-    pub fn wait(&self, timeout: PollTimeout) {
+    pub(crate) fn wait(&self, timeout: PollTimeout) {
         let mut watched = [PollFd::new(self.0.as_fd(), PollFlags::POLLIN)];
         let _ = poll(&mut watched, timeout);
         self.discard_pending();
@@ -33,7 +33,7 @@ impl ChildSignals {
     /// Like [`Self::wait`], but also returns when `other` is readable or closed.
     ///
     /// Returns whether `other` had an event, or `None` if the kernel reported an unknown one.
-    pub fn wait_with(
+    pub(crate) fn wait_with(
         &self,
         other: BorrowedFd<'_>,
         timeout: PollTimeout,

@@ -16,24 +16,24 @@ use super::descriptors::number_of;
 /// One process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Process {
-    pub pid: i32,
-    pub parent: i32,
+    pub(crate) pid: i32,
+    pub(crate) parent: i32,
     /// Ticks of cpu time, its own and that of the children it waited for.
-    pub ticks: u64,
+    pub(crate) ticks: u64,
     /// The number of threads.
-    pub threads: u64,
+    pub(crate) threads: u64,
     /// The state of the process's main thread, as in `proc_pid_stat(5)`.
-    pub state: char,
+    pub(crate) state: char,
 }
 
 impl Process {
     /// Returns false for a zombie.
-    pub fn is_alive(&self) -> bool {
+    pub(crate) fn is_alive(&self) -> bool {
         !matches!(self.state, 'Z' | 'X')
     }
 
     /// Returns whether a signal or a debugger has stopped it.
-    pub fn is_stopped(&self) -> bool {
+    pub(crate) fn is_stopped(&self) -> bool {
         matches!(self.state, 'T' | 't')
     }
 }

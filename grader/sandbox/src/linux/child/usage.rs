@@ -8,9 +8,9 @@ use nix::sys::time::TimeVal;
 
 /// The resource usage of a job's reaped processes.
 pub(super) struct Usage {
-    pub cpu: Duration,
+    pub(crate) cpu: Duration,
     /// The largest resident size of one process, in bytes.
-    pub max_rss: u64,
+    pub(crate) max_rss: u64,
 }
 
 pub(super) fn of_reaped() -> io::Result<Usage> {

@@ -48,8 +48,8 @@ const MAPS: &str = "/proc/self/maps";
 /// A path that a job may use, with everything below it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct AllowedPath {
-    pub path: PathBuf,
-    pub access: Access,
+    pub(crate) path: PathBuf,
+    pub(crate) access: Access,
 }
 
 impl AllowedPath {

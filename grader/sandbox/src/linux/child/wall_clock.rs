@@ -25,7 +25,7 @@ pub(super) struct WallClock {
 }
 
 impl WallClock {
-    pub fn start() -> Self {
+    pub(crate) fn start() -> Self {
         Self {
             last_sample: Instant::now(),
             cpu_at_last_sample: Duration::ZERO,
@@ -36,7 +36,7 @@ impl WallClock {
     }
 
     /// Accounts for the time since the last sample. `cpu` is the job's total CPU time.
-    pub fn sample(&mut self, processes: &[Process], cpu: Duration) {
+    pub(crate) fn sample(&mut self, processes: &[Process], cpu: Duration) {
         let stopped_now = processes.iter().find(|process| process.is_stopped());
 
         // A stopped process is a pause of the job. A long gap since the last sample is a pause of
@@ -72,17 +72,17 @@ impl WallClock {
     }
 
     /// Returns the time that counts towards the wall-clock limit.
-    pub fn counted(&self) -> Duration {
+    pub(crate) fn counted(&self) -> Duration {
         self.counted
     }
 
     /// Returns whether a process has been stopped for so long that it is unlikely to be continued.
-    pub fn is_suspended(&self) -> bool {
+    pub(crate) fn is_suspended(&self) -> bool {
         self.stopped.is_some_and(|(_, time)| time >= STOP_TIMEOUT)
     }
 
     /// Returns whether a process of the job, or the supervisor, was ever seen to be paused.
-    pub fn was_paused(&self) -> bool {
+    pub(crate) fn was_paused(&self) -> bool {
         self.has_seen_pause || self.last_sample.elapsed() > MAX_GAP
     }
 }

@@ -28,26 +28,26 @@ const GENERATED: [&str; 3] = ["target", "__MACOSX", "node_modules"];
 /// One file of the upload.
 pub(super) struct File {
     /// The path of the file in the upload, such as `hw.zip/list/iter.rs`.
-    pub name: String,
+    pub(super) name: String,
     /// The path of the file below the outermost folder with code, such as `iter.rs`. The file's
     /// path in the crate must end with this path.
-    pub path: String,
+    pub(super) path: String,
     /// The names of that outermost folder and of the folders around it, the innermost first.
-    pub surroundings: Vec<String>,
+    pub(super) surroundings: Vec<String>,
     /// Whether that outermost folder is the package's folder, so that `path` is the file's whole
     /// path in the crate.
-    pub has_full_path: bool,
+    pub(super) has_full_path: bool,
     /// The bytes of the file, or the reason why they were not read.
-    pub contents: Result<Vec<u8>, Message>,
+    pub(super) contents: Result<Vec<u8>, Message>,
 }
 
 impl File {
-    pub fn is_rust(&self) -> bool {
+    pub(super) fn is_rust(&self) -> bool {
         self.path.ends_with(".rs")
     }
 
     /// Returns the contents, or an empty text if they are unreadable or not text.
-    pub fn text(&self) -> &str {
+    pub(super) fn text(&self) -> &str {
         let bytes = self.contents.as_deref().unwrap_or_default();
         str::from_utf8(bytes).unwrap_or_default()
     }

@@ -19,8 +19,8 @@ use libc::{SYS_renameat, SYS_sync_file_range};
 )]
 mod aarch64 {
     /// glibc's `rename` uses this call.
-    pub const SYS_renameat: i64 = 38;
-    pub const SYS_sync_file_range: i64 = 84;
+    pub(crate) const SYS_renameat: i64 = 38;
+    pub(crate) const SYS_sync_file_range: i64 = 84;
 }
 
 /// Calls allowed to every job, with any arguments. Other layers restrict file access.
