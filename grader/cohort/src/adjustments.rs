@@ -61,17 +61,22 @@ fn parse_state(dir: &Path, state: &ClassState, scale: Scale) -> Result<Decisions
     .map_err(|problems| AdjustmentsError::Invalid(Invalid(problems)).into())
 }
 
-/// Returns the judgements of `class`, with a judgement added for each new adjustment and choice.
-/// `saved` is the state of the class before this run, which the instructor could have seen.
+/// Returns the judgements of `class`, with a judgement added for each new adjustment and choice in
+/// `adjustments.toml`. `saved` is the state of the class before this run, which the instructor
+/// could have seen. `scale` is the mark for full points.
 pub(super) fn import(
     class: &Class,
     saved: &ClassState,
     scale: Scale,
 ) -> Result<Judgements, CohortError> {
     let decisions = parse(class, scale)?;
+
+    // An adjustment that was only converted to a new scale keeps its old judgement.
     let mut earlier = class.state.judgements.clone();
     earlier.extend(conversion::inherit_judgements(class, saved, &decisions));
 
+    // The view tells which uploads the instructor had seen, and the recorder collects the
+    // judgements.
     let view = View {
         seen: saved,
         saved,
@@ -90,7 +95,11 @@ pub(super) fn import(
     Ok(recorder.finish())
 }
 
-/// Records which work an `adjustment` of `student` is for, unless the class already knows it.
+/// Records in `recorder` which work an `adjustment` of `student` is for. An adjustment that the
+/// class has seen before keeps its earlier judgement.
+///
+/// `view` gives the versions of the uploads that the instructor could have seen. `scale` is
+/// recorded too, so that a later change of the scale can be recognised.
 fn record_adjustment(
     student: &Student,
     adjustment: &Adjustment,
@@ -99,6 +108,8 @@ fn record_adjustment(
     recorder: &mut Recorder<'_>,
 ) {
     let name = name_adjustment(student, adjustment);
+
+    // An adjustment with `attempt = N` is for the upload that has this number.
     if let Some(number) = adjustment.attempt {
         let versions = Vec::from_iter(view.numbered_version(student, number));
         recorder.record_attempt(&name, number, versions);
@@ -115,6 +126,8 @@ fn record_adjustment(
         }
     }
 
+    // An adjustment that sets the mark is only for the upload that counted. An adjustment that adds
+    // or subtracts points is for all attempts that the student had.
     let mut versions = vec![view.counted_version(student)];
     let replaces_mark = matches!(adjustment.change, Change::Set(_));
     if !replaces_mark {
@@ -145,8 +158,9 @@ pub(super) fn choice(
 /// Returns the adjustments that apply to the student's attempt with this `number`, which counts
 /// from 1. The number is `None` for an absentee.
 ///
-/// Also returns a remark for the instructor on each decision that was made for other work, unless
-/// its `attempt` shows that this is intended.
+/// Also returns a remark for the instructor on each decision that does not apply because it was
+/// made for other work. An adjustment that names another existing attempt with `attempt = N` gets
+/// no remark.
 pub(super) fn select(
     class: &Class,
     decisions: &Decisions,
@@ -156,6 +170,8 @@ pub(super) fn select(
     let state = &class.state;
     let version = state.version_of(student, number);
 
+    // `choice` returns `None` for an existing choice if its attempt number now stands for another
+    // upload.
     let mut attention = Vec::new();
     let has_choice = decisions.choices.contains_key(student.id.as_str());
     if has_choice && choice(state, decisions, student).is_none() {
@@ -165,6 +181,8 @@ pub(super) fn select(
     let mut comparer = WorkComparer::new(class);
     let mut applied = Vec::new();
     for adjustment in adjustments_of(student, decisions) {
+        // `judged` has the versions of the work that the adjustment was made for. The adjustment
+        // applies if the given attempt has the same text files as one of these versions.
         let name = name_adjustment(student, adjustment);
         let judged = state.judged_versions(&name, adjustment.attempt, student);
         if comparer.is_unchanged(adjustment.exercise.as_ref(), &judged, &version)? {
@@ -172,6 +190,8 @@ pub(super) fn select(
             continue;
         }
 
+        // The adjustment does not apply. If it names an attempt, an empty `judged` means that the
+        // number now stands for another upload.
         let description = format!("the manual adjustment ({})", describe(adjustment));
         if adjustment.attempt.is_none() {
             let work = describe_work(state, student, &judged, number);
@@ -206,8 +226,9 @@ fn report_renumbered(decision: &str) -> Attention {
     Attention::new(Concern::Decision, text)
 }
 
-/// Names the work with the `judged` versions in a message, as an attempt of `student` if it is
-/// one. `counted_number` is the number of the attempt that counts, whose files differ.
+/// Names the work that an adjustment was made for, such as `attempt 2`, for a message. `judged` has
+/// the versions of that work. `counted_number` is the number of the student's attempt that counts,
+/// whose files differ from that work.
 fn describe_work(
     state: &ClassState,
     student: &Student,

@@ -7,7 +7,7 @@ use super::{ClassState, Outcome, Status, Student, StudentId};
 use moulinette_report::diff::{self, Marks};
 use moulinette_report::{count, escape};
 
-/// A change to a class in words.
+/// The text that tells the instructor how a run changes a class.
 pub(super) struct Description {
     /// One line that counts the changed settings and marks.
     pub(crate) summary: String,
@@ -106,7 +106,7 @@ fn explain_departures(
 }
 
 /// Says in a few words why the marks of `student` changed from the marks recorded in `state` to
-/// `new`.
+/// `new`. `changes` are the settings that differ.
 fn explain(state: &ClassState, student: &Student, new: &Outcome, changes: &[Change]) -> String {
     if !new.status.has_mark() {
         return format!("now {}", new.status);
@@ -185,8 +185,10 @@ fn list_causes(
     causes
 }
 
-/// Returns whether `change` can be a reason why the outcome of `student` went from `old` to `new`.
+/// Returns whether the changed setting `change` can be a reason why the recorded mark of `student`
+/// went from `old` to `new`.
 fn may_have_moved_mark(change: &Change, student: &Student, old: &Outcome, new: &Outcome) -> bool {
+    // A personal setting belongs to one student or team, such as an adjustment.
     if change.is_personal() {
         return change.concerns(student);
     }

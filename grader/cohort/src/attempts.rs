@@ -14,8 +14,8 @@ use super::{Attempt, Attention, Concern, Platform, Student, StudentId, Upload};
 pub(super) struct Arrival {
     /// The number of the download being added.
     pub(crate) download: u32,
-    /// Whether the roster's time also applies to a student's newest upload when the latest download
-    /// lacks it.
+    /// Whether the roster was given without a download, to correct times. The roster's time then
+    /// applies to a student's newest upload even if the latest download lacks that upload.
     pub(crate) corrects_times: bool,
     /// The students whose time comes from Moodle's worksheet. For these students, a later time
     /// means another upload, and never a correction.
@@ -66,8 +66,8 @@ pub(super) fn latest(attempts: &[Attempt], uploads: &[Upload]) -> Vec<usize> {
     numbers
 }
 
-/// Orders two attempts by their submission times. If the times are equal or unknown, the platform's
-/// numbers decide, and then the order of the downloads.
+/// Orders two attempts by their submission times. If the times are equal or unknown, the sequence
+/// numbers from the LMS decide, and then the order of the downloads.
 pub(super) fn order(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Ordering {
     let by_time = match (first.submitted_at, second.submitted_at) {
         (Some(first_time), Some(second_time)) => first_time.cmp(&second_time),
@@ -81,8 +81,8 @@ pub(super) fn order(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Or
     by_time.then(by_number).then(by_arrival)
 }
 
-/// Orders two uploads by the numbers that the platform gave them. Returns `Equal` if the numbers
-/// cannot be compared.
+/// Orders two uploads by their sequence numbers, which come from the LMS or order the attempts
+/// within one upload. Returns `Equal` if the numbers cannot be compared.
 fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
     let are_numbered = first.found.sequence > 0 && second.found.sequence > 0;
 
@@ -147,7 +147,8 @@ fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arriv
 }
 
 /// Returns whether `time`, which the roster gives for the student, should be stored as the
-/// submission time of `attempt`. `arrival` describes how that roster was added to the class.
+/// submission time of `attempt`. `uploads` are all uploads of the class. `arrival` describes the
+/// run in which the roster was given.
 fn should_store_time(
     time: Timestamp,
     student: &Student,
@@ -171,8 +172,9 @@ fn should_store_time(
     };
 
     // Moodle's worksheet can serve as the roster, and may be newer than the download. A later time
-    // in it then belongs to an upload that has not been downloaded yet, and not to this one.
-    // An added exercise, though, may well have been handed in at that time.
+    // in the worksheet then belongs to an upload that has not been downloaded yet. The exception is
+    // an `extended` upload, which has just gained the files of a newly added exercise: these files
+    // may well have been handed in at the later time.
     let is_from_worksheet = arrival.dated_by_lms.contains(&student.id);
     if is_from_worksheet && time > known_time && !arrival.extended.contains(&attempt.upload) {
         return false;
@@ -222,9 +224,11 @@ fn report_unused_time(student: &mut Student, uploads: &[Upload]) {
 
 /// Adds an attempt for each earlier upload that the roster shows to be handed in once more.
 ///
-/// A student who hands in A, then B, then A again has three attempts. The third gets a copy of
-/// upload A, which belongs to this `download` and has no times yet.
+/// A student who hands in A, then B, then A again has three attempts. The third attempt gets a copy
+/// of upload A without stored roster times. `download` is the number of the download being added,
+/// to which the copy belongs.
 fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u32) {
+    // Find the uploads that were handed in again, as indices into `uploads`.
     let mut repeated = BTreeSet::new();
     for student in students.iter() {
         for attempt in &student.attempts {
@@ -234,6 +238,8 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
         }
     }
 
+    // Append a copy of each such upload. The copy takes the original's place in the latest
+    // download, which is what `is_current` says.
     let mut copy_by_original = BTreeMap::new();
     for original in repeated {
         copy_by_original.insert(original, uploads.len());

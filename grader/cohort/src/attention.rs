@@ -32,11 +32,11 @@ pub enum Concern {
     Signature,
     /// An upload contains no exercise.
     Empty,
-    /// A hand mark, a comment, an adjustment or a choice waits: it was made for other work,
-    /// disagrees with another marker's, or has a mistake.
+    /// A hand mark, a comment, an adjustment or a choice is not applied, because it was made for
+    /// other work, disagrees with another marker's, or has a mistake.
     #[serde(alias = "adjustment", alias = "marking")]
     Decision,
-    /// The work that counts may not be the one that the student meant.
+    /// The attempt that counts may not be the attempt that the student meant to be graded.
     Attempts,
     /// A submission time is missing or questionable.
     Time,
@@ -51,7 +51,7 @@ pub enum Concern {
     Absent,
 }
 
-/// One entry of the list of things that need attention.
+/// One item in the list of things that the instructor should look at.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Attention {
     /// The kind of problem.
@@ -61,7 +61,7 @@ pub struct Attention {
 }
 
 impl Attention {
-    /// Creates an entry.
+    /// Creates an item of the kind `concern`.
     pub(crate) fn new(concern: Concern, text: impl Into<String>) -> Self {
         Self {
             concern,

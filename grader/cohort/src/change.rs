@@ -10,15 +10,16 @@ use super::Student;
 use super::layout::{ADJUSTMENTS, HAND_MARKS, MARKS};
 use moulinette_model::dates;
 
-/// The source of the changes to a student's team, upload and dates.
+/// The `source` of a `Change` to a student's team, upload or dates.
 pub(super) const ROSTER: &str = "roster";
-/// The source of the changes that concern the class as a whole.
+/// The `source` of a `Change` that concerns the class as a whole.
 pub(super) const CLASS: &str = "class";
-/// The source of the changes to the deductions that markers share.
+/// The `source` of a `Change` to the deductions that markers share.
 pub(super) const DEDUCTIONS: &str = "deductions";
-/// The start of the key for an exercise's checks, as in `checks of ex00`.
+/// The start of the `key` of a `Change` to an exercise's checks, as in `checks of ex00`.
 pub(super) const CHECKS: &str = "checks of ";
-/// The end of the key for an upload that a student loses, as in `ada is matched to`.
+/// The end of the `key` of a `Change` in which a student loses an upload, as in `ada is matched
+/// to`.
 pub(super) const MATCHED: &str = " is matched to";
 
 /// A setting that has a new value.
@@ -100,8 +101,8 @@ impl Change {
         )
     }
 
-    /// Returns whether this change moves a student to another team, and `loss` says that the same
-    /// student loses an upload. The move then explains the loss.
+    /// Returns whether this change moves a student to another team, and the change `loss` says that
+    /// the same student loses an upload. The move then explains the loss.
     pub(crate) fn is_move_behind(&self, loss: &Self) -> bool {
         let Some(student) = loss.key.strip_suffix(MATCHED) else {
             return false;
@@ -121,7 +122,8 @@ impl Change {
         self.key.starts_with("void.")
     }
 
-    /// Returns whether this is the due date of the course, an assignment or a section.
+    /// Returns whether the changed setting is the due date of the course, an assignment or a
+    /// section.
     pub(crate) fn is_due_date(&self) -> bool {
         self.key.ends_with(".due") || self.key.contains(".sections.")
     }

@@ -57,14 +57,16 @@ pub(super) fn in_rubric(name: &str, old: &str, new: &str, class: &ClassState) ->
     )
 }
 
-/// Returns the changes to the roster lines, uploads and times of the students who are in both
-/// states.
+/// Returns the changes to the roster lines, uploads and submission times of the students who are in
+/// both the `old` and the `new` state of a class.
 fn in_students(old: &ClassState, new: &ClassState) -> Vec<Change> {
     let old_students: BTreeMap<_, _> = old
         .students
         .iter()
         .map(|student| (&student.id, student))
         .collect();
+
+    // The roster's optional column `upload` names the upload that belongs to a student.
     let old_upload_cells = upload_cells(old);
     let new_upload_cells = upload_cells(new);
 
@@ -105,8 +107,9 @@ fn upload_cells(state: &ClassState) -> BTreeMap<&StudentId, &str> {
     cells
 }
 
-/// Returns a change for each upload that a student had in the `old` state, and no longer has in the
-/// `new` state. `earlier` and `student` are that student in the two states.
+/// Returns a change for each upload that was matched to a student in the `old` state, and is no
+/// longer matched to that student in the `new` state. `earlier` and `student` are that student in
+/// the two states.
 fn lost_uploads(
     old: &ClassState,
     earlier: &Student,
@@ -115,6 +118,8 @@ fn lost_uploads(
 ) -> Vec<Change> {
     let mut lost_names = BTreeSet::new();
     for old_attempt in &earlier.attempts {
+        // An upload is kept if the student still has an upload with the same name, or the same
+        // upload under another name.
         let upload = old.upload_of(old_attempt);
         let is_kept = student.attempts.iter().any(|new_attempt| {
             let new_upload = new.upload_of(new_attempt);
@@ -127,6 +132,8 @@ fn lost_uploads(
 
     let mut changes = Vec::new();
     for name in lost_names {
+        // The change is shown as "ada loses the upload `NAME`". `MATCHED` marks the key as such a
+        // loss.
         changes.push(Change {
             source: ROSTER.to_owned(),
             key: format!("{}{MATCHED}", student.id),

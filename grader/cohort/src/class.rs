@@ -36,7 +36,7 @@ const SUBMISSIONS: &str = "submissions";
 /// A class directory. Only the state is held in memory.
 #[derive(Debug, Clone)]
 pub struct Class {
-    /// The location on disk.
+    /// The path of the class directory.
     pub dir: PathBuf,
     /// The contents of `class.json`.
     pub state: ClassState,
@@ -46,13 +46,13 @@ pub struct Class {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Record {
-    /// The raw results.
+    /// The results of the checks, before any rubric is applied.
     Graded(Box<Grading>),
     /// The host or the grader failed, for this reason.
     Failed(String),
 }
 
-/// A file of `results/` or `submissions/`.
+/// The contents of a JSON file in the folder `results/` or `submissions/` of a class directory.
 #[derive(Serialize, Deserialize)]
 struct Stored<T> {
     format: Format,
@@ -156,7 +156,7 @@ impl Class {
         self.state.rubrics.read_edits(&self.dir)
     }
 
-    /// Reads the results of `upload`. Returns `None` if it is not graded yet.
+    /// Reads the stored results of `upload`. Returns `None` if the upload is not graded yet.
     ///
     /// # Errors
     ///
@@ -230,7 +230,8 @@ impl Class {
         self.read_copy(key)
     }
 
-    /// Reads the files that [`Self::store_other_files`] stored under this key.
+    /// Reads an upload's files that are not graded, which [`Self::store_other_files`] stored under
+    /// `key`. An empty key means that there are no such files.
     pub(super) fn other_files(&self, key: &str) -> Result<OtherFiles, CohortError> {
         if key.is_empty() {
             return Ok(OtherFiles::default());

@@ -28,8 +28,8 @@ pub struct CourseLink {
 }
 
 impl CourseLink {
-    /// Reads the link of the class in `dir`. Returns `None` if the class has no link, as with the
-    /// built-in course.
+    /// Reads where the course of the class in `dir` is. Returns `None` if the class has not
+    /// recorded a path, as with the built-in course.
     pub fn read(dir: &Path) -> Result<Option<Self>, CohortError> {
         let path = dir.join(FILE);
         if !path.is_file() {
@@ -75,7 +75,8 @@ impl CourseLink {
         .into())
     }
 
-    /// Returns whether `dir` is the directory in which the link was written, and not a copy.
+    /// Returns whether `dir` is the class directory in which the course's path was recorded, and
+    /// not a copy of that directory.
     pub fn was_written_in(&self, dir: &Path) -> bool {
         let is_same_inode = dir.metadata().is_ok_and(|it| it.ino() == self.inode);
         is_same_inode && dir.canonicalize().is_ok_and(|path| path == self.class)

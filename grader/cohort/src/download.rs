@@ -27,7 +27,7 @@ pub struct Download {
     pub(crate) ignored: Vec<String>,
 }
 
-/// Draws a seed. It has 53 bits, so that every JSON reader represents it exactly.
+/// Returns a random seed. The seed has 53 bits, so that every JSON reader represents it exactly.
 pub fn random_seed() -> io::Result<u64> {
     let mut bytes = [0; 8];
     fs_err::File::open("/dev/urandom")?.read_exact(&mut bytes)?;
@@ -35,8 +35,9 @@ pub fn random_seed() -> io::Result<u64> {
 }
 
 impl Class {
-    /// Reads each upload of `input`, and stores a copy in the class directory. An upload that
-    /// cannot be read is still part of the result, with its error.
+    /// Reads each upload of `input`, the opened download, and stores a copy in the class directory.
+    /// Only the exercises of `catalog` are read. An upload that cannot be read is still part of the
+    /// result, with its error.
     pub fn copy_in(&self, input: &Input, catalog: &Catalog) -> io::Result<Download> {
         let exercises = catalog.exercises();
 
@@ -46,8 +47,9 @@ impl Class {
                 return Err(io::ErrorKind::Interrupted.into());
             }
 
-            // Loading gives each attempt in the entry, with its files or the reason why they cannot
-            // be read. A panic fails only this entry, whereas a fault of the host ends the run.
+            // `entry` describes one upload, which may hold several attempts. Loading returns the
+            // description of each attempt, with its files or the reason why they cannot be read. A
+            // panic fails only this upload, whereas a fault of the host ends the run.
             let load = AssertUnwindSafe(|| input.load(entry, &exercises, &catalog.rules.exercises));
             let versions = match catch_unwind(load) {
                 Ok(loaded) => loaded?,
@@ -127,8 +129,8 @@ impl ClassState {
         self.match_again(download, roster, corrects_times);
     }
 
-    /// Adds `download` and `roster`, if given, and derives the students, their attempts and the
-    /// attempts' times anew.
+    /// Adds `download` and `roster`, if given. Then works out again which uploads belong to which
+    /// student, and when each attempt was submitted.
     ///
     /// With `corrects_times`, the roster's times replace the stored times of the students' latest
     /// uploads.
@@ -145,7 +147,8 @@ impl ClassState {
         let zone = self.roster_zone();
 
         // The instructor means to change stored times by giving a roster alone, or by having the
-        // roster read in another time zone.
+        // roster read in another time zone. A zone is `None` if the roster's times need no zone, so
+        // a first zone counts as a change only if the instructor gave it.
         let is_zone_given = self.roster.as_ref().and_then(Roster::time_zone).is_some();
         let has_other_zone = zone != earlier_zone && (earlier_zone.is_some() || is_zone_given);
         let are_times_meant_to_change = corrects_times || has_other_zone;
@@ -157,6 +160,9 @@ impl ClassState {
         } else {
             self.students_dated_by_worksheet()
         };
+
+        // `arrival` tells `attempts::date` which uploads get the roster's times. `add_uploads`
+        // fills in `extended`: the known uploads that gain the files of a newly added exercise.
         let mut arrival = Arrival {
             download: self.next_download(),
             corrects_times,
@@ -169,6 +175,9 @@ impl ClassState {
             self.add_uploads(download.uploads, &mut arrival);
             self.ignored = download.ignored;
         }
+
+        // Earlier uploads get the authors of the current upload with the same name, because teams
+        // change.
         self.update_authors();
 
         // Match the uploads to students, give each attempt its time, and select those that count.
@@ -205,6 +214,9 @@ impl ClassState {
 
     /// Records `uploads` as the contents of the latest download, and adds the uploads that the
     /// class does not have yet. Afterwards, exactly these uploads are marked `is_current`.
+    ///
+    /// `arrival.download` is the number of this download. `arrival.extended` receives the indices
+    /// of the known uploads that gain the files of an exercise which was added to the class.
     fn add_uploads(&mut self, uploads: Vec<Upload>, arrival: &mut Arrival) {
         // Forget an earlier upload that could not be read, if this download has one of the same
         // name.
@@ -221,7 +233,9 @@ impl ClassState {
                 self.platform = upload.found.platform;
             }
 
-            // An upload that the class does not know becomes a new attempt.
+            // An upload that the class does not know becomes a new attempt. `may_predate` is true
+            // if the student may have changed a newly added exercise since `old`, which also makes
+            // a new attempt.
             let is_known = |old: &Upload| old.is_same(&upload) && !old.may_predate(&upload);
             let Some(index) = self.uploads.iter().rposition(is_known) else {
                 self.uploads.push(Upload {
@@ -274,7 +288,8 @@ impl ClassState {
 }
 
 impl Upload {
-    /// Returns whether `newest` has files of an exercise that this upload was not read for.
+    /// Returns whether `newest`, the same upload as read from the latest download, has files of an
+    /// exercise that the class did not grade yet when this upload was stored.
     fn lacks_work_of(&self, newest: &Self) -> bool {
         let submitted = newest.work.iter().filter(|(_, files)| files.is_some());
         self.unread(submitted.map(|(id, _)| id)).is_some()

@@ -39,13 +39,15 @@ struct Results {
     uploads: BTreeMap<String, Comparisons>,
 }
 
-/// The results of the drafts on one upload, by the name of the draft. The value is `None` if the
-/// upload agrees with the reference. A draft that could not be decided is left out.
+/// The results of the drafts on one upload, by the name of the draft. The value is the first
+/// difference from the reference, or `None` if the upload agrees with the reference. A draft that
+/// could not be decided is left out.
 type Comparisons = BTreeMap<String, Option<Difference>>;
 
 impl Class {
-    /// Runs the drafts of the exercises in `catalog` on the uploads that have no results yet.
-    /// `grader` must have the course that `Course::with_drafts` returns.
+    /// Runs the drafts of the exercises in `catalog` on the uploads that have no draft results yet,
+    /// and stores the results in the class directory. `grader` must have the course that
+    /// `Course::with_drafts` returns, whose only hidden checks are the drafts.
     ///
     /// Returns a message for each draft that cannot be used, and for each upload that had an error.
     ///
@@ -65,6 +67,8 @@ impl Class {
             };
 
             let results = stored.entry(id.clone()).or_default();
+
+            // `file` is the path of the exercise's `checks.rs`, as messages show it.
             results.file = course.label(&checks::path(id));
             let outcome = self
                 .run_drafts_of_exercise(results, grader, package, &mut problems)
@@ -99,6 +103,8 @@ impl Class {
         package: &Package,
         problems: &mut Vec<String>,
     ) -> Result<(), Box<dyn std::error::Error>> {
+        // From here on, `package` is a form of the exercise whose only hidden checks are the
+        // drafts.
         let package = package.drafts(&grader.env.course)?;
         let id = &package.exercise.id;
 
@@ -174,6 +180,8 @@ impl Class {
             return Ok(comparisons);
         };
 
+        // Each check is one draft. A draft that gave no decision is left out, and `None` means that
+        // the upload agrees with the reference.
         for check in checks {
             let name = check.id.name().to_owned();
             let difference = match check.verdict {
@@ -231,8 +239,9 @@ fn read_results(class: &Class) -> Stored {
     serde_json::from_slice(&bytes).unwrap_or_default()
 }
 
-/// Returns the drafts for the class page. Each draft counts the students who agree with the
-/// reference, and lists the students who differ. Only the attempt that counts is considered.
+/// Returns the drafts for the class's HTML page. Each draft counts the students who agree with the
+/// reference, and lists the students who differ. `rows` has each student's line in the table of
+/// grades. Only the attempt that counts is considered.
 pub(super) fn list(class: &Class, catalog: &Catalog, rows: &[Row<'_>]) -> Vec<Draft> {
     let mut listed = Vec::new();
     for (id, results) in read_results(class) {

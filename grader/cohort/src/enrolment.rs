@@ -85,8 +85,8 @@ impl ClassState {
         Some(roster)
     }
 
-    /// Replaces the roster. A student whom the new roster lacks keeps their old line, unless the
-    /// new roster lists that student under a new ID.
+    /// Replaces the roster. A student whom the new roster lacks keeps their old roster line, and so
+    /// stays in the class, unless the new roster lists that student under a new ID.
     pub(super) fn add_roster(&mut self, mut roster: Roster) {
         let earlier_lines = match self.roster.take() {
             Some(earlier) => earlier.lines,

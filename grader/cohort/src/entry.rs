@@ -38,11 +38,11 @@ pub struct Row<'a> {
     pub student: &'a Student,
     /// The stage that grading reached.
     pub(crate) status: Status,
-    /// An explanation of any status other than `graded`.
+    /// The explanation of the status, which is empty for the status `graded`.
     pub(crate) reason: String,
-    /// The scale of the marks. It has the default value if the student has no mark.
+    /// The scale of the marks. The scale has its default value if the student has no mark.
     pub(crate) scale: Scale,
-    /// The lowest passing mark on that scale.
+    /// The lowest passing mark on the course's scale.
     pub(crate) pass_mark: Points,
     /// The overall mark. For a provisional mark, this is the lower bound.
     pub mark: Option<Points>,
@@ -50,7 +50,7 @@ pub struct Row<'a> {
     pub(crate) mark_at_most: Option<Points>,
     /// The mark from the checks alone, rescaled to the maximum, while hand marks are awaited.
     pub automatic_part: Option<Points>,
-    /// The letter for the mark.
+    /// The letter grade that the course gives for the mark.
     pub(crate) letter: Option<String>,
     /// Whether the mark reaches the pass mark. `None` if there is no mark, or if a provisional mark
     /// could still pass or fail.
@@ -66,7 +66,8 @@ pub struct Row<'a> {
 }
 
 impl<'a> Row<'a> {
-    /// Returns the line of a student who has no mark.
+    /// Returns the line in the table of grades for a student who has no mark. `reason` explains the
+    /// `status`.
     pub(crate) fn unmarked(student: &'a Student, status: Status, reason: String) -> Self {
         Self {
             student,
@@ -94,8 +95,11 @@ impl<'a> Row<'a> {
 }
 
 impl<'a> Entry<'a> {
-    /// Returns this result in the form in which `class.json` records it.
+    /// Returns this student's result in the form in which `class.json` records it: the status, the
+    /// marks, and the keys of the stored files that the marks came from.
     pub(crate) fn outcome(&self, class: &Class) -> Outcome {
+        // `row` is the student's line in the table of grades. A student who awaits hand marks has a
+        // scorecard, but no mark to record.
         let row = &self.row;
         let mut marks = match &self.card {
             Some(card) if row.mark.is_some() => Marks::from(card),
@@ -117,7 +121,9 @@ impl<'a> Entry<'a> {
             results_key = class.results_key(upload);
         }
 
-        // Whether a report is withheld depends on the current time, so it is not recorded.
+        // Record the kinds of attention that the student is listed for. `Withheld` means that the
+        // report hides the hidden checks until the due date. That depends on the current time, so
+        // it is not recorded.
         let mut concerns: BTreeSet<_> = row.attention.iter().map(|item| item.concern).collect();
         concerns.remove(&Concern::Withheld);
 
@@ -140,9 +146,10 @@ impl<'a> Entry<'a> {
         Self { row, card: None }
     }
 
-    /// Returns an entry with the scorecard `card` and a row that summarises it. The caller sets the
-    /// row's `attempt` and `attention`.
+    /// Returns the result of scoring `student`: the scorecard `card`, and a row for the table of
+    /// grades that summarises the scorecard. The caller sets the row's `attempt` and `attention`.
     fn marked(student: &'a Student, card: Scorecard) -> Self {
+        // Start from a row without a mark, and copy the mark from the scorecard.
         let (status, reason) = status_of(&card);
         let mut row = Row::unmarked(student, status, reason);
         row.scale = card.scale;
@@ -150,6 +157,9 @@ impl<'a> Entry<'a> {
         row.mark = card.mark;
         row.mark_at_most = card.mark_at_most;
         row.letter = card.letter.clone();
+
+        // Passing is undecided if the range of a provisional mark includes both a pass and a
+        // failure.
         if !card.is_pass_undecided() {
             row.passed = Some(card.passed);
         }
@@ -161,6 +171,9 @@ impl<'a> Entry<'a> {
             if !has_mark {
                 continue;
             }
+
+            // `exact` is the exercise's unrounded result, which is rounded here on the course's
+            // scale.
             row.exercises
                 .insert(exercise.id.clone(), card.scale.mark(&exercise.exact));
             if let Some(late) = &exercise.late {
@@ -175,13 +188,15 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// Returns the status of a student who has this scorecard, and its explanation.
+/// Returns the status of a student who has this scorecard, and an explanation of the status for the
+/// instructor. The explanation is empty for the status `graded`.
 fn status_of(card: &Scorecard) -> (Status, String) {
     let is_empty = card
         .exercises
         .iter()
         .all(|exercise| exercise.state == State::Missing);
     if is_empty {
+        // The scorecard's notes, if there are any, say why no exercise was found in the upload.
         let notes = Message::join(&card.notes, "; ");
         let reason = if notes.is_empty() {
             "the upload has none of the exercises; check that it is for this assignment".to_owned()
@@ -191,6 +206,7 @@ fn status_of(card: &Scorecard) -> (Status, String) {
         return (Status::Empty, reason);
     }
 
+    // An unsteady check gave different verdicts when it was repeated.
     if let Some(check) = unsteady_check(card) {
         let reason = format!(
             "{check} both failed and passed without a fault of the host, so the mark is a range; \

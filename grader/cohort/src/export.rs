@@ -1,7 +1,8 @@
 //! Files that carry marks and feedback back into Moodle and Canvas.
 //!
 //! Both platforms identify rows and columns by their own numbers. An export therefore fills in a
-//! sheet that the instructor has downloaded, and does not write a new sheet.
+//! CSV file that the instructor has downloaded, here called the LMS's *sheet*, and does not write a
+//! new file.
 //!
 //! In this module, a *mark* is our result and a *grade* is the number in the LMS. A *row* is a
 //! student in our `grades.csv`, and a *line* is a student in the sheet of the LMS.
@@ -46,8 +47,8 @@ pub enum Withheld {
     Overwrite,
 }
 
-/// The sheets of the LMS that a run will fill in. They are compared with the marks before the
-/// outputs are written, so that the outputs can list the conflicts.
+/// The CSV files from the LMS that a run will fill in with grades. The files are compared with the
+/// marks before the class's outputs are written, so that the outputs can list the conflicts.
 #[derive(Debug, Clone)]
 pub struct Review {
     /// Moodle's worksheet, if one is given.
@@ -73,10 +74,11 @@ impl Review {
     }
 }
 
-/// Reads the disputes that earlier exports of the class in `dir` have recorded.
+/// Reads the disputes that earlier exports of the class in `dir` have recorded. A dispute is a
+/// grade that a teacher gave in the LMS, and that differs from our mark.
 ///
-/// If `review` has a new sheet from an LMS, the old disputes with that LMS are left out, because
-/// the new sheet shows the current grades.
+/// If `review` has a newly downloaded CSV file from an LMS, the old disputes with that LMS are left
+/// out, because the new file shows the current grades.
 pub(super) fn read_disputes(
     dir: &Path,
     review: Option<&Review>,
@@ -98,7 +100,7 @@ pub(super) fn read_disputes(
     Ok(disputes)
 }
 
-/// A sheet that is ready to upload.
+/// A CSV file from an LMS with our grades filled in, ready to be imported into the LMS.
 #[derive(Debug)]
 pub struct Filled {
     /// The file's contents.

@@ -19,7 +19,7 @@ pub(super) type Texts = BTreeMap<String, String>;
 pub(super) struct Files {
     /// The graded sources and all other text files.
     pub(crate) texts: Texts,
-    /// The paths of the texts that the compiler was given.
+    /// The paths of the text files that the compiler was given.
     pub(crate) graded: BTreeSet<String>,
     /// The paths of the files that the class does not keep, each with the reason.
     pub(crate) left_out: BTreeMap<String, String>,
@@ -46,7 +46,8 @@ impl<'a> WorkComparer<'a> {
     }
 
     /// Returns whether any of the `judged` versions has the same text files for `exercise` as the
-    /// `current` version. Without an `exercise`, all exercises of the class are compared.
+    /// `current` version. The `judged` versions identify the uploads that a hand mark or an
+    /// adjustment was given for. Without an `exercise`, all exercises of the class are compared.
     ///
     /// A version that the class does not have differs from all others.
     ///
@@ -72,6 +73,8 @@ impl<'a> WorkComparer<'a> {
             self.read(version)?;
             self.read(current)?;
 
+            // `texts` returns `None` if the files are not known, and unknown files never count as
+            // the same.
             let has_same_texts = |id: &ExerciseId| {
                 let judged_texts = self.texts(version, id);
                 judged_texts.is_some() && judged_texts == self.texts(current, id)
@@ -100,7 +103,8 @@ impl<'a> WorkComparer<'a> {
         Ok(())
     }
 
-    /// Returns the texts that `version` has for `exercise`, or `None` if they are not known.
+    /// Returns the text files that this `version` of an upload has for `exercise`, or `None` if the
+    /// files are not known.
     fn texts(&self, version: &str, exercise: &ExerciseId) -> Option<&Texts> {
         let files = self.files_by_version[version].as_ref()?.get(exercise)?;
         (!files.is_lost).then_some(&files.texts)
@@ -110,6 +114,8 @@ impl<'a> WorkComparer<'a> {
 impl Class {
     /// Reads the files that this `version` of an upload has for each exercise of the class.
     pub(super) fn files(&self, version: &str) -> Result<FilesByExercise, CohortError> {
+        // A version consists of the keys of two stored copies: the graded sources, and the *other
+        // files*, which are not graded. `NO_UPLOAD` is the version of a student without an upload.
         let (sources_key, _) = work::split_version(version);
         let mut submission = match sources_key {
             NO_UPLOAD => Submission::default(),
@@ -122,6 +128,9 @@ impl Class {
         let mut by_exercise = FilesByExercise::new();
         for id in self.exercises() {
             let mut files = Files::default();
+
+            // The exercise's own other files come first. Files that belong to no exercise are
+            // listed with every exercise, under `../`.
             files.add("", &other_files.exercises.remove(&id).unwrap_or_default());
             files.add("../", &other_files.outside);
 
@@ -134,11 +143,13 @@ impl Class {
                         files.texts.entry(path).or_insert(manifest);
                     }
                 }
-                // A malformed exercise has no graded sources, only other files.
+                // A malformed exercise has no graded sources. So if its other files were not stored
+                // either, nothing is known about the work.
                 Some(LoadOutcome::Malformed(_)) => files.is_lost = lacks_other_files,
                 None => {}
             }
 
+            // The path `...` stands for all files that were not stored.
             if lacks_other_files {
                 let reason = "only the graded files were stored; grade its download again";
                 files.left_out.insert("...".to_owned(), reason.to_owned());
@@ -148,7 +159,8 @@ impl Class {
         Ok(by_exercise)
     }
 
-    /// Returns the key of the other files of `version`, which is empty if none are stored.
+    /// Returns the key of the stored files that are not graded, for this `version` of an upload.
+    /// The key is empty if no such files are stored.
     ///
     /// A class that began with release 1.0 has uploads without their other files. When a download
     /// brings those files later, they also belong to the earlier version of the same attempt.

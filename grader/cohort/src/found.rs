@@ -81,7 +81,8 @@ pub struct Author {
     pub(crate) lms_id: String,
     /// The email address.
     pub(crate) email: String,
-    /// Other ways to split the name of a Canvas entry into a name and a number.
+    /// Other ways to split the name of a file in a Canvas download into the author's name and
+    /// number.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) alternatives: Vec<Author>,
 }
@@ -103,7 +104,7 @@ impl Author {
     }
 }
 
-/// The origin of the uploads.
+/// The LMS or other platform that a download comes from.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
 pub enum Platform {

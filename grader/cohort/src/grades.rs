@@ -78,7 +78,8 @@ pub(super) fn render(
     csv.into_inner().map_err(csv::IntoInnerError::into_error)
 }
 
-/// Returns the cells of one student, in the order of the header.
+/// Returns the cells of one student's line in `grades.csv`, in the order of the header. There is a
+/// cell with the mark for each of `exercises`, and times are shown in `zone`.
 fn cells(row: &Row<'_>, exercises: &[ExerciseId], zone: &TimeZone) -> Vec<String> {
     let student = row.student;
     let mut cells = vec![
@@ -97,7 +98,7 @@ fn cells(row: &Row<'_>, exercises: &[ExerciseId], zone: &TimeZone) -> Vec<String
         cells.push(mark_cell(row.exercises.get(id).copied()));
     }
 
-    // No upload of an absentee counts, and in a conflict nobody knows which does.
+    // An absentee has no upload. With the status `conflict`, it is not known which upload counts.
     let (submitted_at, upload) = match row.status {
         Status::Absent | Status::Conflict => (None, None),
         _ => (student.submitted_at, student.upload.as_ref()),

@@ -40,8 +40,8 @@ use problem::Problem;
 #[derive(Debug, Default)]
 pub(super) struct HandSheet {
     criteria: Vec<ManualCriterion>,
-    /// The number of the class's state that this copy of the sheet was written for, if the heading
-    /// of the names gives it.
+    /// The number of the class's state that this copy of the sheet was written for, if a heading
+    /// such as `name (state 3)` gives that number.
     state_number: Option<u32>,
     /// The rows that have points or comments, by owner. An owner has a row for each marked attempt.
     filled_rows: BTreeMap<String, Vec<Row>>,
@@ -76,7 +76,7 @@ struct Cell {
     kind: CellKind,
 }
 
-/// The column that a [`Cell`] is in.
+/// Whether a [`Cell`] of the sheet holds points or a comment.
 #[derive(Debug, Clone, Copy)]
 enum CellKind {
     Points {
@@ -140,8 +140,8 @@ impl HandSheet {
         remarks
     }
 
-    /// Returns the heading and the text of the cell that a new row needs in order to count for
-    /// `student`, such as `("id", "ada")` or `("team", "red")`.
+    /// Returns the heading and the text of the cell that a new row of the sheet needs in order to
+    /// count for `student`, such as `("id", "ada")` or `("team", "red")`.
     pub(crate) fn owner_cell<'a>(&self, student: &'a Student) -> (&'static str, &'a str) {
         let has_own_row = !self.rows_of(student.id.as_str()).is_empty();
         if owners::team_owner(student).is_some() && !has_own_row {

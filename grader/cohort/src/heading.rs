@@ -72,8 +72,9 @@ impl Class {
     }
 }
 
-/// Returns the heading of a report for `students`. It names the upload and the submission time of
-/// the first student.
+/// Returns the heading of the report on `card` for `students`, who are one student or a team. The
+/// heading names the assignment, or else the exercises, and has the upload and the submission time
+/// of the first student.
 fn heading(card: &Scorecard, students: &[&Student], rules: &CourseRules) -> Heading {
     let assignment = match &card.assignment {
         Some(name) => name.clone(),

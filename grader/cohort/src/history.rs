@@ -7,7 +7,7 @@ use super::layout::HISTORY;
 use super::storage::Remedy;
 use super::{ClassState, CohortError};
 
-/// Reads one recorded state.
+/// Reads the state with this `number` from the history of the class in `dir`.
 pub fn read(dir: &Path, number: u32) -> Result<ClassState, CohortError> {
     match read_state(&path(dir, number), Remedy::ChooseAnotherState)? {
         Some(state) => Ok(state),

@@ -42,7 +42,8 @@ pub enum DownloadError {
     InvalidScores(RosterError),
 }
 
-/// The uploads of a class.
+/// An opened download, with the descriptions of its uploads. The uploads' files are read later, one
+/// upload at a time.
 pub struct Input {
     pub(super) platform: Platform,
     /// The uploads, sorted by name.
@@ -135,7 +136,8 @@ impl Input {
 
     /// Loads the attempts in one upload, oldest first. There is at least one attempt.
     ///
-    /// `exercises` are the exercises to read. `known` lists all exercises of the course.
+    /// `found` describes the upload. `exercises` are the exercises to read. `known` lists all
+    /// exercises of the course, including those that are not read.
     ///
     /// # Errors
     ///
@@ -148,6 +150,9 @@ impl Input {
         known: &[ExerciseId],
     ) -> io::Result<Vec<Loaded>> {
         let mut loaded = Vec::new();
+
+        // A snapshot is the set of files that a Canvas upload had at one time. Each snapshot may
+        // hold several copies of the work, each of which becomes an attempt.
         for mut snapshot in attempts::snapshots(found) {
             match self.read_versions(&mut snapshot, exercises, known) {
                 Ok(versions) => loaded.extend(attempts::from_versions(&snapshot, versions)),
@@ -161,8 +166,9 @@ impl Input {
         Ok(loaded)
     }
 
-    /// Extracts the files of an upload, stores their fingerprint in `found`, and reads each version
-    /// of the work that the files hold.
+    /// Extracts the files of the upload `found`, and reads each copy of the work that they hold,
+    /// such as `hw.zip` and `hw-fixed.zip`. Also stores a digest of all the upload's code in
+    /// `found.fingerprint`.
     fn read_versions(
         &self,
         found: &mut Found,

@@ -6,8 +6,9 @@ use super::work::{self, NO_UPLOAD};
 use super::{ClassState, Student};
 
 impl ClassState {
-    /// Returns the versions of the uploads that the decision `name` about `student` is for.
-    /// `attempt` is the number that the decision gives, if any.
+    /// Returns the versions of the uploads that a decision about `student` is for. `name` is the
+    /// key of the decision's judgement, such as `ada ex00 +5`. `attempt` is the attempt number that
+    /// the decision gives, if any.
     ///
     /// The list is empty if the work is not known, or if the number now stands for another upload
     /// than the author meant, as after a move to another team.
@@ -25,6 +26,8 @@ impl ClassState {
             return versions;
         };
 
+        // Check that the attempt with this number is still one of the uploads that the author
+        // meant.
         let Some(named_attempt) = student.attempts.get(number - 1) else {
             return Vec::new();
         };
@@ -70,7 +73,8 @@ pub(super) struct View<'a> {
 }
 
 impl<'a> View<'a> {
-    /// Returns the version of the upload that counted for `student` in the seen state.
+    /// Returns the version of the upload that counted for `student` in the state that the
+    /// decision's author saw.
     pub(crate) fn counted_version(self, student: &Student) -> String {
         if let Some(outcome) = self.seen.marks.get(&student.id)
             && !outcome.upload.is_empty()
@@ -82,8 +86,8 @@ impl<'a> View<'a> {
         last_attempt.unwrap_or_else(|| NO_UPLOAD.to_owned())
     }
 
-    /// Returns the versions of the attempts that `student` had in the seen state, in the order of
-    /// their numbers.
+    /// Returns the versions of the attempts that `student` had in the state that the decision's
+    /// author saw, in the order of their numbers.
     pub(crate) fn attempt_versions(self, student: &Student) -> Vec<String> {
         if let Some(outcome) = self.seen.marks.get(&student.id)
             && let Some(seen_student) = self.find_seen(student)
@@ -106,7 +110,8 @@ impl<'a> View<'a> {
         versions
     }
 
-    /// Returns the version of the upload that the author means by attempt `number` of `student`.
+    /// Returns the version of the upload that the author of a decision means by attempt `number` of
+    /// `student`.
     ///
     /// The author may name an attempt that is newer than their copy of the sheet, but not an
     /// attempt that arrives only with this run.
@@ -127,7 +132,8 @@ impl<'a> View<'a> {
         seen_version.or(current_versions.into_iter().nth(number - 1))
     }
 
-    /// Returns the members that `team` had in the seen state, or its present members if it is new.
+    /// Returns the members that `team` had in the state that the decision's author saw. For a new
+    /// team, returns the present members.
     pub(crate) fn members(self, team: &str) -> Vec<&'a Student> {
         let is_member = |student: &&Student| student.team == team;
 
@@ -145,7 +151,7 @@ impl<'a> View<'a> {
         !student.team.is_empty() && !was_member
     }
 
-    /// Returns the student with the same ID in the seen state.
+    /// Returns the student with the same ID in the state that the decision's author saw.
     fn find_seen(self, student: &Student) -> Option<&'a Student> {
         let students = &self.seen.students;
         match students.binary_search_by(|seen| seen.id.cmp(&student.id)) {

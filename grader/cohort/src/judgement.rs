@@ -15,7 +15,7 @@ use moulinette_model::points::Points;
 /// includes the value, so changing the points makes a new decision.
 pub(super) type Judgements = BTreeMap<String, Judgement>;
 
-/// The work and the maximum that the author of one decision had in mind.
+/// The record of which work one decision is for, and which maximum its points are out of.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Judgement {
     /// The name of the file that has the decision.
@@ -25,7 +25,8 @@ pub(super) struct Judgement {
     /// the work is not known.
     #[serde(rename = "uploads")]
     pub(crate) versions: Vec<String>,
-    /// The number of the attempt, if this judgement records which upload a number stood for.
+    /// The attempt number that the decision gives, if this judgement records which upload that
+    /// number stood for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) attempt: Option<usize>,
     /// The maximum of the criterion for points, or the course's scale for an adjustment.
@@ -100,7 +101,8 @@ impl<'a> Recorder<'a> {
     }
 }
 
-/// Returns the key in [`Judgements`] for the decision `name`, if it names this `attempt`.
+/// Returns the key in [`Judgements`] for the decision `name`. If the decision names an `attempt`,
+/// the key ends with that number, as in `ada ex00 +5, attempt 2`.
 pub(super) fn with_attempt(name: &str, attempt: Option<usize>) -> String {
     match attempt {
         Some(number) => format!("{name}, attempt {number}"),

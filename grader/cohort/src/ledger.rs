@@ -101,8 +101,8 @@ pub(super) fn describe_copy(file: &str, copy: &str) -> String {
 }
 
 impl Writer {
-    /// Prepares to write the `planned` files in `dir`, and to remove the other outputs of earlier
-    /// runs.
+    /// Prepares to write the `planned` output files, which are paths relative to `dir`, and to
+    /// remove the other outputs of earlier runs. Returns the writer for these files.
     ///
     /// First makes a copy of each such file that the instructor wrote or edited. No copy is needed
     /// if `is_current(file, contents)` is true, which means that the file will keep these contents.
@@ -124,6 +124,8 @@ impl Writer {
                 .cloned(),
         );
 
+        // `existing` gets the digest of each file on disk, and `kept` the path of each copy.
+        // `is_ours` is true if the file is still as moulinette wrote it.
         let mut existing = BTreeMap::new();
         let mut kept = Vec::new();
         for file in &affected {

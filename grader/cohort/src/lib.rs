@@ -8,7 +8,7 @@
 //! # Where to start
 //!
 //! Read `state.rs` and `student.rs` for the data, then `update.rs`: every change to a class goes
-//! through an [`Update`]. A run of `moulinette cohort` takes these steps:
+//! through an [`Update`]. A run of the command `cohort` takes these steps:
 //!
 //! | Step | Entry point | Modules |
 //! |---|---|---|
@@ -103,7 +103,7 @@ pub use update::Update;
 /// The reason that is recorded for an upload that made the grader panic.
 const PANICKED: &str = "moulinette failed on this upload; please report this as a bug";
 
-/// A failure that concerns the whole class. Each variant wraps the errors of one subject.
+/// A failure that concerns the whole class. Each variant wraps the errors of one topic.
 #[derive(Debug, thiserror::Error)]
 pub enum CohortError {
     /// An argument names a class, a state or a student that cannot be used.

@@ -35,7 +35,8 @@ pub enum Completion {
     Final,
 }
 
-/// One of several disjoint parts of a class, written `i/n` with `i` from 1.
+/// One of `n` disjoint shares into which a class's uploads are split for grading, written `i/n`
+/// with `i` from 1.
 #[derive(Debug, Clone, Copy, derive_more::Display)]
 #[display("{index}/{count}")]
 pub struct Partition {
@@ -61,8 +62,8 @@ impl FromStr for Partition {
 }
 
 impl Partition {
-    /// Returns whether `upload` is in this part. The part depends only on the upload's digest, so
-    /// adding a late upload moves no other upload to a different part.
+    /// Returns whether `upload` is in this share of the class. The share depends only on the
+    /// upload's digest, so adding a late upload moves no other upload to a different share.
     pub fn contains(self, upload: &Upload) -> bool {
         let prefix = upload.key.get(..8).unwrap_or_default();
         let hash = u32::from_str_radix(prefix, 16).unwrap_or(0);
@@ -71,7 +72,7 @@ impl Partition {
 }
 
 impl Record {
-    /// Returns the completion of the least complete exercise.
+    /// Returns how complete these results are, which is decided by the least complete exercise.
     fn completion(&self) -> Completion {
         let Self::Graded(grading) = self else {
             return Completion::Failed;
@@ -221,7 +222,8 @@ impl Class {
         Ok(())
     }
 
-    /// Grades the stored copy of `upload`. An error or a panic gives a failed record.
+    /// Grades the stored copy of `upload`, and returns the results. An error or a panic gives
+    /// `Record::Failed`.
     async fn grade_one(&self, upload: &Upload, grader: &Grader, catalog: &Arc<Catalog>) -> Record {
         let submission = match self.submission(&upload.key) {
             Ok(submission) => submission,

@@ -7,7 +7,7 @@ use moulinette_model::ids::{CriterionId, ExerciseId};
 use moulinette_model::points::Points;
 use moulinette_model::rubric::Visibility;
 
-/// A criterion with `manual = true`. It is displayed as its name.
+/// A criterion with `manual = true`. `Display` writes the criterion's name, such as `ex00/design`.
 #[derive(Debug, Clone, Serialize, derive_more::Display)]
 #[display("{name}")]
 pub struct ManualCriterion {
@@ -19,7 +19,7 @@ pub struct ManualCriterion {
     pub(crate) id: CriterionId,
     /// The criterion's heading in reports.
     pub(crate) title: String,
-    /// The criterion's points, as the rubric has them.
+    /// The most points that the criterion can earn, as written in the rubric.
     pub(crate) maximum: Points,
     /// Whether the criterion and its comments are hidden from students.
     pub(crate) is_hidden: bool,

@@ -94,11 +94,14 @@ impl MarkerFiles {
         self.parse(&[DEDUCTIONS_FILE.to_owned()])
     }
 
-    /// Parses all markers' copies of `files`. A line that cannot be used becomes a problem.
+    /// Parses every marker's copy of `files`, which are paths within a marker's folder, such as
+    /// `students/ada.jsonl`. Each line holds one entry as JSON. Returns the entries, and a message
+    /// for each line that is damaged or is in another marker's folder.
     fn parse(&self, files: &[String]) -> History {
         let mut history = History::default();
         for file in files {
             for (marker, text) in self.0.get(file).into_iter().flatten() {
+                // An incomplete last line, as in a file that was only partly copied, is left out.
                 for (number, line) in (1..).zip(without_cut_entry(text).lines()) {
                     if line.trim().is_empty() {
                         continue;
@@ -147,17 +150,22 @@ impl MarkerFiles {
         text.map_or("", String::as_str)
     }
 
-    /// Returns a remark on each file in `marks/` that has no effect, or whose last entry is cut
-    /// off. `self` must have been read from the class in `dir`, which has these `students`.
+    /// Returns a remark on each file in `marks/`, the folder of the markers' entries, that has no
+    /// effect or whose last entry is cut off. `self` must have been read from the class in `dir`,
+    /// which has these `students`.
     pub(crate) fn describe_unused<'a>(
         &self,
         dir: &Path,
         students: impl Iterator<Item = &'a Student>,
     ) -> io::Result<Vec<String>> {
+        // A marker's files are used if they are about one of the students or their teams, or define
+        // deductions.
         let mut used_files: BTreeSet<String> = students.flat_map(files_about).collect();
         used_files.insert(DEDUCTIONS_FILE.to_owned());
 
         let mut remarks = Vec::new();
+
+        // `self.0` has the texts by path within a marker's folder, and then by the marker's name.
         for (file, texts_by_marker) in &self.0 {
             for (marker, text) in texts_by_marker {
                 let path = format!("{MARKS}/{marker}/{file}");
@@ -188,8 +196,8 @@ impl MarkerFiles {
         !other.count_entries_missing_from(self).is_empty()
     }
 
-    /// Counts, for each of these files, the entries that the same file in `other` lacks. Files
-    /// without such entries are left out.
+    /// Counts, for each marker's file in `self`, the entries that the same file in `other` lacks.
+    /// Files without such entries are left out.
     pub(crate) fn count_entries_missing_from(&self, other: &Self) -> Vec<ExtraEntries<'_>> {
         let mut counts = Vec::new();
         for (file, texts_by_marker) in &self.0 {

@@ -62,7 +62,7 @@ pub use views::{
 };
 pub use work::{ExerciseFiles, File, LeftOut, Work};
 
-/// A class that is open for marking. It holds no lock, so the class can be graded meanwhile.
+/// A class that is open for marking. No lock is held, so the class can be graded meanwhile.
 ///
 /// The methods that take a student read only that student's files, however large the class is.
 pub struct Marking {
@@ -76,15 +76,19 @@ pub struct Marking {
 }
 
 impl Marking {
-    /// Opens `class`, whose exercises and rubrics are those of `catalog`.
+    /// Opens `class` for the marking page. `catalog` has the class's exercises and rubrics, and
+    /// `course` supplies the starters, which the page tells apart from the students' own lines.
     ///
     /// # Errors
     ///
     /// Fails if `hand-marks.csv` cannot be read, or if a translation of a starter is invalid.
     pub fn open(mut class: Class, course: &Course, catalog: Catalog) -> Result<Self, CohortError> {
+        // `is_outdated` later compares these times, to notice a change to `class.json` or the
+        // sheet.
         let modification_times = read_modification_times(&class.dir);
 
-        // Import the sheet as the next run would, but only in memory.
+        // Read the sheet and record which work its new cells are for, as the next run would, but
+        // only in memory.
         let saved = class.state.clone();
         hand_marks::read_file(&mut class)?;
         let sheet = HandSheet::of(&class, &catalog)?;
@@ -127,7 +131,8 @@ impl Marking {
         Ok(self.store(&files).rules.deductions.list)
     }
 
-    /// Reads the marks of the whole class, and returns each student's progress, sorted by ID.
+    /// Reads the hand marks of the whole class, and returns how far each student has been marked,
+    /// sorted by ID.
     pub fn overview(&self) -> Result<Vec<Progress>, CohortError> {
         let files = MarkerFiles::read(&self.class.dir)?;
         let store = self.store(&files);
@@ -135,15 +140,21 @@ impl Marking {
         let mut overview = Vec::new();
         for student in &self.class.state.students {
             let version = student.counted_version();
+
+            // `history` has all markers' entries about the student.
             let history = store.history(student);
             let standing = store.standing(student, &history, &version)?;
 
+            // A stage says how far one criterion is marked, such as unmarked or disputed.
             let mut stages = BTreeMap::new();
             for (name, marks) in self.list_criterion_marks(student, &standing) {
                 stages.insert(name, marks.stage);
             }
 
-            // The page can carry over only the marks that the whole team shares.
+            // `others` has the entries on other work than counts, grouped by that work. A group is
+            // open while a marker must still carry it over to the current work or dismiss it. The
+            // page does that for a whole team, so `shared_history` leaves out the sheet's rows for
+            // single members.
             let mut has_earlier = false;
             if !standing.others.is_empty() {
                 let shared_history = store.shared_history(student);
@@ -172,7 +183,8 @@ impl Marking {
         let history = store.history(student);
         let standing = store.standing(student, &history, &version)?;
 
-        // The page can carry over only the marks that the whole team shares.
+        // The page can carry over marks on earlier work only for a whole team, so `shared_history`
+        // leaves out the sheet's rows for single members.
         let shared_history = store.shared_history(student);
         let shared = store.standing(student, &shared_history, &version)?;
 
@@ -205,7 +217,7 @@ impl Marking {
         marks_by_name
     }
 
-    /// Returns the store that has the entries of `files` and of the sheet.
+    /// Returns all hand marks of the class: the entries of the markers' `files` and of the sheet.
     fn store<'a>(&'a self, files: &'a MarkerFiles) -> Store<'a> {
         Store::new(&self.class, &self.catalog, files, Arc::clone(&self.sheet))
     }

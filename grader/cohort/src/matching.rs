@@ -38,7 +38,8 @@ struct Authorship<'a> {
 }
 
 /// Returns the students of the class, sorted by ID, each with their uploads as attempts. These are
-/// the students of the roster, and the authors of all uploads that no student of the roster gets.
+/// the students of the roster, and the authors of all uploads that no student of the roster gets. A
+/// *line* is one student's line in the roster.
 ///
 /// `uploads` are in order of arrival. Appending an upload changes nobody's ID.
 pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Student> {
@@ -92,6 +93,8 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
     }
 
     students.extend(unlisted.into_students());
+
+    // Pass on to each student the remarks that were made when their uploads were read.
     for student in &mut students {
         remarks::add_notes_of_uploads(student, uploads);
     }
@@ -99,11 +102,14 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
     students
 }
 
-/// Returns whether the roster has a place for this author of `upload`: either the upload has as
-/// many owners as authors, or a student whom the author fits has it as an attempt.
+/// Returns whether the author in `authorship`, one of the authors of `upload`, is represented by a
+/// student of the roster. Otherwise the author must be listed as an extra student.
+///
+/// The author is represented if the upload has as many owners as authors, or if a student whom the
+/// author's name or ID fits has the upload as an attempt.
 ///
 /// `own_uploads` and `students` have an element for each line of the roster. The owners of an
-/// upload are the lines that have it in `own_uploads`.
+/// upload are the lines that have the upload's index in `own_uploads`.
 fn is_accounted_for(
     authorship: &Authorship<'_>,
     upload: &Upload,
@@ -118,6 +124,7 @@ fn is_accounted_for(
         return true;
     }
 
+    // `decision.lines` has the indices of the roster's lines that fit the author.
     for &line in &authorship.decision.lines {
         let attempts = &students[line].attempts;
         if attempts
@@ -130,7 +137,8 @@ fn is_accounted_for(
     false
 }
 
-/// Decides which lines each author of each upload fits.
+/// Decides which lines of the roster each author of each upload fits. `candidates` are those lines,
+/// prepared for comparing names.
 fn match_authors<'a>(uploads: &'a [Upload], candidates: &[Candidate<'_>]) -> Vec<Authorship<'a>> {
     let mut authors = Vec::new();
     let mut claims = Vec::new();
@@ -161,8 +169,9 @@ pub(super) struct NoCertainLine {
     pub(crate) possible_lines: Vec<usize>,
 }
 
-/// Finds the indices of each student's lines in another list of the class, such as an LMS's sheet.
-/// The result has an element for each of `students`.
+/// Finds each of `students` among `lines`, another list of the class, such as a CSV file from an
+/// LMS. Returns, for each student, the indices of the student's lines, or the reason why no line is
+/// certain.
 ///
 /// A student has several lines only if the student stands for a whole team, as happens without a
 /// roster.

@@ -15,9 +15,11 @@ pub(crate) const EMAIL: &[&str] = &["Email address", "Adresse de courriel"];
 pub(crate) const LOGIN: &[&str] = &["Username", "Nom d'utilisateur"];
 pub(crate) const ID_NUMBER: &[&str] = &["ID number", "Numéro d'identification"];
 pub(crate) const STATUS: &[&str] = &["Status", "Statut"];
-/// Present only if the assignment is submitted in groups.
+/// The heading of the column with each student's group. The column exists only if the assignment is
+/// submitted in groups.
 pub(crate) const GROUP: &[&str] = &["Group", "Groupe"];
-/// Present, and filled in for everybody, only if someone has an override.
+/// The heading of the column with each student's due date. The column exists, and is filled in for
+/// everybody, only if Moodle overrides the date for someone.
 pub(crate) const DUE: &[&str] = &["Due date", "Date limite"];
 pub(crate) const GRADE: &[&str] = &["Grade", "Note"];
 pub(crate) const MAXIMUM: &[&str] = &["Maximum grade", "Note maximale"];
@@ -44,7 +46,7 @@ pub(crate) const OTHERS: &[&str] = &[
     "Feedback par commentaires",
 ];
 
-/// The group of all students who have none.
+/// The names of Moodle's group for all students who are in no other group.
 pub(crate) const DEFAULT_GROUP: &[&str] = &["Default group", "Groupe par défaut"];
 
 /// A unit in which Moodle writes delays.
@@ -79,7 +81,7 @@ const UNITS: [Unit; 5] = [
     },
 ];
 
-/// The stage of a student's latest attempt.
+/// The status of a student's latest attempt in Moodle.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Stage {
@@ -180,7 +182,8 @@ fn delay_in(words: &str) -> Option<&str> {
         .or(words.strip_prefix("en retard de "))
 }
 
-/// Returns the least and the greatest delay that `text` stands for.
+/// Returns the least and the greatest delay that `text`, a rounded delay in Moodle's worksheet,
+/// stands for. Returns `None` if the text cannot be read.
 ///
 /// Moodle writes the largest unit that is not 0 and the one after it, and drops the rest. So
 /// `2 days 3 hours` is 51 to 52 hours, and `1 day` is 24 to 25 hours.
@@ -200,6 +203,8 @@ fn parse_delay(text: &str) -> Option<(SignedDuration, SignedDuration)> {
         first_unit.get_or_insert(unit_index);
     }
 
+    // `UNITS` is sorted longest first, so the unit after the first is the smallest that Moodle
+    // writes.
     let precision = match UNITS.get(first_unit? + 1) {
         Some(second_unit) => second_unit.seconds,
         None => 1,

@@ -19,7 +19,7 @@ pub(super) const PAGE: &str = "index.html";
 
 /// A class whose outputs are up to date.
 pub struct Published<'a> {
-    /// The class.
+    /// The class whose outputs were written.
     pub class: &'a Class,
     /// The lines of `grades.csv`.
     pub rows: Vec<Row<'a>>,
@@ -30,8 +30,8 @@ pub struct Published<'a> {
 /// Scores the class with the rubrics of `catalog`, and replaces its outputs: each student's
 /// scorecard and report, `grades.csv`, the class page and the copies of the applied rubrics.
 ///
-/// `notes` are remarks on this run, for the list of what needs attention. `export` has the sheets
-/// of the LMS that this run will fill in.
+/// `notes` are remarks on this run, for the attention list. `export` has the CSV files from the LMS
+/// that this run will fill in with grades, so that conflicts with these files can be listed.
 pub(super) fn publish<'a>(
     class: &'a Class,
     catalog: &Catalog,
@@ -41,6 +41,7 @@ pub(super) fn publish<'a>(
     // The state is recorded, so advised commands need not repeat the course and the rubrics.
     command_line::update_context(|context| context.is_stored_in_class = true);
 
+    // The writer first keeps a copy of each output that the instructor has edited.
     let scorer = Scorer::new(class, catalog)?;
     let writer = begin_writing(class)?;
 
@@ -62,11 +63,14 @@ pub(super) fn publish<'a>(
         },
     )?;
 
+    // Flag the students whose mark cannot be exported, for example because a teacher gave another
+    // grade in the LMS.
     add_conflicts_with_lms(class, export, &mut rows)?;
 
     class_page.drafts = super::drafts::list(class, catalog, &rows);
 
-    // Collect the remarks that concern the whole class.
+    // Collect the remarks that concern the whole class. `review_selection` notices a forgotten
+    // `--assignment` from the exercises that anybody submitted.
     let mut all_notes = notes.to_vec();
     all_notes.extend(review::review_selection(class, catalog, &submitted));
 
@@ -95,8 +99,8 @@ pub(super) fn publish<'a>(
     })
 }
 
-/// Adds a remark to each of `rows` whose mark conflicts with the LMS. The conflicts come from the
-/// sheets in `export`, and from the record of earlier exports.
+/// Adds a remark to each of `rows` whose mark conflicts with a grade or an attempt in the LMS. The
+/// conflicts come from the LMS's CSV files in `export`, and from the history of earlier exports.
 fn add_conflicts_with_lms(
     class: &Class,
     export: Option<&export::Review>,

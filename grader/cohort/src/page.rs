@@ -1,4 +1,4 @@
-//! Fills in the class page.
+//! Fills in the class page, `index.html` in the class directory.
 
 use std::io;
 
@@ -12,7 +12,8 @@ use moulinette_report::class::{self, ClassPage, layout};
 /// The folder of the similarity report, relative to the class directory.
 pub const SIMILARITY_FOLDER: &str = "similarity";
 
-/// Adds the student of `entry` to the class page.
+/// Adds one student to the class's HTML page. `entry` has the student's row of grades and
+/// scorecard.
 pub(super) fn add(page: &mut ClassPage, scorer: &Scorer<'_>, entry: &Entry<'_>) {
     let row = &entry.row;
     let student = row.student;

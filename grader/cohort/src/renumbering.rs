@@ -29,7 +29,8 @@ impl ReassignedIds {
     }
 }
 
-/// Fails if an ID that had uploads in `saved` names another person in `new`.
+/// Fails if an ID that had uploads in the `saved` state of a class names another person in the
+/// `new` state. That person would silently get the uploads, times and adjustments under the ID.
 ///
 /// With `confirmed` (`--confirm`), such a change is accepted as a change of name. It is still
 /// refused if any of the earlier people is on the new roster under another ID.

@@ -14,26 +14,32 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 mod attempt;
 mod missing_attempts;
 
-/// The list of things that need attention, most urgent first. Each entry has the students that it
-/// concerns. An entry without students concerns the whole class.
+/// The list of things that need attention, most urgent first. Each item has the students that it
+/// concerns. An item without students concerns the whole class.
 pub type AttentionList<'a> = BTreeMap<Attention, Vec<&'a Student>>;
 
-/// Adds the remarks on one scored student to the `attention` of the student's row, and sorts the
-/// remarks by urgency.
+/// Collects everything about one scored student that the instructor should look at. `entry` has the
+/// student's row of grades and scorecard. The remarks are added to the row's `attention`, sorted by
+/// urgency.
 pub(super) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
     let row = &entry.row;
     let student = row.student;
 
-    // Each of the `review_` functions gives one item or none.
+    // Start from the remarks that were made while matching uploads to students. Each of the
+    // `review` functions below gives one more remark or none.
     let mut items = student.attention.clone();
     items.extend(review_status(row));
 
     // `card` is the scorecard of the attempt that counts, and `row.attempt` is its number.
     if let Some(card) = &entry.card {
+        // Report refused or misplaced files, public signatures that differ from the starter's, and
+        // hidden checks that the report leaves out until the due date.
         items.extend(card.exercises.iter().filter_map(review_files));
         items.extend(card.exercises.iter().filter_map(review_signatures));
         items.extend(review_withholding(scorer.class, card));
         if let Some(number) = row.attempt {
+            // Report doubts about which attempt counts, and about its submission time. `choice` is
+            // the rule, or the instructor's choice, that selected the attempt.
             let choice = scorer.choice(student);
             items.extend(missing_attempts::review(
                 &scorer.class.state,
@@ -46,7 +52,8 @@ pub(super) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
         }
     }
 
-    // The section comes from the roster, which has no line for an `unmatched` upload.
+    // Report a section that has no due date. The section comes from the roster, which has no line
+    // for the author of an `unmatched` upload.
     let has_matched_work = row.attempt.is_some() && !student.unmatched;
     if has_matched_work {
         items.extend(review_section(scorer.catalog, student));
@@ -56,6 +63,7 @@ pub(super) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
         items.push(Attention::new(Concern::Roster, text));
     }
 
+    // Report a teammate who is missing from the latest roster.
     items.extend(review_team(&scorer.class.state, student));
 
     entry.row.attention.extend(items);
@@ -64,7 +72,7 @@ pub(super) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
 }
 
 /// Returns the list of things that need attention: the remarks on the whole class, the `notes` on
-/// this run, and the remarks in `rows`. Students with the same remark share one entry.
+/// this run, and the remarks in `rows`. Students with the same remark share one item.
 pub(super) fn list<'a>(
     scorer: &Scorer<'_>,
     rows: &[Row<'a>],
@@ -86,7 +94,8 @@ pub(super) fn list<'a>(
     list
 }
 
-/// Returns the exercises that the student of `entry` has handed in, in the attempt that counts.
+/// Returns the exercises that a student has handed in, in the attempt that counts. `entry` has the
+/// student's scorecard.
 pub(super) fn submitted_exercises(entry: &Entry<'_>) -> Vec<ExerciseId> {
     let scores = entry.card.iter().flat_map(|card| &card.exercises);
     scores
@@ -126,6 +135,8 @@ pub(super) fn review_selection(
 /// and times that cannot be trusted.
 fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
     let mut items = Vec::new();
+
+    // `ignored` has the files and folders of the latest download that belong to no upload.
     if !state.ignored.is_empty() {
         let text = format!(
             "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs",
@@ -134,8 +145,9 @@ fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
         items.push(Attention::new(Concern::Ignored, text));
     }
 
-    // Only a class without an assignment can lack exercises here. With an assignment, the run has
-    // graded the added exercises, or has stopped.
+    // `lacking` has the exercises that a new class would grade, and that this class does not. Only
+    // a class without an assignment can lack exercises here. With an assignment, the run has graded
+    // the added exercises, or has stopped.
     let lacking = state.lacking_exercises(&catalog.rules);
     if state.assignment.is_none() && !lacking.is_empty() {
         let ids: Vec<&str> = lacking.iter().map(|id| id.as_str()).collect();
@@ -228,9 +240,9 @@ fn review_status(row: &Row<'_>) -> Option<Attention> {
     Some(Attention::new(concern, &row.reason))
 }
 
-/// Returns a remark if the exercise was not compiled because it breaks the policy. Also returns a
-/// remark if the exercise lost points, and the upload has another version of a file that was not
-/// graded.
+/// Returns a remark for the instructor if `exercise` was not compiled because it breaks the policy.
+/// Also returns a remark if the exercise lost points, and the upload has a source file in a place
+/// where it was not graded.
 fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
     let id = &exercise.id;
     if exercise.state == State::Refused {
@@ -248,7 +260,8 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
         return None;
     }
 
-    // This finding reports a version of a file that is not at the path that is graded.
+    // These findings report a source file that is not at the path that is graded. The lost points
+    // may then come from grading the wrong file.
     let misplaced = exercise
         .findings
         .iter()

@@ -67,11 +67,11 @@ pub struct Roster {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Line {
-    /// The identity, and the times that the instructor gave.
+    /// The student's identity, and the times that the instructor gave in the roster.
     pub(crate) student: Student,
     /// The names of the student's uploads, separated by `|`, or empty to match them automatically.
     pub(crate) upload: String,
-    /// The student's line in a Moodle worksheet.
+    /// The status and the times of the student's submission, if a Moodle worksheet gave them.
     pub(crate) moodle: Option<Status>,
     /// The student as the instructor wrote them, if a worksheet has since filled in parts of
     /// `student`.
@@ -117,7 +117,7 @@ impl Roster {
         self.lines.iter().any(|line| line.moodle.is_some())
     }
 
-    /// Returns the stage of the student's latest attempt, if a Moodle worksheet gave it.
+    /// Returns Moodle's status of the student's latest attempt, if a worksheet gave that status.
     pub(super) fn moodle_stage(&self, student: &Student) -> Option<Stage> {
         let line = self
             .lines
@@ -126,7 +126,8 @@ impl Roster {
         Some(line.moodle.as_ref()?.stage)
     }
 
-    /// Parses the contents of a CSV file. Times without an offset are in `zone`.
+    /// Parses the contents of a CSV file as a roster. Times without a UTC offset are in `zone`.
+    /// Fails if a line is invalid, or if the file lists nobody.
     pub(super) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, RosterError> {
         let sheet = Sheet::parse(bytes)?;
         let lines: Vec<Line> = parse_lines(&sheet, zone)?
@@ -149,6 +150,8 @@ impl Roster {
             ));
         }
 
+        // The caller records the time zones, and whether the roster came with a download. The teams
+        // are Moodle's groups unless the instructor has added a column `team`.
         Ok(Self {
             lines,
             warnings,

@@ -45,7 +45,8 @@ pub struct RosterFiles<'a> {
 }
 
 impl RosterFiles<'_> {
-    /// Reads the files and combines them into one roster. Returns `None` if no file is given.
+    /// Reads the instructor's roster and Moodle's worksheet, and combines them into one roster.
+    /// Returns `None` if neither file is given.
     ///
     /// `earlier` is the class's roster so far. The due dates of `exercises` in `rules` are compared
     /// with the dates in a Moodle worksheet.
@@ -90,6 +91,8 @@ impl RosterFiles<'_> {
         if uses_course_zone && roster.course_zone.is_none() {
             roster.course_zone = Some(name_zone(&zone).to_owned());
         }
+
+        // Warn where Moodle's due dates or delays contradict the course.
         roster.check_deadlines(rules, exercises, &zone);
         Ok(Some(roster))
     }

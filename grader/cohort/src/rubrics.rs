@@ -26,15 +26,15 @@ pub struct Rubrics(BTreeMap<String, File>);
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct File {
     text: String,
-    /// For a file of the class's own, the digest of the course's file at the time when this file
-    /// replaced it. `None` if the file follows the course.
+    /// If this file differs from the course's file, the digest that the course's file had when this
+    /// file replaced it. `None` if the file follows the course.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     replaces: Option<String>,
 }
 
 impl Rubrics {
-    /// Returns the rubrics that follow these after an update: the files with which `course` scores
-    /// `exercises`.
+    /// Returns the rubrics that the class stores after an update: the files with which `course`
+    /// scores `exercises`. `self` has the rubrics from before the update.
     pub(super) fn succeed(&self, course: &Course, exercises: &[ExerciseId]) -> Self {
         let mut names = vec!["course.toml".to_owned(), "concepts.toml".to_owned()];
         names.extend(exercises.iter().map(|id| format!("{id}.toml")));
@@ -108,8 +108,9 @@ impl Rubrics {
         found.cloned()
     }
 
-    /// Puts the class's own rubric files into `course`. A file that `course` has already replaced,
-    /// for example from `--rubrics`, is left as it is. `dir` is the class directory.
+    /// Puts the class's own rubric files, which differ from the course's files, into `course`. A
+    /// file that `course` has already replaced, for example from `--rubrics`, is left as it is.
+    /// `dir` is the class directory.
     pub fn apply_own(&self, course: &mut Course, dir: &Path) {
         for (name, file) in &self.0 {
             if file.replaces.is_some() {
@@ -128,8 +129,8 @@ impl Rubrics {
         }
     }
 
-    /// Returns the names of the class's own files whose original in `course` has been edited since.
-    /// Those edits have no effect on the class.
+    /// Returns the names of the rubric files that the class has replaced, and whose original in
+    /// `course` has been edited since. Those edits have no effect on the class.
     pub(super) fn outdated(&self, course: &Course) -> Vec<&str> {
         let mut names = Vec::new();
         for (name, file) in &self.0 {

@@ -39,7 +39,7 @@ impl ExtraCells {
     }
 }
 
-/// A table whose lines are all as long as its header.
+/// A CSV table whose lines are all as long as its header.
 #[derive(Debug, Clone)]
 pub(super) struct Sheet {
     pub(crate) header: Vec<String>,
@@ -53,7 +53,7 @@ pub(super) struct Sheet {
 }
 
 impl Sheet {
-    /// Reads UTF-8 text with commas, semicolons or tabs.
+    /// Parses a CSV table from UTF-8 text whose cells are separated by commas, semicolons or tabs.
     pub(crate) fn parse(bytes: &[u8]) -> Result<Self, SheetError> {
         let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
         Self::read(text, ExtraCells::Blank)
@@ -81,8 +81,8 @@ impl Sheet {
         Ok(sheet)
     }
 
-    /// Splits `text` into a header and lines. Each line gets as many cells as the header: a short
-    /// line is padded with empty cells, and a long line is cut.
+    /// Parses `text` as a CSV table with a header. Each line gets as many cells as the header: a
+    /// short line is padded with empty cells, and a long line is cut.
     ///
     /// Fails if a line has a cell beyond the last heading that `extra_cells` does not allow.
     fn read(text: &str, extra_cells: ExtraCells) -> Result<Self, SheetError> {
@@ -110,6 +110,9 @@ impl Sheet {
         for record in records {
             let record = record?;
             let line_number = record.position().map_or(0, csv::Position::line);
+
+            // `excess` is the text beyond the last heading. `cut_lines` lists the lines that lose
+            // such text.
             let excess: String = record.iter().skip(header.len()).collect();
             if record.len() > header.len() && !extra_cells.allows(&excess) {
                 return Err(SheetError::ExtraCells { line: line_number });

@@ -32,15 +32,15 @@ pub enum SimilarityError {
     Missing {
         /// The interpreter that was tried.
         python: PathBuf,
-        /// The reason.
+        /// The error from running the interpreter.
         error: ScriptError,
     },
     /// Copydetect failed on one exercise.
     #[error("cannot compare the submissions: copydetect failed on {exercise}: {error}")]
     Failed {
-        /// That exercise.
+        /// The exercise on which copydetect failed.
         exercise: ExerciseId,
-        /// The reason.
+        /// The error from running copydetect.
         error: ScriptError,
     },
     /// A translation of the starter code is invalid.
@@ -60,7 +60,7 @@ pub struct Options<'a> {
     pub pairs: u16,
 }
 
-/// The results for one exercise.
+/// The sources of one exercise that were compared for similarity, with the results.
 struct Compared {
     corpus: Corpus,
     comparison: Comparison,
@@ -79,7 +79,7 @@ impl Compared {
         groups
     }
 
-    /// Writes the page of each ranked pair into `folder`.
+    /// Writes an HTML page into `folder` for each of the most similar pairs of solutions.
     fn write_pairs(&self, folder: &Path) -> io::Result<()> {
         for (rank, pair) in self.comparison.pairs.iter().enumerate() {
             let page = pages::pair(&self.corpus, pair)?;
@@ -98,8 +98,8 @@ impl Compared {
     }
 }
 
-/// Compares the uploads with each other and with the references, and replaces the class's
-/// similarity report. Calls `progress` with a one-line summary of each exercise.
+/// Compares the uploads with each other and with the references, to find copied work, and replaces
+/// the class's similarity report. Calls `progress` with a one-line summary of each exercise.
 pub fn write_report(
     class: &Class,
     course: &Course,
@@ -110,6 +110,8 @@ pub fn write_report(
     let scratch = tempfile::Builder::new()
         .prefix(".similarity-")
         .tempdir_in(&class.dir)?;
+
+    // Copydetect is the Python tool that finds the matching passages.
     let copydetect = Copydetect::locate(scratch.path())?;
     let sources = scratch.path().join("sources");
 
@@ -117,6 +119,8 @@ pub fn write_report(
     // are not stored.
     let (corpora, unread) = corpus::collect(class, course, options.exercises, &sources)?;
 
+    // Write a page for each of the most similar pairs, at most `options.pairs` per exercise, and
+    // then the front page.
     let new_report = scratch.path().join("new");
     fs::create_dir(&new_report)?;
     let mut results = Vec::new();

@@ -14,7 +14,7 @@ use fs_err as fs;
 use super::{Class, Completion, Upload};
 use moulinette_host::signals;
 
-/// The keys of the uploads that each task of the current array grades.
+/// The file that lists, for each task of the current job array, the keys of the uploads to grade.
 const TASKS: &str = "slurm/tasks.json";
 const SCRIPT: &str = "slurm/task.sh";
 /// The script that each task runs. The command arrives as arguments, so nothing needs quoting.
@@ -23,7 +23,7 @@ const SCRIPT_TEXT: &str =
 
 /// The number of job arrays in a row that may bring no new mark before grading gives up.
 const MAX_FRUITLESS_ARRAYS: u32 = 2;
-/// The time for which the controller may be unreachable, as during a restart.
+/// The time for which Slurm's controller may be unreachable, as during a restart.
 const MAX_OUTAGE: Duration = Duration::from_secs(300);
 
 /// The settings for grading with Slurm's job arrays.
@@ -36,9 +36,9 @@ pub struct Slurm<'a> {
     pub cpus: u16,
     /// Further options for `sbatch`.
     pub options: &'a [String],
-    /// Receives the number of finished uploads.
+    /// A callback that receives the number of finished uploads.
     pub progress: &'a dyn Fn(usize),
-    /// Receives messages for the user.
+    /// A callback that receives messages for the user.
     pub notify: &'a dyn Fn(&str),
 }
 
@@ -62,7 +62,7 @@ impl From<SlurmError> for io::Error {
     }
 }
 
-/// The grading of one class, which may take several arrays.
+/// The grading of one class with Slurm, which may take several job arrays.
 struct Job<'a> {
     class: &'a Class,
     uploads: &'a [&'a Upload],
@@ -73,7 +73,8 @@ struct Job<'a> {
 }
 
 impl Slurm<'_> {
-    /// Submits arrays until all `uploads` have a mark. SIGINT and SIGTERM cancel the tasks.
+    /// Submits Slurm job arrays until all `uploads` have a mark. SIGINT and SIGTERM cancel the
+    /// tasks.
     ///
     /// # Errors
     ///
@@ -107,17 +108,18 @@ impl Slurm<'_> {
         }
     }
 
-    /// Waits for the tasks of an earlier run, then submits one job array after another for the
-    /// uploads that still have no mark. Gives up after [`MAX_FRUITLESS_ARRAYS`] in a row that bring
-    /// no new mark.
+    /// Grades the uploads of `job` with Slurm. Waits for the tasks of an earlier run, then submits
+    /// one job array after another for the uploads that still have no mark. Gives up after
+    /// [`MAX_FRUITLESS_ARRAYS`] arrays in a row that bring no new mark.
     fn submit_until_graded(&self, job: &Job<'_>) -> io::Result<()> {
         let mut remaining = job.uploads.to_vec();
         if is_queued(&job.name)? {
             (self.notify)("waiting for the Slurm tasks of an earlier run");
             self.wait_for_tasks(job)?;
 
-            // Those tasks may have finished some uploads. Results that are not final get another
-            // try.
+            // Those tasks may have finished some uploads. `completion` ranks the stored results
+            // from missing or failed, through provisional, to final. Results that are not final get
+            // another try.
             remaining.retain(|upload| job.class.completion(upload) < Completion::Final);
         }
 
@@ -151,14 +153,17 @@ impl Slurm<'_> {
         Ok(())
     }
 
-    /// Distributes `uploads` evenly among the tasks of a new job array, submits it, and returns
-    /// Slurm's ID for it.
+    /// Distributes `uploads` evenly among the tasks of a new Slurm job array, submits the array,
+    /// and returns its job ID.
     fn submit_array(&self, job: &Job<'_>, uploads: &[&Upload]) -> io::Result<String> {
         let task_count = self.tasks.min(uploads.len());
         let mut keys_by_task = vec![Vec::new(); task_count];
         for (index, upload) in uploads.iter().enumerate() {
             keys_by_task[index % task_count].push(&upload.key);
         }
+
+        // Each task reads the keys of its uploads from the file `TASKS`. `SCRIPT` runs
+        // `self.command` with the task's number.
         job.class
             .write(TASKS, &serde_json::to_vec(&keys_by_task)?)?;
         job.class.write(SCRIPT, SCRIPT_TEXT.as_bytes())?;

@@ -28,8 +28,8 @@ pub struct ClassState {
     pub(crate) format: Format,
     /// The last change that was recorded in the history.
     pub revision: Revision,
-    /// The changed settings of a run that saved this state but has not recorded its marks yet.
-    /// `None` once the run has finished.
+    /// The settings that a run changed, if the run has saved this state but has not recorded the
+    /// new marks yet. `None` once the run has finished.
     pub(super) unannounced: Option<Vec<Change>>,
     /// The settings that verdicts depend on.
     pub settings: Settings,
@@ -72,17 +72,19 @@ pub struct ClassState {
     /// The texts of the files in `marks/`.
     #[serde(default, skip_serializing_if = "MarkerFiles::is_empty")]
     pub(super) marks_files: MarkerFiles,
-    /// The work that each human decision was made for.
+    /// For each decision, such as an adjustment, the versions of the work that the decision is for.
     #[serde(default)]
     pub(super) judgements: Judgements,
-    /// The number of the state since which markers have had the same uploads and rubrics.
+    /// The number of the earliest state that has the same uploads and rubrics to mark as this
+    /// state.
     #[serde(default)]
     pub(super) same_work_since: u32,
-    /// Whether version 1.0 graded the class. Version 1.0 did not write this key, and version 1.1
-    /// sets it to `false` when it brings a class up to date. Such a state is only ever refused.
+    /// Whether moulinette 1.0 graded the class, in which case the state is refused. Release 1.0 did
+    /// not write this key, and release 1.1 sets the key to `false` when it updates a class.
     #[serde(rename = "has_old_rules", default = "is_old_by_default")]
     pub(super) is_of_version_1_0: bool,
-    /// Whether version 1.1, which did not write this key, saved the state. See `class/upgrade.rs`.
+    /// Whether moulinette 1.1, which did not write this key, saved the state. See
+    /// `class/upgrade.rs`.
     #[serde(default = "is_old_by_default")]
     pub(super) is_of_version_1_1: bool,
     /// The values that settings had earlier, as pairs of a setting's name and a value. Returning to
@@ -96,7 +98,7 @@ fn is_old_by_default() -> bool {
     true
 }
 
-/// An entry of the history.
+/// The description of one state in the history of a class.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Revision {
     /// The number of the state, from 1. It is 0 in a class that has no marks yet.
@@ -105,9 +107,9 @@ pub struct Revision {
     pub time: Timestamp,
     /// The command that recorded the state, such as `rescore`.
     pub command: String,
-    /// One line that counts the changes.
+    /// A line of text that says how many changes led to the state.
     pub summary: String,
-    /// The changes as they were announced.
+    /// The text in which the command described the changes to the instructor.
     pub details: String,
 }
 
@@ -122,12 +124,13 @@ pub struct Outcome {
     pub attempt: Option<usize>,
     /// The number of attempts that the student had.
     pub attempts: usize,
-    /// The key of the upload that counts, or empty if no attempt counts.
+    /// The digest of the graded sources of the upload that counts, or empty if no attempt counts.
     pub upload: String,
-    /// The key of that upload's files that are not graded. It is empty if none are stored.
+    /// The digest of the ungraded files of the upload that counts, or empty if none are stored.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub other_files: String,
-    /// The key of that upload's results, or empty if no attempt counts.
+    /// The digest that names the stored results of the upload that counts, or empty if no attempt
+    /// counts.
     pub results: String,
     /// The greatest number of days by which an exercise was late.
     pub days_late: u32,
@@ -146,7 +149,7 @@ pub struct Settings {
     pub seed: u64,
     /// The graded exercises, each with the digest of its checks and reference.
     pub exercises: BTreeMap<ExerciseId, String>,
-    /// A digest of the grader and the runtimes.
+    /// The digest of the grading engine and the key of the kit, joined by `-`.
     pub grader: String,
     /// The version of the compiler.
     pub toolchain: String,
@@ -210,7 +213,8 @@ impl Settings {
         }
     }
 
-    /// Names the first setting that differs from `other`, without revealing a seed.
+    /// Returns the name of the first setting that differs from `other`, for a message, or `None` if
+    /// all settings are equal. The values of seeds are left out, since a seed may be secret.
     pub fn difference(&self, other: &Self) -> Option<String> {
         if self.seed != other.seed {
             return Some("the seed".to_owned());

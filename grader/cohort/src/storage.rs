@@ -41,7 +41,8 @@ pub(super) enum Durability {
     Unsynced,
 }
 
-/// Replaces a file atomically, creating its folders. It is on disk when this returns.
+/// Replaces the file at `path` atomically, and creates missing parent folders. Waits until the file
+/// is on disk.
 pub(super) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     replace(path, bytes, Durability::Synced)
 }
@@ -88,8 +89,8 @@ pub(super) fn remove(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Copies a file of the class in `dir` into a numbered folder below `kept/`, without overwriting an
-/// earlier copy. Returns the path of the copy. Both paths are relative to `dir`.
+/// Copies the file `relative` of the class directory `dir` into a numbered folder below `kept/`,
+/// without overwriting an earlier copy. Returns the path of the copy, relative to `dir`.
 pub(super) fn keep_copy(dir: &Path, relative: &str) -> io::Result<String> {
     let bytes = fs::read(dir.join(relative))?;
     let mut number = 1;
@@ -113,7 +114,8 @@ pub(super) fn read(path: &Path) -> io::Result<Option<Vec<u8>>> {
     }
 }
 
-/// Reads a JSON file that has a [`Format`], if the file exists. An error ends with `remedy`.
+/// Reads a JSON file that has a [`Format`]. Returns `None` if the file does not exist. `remedy` is
+/// the advice to show if the file is unreadable or damaged.
 pub(super) fn read_json<T: DeserializeOwned>(
     path: &Path,
     remedy: Remedy,
@@ -128,6 +130,8 @@ pub(super) fn read_json<T: DeserializeOwned>(
         Ok(contents) => return Ok(Some(contents)),
         Err(error) => error,
     };
+
+    // Parsing failed. Tell a file that another release of moulinette wrote from a damaged file.
     let path = path.to_owned();
     match foreign_format(&bytes) {
         Some(format) => Err(StorageError::ForeignFormat { path, format }),
@@ -160,8 +164,8 @@ pub(super) fn digest(bytes: &[u8]) -> String {
     blake3::hash(bytes).to_hex()[..32].to_owned()
 }
 
-/// Creates `folder` and its missing ancestors, and syncs each new name to disk. A new folder inside
-/// a shared folder is shared too.
+/// Creates `folder` and its missing ancestors, and syncs each new name to disk. If the parent is
+/// shared, which means set-group-ID and writable by its group, the new folder is shared too.
 pub(super) fn create_folder(folder: &Path) -> io::Result<()> {
     if folder.is_dir() {
         return Ok(());

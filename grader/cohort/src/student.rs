@@ -30,7 +30,8 @@ const MAX_ID_BYTES: usize = 120;
 pub struct StudentId(String);
 
 impl StudentId {
-    /// Converts any text, replacing all but letters, digits and inner `.-_@+` with `_`.
+    /// Makes an ID from any text, cut to the maximum length. Keeps letters and digits, and `.-@+`
+    /// except at the start. Every other character becomes `_`.
     pub(crate) fn new(text: &str) -> Self {
         let mut id = String::new();
         for c in text[..text.floor_char_boundary(MAX_ID_BYTES)].chars() {
@@ -52,7 +53,7 @@ impl From<String> for StudentId {
     }
 }
 
-/// A student of the class, or the author of an upload that no student of the roster has. Text
+/// A student of the class, or the author of an upload that matches no student of the roster. Text
 /// fields are empty if their value is unknown.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -91,10 +92,10 @@ pub struct Student {
     /// Whether this is the author of an upload that belongs to nobody on the roster. Always `false`
     /// in a class without a roster.
     pub unmatched: bool,
-    /// The names of uploads to put in the roster's `upload` column, if an upload is probably the
-    /// student's.
+    /// The names of the uploads that are probably this student's. They are suggested to the
+    /// instructor for the roster's `upload` column.
     pub(crate) suggestion: BTreeSet<String>,
-    /// Problems that matching found.
+    /// The problems that were found while matching this student with the uploads.
     pub(crate) attention: Vec<Attention>,
 }
 
@@ -108,7 +109,8 @@ impl Student {
         }
     }
 
-    /// Returns whether matching found a problem of this kind for the student.
+    /// Returns whether a problem of the kind `concern` was found while matching this student with
+    /// the uploads.
     pub(crate) fn has_concern(&self, concern: Concern) -> bool {
         self.attention.iter().any(|item| item.concern == concern)
     }
@@ -190,12 +192,12 @@ pub struct Upload {
     pub(crate) found: Found,
     /// A digest of the graded sources, which names their stored copy. Empty if there is an `error`.
     pub key: String,
-    /// The key of the stored copy of the files that are not graded. Empty if there are no such
-    /// files.
+    /// A digest of the files that are not graded, which names their stored copy. Empty if there are
+    /// no such files.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub(crate) other_files: String,
-    /// The versions that the upload had when it was read for other exercises, or by another
-    /// release of moulinette.
+    /// The versions (digests of the files) that the upload had when it was read for other
+    /// exercises, or by another release of moulinette.
     #[serde(
         rename = "earlier_keys",
         default,
@@ -226,8 +228,8 @@ pub struct Upload {
 }
 
 impl Upload {
-    /// Returns the name of the upload for display. If the upload has several attempts, the name
-    /// includes the file that tells this attempt from the others.
+    /// Returns the name of the upload for display. If the download has several attempts under this
+    /// name, adds the name of the file that tells this attempt from the others.
     pub(crate) fn label(&self) -> String {
         match self.found.version.as_str() {
             "" => self.name.clone(),

@@ -35,7 +35,8 @@ pub type ReadCatalog<'a> =
 
 /// The graded classes and the external marks of a term, with each student identified across them.
 pub struct Term {
-    /// The weights, the drops, the free late days, the scale and the pass mark.
+    /// The course's settings for the term: the weights, the number of lowest marks to drop, the
+    /// free late days, the scale and the pass mark.
     pub rules: CourseRules,
     /// The language of the students' statements. It defaults to the language of the last class's
     /// reports.
@@ -57,8 +58,8 @@ pub struct Totals<'a> {
     pub rows: Vec<Row<'a>>,
     /// For each of `rows`, the student's statement: all their marks, and how the total follows.
     statements: Vec<Statement>,
-    /// The things that need attention. An entry of the kind `pending` stops the run, unless
-    /// `--allow-pending` is given.
+    /// The items of the attention list. An item of the kind `pending` stops the command `term`,
+    /// unless `--allow-pending` is given.
     pub attention: AttentionList<'a>,
 }
 
@@ -81,10 +82,15 @@ impl Term {
     ) -> Result<Self, CohortError> {
         let (files, dirs): (Vec<&PathBuf>, Vec<&PathBuf>) =
             paths.iter().partition(|path| external::is_file(path));
+
+        // Each `Graded` is one class with its recorded marks, and stands for one assignment.
         let mut assignments = Vec::new();
         for dir in dirs {
             assignments.push(Graded::open(dir, course)?);
         }
+
+        // Work out the term's rules, on which the classes must agree. `notes` collects the remarks
+        // on the whole term for the attention list.
         let (rules, mut notes) = settings::resolve(&assignments, edited)?;
         sort_by_due_date(&mut assignments, &rules);
 
@@ -114,13 +120,17 @@ impl Term {
             people,
             notes,
         };
+
+        // Add remarks on the term's settings. The parts of a term are its assignments and its
+        // external marks.
         term.notes
             .extend(settings::review(&term.rules, &term.parts()));
         Ok(term)
     }
 
-    /// Describes the weights, the drops and the free late days that are in force. The text has one
-    /// line, or a line for each category if the term has categories.
+    /// Returns a text that lists the weights, how many lowest marks are dropped, and the free late
+    /// days. For example: "Weights: a1 1, a2 2. Lowest marks dropped: 0. Free late days: 3." If the
+    /// term has categories, the text has a line for each category.
     pub fn describe(&self) -> String {
         let term = &self.rules.term;
         let mut free_days = format!("Free late days: {}", term.free_late_days);
@@ -131,6 +141,7 @@ impl Term {
         // A term without categories has a single group with an empty name.
         let mut lines = Vec::new();
         for category in term.groups() {
+            // List the name and the weight of each assignment or external mark in this category.
             let mut weights = Vec::new();
             for part in self.parts() {
                 if part.category == category.name {
@@ -182,7 +193,8 @@ impl Term {
         parts
     }
 
-    /// Computes every student's total. Fails if stored results are needed and cannot be read.
+    /// Computes every student's total. Fails if late work must be scored again with free late days,
+    /// and its stored results cannot be read.
     pub fn totals(&self) -> Result<Totals<'_>, CohortError> {
         let mut scorers = Vec::new();
         for graded in &self.assignments {
@@ -203,8 +215,11 @@ impl Term {
         Ok(totals)
     }
 
-    /// Computes the total of `person`, who is at `index` in `self.people`. `scorers` has an element
-    /// for each assignment.
+    /// Computes the total of `person`, who is at `index` in `self.people`. Returns the student's
+    /// line of `grades.csv`, and the statement that explains the total.
+    ///
+    /// `scorers` has an element for each assignment, which is `None` if free late days cannot
+    /// change its marks.
     fn total<'a>(
         &self,
         index: usize,
@@ -212,6 +227,8 @@ impl Term {
         scorers: &[Option<Scorer<'_>>],
     ) -> Result<(Row<'a>, Statement), CohortError> {
         let mut attention = person.student.attention.clone();
+
+        // Start with one item per assignment, which holds the mark that the class recorded.
         let mut entries = self.recorded_entries(person, &mut attention);
 
         // While a mark is pending, spend no free days. The pending work may turn out to need them.
@@ -252,7 +269,8 @@ impl Term {
     /// due dates, and updates the marks in `entries`. Each free day cancels the deduction for one
     /// day.
     ///
-    /// `entries`, `scorers` and `person.places` each have an element per assignment.
+    /// `entries`, `scorers` and `person.places` each have an element per assignment. If a mark is
+    /// no longer final once the days are spent, a remark is added to `attention`.
     fn spend_free_days(
         &self,
         person: &Person,
@@ -274,7 +292,8 @@ impl Term {
                 continue;
             };
 
-            // This is the student's index in that class, unless the class lacks them.
+            // `place` is the student's index in the class of this assignment, which may lack the
+            // student.
             let Some(place) = person.places[index] else {
                 continue;
             };
@@ -292,8 +311,9 @@ impl Term {
         Ok(())
     }
 
-    /// Returns the student's line of `grades.csv`. A student without a total has the status
-    /// `pending` or `excused`.
+    /// Returns the student's line of `grades.csv`, with the total from `statement` and the remarks
+    /// in `attention`. A student without a total has the status `pending` if a mark is not final
+    /// yet, and otherwise `excused`.
     fn row<'a>(
         &self,
         person: &'a Person,
@@ -322,8 +342,8 @@ impl Term {
 }
 
 impl<'a> Totals<'a> {
-    /// Adds a remark for each student whose total conflicts with a sheet in `review`, for example
-    /// because a teacher has entered another grade in the LMS.
+    /// Adds a remark for each student whose total conflicts with the LMS's grade file that `review`
+    /// holds, for example because a teacher has entered another grade in the LMS.
     pub fn review_export(&mut self, review: &export::Review) {
         for (index, remark) in review.remarks(&self.rows) {
             let row = &mut self.rows[index];

@@ -28,20 +28,21 @@ pub struct Update {
     pub class: Class,
     /// Whether the instructor allows undoing applied changes and withdrawing marks.
     pub confirmed: bool,
-    /// The sheets of an LMS that the new marks will be exported to.
+    /// The LMS's grade files to which the new marks will be exported, for finding conflicts with
+    /// grades that they already hold.
     pub export_review: Option<export::Review>,
     /// The state that `class.json` has on disk, or `None` for a new class.
     saved: Option<ClassState>,
     /// The number of the state that is being restored, if this is `history --restore`.
     restored: Option<u32>,
-    /// Remarks on this run, for the list of what needs attention.
+    /// Remarks on this update, for the attention list.
     notes: Vec<Attention>,
     /// The settings that have changed since the marks were last recorded.
     changes: Vec<Change>,
     /// The changes that would undo an applied change, and so need `--confirm`.
     undone: Vec<Change>,
-    /// A line for each adjustment that keeps its number although the scale changes. These
-    /// adjustments need `--confirm`.
+    /// A line of text for each adjustment whose points are unchanged although the scale changes,
+    /// say from 100 to 20. These adjustments need `--confirm`.
     unconverted: Vec<String>,
     /// The open file that holds the lock on the class. `None` in a preview, which writes nothing.
     lock: Option<File>,
@@ -87,16 +88,16 @@ impl Update {
         self.saved.is_some().then_some(&self.class)
     }
 
-    /// Adds a remark on this run to the list of what needs attention.
+    /// Adds a remark of the kind `concern` to the attention list of this update.
     pub fn note(&mut self, concern: Concern, text: String) {
         self.notes.push(Attention::new(concern, text));
     }
 
-    /// Returns `course` with the rubrics that apply to the class. `parts` are the classes being
-    /// merged, if any.
+    /// Returns `course` with the rubrics that apply to the class. `parts` are the class directories
+    /// that the command `merge` combines, and empty for other commands.
     ///
-    /// Each file comes from the first of these sources that has it: `--rubrics`, an edit in
-    /// `applied-rubrics/`, the parts, the class's own files, and the course.
+    /// Each file comes from the first of these sources that has the file: `--rubrics`, an edit in
+    /// `applied-rubrics/`, the merged directories, the class's own files, and the course.
     pub fn apply_rubrics(
         &self,
         mut course: Course,

@@ -11,9 +11,11 @@ use super::storage;
 use moulinette_model::ids::ExerciseId;
 use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
-/// The version of the work of a student who has no upload.
+/// The placeholder that stands for the version (the digests of the files) of a student who has no
+/// upload.
 pub(super) const NO_UPLOAD: &str = "none";
-/// The version of work that cannot be identified. No upload has the same files.
+/// The placeholder that stands for the version of work that cannot be identified. The placeholder
+/// matches the files of no upload.
 pub(super) const UNKNOWN_UPLOAD: &str = "unknown";
 
 /// A digest of an upload's graded sources for each exercise that the upload was read for. The
@@ -68,7 +70,8 @@ pub(super) fn digest_other_texts(other_files: &OtherFiles, exercises: &[Exercise
     digests
 }
 
-/// Returns whether two uploads have the same digest for each exercise that both were read for.
+/// Returns whether two uploads agree in each exercise that both were read for. `first` and `second`
+/// map the exercises of each upload to digests of its files.
 pub(super) fn agree<Digest: PartialEq>(
     first: &BTreeMap<ExerciseId, Digest>,
     second: &BTreeMap<ExerciseId, Digest>,

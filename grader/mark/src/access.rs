@@ -55,7 +55,8 @@ impl Token {
 
 /// Fails if the request names another host, or was made by a page of another origin.
 pub(crate) fn require_same_origin(method: &Method, headers: &HeaderMap) -> Result<(), Refusal> {
-    // A site can point its own name at 127.0.0.1, and would then be its own origin.
+    // Refuse DNS rebinding: a site can point its own name at 127.0.0.1, and its requests would then
+    // have the same origin.
     let host = headers.get(HOST).and_then(|host| host.to_str().ok());
     let host = host.filter(|host| is_loopback(host)).ok_or(Refusal::Host)?;
 

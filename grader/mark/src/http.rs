@@ -42,8 +42,8 @@ const HEADERS: [(&str, &str); 6] = [
     ("x-content-type-options", "nosniff"),
 ];
 
-/// A function that takes the body of an authorised call, and returns the status and the JSON of the
-/// response. The function may block.
+/// A function that takes the body of an authorised API request, and returns the status and the JSON
+/// of the response. The function may block.
 pub(crate) type Handler = dyn Fn(&[u8]) -> (StatusCode, String) + Send + Sync;
 
 type Reply = Response<Full<Bytes>>;
@@ -79,7 +79,7 @@ impl Server {
         self.address.port()
     }
 
-    /// Returns the address that the marker opens. The token is in the address's fragment, which
+    /// Returns the URL that the marker opens. The token follows the `#`, in the part of a URL that
     /// browsers never send to a server.
     pub fn url(&self) -> String {
         format!("http://{}/#token={}", self.address, self.token.to_hex())

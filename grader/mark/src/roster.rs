@@ -17,7 +17,8 @@ const KEY_DIGITS: usize = 16;
 /// The number of leading digits of a key that the page shows in place of a hidden name.
 const ALIAS_DIGITS: usize = 6;
 
-/// Translates between student IDs and keys. Every marker's server gives a student the same key.
+/// Translates between student IDs and keys, the digests by which the page identifies students
+/// without their names. Every marker's server gives a student the same key.
 pub(crate) struct Keys {
     keys_by_id: HashMap<String, String>,
     members_by_key: HashMap<String, Vec<Member>>,
@@ -26,7 +27,7 @@ pub(crate) struct Keys {
 /// A student who works alone, or one member of a team.
 pub(crate) struct Member {
     pub(crate) id: String,
-    /// Absent if names are hidden.
+    /// The student's name, or `None` if names are hidden.
     pub(crate) name: Option<String>,
 }
 
@@ -35,7 +36,7 @@ pub(crate) struct Member {
 pub(crate) struct Entry {
     key: String,
     alias: String,
-    /// Absent if names are hidden.
+    /// The name of the student, or of the team and its members. `None` if names are hidden.
     name: Option<String>,
     has_earlier: bool,
     criteria: BTreeMap<String, Stage>,
@@ -89,8 +90,11 @@ fn key_of(progress: &Progress) -> String {
     blake3::hash(identity.as_bytes()).to_hex()[..KEY_DIGITS].to_owned()
 }
 
-/// Lists the students and teams in the order of their keys.
+/// Returns the page's list of students and teams. `overview` says how far the marking of each
+/// student has come. The list is sorted by key, a digest that identifies a student or a team
+/// without revealing the name. If `hides_names` is set, the list has no names.
 pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
+    // The members of a team share one key, and so become one item of the list.
     let mut members_by_key: BTreeMap<String, Vec<Progress>> = BTreeMap::new();
     for progress in overview {
         let members = members_by_key.entry(key_of(&progress)).or_default();
@@ -106,6 +110,8 @@ pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
             team => ("Team", format!("{team}: {names}")),
         };
 
+        // The alias, such as "Student 3FA9C1", is shown in place of a hidden name. `has_earlier`
+        // says whether markers have marked work other than the work that counts now.
         entries.push(Entry {
             alias: format!("{kind} {}", key[..ALIAS_DIGITS].to_uppercase()),
             key,
@@ -117,8 +123,8 @@ pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
     entries
 }
 
-/// Returns the stage of each criterion that needs the most attention. Members may differ, since
-/// each can have a row in the sheet.
+/// Returns a team's marking stage for each criterion, by name. The `members` may differ, since each
+/// can have a row in the sheet. The team then gets the stage that needs the most attention.
 fn combine_stages(members: &[Progress]) -> BTreeMap<String, Stage> {
     let mut stages = BTreeMap::new();
     for (name, &stage) in members.iter().flat_map(|member| &member.criteria) {

@@ -15,9 +15,9 @@ use moulinette_cohort::marking::{DeductionEdit, Edit, MarkerName, Marking};
 
 /// The settings of a [`Session`].
 pub struct Options {
-    /// The author of all entries.
+    /// The marker under whose name all points and comments are saved.
     pub marker: MarkerName,
-    /// Whether the page is never sent the names of students.
+    /// Whether the names of students are withheld from the page.
     pub hides_names: bool,
 }
 
@@ -129,20 +129,27 @@ impl Session {
         server.accept(Box::new(handler)).await
     }
 
-    /// Carries out the call in the request's `body`, and returns the JSON of the reply.
+    /// Carries out one API call of the marking page, whose JSON is in `body`, and returns the JSON
+    /// of the reply. In a call, `student` is the key by which the page knows a student or team.
+    /// Most calls return the *review*: that student's current hand marks and comments.
     fn answer(&self, body: &[u8]) -> Result<Value, CallError> {
         let call = serde_json::from_slice(body)?;
+
+        // `owner` is a digest of the class's path and the marker's name. Refuse an edit from a
+        // browser tab that was opened for another class or marker.
         if let Call::Save { owner, .. } | Call::SaveDeduction { owner, .. } = &call
             && *owner != self.owner
         {
             return Err(CallError::OtherOwner);
         }
 
+        // Read the class again if it has been graded or scored since the last call.
         let class = self.refresh().map_err(CallError::Reopening)?;
         let OpenClass { marking, keys, .. } = &*class;
         let marker = &self.options.marker;
 
         let reply = match call {
+            // The page loads the assignment, the criteria and the list of students first.
             Call::Class => self.describe(&class)?,
             Call::Student { student } => {
                 let work = marking.work(keys.id(&student)?)?;
@@ -156,6 +163,8 @@ impl Session {
                 edit,
                 ..
             } => {
+                // `id` identifies the edit, so that an edit that is sent twice is saved once.
+                // `upload` is the version of the work that the marker saw.
                 marking.save(marker, &id, keys.id(&student)?, &upload, edit)?;
                 class.review(&student)?
             }

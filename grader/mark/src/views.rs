@@ -16,12 +16,14 @@ use moulinette_score::scorecard::Scorecard;
 /// The start of the path of a file that belongs to no exercise.
 const OUTSIDE: &str = "../";
 
-/// Describes the files and the automatic results of the student with this `key`.
+/// Returns the JSON with one student's files and automatic results. `key` is the digest by which
+/// the page identifies the student.
 pub(crate) fn work(key: &str, work: &Work) -> Value {
     let card = work.card.as_ref();
     let exercises = work.exercises.iter().map(|files| exercise(files, card));
 
-    // Every exercise lists the same files from outside.
+    // Every exercise lists the same files that belong to no exercise, so take those files from the
+    // first exercise.
     let outside = work
         .exercises
         .first()
@@ -53,7 +55,8 @@ fn exercise(files: &ExerciseFiles, card: Option<&Scorecard>) -> Value {
     })
 }
 
-/// Describes either the files outside the exercise's folder, or those in it.
+/// Returns the JSON for some of an exercise's files: the files outside the exercise's folder if
+/// `is_outside` is set, and otherwise the files inside.
 fn select_files(all: &ExerciseFiles, is_outside: bool) -> Value {
     let is_wanted = |path: &str| path.starts_with(OUTSIDE) == is_outside;
     let files = all.files.iter().filter(|it| is_wanted(&it.path));
@@ -93,8 +96,11 @@ fn file(file: &File) -> Value {
     })
 }
 
-/// Describes the marks of the student or the team with this `key`, from those of its `members`.
-/// `html` has each text of Markdown, rendered.
+/// Returns the JSON with the hand marks and comments of one student or team, and the shared
+/// `deductions`. Its field `html` maps the Markdown text of each comment and deduction to HTML.
+///
+/// `key` identifies the student or team on the page, and `members` has each member's marks.
+/// `version` counts how often the class has been read again, which tells the page when to reload.
 pub(crate) fn review(
     key: &str,
     version: u64,
@@ -102,6 +108,9 @@ pub(crate) fn review(
     deductions: &[Deduction],
 ) -> Value {
     let mut marks = combine(members);
+
+    // `earlier` holds the marks on work that no longer counts, each with diffs of the files that
+    // have changed since. Make invisible characters in those paths and diffs visible.
     for earlier in &mut marks.earlier {
         for change in &mut earlier.changes {
             change.path = label(&change.path);
@@ -129,8 +138,9 @@ pub(crate) fn review(
     })
 }
 
-/// Returns the marks of a team. Its `members` differ only if they have rows of their own in the
-/// sheet, so the result has the team's points and comments together with those of each such row.
+/// Combines the marks of a team's `members` into the marks that the page shows. Members differ only
+/// if they have rows of their own in the sheet. The result has the team's points and comments,
+/// together with those of each such row.
 fn combine(members: &[(&Member, Marks)]) -> Marks {
     let mut combined = members[0].1.clone();
     for (_, marks) in &members[1..] {
@@ -167,8 +177,9 @@ fn add_member(shown: &mut CriterionMarks, own: &CriterionMarks) {
     }
 }
 
-/// Returns the names of the `members` who have rows of their own in the sheet, unless names are
-/// hidden. The key is the number of a row with points, or the ID of a comment.
+/// Returns the names of the team `members` who have rows of their own in the sheet, so that the
+/// page can say whom points or a comment are for. The map's key is the number of the row with the
+/// points, or the ID of the comment. The map is empty if names are hidden.
 fn name_members<'a>(members: &[(&'a Member, Marks)]) -> BTreeMap<String, &'a str> {
     let mut names = BTreeMap::new();
     for (member, marks) in members {

@@ -27,14 +27,19 @@ struct Scales {
     current: Points,
 }
 
-/// Returns a judgement for each of the present `decisions` of `class` that is the converted form of
-/// an adjustment in the `saved` state. The judgement is a copy of that adjustment's judgement.
+/// Finds the adjustments that the instructor has only converted to a new scale, such as `mark = 80`
+/// out of 100 to `mark = 16` out of 20. Returns, under the name of each converted adjustment, a
+/// copy of the old adjustment's judgement, so that the adjustment stays with the same work.
+///
+/// `saved` is the state before this run, and `decisions` is the present `adjustments.toml`.
 pub(super) fn inherit_judgements(
     class: &Class,
     saved: &ClassState,
     decisions: &Decisions,
 ) -> Judgements {
     let mut inherited = Judgements::new();
+
+    // Nothing was converted if the text of `adjustments.toml` is unchanged.
     if saved.adjustments == class.state.adjustments {
         return inherited;
     }
@@ -49,6 +54,8 @@ pub(super) fn inherit_judgements(
 
     let judgements = &class.state.judgements;
     for student in class.state.everyone() {
+        // List the pairs of an old and a new adjustment that may be a conversion. `choose_pairs`
+        // keeps the closest pairs, and returns the keys of their judgements.
         let before = adjustments_of(student, &saved_decisions);
         let after = adjustments_of(student, decisions);
         let pairs = scales.find_pairs(student, before, after, judgements);
@@ -66,8 +73,9 @@ pub(super) fn inherit_judgements(
 }
 
 impl Scales {
-    /// Lists every way in which one of the student's adjustments `before` this run may have been
-    /// converted into one of their adjustments `after` it.
+    /// Returns each pair of an old and a new adjustment of `student` in which the new adjustment
+    /// may be the old adjustment converted to the current scale. `before` and `after` are the
+    /// student's adjustments before and after this run.
     fn find_pairs<'a>(
         &self,
         student: &Student,
@@ -94,11 +102,12 @@ impl Scales {
         pairs
     }
 
-    /// Returns whether `adjustment` may be part of a conversion. `other_side` has the student's
-    /// adjustments on the other side of this run.
+    /// Returns whether `adjustment` may be the old or the new form of an adjustment that was
+    /// converted to a new scale. `other_side` has the student's adjustments after this run for an
+    /// old `adjustment`, and before this run for a new `adjustment`.
     ///
-    /// If this run changes the scale, every adjustment may be. Otherwise an adjustment that is the
-    /// same on both sides has simply been left alone.
+    /// If this run changes the scale, every adjustment is a candidate. Otherwise an adjustment that
+    /// is also in `other_side` has simply been left alone.
     fn is_candidate(&self, adjustment: &Adjustment, other_side: &[Adjustment]) -> bool {
         let is_unchanged = other_side
             .iter()

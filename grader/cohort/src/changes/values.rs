@@ -109,12 +109,16 @@ fn is_graded(exercise: &str, class: &ClassState) -> bool {
         .any(|id| id.as_str() == exercise)
 }
 
-/// Returns the effect of each entry in the `text` of `adjustments.toml`, by the name of the entry.
-/// For example, the entry `ada ex00 adjustment` has the effect `mark 15, attempt 2`.
+/// Returns the effect of each table in the `text` of `adjustments.toml`, by a name made of the
+/// table's student, exercise and kind. For example, `ada ex00 adjustment` has the effect `mark 15,
+/// attempt 2`.
 pub(super) fn of_adjustments(text: &str) -> Values {
     let file: Table = text.parse().unwrap_or_default();
 
     let mut values = Values::new();
+
+    // The file consists of arrays of tables. `kind` is an array's name, such as `adjustment` or
+    // `choice`, and `entries` are its tables.
     for (kind, entries) in &file {
         let Value::Array(entries) = entries else {
             continue;
@@ -139,7 +143,8 @@ pub(super) fn of_adjustments(text: &str) -> Values {
     values
 }
 
-/// Names an entry of `adjustments.toml` by its student or team, its exercise and its `kind`.
+/// Names one table of `adjustments.toml` by its student or team, its exercise and its `kind`, as in
+/// `ada ex00 adjustment`.
 fn name_entry(kind: &str, entry: &Value) -> String {
     let mut words = Vec::new();
     if let Some(student) = entry.get("student") {
@@ -154,8 +159,8 @@ fn name_entry(kind: &str, entry: &Value) -> String {
     words.join(" ")
 }
 
-/// Lists the fields of an entry that affect a mark, as in `mark 15, attempt 2`. An entry without
-/// such fields, such as an excuse, is described as `granted`.
+/// Lists the fields that affect a mark in one table of `adjustments.toml`, as in `mark 15, attempt
+/// 2`. A table without such fields, such as an excuse, is described as `granted`.
 fn describe_effect(entry: &Value) -> String {
     let mut fields = Vec::new();
     for key in ["mark", "points", "attempt", "rule"] {

@@ -1,4 +1,4 @@
-//! Refuses classes of version 1.0, and converts those of version 1.1.
+//! Refuses classes that moulinette 1.0 wrote, and converts classes that moulinette 1.1 wrote.
 //!
 //! Version 1.1 compared only the graded sources of uploads to decide whether a cell of the sheet or
 //! an adjustment still applied. The conversion keeps the marks that this gave, and makes every
@@ -17,17 +17,18 @@ use crate::{ClassState, CohortError, Concern, Student, Upload};
 use moulinette_model::ids::ExerciseId;
 use moulinette_submission::load::{LoadOutcome, Submission};
 
-/// The keys of `class.json` that tell version 1.0 from later versions.
+/// The keys of `class.json` that tell whether moulinette 1.0 or a later release wrote the file.
 #[derive(Deserialize)]
 struct VersionKeys {
     #[serde(rename = "format")]
     _format: Format,
-    /// Version 1.0 did not write this key. Version 1.1 keeps it `true` until it grades the class.
+    /// Whether the marks follow the rules of moulinette 1.0, which did not write this key. Release
+    /// 1.1 keeps the key `true` until it grades the class.
     has_old_rules: Option<bool>,
 }
 
 impl Class {
-    /// Fails if `dir` holds a class of version 1.0, whose marks follow other rules. Nothing is
+    /// Fails if `dir` holds a class of moulinette 1.0, whose marks follow other rules. Nothing is
     /// written. A missing or damaged `class.json` passes, and is reported when the class is opened.
     pub fn refuse_version_1_0(dir: &Path) -> Result<(), CohortError> {
         let Ok(Some(bytes)) = storage::read(&dir.join(STATE_FILE)) else {
@@ -44,8 +45,9 @@ impl Class {
         Err(ClassError::ClassOfVersion1_0 { dir }.into())
     }
 
-    /// Returns the class in `dir` with a `state` that was read from `class.json` or the history.
-    /// A state of version 1.1 is converted in memory, and is saved with the class's next change.
+    /// Returns the class in `dir` with a `state` that was read from `class.json` or the history. A
+    /// state that moulinette 1.1 wrote is converted in memory, and is saved with the class's next
+    /// change.
     pub(crate) fn with_stored_state(dir: &Path, state: ClassState) -> Self {
         let mut class = Self {
             dir: dir.to_owned(),
@@ -60,7 +62,8 @@ impl Class {
         class
     }
 
-    /// Gives each upload the digests by which a changed written answer is recognised.
+    /// Gives each upload the digests of its text files that are not graded, by which a change to a
+    /// file such as a written answer is recognised.
     fn add_digests_of_other_texts(&mut self) {
         for index in 0..self.state.uploads.len() {
             let upload = &self.state.uploads[index];
@@ -76,7 +79,8 @@ impl Class {
         }
     }
 
-    /// Completes each recorded mark with the key of the other files of the upload that counted.
+    /// Adds to each recorded mark the key of the stored files that are not graded, from the upload
+    /// that counted. Release 1.1 did not record this key.
     fn add_other_files_to_outcomes(&mut self) {
         let state = &mut self.state;
         for student in &state.students {
@@ -89,10 +93,11 @@ impl Class {
         }
     }
 
-    /// Makes each decision apply to the same attempts as in version 1.1, and to no later work.
+    /// Makes each decision apply to the same attempts as in moulinette 1.1, and to no later work.
     ///
-    /// Version 1.1 recorded only the graded sources of the judged work, and applied a decision to
-    /// every attempt with those sources. The judgement now lists the versions of those attempts.
+    /// Release 1.1 recorded only the key of the graded sources that a decision was for, and applied
+    /// the decision to every attempt with those sources. The judgement now lists the versions of
+    /// those attempts.
     fn convert_judgements(&mut self) {
         let mut converted = self.state.judgements.clone();
         for student in self.state.everyone() {
@@ -100,6 +105,9 @@ impl Class {
                 let new = converted
                     .get_mut(name)
                     .expect("both maps have the same names");
+
+                // Points that release 1.1 ignored, because their maximum had changed, apply to no
+                // work.
                 if self.was_set_aside(student, name, decision) {
                     new.versions.clear();
                     continue;
@@ -116,8 +124,12 @@ impl Class {
         self.state.judgements = converted;
     }
 
-    /// Returns the student's uploads to which version 1.1 applied a `decision` with this
-    /// `judgement`. The `decision` is a name without its owner, such as `ex00/design 12`.
+    /// Returns the student's uploads to which moulinette 1.1 applied a decision, so that the
+    /// upgraded class can apply the decision to the same uploads.
+    ///
+    /// `decision` is the decision's name without its owner, such as `ex00/design 12`. In a
+    /// `judgement` of release 1.1, `versions` holds keys, which are digests of the graded sources
+    /// alone.
     fn find_covered_uploads(
         &self,
         student: &Student,
@@ -127,7 +139,8 @@ impl Class {
         let attempts = student.attempts.iter();
         let mut uploads: Vec<&Upload> = attempts.map(|it| self.state.upload_of(it)).collect();
 
-        // A decision with a number was for that attempt as it was read last.
+        // A decision that names an attempt was for the current sources of that attempt. The
+        // decision applied to nothing if that attempt never had one of the judged keys.
         let mut judged_keys = judgement.versions.clone();
         if let Some(number) = judgement.attempt {
             match uploads.get(number - 1) {
@@ -145,6 +158,8 @@ impl Class {
             exercises = vec![id.clone()];
         }
 
+        // Release 1.1 applied the decision to every upload with the judged sources for these
+        // exercises.
         uploads.retain(|upload| {
             let is_covered = |key: &String| self.has_same_sources(key, &upload.key, &exercises);
             judged_keys.iter().any(is_covered)
@@ -177,9 +192,14 @@ impl Class {
             && work::digest_sources(&first, exercises) == work::digest_sources(&second, exercises)
     }
 
-    /// Returns whether the student got a mark without the points of the decision `name`, because
-    /// they are out of another maximum. Such points would now hold that mark back.
+    /// Returns whether moulinette 1.1 gave the student a mark while ignoring a hand mark, because
+    /// the criterion's maximum had changed since the points were given. Under the present rules,
+    /// such points would leave the student without a mark.
+    ///
+    /// `name` is the key of the hand mark's judgement, such as `ada ex00/design 12, attempt 2`.
+    /// `decision` is the same name without its owner.
     fn was_set_aside(&self, student: &Student, name: &str, decision: &str) -> bool {
+        // Such a student has a mark, and is on the attention list because of a decision.
         let has_listed_mark = self.state.marks.get(&student.id).is_some_and(|outcome| {
             outcome.status.has_mark() && outcome.concerns.contains(&Concern::Decision)
         });

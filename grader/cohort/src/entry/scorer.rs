@@ -46,12 +46,14 @@ impl<'a> Scorer<'a> {
         &self.hand_marks.sheet
     }
 
-    /// Scores the attempt that counts. Fails if stored results cannot be read.
+    /// Returns the student's row of grades and scorecard, for the attempt that counts. Fails if
+    /// stored results cannot be read.
     pub(crate) fn mark<'s>(&self, student: &'s Student) -> Result<Entry<'s>, CohortError> {
         self.mark_with_free_days(student, 0)
     }
 
-    /// Scores the attempt that counts if the first `free_days` days late cost nothing.
+    /// Scores the student's attempt that counts, with `free_days` free late days: that many days of
+    /// lateness cost no points.
     pub(crate) fn mark_with_free_days<'s>(
         &self,
         student: &'s Student,
@@ -79,8 +81,10 @@ impl<'a> Scorer<'a> {
         self.add_hand_marks(automatic, &rules)
     }
 
-    /// Selects the attempt that counts, and scores it without the points that the instructor gives
-    /// by hand.
+    /// Selects the attempt of `student` that counts, and scores that attempt without hand marks.
+    /// `rules` are the course's rules with the student's own due dates.
+    ///
+    /// The returned `Entry` is the student's row of grades, with a scorecard if there is a mark.
     fn mark_automatically<'s>(
         &self,
         student: &'s Student,
@@ -124,8 +128,11 @@ impl<'a> Scorer<'a> {
         }
     }
 
-    /// Scores attempt `number` with its adjustments, but without hand marks. If the attempt has no
-    /// usable results, the entry's status is `pending` or `failed`.
+    /// Scores the student's attempt `number`, counted from 1, with its adjustments but without hand
+    /// marks. `rules` are the course's rules with the student's own due dates.
+    ///
+    /// Returns the student's row of grades and scorecard. If the attempt has no usable results, the
+    /// row's status is `pending` or `failed`, and there is no scorecard.
     fn mark_attempt<'s>(
         &self,
         student: &'s Student,
@@ -134,8 +141,13 @@ impl<'a> Scorer<'a> {
     ) -> Result<Entry<'s>, CohortError> {
         let attempt = student.attempt(number);
         let upload = self.class.state.upload_of(attempt);
+
+        // `record` holds the stored results of the upload, and is `None` if the upload is not
+        // graded yet.
         let record = self.class.record(upload)?;
 
+        // `describe_unread` gives a reason if the stored upload lacks an exercise that was added to
+        // the class later.
         let mut entry = if let Some(reason) = self.describe_unread(student, number) {
             Entry::unmarked(student, Status::Pending, reason)
         } else if let Some(reason) = record.as_ref().and_then(Record::failure) {
@@ -156,7 +168,8 @@ impl<'a> Scorer<'a> {
         Ok(entry)
     }
 
-    /// Says why attempt `number` has no mark, if it was stored before an exercise was added.
+    /// Returns the reason why the student's attempt `number` has no mark, if the attempt was stored
+    /// before an exercise was added to the class.
     ///
     /// An earlier attempt may be gone from the LMS, so that it can never be read again. Under the
     /// rule `best`, such an attempt therefore competes with the exercises that it has.
@@ -174,7 +187,7 @@ impl<'a> Scorer<'a> {
         ))
     }
 
-    /// Returns the course's rules with the student's own due dates.
+    /// Returns the course's rules with the student's own due dates and `free_days` free late days.
     fn rules_of(&self, student: &Student, free_days: u32) -> CourseRules {
         let mut rules = self.catalog.rules.clone();
         for id in self.catalog.packages.keys() {
@@ -262,8 +275,8 @@ fn take_highest_mark(candidates: Vec<Entry<'_>>) -> Option<Entry<'_>> {
     Some(best)
 }
 
-/// Returns the entry of a student who has no attempt. The status is `failed` if the student's
-/// upload could not be read, and otherwise `absent`.
+/// Returns the row of grades, without a scorecard, for a student who has no attempt. The status is
+/// `failed` if the student's upload could not be read, and otherwise `absent`.
 fn without_attempts(student: &Student) -> Entry<'_> {
     if let Some(upload) = &student.upload
         && let Some(reason) = &upload.error

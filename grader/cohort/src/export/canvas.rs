@@ -24,10 +24,10 @@ pub enum GradebookError {
         "it lacks the column `Student`, `ID` or `Section`; use \"Export\" in the Canvas gradebook"
     )]
     MissingColumn,
-    /// No column is an assignment's.
+    /// The gradebook has no column for an assignment.
     #[error("it has no assignment; publish one in Canvas and export again")]
     NoAssignment,
-    /// Several assignments fit the choice, or none does.
+    /// Several assignments fit `--canvas-column`, or none does.
     #[error("choose one of `{}` with `--canvas-column`", headings.join("`, `"))]
     UnclearAssignment {
         /// The headings of all assignments.
@@ -103,8 +103,9 @@ impl Gradebook {
         recipients.finish(&self.table, sheet, Vec::new(), |row| self.grade_of(row))
     }
 
-    /// Decides which of `rows` gives each line its mark. A line gets no mark if Canvas shows the
-    /// student as excused, or has a teacher's grade.
+    /// Decides, for each student's line in the gradebook, which of our `rows` of grades gives the
+    /// line its mark. A line gets no mark if Canvas shows the student as excused, or has a
+    /// teacher's grade.
     pub(super) fn recipients<'a>(
         &self,
         rows: &'a [Row<'a>],
@@ -137,7 +138,8 @@ fn last_identity_column(sheet: &Sheet) -> Option<usize> {
     sheet.column(&["Section"])
 }
 
-/// Returns the cell of `column` in the line `Points Possible`, or an empty text.
+/// Returns the cell of `column` in the gradebook's line `Points Possible`, which holds each
+/// assignment's maximum. Returns an empty string if there is no such line.
 fn points_possible(sheet: &Sheet, column: usize) -> &str {
     for line in &sheet.lines {
         if is_one_of(&line[0], &["Points Possible"]) {

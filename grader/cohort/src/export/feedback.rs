@@ -1,7 +1,7 @@
 //! The zip for Moodle's "Upload multiple feedback files in a zip".
 //!
-//! The number in an entry's name is a participant's. In a group assignment it is a group's, and
-//! every member gets the file.
+//! The name of each file in the zip contains a participant's number. In a group assignment, the
+//! name contains a group's number, and every member gets the file.
 
 use std::collections::BTreeMap;
 use std::io::{self, Seek, Write};
@@ -20,7 +20,7 @@ use crate::{Row, Student};
 /// students who will get the report.
 pub type Report<'a> = dyn Fn(&Student, &[&Student]) -> io::Result<String> + 'a;
 
-/// A file of the zip.
+/// One report in Moodle's zip of feedback files, with the students who will get the report.
 pub(super) struct Delivery<'a> {
     /// The name of the participant or the group, for people who open the zip.
     name: String,
@@ -30,7 +30,7 @@ pub(super) struct Delivery<'a> {
     pub(super) students: Vec<&'a Student>,
 }
 
-/// The reason why a group gets no file.
+/// The reason why a Moodle group gets no feedback file.
 #[derive(Debug, thiserror::Error)]
 enum GroupError {
     #[error("Moodle takes no files for it")]
@@ -96,8 +96,8 @@ impl Delivery<'_> {
     }
 }
 
-/// Decides which students get which file of the zip. Also returns a warning for each group that
-/// gets no file.
+/// Decides which students get which file of Moodle's feedback zip. Also returns a warning for each
+/// group that gets no file.
 pub(super) fn plan<'a>(
     rows: &'a [Row<'a>],
     worksheet: &Worksheet,
@@ -114,7 +114,7 @@ pub(super) fn plan<'a>(
     (deliveries, warnings)
 }
 
-/// Plans a file for each line that gets a mark.
+/// Plans a feedback file for each participant of the worksheet who gets a mark.
 fn plan_for_participants<'a>(
     worksheet: &Worksheet,
     recipients: &Recipients<'a>,
@@ -132,8 +132,9 @@ fn plan_for_participants<'a>(
     deliveries
 }
 
-/// Plans a file for each group in which somebody gets a mark, or adds a warning that says why the
-/// group gets none.
+/// Plans one feedback file for each Moodle group in which somebody gets a mark. If such a group
+/// cannot get a file, adds the reason to `warnings`. A `Delivery` is a planned file, with the
+/// students who will get it.
 fn plan_for_groups<'a>(
     worksheet: &Worksheet,
     recipients: &Recipients<'a>,
@@ -213,8 +214,9 @@ fn plan_for_group<'a>(
     })
 }
 
-/// Replaces all deliveries that share a number with warnings. Two groups whose names look alike in
-/// a download may have been given the same upload.
+/// Removes the planned feedback files that have the same Moodle number as another file, and adds a
+/// warning for each. Two groups whose names look alike in a download may have been given the same
+/// upload.
 fn drop_shared_numbers(deliveries: &mut Vec<Delivery<'_>>, warnings: &mut Vec<String>) {
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();
     for delivery in deliveries.iter() {

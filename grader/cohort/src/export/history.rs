@@ -24,14 +24,14 @@ pub struct History {
     lines: BTreeMap<String, LineHistory>,
 }
 
-/// A student's grade as a downloaded sheet shows it.
+/// A student's grade as a CSV file from the LMS shows it.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct LmsGrade {
     /// The LMS's number of the student in this assignment.
     #[serde(skip)]
     pub(super) key: String,
-    /// The text in the grade's cell. It is no number if the student has no grade.
+    /// The text in the grade's cell. The text is not a number if the student has no grade.
     pub(super) grade: String,
     /// The time of the last change to the grade. Only Moodle gives it.
     pub(super) graded_at: Option<Timestamp>,
@@ -43,10 +43,10 @@ pub(super) struct LmsGrade {
     pub(super) group: String,
 }
 
-/// The exports for one student.
+/// The history of the grades that were exported for one student.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 struct LineHistory {
-    /// The student's grade in the newest sheet that was given so far.
+    /// The student's grade in the newest CSV file from the LMS that was given so far.
     seen: Option<LmsGrade>,
     /// Whether the grade in `seen` came from an export.
     is_ours: bool,
@@ -57,14 +57,15 @@ struct LineHistory {
     dispute: Option<Dispute>,
 }
 
-/// Whether an export may replace a student's grade in a sheet.
+/// Whether an export may replace the grade that a student has in the LMS.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Standing {
     /// The student has no grade, or the grade came from an export.
     Replaceable,
     /// A teacher gave the grade in the LMS.
     Foreign,
-    /// The sheet is older than a sheet that was given before, so the current grade is unknown.
+    /// The CSV file from the LMS is older than a file that was given before, so the current grade
+    /// is unknown.
     Outdated,
 }
 
@@ -78,8 +79,8 @@ impl LmsGrade {
         self.number() == Some(grade)
     }
 
-    /// Returns whether this may be the exported `grade`, rounded by the LMS. An LMS can be set to
-    /// show one decimal or none.
+    /// Returns whether the grade that the LMS shows may be the exported `grade` after rounding. An
+    /// LMS can be set to show one decimal or none.
     fn may_stand_for(&self, grade: f64) -> bool {
         let tolerance = match self.grade.rsplit_once(['.', ',']) {
             None => 0.5,
@@ -90,7 +91,8 @@ impl LmsGrade {
             .is_some_and(|shown| (shown - grade).abs() <= tolerance + 1e-9)
     }
 
-    /// Returns whether `other` certainly comes from a later download of the sheet.
+    /// Returns whether `other` certainly comes from a CSV file that was downloaded from the LMS
+    /// later than the file with this grade.
     fn is_older_than(&self, other: &Self) -> bool {
         // Reopening an attempt clears the time of the grade. So an earlier time of the grade
         // proves an older sheet only if the work is not newer.
@@ -121,7 +123,7 @@ impl History {
         format!(".{file}.json")
     }
 
-    /// Decides whether an export may replace the grade `shown`.
+    /// Decides whether an export may replace `shown`, the grade that the LMS has for a student.
     pub(super) fn standing(&self, shown: &LmsGrade) -> Standing {
         let record = self.lines.get(&shown.key);
         let seen = record.and_then(|record| record.seen.as_ref());
@@ -137,34 +139,42 @@ impl History {
         }
     }
 
-    /// Returns the last grade that was exported for the student of `shown`, unless a sheet has
-    /// shown that grade since.
+    /// Returns the last grade that was exported for the student whose grade in the LMS is `shown`.
+    /// Returns `None` if a file from the LMS has shown the exported grade since.
     pub(super) fn unconfirmed(&self, shown: &LmsGrade) -> Option<f64> {
         self.lines.get(&shown.key)?.sent.last().copied()
     }
 
-    /// Records the grade `shown` in a new sheet, and the export of our `grade` for that student.
-    /// `grade` is `None` if the student's mark is not exported.
+    /// Updates one student's history during an export, so that later exports can tell our grades
+    /// from grades that a teacher gave in the LMS.
+    ///
+    /// `shown` is the student's grade in the CSV file that was downloaded from the LMS. `grade` is
+    /// the grade that we export now, or `None` if the student's mark is not exported.
     pub(super) fn observe(&mut self, shown: &LmsGrade, grade: Option<f64>) {
+        // A file that is older than a file which was given before says nothing about the current
+        // grade.
         if self.standing(shown) == Standing::Outdated {
             return;
         }
         let record = self.lines.entry(shown.key.clone()).or_default();
 
-        // A grade that agrees with ours follows the mark from now on, whoever entered it.
+        // The shown grade is ours, and may be replaced later, if an earlier export accounts for it.
+        // A grade that equals ours also counts as ours from now on, whoever entered it.
         let agrees = grade.is_some_and(|grade| shown.equals(grade));
         record.is_ours = agrees || record.accounts_for(shown);
         record.seen = Some(shown.clone());
 
-        // A dispute ends when our mark is exported, or when the teacher changes the grade.
+        // A dispute is a teacher's grade that blocks our export. The dispute ends when our mark is
+        // exported, or when the teacher changes the grade.
         if let Some(dispute) = &record.dispute
             && (grade.is_some() || !shown.equals(dispute.grade))
         {
             record.dispute = None;
         }
 
-        // Once the LMS shows an exported grade, forget that export and all earlier exports. If one
-        // of those grades appears again, a teacher has chosen it.
+        // `sent` has the exported grades that the LMS has not shown yet, oldest first. Once the LMS
+        // shows one of these grades, perhaps rounded, forget that export and all earlier exports.
+        // If a forgotten grade appears again, a teacher has chosen it.
         let imported = record
             .sent
             .iter()
@@ -173,7 +183,7 @@ impl History {
             record.sent.drain(..=index);
         }
 
-        // Remember the new export until a sheet shows it.
+        // Add the new export to `sent`, where it stays until the LMS shows it.
         if let Some(grade) = grade
             && !agrees
         {
@@ -190,8 +200,8 @@ impl History {
         self.lines.into_values().filter_map(|record| record.dispute)
     }
 
-    /// Returns the grade that a teacher has cleared in the LMS: an earlier sheet had that grade for
-    /// the same work, and `shown` has no grade.
+    /// Returns the grade that a teacher has cleared in the LMS, if any: an earlier file from the
+    /// LMS had that grade for the same work, and `shown`, from the current file, has no grade.
     pub(super) fn cleared(&self, shown: &LmsGrade) -> Option<f64> {
         let seen = self.lines.get(&shown.key)?.seen.as_ref()?;
         let is_cleared = shown.number().is_none() && seen.submitted_at == shown.submitted_at;
@@ -208,8 +218,8 @@ impl History {
 }
 
 impl LineHistory {
-    /// Returns whether the grade `shown` came from an export: either it was sent recently, or it is
-    /// our unchanged grade from the previous sheet.
+    /// Returns whether `shown`, the student's grade in the LMS, came from an export. Either the
+    /// grade was sent recently, or the previous file from the LMS already had that grade from us.
     fn accounts_for(&self, shown: &LmsGrade) -> bool {
         if self.sent.iter().any(|&sent| shown.may_stand_for(sent)) {
             return true;

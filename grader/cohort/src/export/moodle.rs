@@ -49,7 +49,7 @@ pub enum WorksheetError {
         titles.join("` or `")
     )]
     MissingColumn {
-        /// Its heading in each language.
+        /// The heading of the missing column in each language.
         titles: &'static [&'static str],
     },
     /// The file has only headings.
@@ -122,6 +122,8 @@ impl Worksheet {
 
         let mut entered = Entered::default();
         for (line, recipient) in recipients.rows.iter().enumerate() {
+            // `line` counts only participants. `positions` gives the line's index in the whole CSV
+            // file.
             let sheet_index = table.positions[line];
             let cell = &mut sheet.lines[sheet_index][self.grade_column];
             cell.clear();
@@ -129,6 +131,8 @@ impl Worksheet {
             // The cell stays empty if the line gets no mark, or if Moodle has this grade already.
             let Ok(row) = recipient else { continue };
             let Some(mark) = row.mark else { continue };
+
+            // `shown` is the grade that Moodle has now, and `grade` is our mark on Moodle's scale.
             let shown = &table.shown[line];
             let grade = self.grade_of(row).number();
             if shown.equals(grade) {
@@ -153,6 +157,8 @@ impl Worksheet {
             }
         }
 
+        // Send back only the columns that the import needs. `finish` renders the CSV file, counts
+        // the grades, and adds them to the history of exports.
         drop_other_columns(&mut sheet);
         let mut filled = recipients.finish(table, sheet, warnings, |row| self.grade_of(row))?;
         filled.advice = self.advice(&entered);
@@ -197,7 +203,8 @@ impl Worksheet {
         warnings
     }
 
-    /// Returns what the instructor needs to know to import these grades.
+    /// Returns the sentences that tell the instructor how to import the `entered` grades into
+    /// Moodle.
     fn advice(&self, entered: &Entered) -> Vec<&'static str> {
         let has_workflow = self.table.sheet.column(WORKFLOW).is_some();
         let hides_names = self.table.sheet.column(NAME).is_none();
@@ -224,8 +231,9 @@ impl Worksheet {
         advice
     }
 
-    /// Decides which of `rows` gives each line its mark. A line gets no mark if the upload is
-    /// another group's, if the attempt was reopened, or if Moodle has a teacher's grade.
+    /// Decides, for each participant's line in the worksheet, which of our `rows` of grades gives
+    /// the line its mark. A line gets no mark if the upload is another group's, if the attempt was
+    /// reopened, or if Moodle has a teacher's grade.
     pub(super) fn recipients<'a>(
         &self,
         rows: &'a [Row<'a>],
@@ -269,8 +277,9 @@ impl Worksheet {
         }
     }
 
-    /// Refuses to give a line the upload of another group. A roster without names and groups may
-    /// have given a student the upload of the group that has their number.
+    /// Refuses each mark that is for the upload of a Moodle group which the participant is not in.
+    /// Moodle numbers participants and groups separately, so a roster without names and groups may
+    /// have matched a student with the group that has the same number.
     fn refuse_other_groups(&self, recipients: &mut Recipients<'_>) {
         for (line, recipient) in recipients.rows.iter_mut().enumerate() {
             if let Ok(row) = recipient
@@ -301,7 +310,8 @@ impl Worksheet {
         spellings::moodle_group(self.cell(line, GROUP)).contains(&author.name)
     }
 
-    /// Returns the cell under one of these titles in the student's line with this index.
+    /// Returns a cell of the worksheet. `line` is the index of the participant, and `titles` has
+    /// the column's heading in each language.
     pub(super) fn cell(&self, line: usize, titles: &[&str]) -> &str {
         let sheet = &self.table.sheet;
         sheet.cell(&sheet.lines[self.table.positions[line]], titles)

@@ -22,7 +22,7 @@ use moulinette_model::points::Points;
 /// The most lines that one warning suggests for a student.
 const MAX_SUGGESTED: usize = 5;
 
-/// A sheet that was downloaded from an LMS, with the students that it lists.
+/// A CSV file of grades that was downloaded from an LMS, with the students that the file lists.
 #[derive(Debug, Clone)]
 pub(super) struct Table {
     pub(super) sheet: Sheet,
@@ -32,19 +32,20 @@ pub(super) struct Table {
     pub(super) positions: Vec<usize>,
     /// For each of `lines`, the grade that the LMS has.
     pub(super) shown: Vec<LmsGrade>,
-    /// The earlier exports.
+    /// The grades that earlier exports sent to this LMS.
     history: History,
 }
 
-/// The marks that the lines of a [`Table`] get.
+/// The mark that each student's line in a [`Table`] from the LMS gets.
 pub(super) struct Recipients<'a> {
-    /// For each line, the row whose mark the line gets, or the reason why it gets no mark.
+    /// For each student's line in the LMS's file, the row of our grades whose mark the line gets,
+    /// or the reason why the line gets no mark.
     pub(super) rows: Vec<Result<&'a Row<'a>, Refusal>>,
-    /// Warnings about marks that have no line.
+    /// Warnings about students who have a mark, but no line in the LMS's file.
     warnings: Vec<String>,
 }
 
-/// The reason why a line of a sheet gets no mark.
+/// The reason why a student's line in a CSV file from the LMS gets no mark.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Refusal {
     #[error("no upload matches")]
@@ -98,9 +99,11 @@ fn explain(kind: Withheld) -> &'static str {
 }
 
 impl Table {
-    /// Parses the students of `sheet` like a roster, and reads their grades from `grade_column`.
+    /// Parses the students of `sheet`, a CSV file from an LMS, like a roster. Reads the grade that
+    /// the LMS has for each student from the column with the index `grade_column`.
     pub(super) fn new(sheet: Sheet, grade_column: usize) -> Result<Self, RosterError> {
-        // In UTC, the times keep the values that the sheet shows.
+        // Each student comes with the position of their line in the file. Parsing the times as UTC
+        // keeps the values that the file shows.
         let (positions, lines): (Vec<usize>, Vec<Line>) =
             roster::parse_lines(&sheet, &TimeZone::UTC)?
                 .into_iter()
@@ -110,6 +113,8 @@ impl Table {
         for (&position, line) in positions.iter().zip(&lines) {
             let cells = &sheet.lines[position];
             let time = |titles| time::parse(sheet.cell(cells, titles), &TimeZone::UTC);
+
+            // Only Moodle gives a stage, which is the status of the submission, such as "reopened".
             let stage = line.moodle.as_ref().map(|status| status.stage);
             shown.push(LmsGrade {
                 key: line.student.lms_id.clone(),
@@ -132,7 +137,7 @@ impl Table {
     /// Loads the history of earlier exports to `file` in `dir`.
     ///
     /// If there is no history, the grades in the last exported `file` count as exported. `parse`
-    /// reads that file, and returns `None` if the file proves nothing.
+    /// reads that file, and returns `None` if the file does not show which grades were ours.
     pub(super) fn recall(
         &mut self,
         dir: &Path,
@@ -158,10 +163,15 @@ impl Table {
         Ok(())
     }
 
-    /// Refuses each mark that would replace a teacher's grade, or whose line is outdated. Does
-    /// nothing if `allowed` permits overwriting.
+    /// Keeps an export from overwriting grades that a teacher gave in the LMS. Does nothing if
+    /// `allowed` permits overwriting.
     ///
-    /// `grade_of` converts a student's mark to a grade out of `maximum`.
+    /// `recipients` has, for each student in the LMS's file, the row of our grades to export. That
+    /// row is replaced with a refusal if the LMS has a different grade from a teacher, or if the
+    /// file is older than a file that was given before.
+    ///
+    /// `grade_of` converts a student's mark to a grade out of `maximum`, the LMS's grade for full
+    /// points.
     pub(super) fn protect_grades(
         &self,
         recipients: &mut Recipients<'_>,
@@ -177,6 +187,9 @@ impl Table {
             let Ok(row) = recipient else { continue };
             let student = row.student.id.clone();
             let new = grade_of(row).number();
+
+            // `shown` is the grade that the LMS has. That grade is `Foreign` if no export of ours
+            // accounts for it, and `Replaceable` if it is ours or empty.
             match self.history.standing(shown) {
                 Standing::Outdated => *recipient = Err(Refusal::OutdatedSheet { student }),
                 Standing::Foreign if !shown.equals(new) => {
@@ -192,8 +205,11 @@ impl Table {
         }
     }
 
-    /// Decides, for each line of the sheet, which of `rows` gives the line its mark, or why no row
-    /// does. Also warns of marks that fit no line.
+    /// Decides which mark each student in the LMS's CSV file gets. A *line* is a student in that
+    /// file, and a *row* is a student in the class's own grades.
+    ///
+    /// Returns, for each line, the row that gives the line its mark, or the reason why no row does.
+    /// Also warns of marks that fit no line.
     ///
     /// `allowed` lists the kinds of marks that are exported although they are normally withheld.
     pub(crate) fn recipients<'a>(
@@ -245,7 +261,8 @@ impl Table {
         self.lines[line].student.label()
     }
 
-    /// Returns the warnings about entering the mark of `row` on the line with this index.
+    /// Returns the warnings about entering the mark of `row`, a student in our grades, on the line
+    /// of the LMS's file that has the index `line`.
     fn warn_of_entered_grade(&self, line: usize, row: &Row<'_>) -> Vec<String> {
         let name = self.name(line);
 
@@ -265,7 +282,7 @@ impl Table {
         warnings
     }
 
-    /// Returns the warning for a student who has a mark, but no line in the sheet.
+    /// Returns the warning for a student who has a mark, but no line in the LMS's file.
     fn describe_missing_line(&self, student: &Student, failure: &NoCertainLine) -> String {
         let possible_lines = failure.possible_lines.iter().take(MAX_SUGGESTED);
         let names: Vec<String> = possible_lines.map(|&line| self.name(line)).collect();
@@ -287,7 +304,9 @@ fn describe_unowned_upload(author: &Student) -> String {
     format!("`{name}` is left out until the roster says whose it is")
 }
 
-/// Returns the only row that matches `line`, if that row has a mark that may be exported.
+/// Returns the row of our grades whose mark is exported to `line`, a student in the LMS's CSV file.
+/// `matching_rows` are the rows that match this student. Fails unless exactly one row matches, and
+/// that row has a mark that may be exported.
 ///
 /// Three kinds of marks are withheld unless they are in `allowed`: provisional marks, marks of
 /// unsubmitted uploads, and marks of work that is late only by the course's due date.
@@ -321,7 +340,8 @@ fn choose_row<'a>(
     Ok(row)
 }
 
-/// Returns whether the mark of `row`, which is meant for `line`, is of the withheld `kind`.
+/// Returns whether the mark of `row` is of `kind`, a kind of mark that is normally not exported.
+/// `line` is the same student in the LMS's file.
 fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
     let stage = match &line.moodle {
         Some(status) => status.stage,
@@ -369,10 +389,12 @@ impl Recipients<'_> {
         remarks
     }
 
-    /// Completes an export: renders `sheet` as CSV, counts the grades, and extends the history.
+    /// Completes an export: renders `sheet` as CSV, counts the entered and the unchanged grades,
+    /// and adds the grades to the history of exports.
     ///
-    /// `sheet` is a copy of the table's sheet in which the caller has entered the grades.
-    /// `grade_of` converts a student's mark to the grade that was entered.
+    /// `table` is the file as it was downloaded from the LMS, with a *line* for each student.
+    /// `sheet` is a copy in which the caller has entered the grades. `grade_of` converts a
+    /// student's mark to the grade that was entered.
     ///
     /// The result has the caller's `warnings` first, then the warnings about single lines, and
     /// last the warnings about marks that fit no line.
@@ -387,6 +409,9 @@ impl Recipients<'_> {
         let mut grades = 0;
         let mut unchanged = 0;
 
+        // For each line, `self.rows` has the row of our grades that the line gets, or the reason
+        // for a refusal. `shown` is the grade that the LMS has, which `observe` records in the
+        // history.
         for (line, recipient) in self.rows.iter().enumerate() {
             let name = table.name(line);
             let shown = &table.shown[line];
@@ -396,6 +421,9 @@ impl Recipients<'_> {
                 Ok(row) => row,
                 Err(refusal) => {
                     history.observe(shown, None);
+
+                    // A teacher's grade that blocks our mark is remembered as a dispute, so that
+                    // the student stays on the attention list.
                     if let Refusal::ForeignGrade { dispute, .. } = refusal {
                         history.add_dispute(shown, dispute.clone());
                     }

@@ -40,8 +40,8 @@ impl Heading {
     }
 }
 
-/// The two columns of a criterion. A position counts from 0, and is `None` if the sheet lacks the
-/// column.
+/// The positions of the two columns that a criterion has in the sheet, for points and for comments.
+/// A position counts from 0, and is `None` if the sheet lacks the column.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Columns {
     pub(super) points: Option<usize>,

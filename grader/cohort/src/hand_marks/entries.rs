@@ -93,8 +93,12 @@ impl Row {
         }
     }
 
-    /// Returns the entry that a marker would have saved in order to give the value of `cell`.
+    /// Returns `cell`, a filled cell in this row of the sheet, as an entry about `student`: the
+    /// entry that a marker would have saved on the marking page in order to give the same value.
     fn to_entry(&self, cell: &Cell, state: &ClassState, student: &Student) -> Entry {
+        // The cell's judgement, stored under a name such as `ada ex00/design 12`, says which
+        // versions of the work the cell is for. `UNKNOWN_UPLOAD` matches no upload, so such an
+        // entry never counts.
         let name = self.decision_name(cell);
         let mut versions = state.judged_versions(&name, self.attempt, student);
         if versions.is_empty() {
@@ -102,7 +106,8 @@ impl Row {
         }
         let version = versions.remove(0);
 
-        // Other markers overrule or dismiss an entry by its ID, so sorting the rows must keep it.
+        // Other markers overrule or dismiss an entry by its ID. So the ID does not depend on the
+        // row's number, which changes when the sheet is sorted.
         let id = storage::digest(format!("{name} {version}").as_bytes());
         let action = cell.to_action(&id, state, &name);
 
@@ -129,8 +134,9 @@ impl Row {
 }
 
 impl Cell {
-    /// Returns the action of the entry `id`, which gives the value of this cell. The class has the
-    /// cell's judgement under `decision_name`.
+    /// Returns the action that gives the points or the comment in this cell of the sheet. `id` is
+    /// the ID of the entry that will hold the action. `decision_name` is the key of the cell's
+    /// judgement in `state`.
     fn to_action(&self, id: &str, state: &ClassState, decision_name: &str) -> Action {
         let criterion = self.criterion.id.clone();
         match self.kind {
@@ -138,6 +144,9 @@ impl Cell {
                 points,
                 stated_maximum,
             } => {
+                // The points are out of the maximum in the column's heading, or else the maximum
+                // that was recorded when the cell first appeared, or else the rubric's current
+                // maximum.
                 let judgement = state.judgements.get(decision_name);
                 let recorded_maximum = judgement.and_then(|judgement| judgement.maximum);
                 let marked_maximum = stated_maximum.or(recorded_maximum);

@@ -16,8 +16,9 @@ const NEW_SHEET: &str = "\u{feff}id,team,name,attempt\n";
 /// Returns the `text` of the sheet with columns for all criteria, and rows for all `students`.
 /// `parsed` is the parsed form of `text`. No cell is changed.
 ///
-/// The heading of the names gets `state_number`, the state whose work is to be marked. That number
-/// later shows which work the author of an old copy of the sheet had seen.
+/// The heading of the column `name` becomes `name (state N)`, where N is `state_number`, the state
+/// whose work is to be marked. That number later shows which work the author of an old copy of the
+/// sheet had seen.
 pub(crate) fn extend(
     text: &str,
     parsed: &HandSheet,
@@ -44,6 +45,8 @@ pub(crate) fn extend(
     }
 
     // Otherwise the instructor's text stays byte for byte, and only the new rows are appended.
+    // Rows were only added at the end, so the new rows are the text after the rendering of the
+    // original.
     let new_rows = &rendered[render(&original)?.len()..];
     let mut extended = text.to_owned();
     if !new_rows.is_empty() && !text.ends_with(['\n', '\r']) {
@@ -71,8 +74,8 @@ fn add_columns(sheet: &mut Sheet, criterion: &ManualCriterion) {
     }
 }
 
-/// Appends a row to `sheet` for each of `students` who has none yet. The members of a team share
-/// one. `parsed` is the parsed form of `sheet`.
+/// Appends an empty row to `sheet`, the table of `hand-marks.csv`, for each of `students` who has
+/// no row yet. The members of a team share one row. `parsed` is the parsed form of `sheet`.
 fn add_rows(sheet: &mut Sheet, parsed: &HandSheet, students: &[Student]) {
     // The owner of a row is a column and its value, such as `("id", "ada")` or `("team", "red")`.
     let mut names_by_owner: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
@@ -96,6 +99,8 @@ fn add_rows(sheet: &mut Sheet, parsed: &HandSheet, students: &[Student]) {
             .push(student.name_or_id());
     }
 
+    // Fill in only the owner and the names. `safe_cell` keeps a spreadsheet from reading a text as
+    // a formula.
     for ((heading, key), names) in names_by_owner {
         let key_column = match sheet.column(&[heading]) {
             Some(column) => column,

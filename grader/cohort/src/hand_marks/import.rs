@@ -14,13 +14,16 @@ use crate::{Class, ClassState, CohortError, Student, history};
 use moulinette_model::points::Points;
 
 impl HandSheet {
-    /// Returns the judgements of `class`, with a judgement added for each new cell of this sheet.
-    /// `saved` is the state of the class before this run.
+    /// Returns the judgements of `class`, with a judgement added for each new cell of this sheet,
+    /// so that the cell stays with the work that its author could have seen. `saved` is the state
+    /// of the class before this run.
     pub(crate) fn import(
         &self,
         class: &Class,
         saved: &ClassState,
     ) -> Result<Judgements, CohortError> {
+        // The author saw the saved state, unless the sheet is an old copy that was written for an
+        // earlier state.
         let state_of_old_copy = self.read_state_of_old_copy(class, saved);
         let mut importer = Importer {
             sheet: self,
@@ -57,7 +60,7 @@ impl HandSheet {
 /// Records the judgements of the cells of one sheet.
 struct Importer<'a> {
     sheet: &'a HandSheet,
-    /// The sheet that the previous run applied.
+    /// The version of `hand-marks.csv` that the previous run applied.
     applied_sheet: HandSheet,
     view: View<'a>,
     comparer: WorkComparer<'a>,
@@ -89,8 +92,12 @@ impl<'a> Importer<'a> {
         Ok(())
     }
 
-    /// Records the points in `cell`, which are for `work` unless they only rewrite earlier points.
-    /// `stated_maximum` is the maximum in the heading of the cell's column.
+    /// Records the judgement of the points in `cell`, which is in `row` of the sheet: the work and
+    /// the maximum that the points are for.
+    ///
+    /// `work` has the versions that the row's author saw. The points are for that work, unless they
+    /// only rewrite earlier points. `stated_maximum` is the maximum in the heading of the cell's
+    /// column, as in `(max 20)`.
     fn record_points(
         &mut self,
         row: &Row,
@@ -98,10 +105,13 @@ impl<'a> Importer<'a> {
         stated_maximum: Option<Points>,
         mut work: MarkedWork,
     ) -> Result<(), CohortError> {
+        // Without a maximum in the heading, use the maximum in the rubric that the author had.
         let mut maximum = stated_maximum.or_else(|| self.find_seen_maximum(row, cell));
 
-        // Somebody who corrects a mistake, or converts points to another maximum, has not read any
-        // newer work. The new points then count only if the work is still that of the old points.
+        // `old` is the judgement of the points that the previous run found in this cell. Somebody
+        // who corrects a mistake, or converts points to another maximum, has not read any newer
+        // work. So if the work has changed since the old points, the new points are for no version,
+        // and do not count.
         if let Some((old_name, old)) = self.find_replaced_points(row, cell)
             && (old.has_mistake || old.maximum != maximum)
         {
@@ -113,6 +123,8 @@ impl<'a> Importer<'a> {
             {
                 work.versions.clear();
             }
+
+            // The number in the row's column `attempt` keeps standing for the same upload.
             if let Some(numbered) = self.recorder.earlier(&with_attempt(&old_name, row.attempt)) {
                 work.numbered_versions.clone_from(&numbered.versions);
             }
@@ -123,6 +135,8 @@ impl<'a> Importer<'a> {
             }
         }
 
+        // A cell that the class already knows keeps its judgement, but a maximum in the heading
+        // takes precedence. `has_mistake` lets a later run recognise a correction.
         let rows_of_owner = self.sheet.rows_of(&row.owner);
         let judgement = self.record(row, cell, work, maximum);
         judgement.maximum = stated_maximum.or(judgement.maximum);
@@ -162,8 +176,9 @@ impl<'a> Importer<'a> {
         Some(seen_maximum.unwrap_or(criterion.maximum))
     }
 
-    /// Returns the name and the judgement of the points that the applied sheet has in the place of
-    /// `cell`, if it has any there.
+    /// Returns the name and the judgement of the points that `cell` replaces: the points that the
+    /// previous run found for the same owner, attempt and criterion. Returns `None` if there were
+    /// no such points.
     fn find_replaced_points(&self, row: &Row, cell: &Cell) -> Option<(String, &'a Judgement)> {
         let old_rows = self.applied_sheet.rows_of(&row.owner);
         let new_rows = self.sheet.rows_of(&row.owner);
@@ -200,7 +215,8 @@ impl<'a> Importer<'a> {
         }
     }
 
-    /// Returns the present students whom the author meant by `owner`.
+    /// Returns the present students whom the author of a row meant by `owner`, which is a student's
+    /// ID or `team NAME`.
     fn find_students(&self, owner: &str) -> Vec<&'a Student> {
         let ids: Vec<&str> = match owner.strip_prefix(TEAM_PREFIX) {
             Some(team) => {

@@ -16,9 +16,11 @@ pub(super) const TEAM_PREFIX: &str = "team ";
 pub(super) struct Owners {
     /// The number of attempts of each owner. For a team, it is the most that any member has.
     attempt_counts: BTreeMap<String, usize>,
-    /// The owners whose names have each [plain spelling](plain_spelling).
+    /// The owners, by the [plain spelling](plain_spelling) of their names, which ignores the
+    /// details that a spreadsheet may change.
     owners_by_spelling: BTreeMap<String, BTreeSet<String>>,
-    /// The owners in whose rows each folded text may appear in the column `name`.
+    /// For each valid text of a `name` cell, the owners in whose rows that text may appear. The
+    /// keys are stripped of case, accents and punctuation.
     owners_by_full_name: BTreeMap<String, BTreeSet<String>>,
 }
 
@@ -102,8 +104,9 @@ pub(super) fn parse_whole_number(text: &str) -> Option<u128> {
     whole.parse().ok()
 }
 
-/// Maps each valid text of a `name` cell to the owners in whose rows the text may appear. The texts
-/// are folded, that is, stripped of case, accents and punctuation.
+/// Maps each valid text of the sheet's column `name` to the owners in whose rows the text may
+/// appear. The map reveals a sheet in which only some columns were sorted. The texts are *folded*,
+/// that is, stripped of case, accents and punctuation.
 ///
 /// A student's name may appear in their own row and in their team's row. The list of all names of a
 /// team may appear in the team's row and in each member's row.
@@ -111,6 +114,7 @@ fn index_by_full_name(students: &[&Student]) -> BTreeMap<String, BTreeSet<String
     let mut owners_by_name: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     let mut members_by_team: BTreeMap<String, Vec<&Student>> = BTreeMap::new();
     for &student in students {
+        // An `unmatched` student only stands for an upload that fits nobody on the roster.
         if student.unmatched {
             continue;
         }

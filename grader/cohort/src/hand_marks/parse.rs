@@ -11,7 +11,8 @@ use crate::sheet::Sheet;
 /// The number of the row of headings in a spreadsheet.
 const HEADER_ROW: usize = 1;
 
-/// Parses the `text` of the sheet, which may be empty, for these manual `criteria` and `students`.
+/// Parses the `text` of `hand-marks.csv`, which may be empty. `criteria` are the manual criteria of
+/// the class, and `students` are the students whom rows may be for.
 ///
 /// Fails if the headings or the layout are wrong. A mistake in a row is kept with that row.
 pub(super) fn parse(
@@ -27,9 +28,14 @@ pub(super) fn parse(
 
     let sheet = Sheet::parse_strictly(text).map_err(|error| vec![Problem::Unreadable(error)])?;
     let reader = Reader::new(&sheet, &criteria, students)?;
+
+    // Filled columns that name no manual criterion are kept for a remark. A heading such as `name
+    // (state 3)` says which state of the class this copy of the sheet was written for.
     parsed.unused_columns = reader.check_headings()?;
     parsed.state_number = find_names(&sheet).and_then(|(_, state_number)| state_number);
 
+    // Rows are numbered as a spreadsheet shows them. `row.cells` has only the filled cells of
+    // points and comments.
     for (number, texts) in (HEADER_ROW + 1..).zip(&sheet.lines) {
         let mut row = reader.read_row(number, texts);
         if row.has_known_owner {
@@ -39,6 +45,8 @@ pub(super) fn parse(
             continue;
         }
 
+        // An owner may have one row for each attempt. A second row for the same attempt is a
+        // mistake.
         let rows_of_owner = parsed.filled_rows.entry(row.owner.clone()).or_default();
         reader.check_repetition(&mut row, texts, rows_of_owner);
         rows_of_owner.push(row);
@@ -88,8 +96,9 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Checks the filled columns whose headings have the form `EXERCISE/CRITERION`. Returns the
-    /// headings that name no manual criterion. Fails if a column repeats an earlier column.
+    /// Checks the sheet's filled columns whose headings have the form `EXERCISE/CRITERION`. Returns
+    /// the headings that name no manual criterion. Fails if a criterion has a second filled column
+    /// of points or of comments.
     fn check_headings(&self) -> Result<Vec<String>, Vec<Problem>> {
         let mut unused = Vec::new();
         let mut problems = Vec::new();
@@ -101,6 +110,8 @@ impl<'a> Reader<'a> {
                 continue;
             }
 
+            // `columns` has the criterion's first column of points and first column of comments.
+            // Any other column for that criterion is a duplicate.
             let mut criteria = self.criteria.iter();
             match criteria.find(|(criterion, _)| criterion.name == heading.criterion) {
                 Some((_, columns)) if columns.contains(column) => {}
@@ -116,8 +127,12 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads the row with this `number`, whose cells have these `texts`.
+    /// Reads one row of `hand-marks.csv`: its owner, its attempt, and its points and comments.
+    /// `number` is the row's number in a spreadsheet, and `texts` has the text of each cell.
+    /// Mistakes are collected in the returned row.
     fn read_row(&self, number: usize, texts: &[String]) -> Row {
+        // The owner is in the column `id` or `team`. `find` allows for changes by a spreadsheet,
+        // such as `429` for `0429`.
         let (owner_column, written_owner) = self.find_written_owner(texts);
         let known_owner = self.owners.find(&written_owner);
         let mut row = Row {
@@ -129,6 +144,7 @@ impl<'a> Reader<'a> {
             mistakes: Vec::new(),
         };
 
+        // The column `name` must not have the name of somebody other than the owner.
         if row.has_known_owner {
             self.check_name(&mut row, texts);
         } else {
@@ -138,6 +154,7 @@ impl<'a> Reader<'a> {
 
         self.read_attempt(&mut row, texts);
         for &(criterion, columns) in &self.criteria {
+            // An unquoted `17,5` would be read as 17 points and the comment `5`.
             self.check_decimal_comma(&mut row, texts, columns);
             self.read_points(&mut row, texts, criterion, columns);
 
@@ -167,7 +184,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reports the name of another student, which shows that only some columns were sorted.
+    /// Adds a mistake to `row` if its column `name` has the name of another student, which suggests
+    /// that only some columns were sorted.
     fn check_name(&self, row: &mut Row, texts: &[String]) {
         let name = text_in(texts, self.name_column);
         if let Some(column) = self.name_column
@@ -237,8 +255,9 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Adds the cell with the points for `criterion` to `row`, unless the cell is empty. Reports
-    /// points that are no number, or exceed the maximum.
+    /// Adds the cell with the points for `criterion` to `row`, unless the cell is empty. Adds a
+    /// mistake to `row` if the points are no number, or exceed the maximum. `texts` has the text of
+    /// each cell in the row, and `columns` says where the criterion's columns are.
     fn read_points(
         &self,
         row: &mut Row,
@@ -251,6 +270,7 @@ impl<'a> Reader<'a> {
             return;
         };
 
+        // A heading such as `ex00/design (max 20)` states the maximum that the points are out of.
         let number = parse_points(text);
         let maximum = columns.stated_maximum.unwrap_or(criterion.maximum);
         let points = number.filter(|&points| points <= maximum);
@@ -263,6 +283,7 @@ impl<'a> Reader<'a> {
             self.report(row, column, mistake);
         }
 
+        // The number is stored in a standard form, so that `12.0` and `12` are the same decision.
         row.cells.push(Cell {
             criterion: criterion.clone(),
             text: number.map_or_else(|| text.to_owned(), |number| number.to_string()),
@@ -288,7 +309,8 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Returns the trimmed text that a row has in `column`. It is empty if the sheet lacks the column.
+/// Returns the trimmed text in `column` of a row whose cells have these `texts`. The text is empty
+/// if the sheet lacks the column.
 fn text_in(texts: &[String], column: Option<usize>) -> &str {
     match column {
         Some(column) => texts[column].trim(),

@@ -10,8 +10,8 @@ use super::{Found, Loaded, Part};
 use crate::{Attention, Concern, Platform};
 use moulinette_submission::load::Versions;
 
-/// The step in [`Found::sequence`] from one Canvas file ID to the next. It leaves room for the
-/// versions within one file.
+/// The difference in [`Found::sequence`] between one Canvas file ID and the next. The gap leaves
+/// room for several attempts within one file.
 const SEQUENCE_STEP: u64 = 100;
 
 /// Splits a Canvas upload into snapshots of its files: one just before a file is replaced by a
@@ -86,8 +86,9 @@ fn original_name(file: &str) -> Option<String> {
     Some(format!("{stem}.{extension}"))
 }
 
-/// Returns one attempt for each version of the work in `upload`, with the remarks that the
-/// instructor needs.
+/// Returns one attempt for each copy of the work that `upload` holds, with remarks for the
+/// instructor. `all` has these copies, oldest first, such as the contents of `hw.zip` and of
+/// `hw-fixed.zip`.
 pub(super) fn from_versions(upload: &Found, all: Versions) -> Vec<Loaded> {
     let remarks = remarks_on_versions(&all);
     let count = all.versions.len();
@@ -112,7 +113,7 @@ pub(super) fn from_versions(upload: &Found, all: Versions) -> Vec<Loaded> {
     attempts
 }
 
-/// Returns the parts that hold any of `folders`, as `hw.zip` holds `hw.zip/ex00`.
+/// Returns the files of an upload that hold any of `folders`, as `hw.zip` holds `hw.zip/ex00`.
 fn parts_with_folders(parts: &[Part], folders: &[String]) -> Vec<Part> {
     let mut holders = Vec::new();
     for part in parts {
@@ -126,8 +127,8 @@ fn parts_with_folders(parts: &[Part], folders: &[String]) -> Vec<Part> {
     holders
 }
 
-/// Returns remarks for the instructor if the order of the versions is unknown, or if the upload has
-/// sources that belong to no version.
+/// Returns remarks for the instructor if an upload has several copies of the work whose order is
+/// unknown, or has sources that belong to none of these copies.
 fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
     let mut remarks = Vec::new();
     if !all.is_ordered {
@@ -152,7 +153,9 @@ fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
     remarks
 }
 
-/// Numbers the `attempts` of one upload, which come oldest first.
+/// Numbers the `attempts` of one upload, which come oldest first, by setting their field
+/// `sequence`. Each element is the description of an attempt, with its files or the error from
+/// reading them.
 ///
 /// An attempt with the same sources as the previous attempt is dropped. If several attempts remain,
 /// each gets a higher `sequence` than the previous attempt, and a note for the instructor.

@@ -36,8 +36,13 @@ pub(super) fn read_scores(tree: &Tree) -> Option<String> {
     headings.contains("submission_tag").then_some(text)
 }
 
-/// Takes the clones and `scores.csv` out of `entries`, and returns the uploads by name. `folder` is
-/// the download's name.
+/// Returns the uploads in a download of Classroom 50, by name. Each upload is a *clone* of a
+/// student's or a team's git repository. A *score* is a line of `scores.csv`, which records the
+/// commit and the time of one submission.
+///
+/// `tree` gives access to the download's files. `entries` lists its top-level files and folders,
+/// from which the clones and `scores.csv` are removed. `scores_text` is the text of `scores.csv`,
+/// and `folder` is the download's name.
 ///
 /// The clone `ds-2027-hw-1-ada` is an upload of `ada`, if `ds-2027-hw-1-` is the common prefix.
 pub(super) fn take_uploads(
@@ -81,7 +86,8 @@ pub(super) fn take_uploads(
     }
 
     // The remaining scores have no clone, perhaps because cloning failed. Their authors must not
-    // look absent, so each gets an upload without parts, which later fails for having no files.
+    // look absent, so each gets an upload without files (`parts`), which is later reported as
+    // failed.
     for (name, own_scores) in scores_by_clone {
         if let Some(owner) = name.strip_prefix(&prefix) {
             let mut upload = describe_clone(&name, owner, &own_scores, None);
@@ -111,7 +117,9 @@ fn prefix_from_folder(folder: &str, clones: &BTreeSet<String>) -> Option<String>
     is_in_use.then_some(prefix)
 }
 
-/// Guesses the prefix `CLASSROOM-ASSIGNMENT-` of the clones' names from the usernames in `scores`.
+/// Guesses the prefix `CLASSROOM-ASSIGNMENT-` in the folder names of the `clones`, the students'
+/// git repositories. `scores` are the lines of `scores.csv`, which give the usernames.
+///
 /// Returns the prefix after which the most names continue with a user or a team, or `None` if
 /// several prefixes tie.
 ///
@@ -150,7 +158,8 @@ fn is_team(owner: &str) -> bool {
         .is_some_and(|number| number.parse::<u32>().is_ok())
 }
 
-/// Groups the scores by the name of their clone, in lower case.
+/// Groups the `scores`, the lines of `scores.csv`, by the lower-case name of the cloned repository
+/// that they belong to.
 ///
 /// A score belongs to the clone that is named after its student. If there is no such clone, the
 /// score belongs to the repository that it links to. Only these links say who is in a team.
@@ -172,8 +181,8 @@ fn group_by_clone<'a>(
     scores_by_clone
 }
 
-/// Returns a remark if one of the `scores` of the clone `name` links to another of the `clones`.
-/// The student then has work in two repositories.
+/// Returns a remark if a student has work in two repositories: one of the `scores` that belong to
+/// the cloned repository `name` links to another of the `clones`.
 fn check_repositories(
     name: &str,
     scores: &[&Score],
@@ -191,7 +200,8 @@ fn check_repositories(
     Some(Attention::new(Concern::Conflict, text))
 }
 
-/// Makes an upload of the clone `name` from the `scores` of its authors, which come newest first.
+/// Returns the description of the upload in the folder `name`, a clone of a git repository from
+/// Classroom 50. `scores` belong to the upload's authors, and come newest first.
 ///
 /// A score is a line of `scores.csv`, which records the commit and the time of one submission.
 /// `owner` is the user or group at the end of the clone's name.
@@ -238,8 +248,8 @@ fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>
     upload
 }
 
-/// Returns the students who have these `scores`, sorted by username. Without scores, the only
-/// author is `owner`, the user or group in the clone's name.
+/// Returns the students on these lines of `scores.csv`, sorted by username. If `scores` is empty,
+/// the only author is `owner`, the user or group in the repository's name.
 fn list_authors(owner: &str, scores: &[&Score]) -> Vec<Author> {
     if scores.is_empty() {
         return vec![Author {

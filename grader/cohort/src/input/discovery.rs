@@ -1,4 +1,4 @@
-//! Opens a download: detects its platform, and groups its entries into uploads.
+//! Opens a download: detects its platform, and groups its files and folders into uploads.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -44,13 +44,14 @@ impl LayoutError {
 /// The folder that holds the uploads.
 struct ClassFolder {
     name: String,
-    /// The entries that are not yet part of an upload.
+    /// The files and subfolders that are not yet part of an upload.
     entries: Entries,
 }
 
 impl Input {
-    /// Lists the uploads of the download at `path`. The platform is detected unless `platform` is
-    /// given.
+    /// Lists the uploads of the download at `path`, which is a folder or an archive. The platform
+    /// is detected unless `platform` is given. The IDs in `exercises` serve to tell a class from a
+    /// single student's work.
     ///
     /// The class directory `output` is never taken for an upload, even if it is inside `path`.
     pub fn open(
@@ -59,6 +60,8 @@ impl Input {
         exercises: &[ExerciseId],
         output: &Path,
     ) -> Result<Self, CohortError> {
+        // `tree` reads folders and archives alike. `folder` lists the files and subfolders of the
+        // folder that holds the uploads, which may be nested in the download.
         let mut tree = open_tree(path, output)?;
         let mut folder = enter_class_folder(&mut tree, path, exercises)?;
 
@@ -84,7 +87,7 @@ impl Input {
         };
 
         // First take the uploads that the platform lists in a file of its own, such as
-        // `scores.csv`. Then assign the remaining entries to uploads by their names.
+        // `scores.csv`. Then assign the remaining files and folders to uploads by their names.
         let mut uploads = take_described_uploads(&tree, platform, &mut folder, scores.as_deref())
             .map_err(|error| error.at(path))?;
         let ignored = add_entries(&tree, platform, folder.entries, &mut uploads)?;
@@ -116,8 +119,9 @@ fn open_tree(path: &Path, output: &Path) -> Result<Tree, CohortError> {
     }
 }
 
-/// Finds the folder that holds the uploads, makes it the root of `tree`, and lists its entries.
-/// `tree` was opened from `path`.
+/// Finds the folder that holds the uploads, makes that folder the root of `tree`, and returns its
+/// name and contents. `tree` is the download that was opened from `path`. The IDs in `exercises`
+/// serve to recognise one student's work.
 ///
 /// That folder is normally the root already. But a download may be wrapped in a single folder,
 /// which must be told from the upload of a class with only one student.
@@ -166,13 +170,14 @@ fn enter_class_folder(
     })
 }
 
-/// Returns the name of the only entry, if there is just one and it is a folder.
+/// Returns the name of the folder in `entries`, if the listing has nothing but one folder.
 fn only_folder(entries: &Entries) -> Option<&str> {
     let (name, &is_dir) = entries.first_key_value()?;
     (is_dir && entries.len() == 1).then_some(name)
 }
 
-/// Returns whether `entries` has `src`, or a name such as `ex00` or `ex00-locks`.
+/// Returns whether a folder with these `entries` looks like one student's work: the folder has
+/// `src`, or a name such as `ex00` or `ex00-locks`.
 fn is_submission(entries: &Entries, exercises: &[ExerciseId]) -> bool {
     let is_exercise = |name: &String| {
         let first_word = name.split(['_', '-']).next();
@@ -181,8 +186,8 @@ fn is_submission(entries: &Entries, exercises: &[ExerciseId]) -> bool {
     entries.contains_key("src") || entries.keys().any(is_exercise)
 }
 
-/// Returns the platform whose pattern of names fits most of the entries, so that one odd name
-/// changes nothing.
+/// Returns the platform whose naming pattern fits most of the files and folders in `entries`, so
+/// that one odd name changes nothing.
 fn detect_platform(entries: &Entries) -> Platform {
     if entries.contains_key(gradescope::METADATA) {
         return Platform::Gradescope;
@@ -197,7 +202,8 @@ fn detect_platform(entries: &Entries) -> Platform {
     Platform::Folders
 }
 
-/// Counts the entries that would be parts of uploads in a download of `platform`.
+/// Counts the files and folders in `entries` whose names follow the pattern that `platform` uses
+/// for uploads.
 fn count_parts(platform: Platform, entries: &Entries) -> usize {
     entries
         .iter()
@@ -230,8 +236,9 @@ fn take_described_uploads(
     }
 }
 
-/// Adds each of `entries` to the upload that the entry's name refers to, and creates that upload if
-/// need be. Returns the names of the entries that belong to no upload.
+/// Adds each file or folder in `entries`, the top level of the download `tree`, to the upload that
+/// its name refers to. `uploads` has the uploads by name, and gains an upload if need be. Returns
+/// the names that belong to no upload.
 fn add_entries(
     tree: &Tree,
     platform: Platform,
@@ -255,8 +262,9 @@ fn add_entries(
             continue;
         };
 
-        // `parsed` is an upload that consists of this entry alone. Merge it into the upload of the
-        // same name. Its parts are taken out first, so that a new upload does not get them twice.
+        // `parsed` is an upload that consists of this file or folder alone. Merge `parsed` into the
+        // upload of the same name. Its `parts`, the list of its files, are taken out first, so that
+        // a new upload does not get them twice.
         let parts = mem::take(&mut parsed.parts);
         let is_late = parsed.late;
 

@@ -1,11 +1,12 @@
-//! Parses the names that platforms give to the entries of a download.
+//! Parses the names that platforms give to the files and folders of a download.
 
 use super::{Author, Found, Part};
 use crate::Platform;
 use moulinette_submission::archive;
 
-/// Parses the name of a file or folder at the top level of a download. Returns an upload that
-/// consists of this entry alone, or `None` if the name does not follow the platform's pattern.
+/// Parses `entry`, the name of a file or folder at the top level of a download. Returns an upload
+/// that consists of that file or folder alone, or `None` if the name does not follow the platform's
+/// pattern.
 ///
 /// Gradescope's `submission_5` is read as a plain folder, since its authors are in another file.
 pub(crate) fn parse(platform: Platform, entry: &str, is_dir: bool) -> Option<Found> {
@@ -35,8 +36,8 @@ fn parse_archive(entry: &str) -> Option<Found> {
 /// Parses Moodle's `NAME_NUMBER_assignsubmission_PLUGIN[_][FILE]`.
 ///
 /// `Ada Example_12_assignsubmission_file_hw.zip` is the file `hw.zip` of `Ada Example`, whose
-/// number is 12. The folder `Default group_assignsubmission_file` has no number. Entries of other
-/// plugins, such as `onlinetext`, give an upload without parts.
+/// number is 12. The folder `Default group_assignsubmission_file` has no number. The name of
+/// another plugin, such as `onlinetext`, gives an upload without files.
 fn parse_moodle(entry: &str, is_dir: bool) -> Option<Found> {
     let (owner, plugin_and_file) = entry.split_once("_assignsubmission_")?;
     let (name, number) = match owner.rsplit_once('_') {
@@ -55,10 +56,12 @@ fn parse_moodle(entry: &str, is_dir: bool) -> Option<Found> {
     Some(upload)
 }
 
-/// Parses Canvas's `NAME[_LATE]_USER_FILEID_FILE` or `[LATE_]anon_USER_FILEID_FILE`.
+/// Parses `entry`, the name of a file in a Canvas download: `NAME[_LATE]_USER_FILEID_FILE` or
+/// `[LATE_]anon_USER_FILEID_FILE`. Returns an upload that consists of this file alone, or `None` if
+/// the name does not fit.
 ///
 /// `exampleada_LATE_101_9001_hw.zip` is the late file `hw.zip`, with the ID 9001, of the user 101.
-/// A text or a link, such as `exampleada_101_link.html`, gives an upload without parts.
+/// A text or a link, such as `exampleada_101_link.html`, gives an upload without files (`parts`).
 ///
 /// Names and files may contain underscores and numbers too. The likeliest way to split the entry
 /// is used, and the others become the author's alternatives.
@@ -97,7 +100,9 @@ fn parse_canvas(entry: &str) -> Option<Found> {
     })
 }
 
-/// Returns the indices of the words of a Canvas entry that may be the user's ID, likeliest first.
+/// Returns the indices of the `words` that may be the user's ID, likeliest first. `words` is the
+/// name of a file in a Canvas download, split at underscores. The user's ID is followed by a file's
+/// ID and name, or by `text.html` or `link.html`.
 ///
 /// In `team_2_101_9001_hw.zip`, these are the indices of `101` and then of `2`.
 fn user_id_positions(words: &[&str]) -> Vec<usize> {
@@ -115,7 +120,9 @@ fn user_id_positions(words: &[&str]) -> Vec<usize> {
         }
     }
 
-    // A small extra number ends a group's name, as in `team_2`. Others start the file's name.
+    // Normally the first number is the user's ID, and a further number starts the file's name. But
+    // a short number directly before another candidate more likely ends a group's name, as in
+    // `team_2`.
     if let [first, second, ..] = positions[..]
         && words[first].len() <= 2
         && second == first + 1
@@ -125,7 +132,8 @@ fn user_id_positions(words: &[&str]) -> Vec<usize> {
     positions
 }
 
-/// Returns the author of a Canvas entry, supposing that the user's ID is the word at `position`.
+/// Returns the author of a file in a Canvas download, supposing that the user's ID is the word at
+/// `position`. `words` is the file's name, split at underscores.
 fn canvas_author(words: &[&str], position: usize) -> Author {
     let mut name_words = words[..position].to_vec();
     name_words.retain(|word| *word != "LATE");
@@ -136,7 +144,7 @@ fn canvas_author(words: &[&str], position: usize) -> Author {
     }
 }
 
-/// Returns an upload with one author and no parts yet.
+/// Returns an upload with one author and no files yet.
 fn new_upload(name: &str, author_name: &str, lms_id: &str) -> Found {
     Found {
         name: name.to_owned(),

@@ -53,7 +53,9 @@ pub(super) fn parse(reader: &mut dyn BufRead) -> Result<BTreeMap<String, Found>,
     Ok(uploads)
 }
 
-/// Reads the authors of the upload in `folder`, its time, and the times of their other attempts.
+/// Returns the description of the upload in `folder`: its authors, its submission time, and the
+/// times of the authors' other attempts. `fields` is the upload's table in Gradescope's YAML
+/// metadata.
 fn parse_submission(folder: String, fields: &Yaml) -> Result<Found, MetadataError> {
     let Some(submitted_at) = time::parse_instant(&text(&fields[":created_at"])) else {
         return Err(MetadataError::NoTime { folder });

@@ -1,7 +1,7 @@
 //! Uniform access to a class in a folder or an archive.
 //!
-//! A zip is extracted one upload at a time, each within its own budget, so that a damaged or huge
-//! entry affects only its author.
+//! A zip is extracted one upload at a time, each within its own size limit, so that a damaged or
+//! huge file affects only its author.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -26,7 +26,7 @@ const CLASS_BUDGET: Budget = Budget {
     read_bytes: 64 << 30,
 };
 
-/// Hidden entries that tools create.
+/// The names of files and folders that tools create, and that are never uploads.
 const CLUTTER: [&str; 5] = [".git", ".github", ".gitignore", ".DS_Store", "__MACOSX"];
 
 /// The entries of a folder. The key is a name, and the value is `true` for a subfolder.
@@ -49,7 +49,7 @@ struct Zip {
 
 #[derive(Clone, Copy)]
 struct ZipEntry {
-    /// Its position in the archive.
+    /// The index of the file or folder in the zip.
     index: usize,
     is_dir: bool,
 }
@@ -154,7 +154,7 @@ impl Tree {
 
     /// Returns the order in which the top-level files and folders of an upload were handed in: for
     /// each name, a number that is larger for a later time in the zip. A folder has the time of its
-    /// latest file.
+    /// latest file. `parts` are the files and folders of the download that make up the upload.
     ///
     /// The times of files on disk are not used, because copying changes them.
     pub(crate) fn upload_times(&self, parts: &[Part]) -> BTreeMap<String, u64> {
@@ -175,8 +175,9 @@ impl Tree {
         times
     }
 
-    /// Returns a folder on disk that holds the `parts` of one upload. If the folder is temporary, a
-    /// [`Workdir`] is returned too, and dropping the `Workdir` deletes the folder.
+    /// Returns a folder on disk that holds the `parts` of one upload, which are files and folders
+    /// of the download. If the folder is temporary, a [`Workdir`] is returned too, and dropping the
+    /// `Workdir` deletes the folder.
     pub(super) fn stage(&self, parts: &[Part]) -> Result<(PathBuf, Option<Workdir>), ArchiveError> {
         // An upload that is one folder on disk is read in place.
         if self.zip.is_none()

@@ -81,7 +81,8 @@ pub(crate) struct Entry {
     /// An ID that is unique among the entries of the marker.
     pub(crate) id: String,
     pub(crate) marker: MarkerName,
-    /// The time of writing. It is only shown, so that no mark depends on a marker's clock.
+    /// The time at which the entry was written. The time is only shown, so that no mark depends on
+    /// a marker's clock.
     pub(crate) time: Timestamp,
     /// The [version](crate::work) of the upload that the marker saw. It is empty in an entry that
     /// defines a deduction.
@@ -90,7 +91,8 @@ pub(crate) struct Entry {
     pub(crate) exercise: ExerciseId,
     #[serde(flatten)]
     pub(crate) action: Action,
-    /// The [references](Self::reference) of the entries that this entry sets aside.
+    /// The [references](Self::reference), of the form `MARKER/ID`, of the entries that this entry
+    /// overrules, replaces or otherwise deals with.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) replaces: Vec<String>,
     /// The entry's origin in the sheet, or `None` for a line of a marker's file.
@@ -132,7 +134,8 @@ pub(crate) enum Action {
     /// Records that the entries in [`Entry::replaces`], which are on earlier work, were carried
     /// over or dismissed.
     Review,
-    /// Takes back the reviews in [`Entry::replaces`].
+    /// Takes back the `Review` entries in [`Entry::replaces`], so that the marks on earlier work
+    /// must be carried over or dismissed again.
     Reopen,
     /// Creates a deduction, or replaces its definitions in [`Entry::replaces`].
     Deduction(Definition),
@@ -173,7 +176,7 @@ pub(crate) struct Definition {
     pub(crate) text: String,
 }
 
-/// The entries of all markers on one subject: a student, or the deductions. The entries of each
+/// The entries of all markers about one student, or about the deductions. The entries of each
 /// marker are in the order of writing.
 #[derive(Debug, Default)]
 pub(crate) struct History {

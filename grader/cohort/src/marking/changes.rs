@@ -27,15 +27,18 @@ pub(crate) fn list_changes(saved: &ClassState, class: &Class, sheet: &HandSheet)
     changes
 }
 
-/// Returns a change for each value that the sheet has gained, lost or replaced.
+/// Returns a change for each points value or comment that `hand-marks.csv` has gained, lost or
+/// replaced since the `saved` state of `class`. `sheet` is the present sheet.
 fn compare_sheets(saved: &ClassState, class: &Class, sheet: &HandSheet) -> Vec<Change> {
+    // Each key names an owner and a column, such as `ada ex00/design`.
     let old_values = sheet.parse_earlier(&saved.hand_marks, class).values(saved);
     let new_values = sheet.values(&class.state);
     let keys: BTreeSet<&String> = old_values.keys().chain(new_values.keys()).collect();
 
     let mut changes = Vec::new();
     for key in keys {
-        // An owner can have a row for each attempt, so a key can have several values.
+        // An owner can have a row for each attempt, so a key can have several values. Cancel the
+        // values that both sheets have.
         let mut removed = old_values.get(key).cloned().unwrap_or_default();
         let mut added = Vec::new();
         for value in new_values.get(key).into_iter().flatten() {
@@ -79,8 +82,9 @@ fn compare_deductions(old_files: &MarkerFiles, new_files: &MarkerFiles) -> Vec<C
     changes
 }
 
-/// Returns a change for each marker's file that has gained entries, and for each that has lost
-/// some. Entries are only ever added, so a file that has lost entries is probably an old copy.
+/// Returns a change for each marker's file that has gained entries between `old_files` and
+/// `new_files`, and for each file that has lost entries. Entries are only ever added, so a file
+/// that has lost entries is probably an old copy.
 fn compare_files(old_files: &MarkerFiles, new_files: &MarkerFiles) -> Vec<Change> {
     let mut changes = Vec::new();
     for gained in new_files.count_entries_missing_from(old_files) {

@@ -59,8 +59,9 @@ impl Marking {
         Ok(files.append(dir, DEDUCTIONS_FILE, &[entry])?)
     }
 
-    /// Lists the students whose present work has the deduction, with their points before and after
-    /// `edit`. This reads the marks of the whole class, and writes nothing.
+    /// Previews `edit`, a change to a deduction. Lists the students whose work that counts has the
+    /// deduction, with their points for the criterion before and after the change. This reads the
+    /// hand marks of the whole class, and writes nothing.
     pub fn preview_deduction(&self, edit: &DeductionEdit) -> Result<Vec<Effect>, CohortError> {
         let files = MarkerFiles::read(&self.class.dir)?;
         let store = self.store(&files);
@@ -82,11 +83,15 @@ impl Marking {
             let history = store.history(student);
             let mut standing = store.standing(student, &history, &student.counted_version())?;
 
+            // A `remark` is the content of a comment. Skip the students to whom no comment applies
+            // the deduction.
             let mut comments = standing.current_comments().into_iter();
             if !comments.any(|(_, remark)| remark.deduction.as_ref() == Some(&edit.deduction)) {
                 continue;
             }
 
+            // Work out the same entries twice: with the present deductions, and with the edited
+            // deductions.
             let before = standing.criterion_marks(criterion).points;
             standing.rules = &edited_rules;
             let after = standing.criterion_marks(criterion).points;
@@ -100,7 +105,9 @@ impl Marking {
         Ok(effects)
     }
 
-    /// Validates `edit` against the `known` deductions, and returns the entry `id` that records it.
+    /// Validates `edit`, which creates or changes a deduction, and returns the entry of `marker`
+    /// that records the edit. `id` becomes the entry's ID. `known` has the existing deductions,
+    /// whose criterion cannot change.
     fn define_deduction(
         &self,
         marker: &MarkerName,
@@ -125,6 +132,9 @@ impl Marking {
             maximum: edit.maximum,
             text: edit.text.trim_end().to_owned(),
         });
+
+        // `replaces` names the earlier definitions that the marker saw. The entry's version is
+        // empty, because a deduction belongs to no upload.
         Ok(Entry {
             replaces: edit.replaces,
             ..Entry::new(marker, id, "", &criterion.exercise, action)

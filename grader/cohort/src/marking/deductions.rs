@@ -49,16 +49,20 @@ impl Deductions {
     }
 }
 
-/// Merges all `definitions` of one deduction into its current value. Returns `None` if each
+/// Returns the current value of one deduction. `definitions` has every entry that created or
+/// changed the deduction, each with the points and the text that it gave. Returns `None` if each
 /// definition has been replaced by another.
 fn merge(mut definitions: Vec<Defining<'_>>) -> Option<Deduction> {
-    // The current definitions are those that no other definition replaces.
+    // The current definitions are those that no other definition replaces. `replaces` names entries
+    // by their reference, `MARKER/ID`.
     let entries = definitions.iter().map(|&(entry, _)| entry);
     let replaced: BTreeSet<&String> = entries.flat_map(|entry| &entry.replaces).collect();
     definitions.retain(|(entry, _)| !replaced.contains(&entry.reference()));
     let &(first_entry, first) = definitions.first()?;
 
-    // Different texts are all shown. Different points leave the deduction without points.
+    // Several definitions remain if markers changed the deduction without seeing each other's
+    // change. Different texts are then all shown, and different points leave the deduction without
+    // points.
     let mut texts = Vec::new();
     let mut references = Vec::new();
     let mut agreed_points = Some(first.points);
@@ -72,6 +76,7 @@ fn merge(mut definitions: Vec<Defining<'_>>) -> Option<Deduction> {
         }
     }
 
+    // The next edit must name all references in `versions` in order to replace these definitions.
     Some(Deduction {
         id: first.deduction.clone(),
         criterion: format!("{}/{}", first_entry.exercise, first.criterion),

@@ -19,8 +19,9 @@ struct Resubmission {
 }
 
 impl Resubmission {
-    /// Reads the files that `group` was made for, and the files of the `current_version`. An upload
-    /// that the class lacks counts as having no files.
+    /// Reads the exercise's text files from the upload that the entries in `group` were made for,
+    /// and from the upload with the `current_version`. An upload that the class lacks counts as
+    /// having no files.
     fn read(class: &Class, group: &OtherWork<'_>, current_version: &str) -> Self {
         let read = |version: &str| {
             let mut files = class.files(version).unwrap_or_default();
@@ -32,7 +33,8 @@ impl Resubmission {
         }
     }
 
-    /// Returns where the lines of `place` are in the new files, or `None` if their file is gone.
+    /// Returns where the lines of `place`, in the upload that was marked, are in the current
+    /// upload. Returns `None` if their file is gone.
     fn follow(&self, place: Option<&Place>) -> Option<Place> {
         let place = place?;
         let old_text = self.old.get(&place.file)?;
@@ -70,12 +72,19 @@ impl Resubmission {
 }
 
 impl<'a> Standing<'a> {
-    /// Describes the marks on other work that a marker should carry over or dismiss.
+    /// Returns, for the marking page, the points and comments that were given for other work than
+    /// the current upload. A marker must still carry these marks over to the current upload, or
+    /// dismiss them.
     pub(super) fn describe_earlier(&self, class: &Class) -> Vec<Earlier> {
         let mut described = Vec::new();
+
+        // A group has the entries on one other version of one exercise. The group is open while
+        // some of its entries are *unreviewed*, that is, neither carried over nor dismissed.
         for group in self.others.iter().filter(|group| self.is_open(group)) {
+            // `resubmission` has the exercise's files as they were marked, and as they are now.
             let resubmission = Resubmission::read(class, group, &self.version);
 
+            // Offer the old points only where all markers agreed on them.
             let mut points = BTreeMap::new();
             for criterion in &self.rules.criteria {
                 if !self.unreviewed_points(group, criterion).is_empty()
@@ -85,6 +94,7 @@ impl<'a> Standing<'a> {
                 }
             }
 
+            // Move each comment to the lines that its code has in the current upload.
             let mut comments = Vec::new();
             for (entry, remark) in self.unreviewed_comments(group) {
                 comments.push(Comment {
@@ -114,6 +124,7 @@ impl<'a> Standing<'a> {
         marker: &MarkerName,
         exercise: &ExerciseId,
     ) -> Vec<Action> {
+        // `Outdated` with nothing `given` means that the criterion has points only on other work.
         let mut criteria_without_points: Vec<&ManualCriterion> = Vec::new();
         for criterion in &self.rules.criteria {
             let marks = self.criterion_marks(criterion);
@@ -123,14 +134,20 @@ impl<'a> Standing<'a> {
         }
 
         let mut actions = Vec::new();
+
+        // A group has the entries on one other version of the exercise.
         for group in self.others.iter().filter(|it| it.exercise == exercise) {
-            // The references of the entries that make up the points which are copied from `group`.
+            // The `MARKER/ID` of each entry that makes up the points which are copied from `group`.
             let mut copied_points = BTreeSet::new();
 
-            // The groups are newest first, so older groups no longer see an extracted criterion.
+            // The groups are newest first. A criterion leaves the list at the first group that has
+            // points for it, so older groups cannot give it points too.
             let has_points =
                 |it: &mut &ManualCriterion| !self.unreviewed_points(group, it).is_empty();
             for criterion in criteria_without_points.extract_if(.., has_points) {
+                // An assessment is one marker's starting points and deductions for the criterion.
+                // The starting points are copied here, and the deductions below, with the comments
+                // that apply them.
                 let Some((assessment, _)) = group.tally.agreed(criterion, self.rules) else {
                     continue;
                 };
@@ -150,11 +167,12 @@ impl<'a> Standing<'a> {
         actions
     }
 
-    /// Returns the copies that `marker` makes of the comments in `group`, moved with their lines.
-    /// Another marker's comment keeps the name of its author.
+    /// Returns the copies that `marker` makes when carrying comments over to the current upload.
+    /// `group` has the entries on one other version of an exercise. Each copy moves to the lines
+    /// that its code has now, and another marker's comment keeps the name of its author.
     ///
-    /// `copied_points` has the references of the entries whose points are carried over too. Any
-    /// other deduction becomes a plain comment, so that it costs nothing.
+    /// `copied_points` has the references (`MARKER/ID`) of the entries whose points are carried
+    /// over too. Any other deduction becomes a plain comment, so that it costs nothing.
     fn copy_comments(
         &self,
         class: &Class,
@@ -168,17 +186,24 @@ impl<'a> Standing<'a> {
         for (entry, remark) in group.tally.comments() {
             let reference = entry.reference();
             let is_part_of_points = copied_points.contains(&reference);
+
+            // Skip a comment that a marker has already carried over or dismissed, unless the copied
+            // points need its deduction.
             if !is_part_of_points && self.is_reviewed(entry) {
                 continue;
             }
 
             let author = remark.author.as_ref().unwrap_or(&entry.marker);
+
+            // The field `comment` is the copy's ID, which is derived from the original entry.
             let mut copy = Remark {
                 author: (author != marker).then(|| author.clone()),
                 comment: storage::digest(reference.as_bytes()),
                 place: resubmission.follow(remark.place.as_ref()),
                 ..remark.clone()
             };
+
+            // `full_text` puts the deduction's text before the comment's own text.
             if !is_part_of_points {
                 copy.text = self.full_text(remark);
                 copy.deduction = None;

@@ -39,7 +39,8 @@ pub enum Edit {
         /// The name of the criterion, such as `ex00/design`.
         criterion: String,
     },
-    /// Copies the marks on earlier work to this upload. The points become the marker's own.
+    /// Copies the hand marks on earlier work to the upload that the marker is looking at. The
+    /// points become the marker's own.
     CarryOver {
         /// The exercise whose marks are copied.
         exercise: ExerciseId,
@@ -76,9 +77,12 @@ pub struct CommentEdit {
 }
 
 impl Marking {
-    /// Saves an edit that `marker` made while looking at this [`upload`](super::Work::upload) of
-    /// `student`. The edit is on disk when this returns. A second call with the same `id` does
-    /// nothing, so a caller may safely retry.
+    /// Saves an `edit` from the marking page in the file that `marker` has for the student with the
+    /// ID `student`. [`upload`](super::Work::upload) is the version of the work that the marker was
+    /// looking at.
+    ///
+    /// The edit is on disk when this returns. `id` is chosen by the caller and identifies the edit.
+    /// A second call with the same `id` does nothing, so a caller may safely retry.
     ///
     /// # Errors
     ///
@@ -99,6 +103,9 @@ impl Marking {
         let _lock = marker_files::lock(dir, marker)?;
         let files = MarkerFiles::read_for(dir, Some(student))?;
         let store = self.store(&files);
+
+        // An edit is for the whole team, so the sheet's rows for single members are left out of the
+        // entries.
         let history = store.shared_history(student);
         if history.find(marker, id).is_some() {
             return Ok(());
@@ -112,6 +119,7 @@ impl Marking {
         };
         let entries = editor.translate(edit)?;
 
+        // The last file is the team's, or the student's own if the student has no team.
         let file = marker_files::files_about(student).pop();
         Ok(files.append(dir, &file.expect("a student has a file"), &entries)?)
     }
@@ -134,7 +142,7 @@ struct Editor<'a> {
     /// The marks before the edit, as they stand for the upload that the marker saw.
     standing: Standing<'a>,
     marker: &'a MarkerName,
-    /// The ID of the edit, which its last entry gets.
+    /// The ID of the edit. If the edit makes several entries, the last entry gets this ID.
     id: &'a str,
 }
 
@@ -201,8 +209,9 @@ impl Editor<'_> {
         Ok(self.new_entry(&edit.exercise, Action::Comment(remark)))
     }
 
-    /// Returns the criterion that the comment is about: that of its deduction, or else the one that
-    /// the marker chose. Fails if the criterion belongs to another exercise.
+    /// Returns the criterion that the comment in `edit` is about: the criterion of the deduction
+    /// that the comment applies, or else the criterion that the marker chose. Fails if the
+    /// criterion belongs to another exercise.
     fn find_criterion_of(&self, edit: &CommentEdit) -> Result<Option<CriterionId>, RequestError> {
         let name = match (&edit.deduction, &edit.criterion) {
             (Some(id), _) => {
@@ -271,7 +280,8 @@ impl Editor<'_> {
         Ok(self.new_entry(&entry.exercise, Action::Remove { comment: id }))
     }
 
-    /// Returns an entry that sets aside all entries of other markers' points for `criterion`.
+    /// Returns an entry that makes this marker's points for `criterion` count instead of all other
+    /// markers' points. Fails if this marker has given no points.
     fn overrule(&self, criterion: &str) -> Result<Entry, RequestError> {
         let criterion = self.marking.criterion(criterion)?;
         let action = Action::Overrule {

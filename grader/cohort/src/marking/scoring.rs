@@ -11,8 +11,9 @@ use moulinette_model::points::Points;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 impl Standing<'_> {
-    /// Returns the points on which all markers agree. The points of each criterion come with the
-    /// general comments on that criterion, which a report shows directly below the points.
+    /// Returns the points on which all markers agree, by exercise and criterion. The points come
+    /// with the general comments on that criterion, which are on no particular lines and apply no
+    /// deduction. A report shows these comments directly below the points.
     pub(crate) fn hand_marks(&self) -> HandMarks {
         let mut marks = HandMarks::new();
         for criterion in &self.rules.criteria {
@@ -41,8 +42,8 @@ impl Standing<'_> {
         !self.current_comments().is_empty()
     }
 
-    /// Puts the comments that [`Self::hand_marks`] leaves out into `card`, and into the scorecard
-    /// that the student sees before the due date.
+    /// Puts the comments that [`Self::hand_marks`] leaves out, such as comments on lines of code,
+    /// into `card`. They are also put into the scorecard that the student sees before the due date.
     pub(crate) fn add_comments(&self, card: &mut Scorecard) {
         for exercise in &mut card.exercises {
             exercise.comments = self.list_comments(exercise);
@@ -52,7 +53,7 @@ impl Standing<'_> {
         }
     }
 
-    /// Returns the comments for the scorecard of `exercise`, in the order of their places.
+    /// Returns the markers' comments for the scorecard of `exercise`, sorted by file and line.
     fn list_comments(&self, exercise: &ExerciseScore) -> Vec<Comment> {
         let Some(tally) = self.current.get(&exercise.id) else {
             return Vec::new();
@@ -76,8 +77,9 @@ impl Standing<'_> {
         comments
     }
 
-    /// Returns `remark` as a comment for the scorecard of `exercise`. Returns `None` if the
-    /// scorecard must not show the remark, or already shows it below the points of its criterion.
+    /// Converts `remark`, the content of the comment that a marker saved in `entry`, to a comment
+    /// for the scorecard of `exercise`. Returns `None` if the scorecard must not show the comment,
+    /// or already shows it below the points of its criterion.
     fn to_comment(
         &self,
         exercise: &ExerciseScore,
@@ -94,6 +96,9 @@ impl Standing<'_> {
             return Some(comment);
         };
 
+        // A comment on a criterion that is no longer marked by hand is dropped. A general comment,
+        // which is on no particular lines and applies no deduction, is already shown with the
+        // criterion's points.
         let criterion = self.find_criterion(&exercise.id, id)?;
         if is_general(remark) && self.criterion_marks(criterion).points.is_some() {
             return None;
@@ -106,7 +111,8 @@ impl Standing<'_> {
         };
         comment.criterion = Some(id.clone());
 
-        // The scorecard scales the rubric's points so that they add up to 100.
+        // If the comment applies a deduction that explains the points, show its cost. The scorecard
+        // scales the rubric's points so that they add up to 100, so scale the cost likewise.
         if let Some(cost) = self.find_charged_cost(criterion, entry, remark) {
             let share = cost.number() / criterion.maximum.number();
             comment.deducted = Some(Points::rounded(share * score.points.possible.number()));

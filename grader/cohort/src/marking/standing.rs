@@ -24,7 +24,7 @@ pub(crate) struct Standing<'a> {
     pub(super) others: Vec<OtherWork<'a>>,
 }
 
-/// The entries on files of one exercise that differ from the files of the current upload.
+/// The entries on one exercise that were made for other files than the current upload has.
 pub(super) struct OtherWork<'a> {
     pub(super) exercise: &'a ExerciseId,
     /// The version of an upload that has those files.
@@ -35,8 +35,12 @@ pub(super) struct OtherWork<'a> {
 }
 
 impl<'a> Standing<'a> {
-    /// Sorts the `history` of `student` for the upload with this `version`. An entry counts if the
-    /// upload that its marker saw has the same text files for the entry's exercise.
+    /// Sorts `history`, all markers' entries about `student`, into `current` and `others`.
+    /// `version` identifies the current upload. `rules` has the class's manual criteria and
+    /// deductions.
+    ///
+    /// An entry is current if the upload that its marker saw has the same text files for the
+    /// entry's exercise. The other entries are grouped by the files that they were made for.
     pub(super) fn new(
         class: &Class,
         rules: &'a Rules,
@@ -62,6 +66,7 @@ impl<'a> Standing<'a> {
             }
         }
 
+        // Find the number of the student's last attempt that has each group's files.
         for group in &mut standing.others {
             let mut attempts = student.attempts.iter();
             let index =
@@ -69,7 +74,8 @@ impl<'a> Standing<'a> {
             group.attempt = index.map(|index| index + 1);
         }
 
-        // The sheet records no times, so the order of the attempts comes first.
+        // Put the newest group first. The sheet records no times, so the order of the attempts
+        // decides before the times of the entries.
         standing.others.sort_by_key(|group| {
             let times = group.tally.entries.iter().filter_map(|it| it.known_time());
             (group.attempt, times.max())
@@ -105,11 +111,15 @@ impl<'a> Standing<'a> {
         Ok(())
     }
 
-    /// Compares all markers' points for `criterion` on the current upload.
+    /// Compares all markers' points for `criterion` on the current upload. Returns each marker's
+    /// points, the stage that marking has reached, and the agreed points if there are any.
     pub(super) fn criterion_marks(&self, criterion: &ManualCriterion) -> CriterionMarks {
         let mut given = Vec::new();
         let mut distinct_points = BTreeSet::new();
         let mut first_obstacle = None;
+
+        // An assessment is one marker's starting points and deductions. An obstacle is a reason why
+        // an assessment gives no points, such as a changed maximum.
         for assessment in self.current_assessments(criterion) {
             given.push(assessment.describe(criterion, self.rules));
             if assessment.is_overruled() {
@@ -125,7 +135,10 @@ impl<'a> Standing<'a> {
             }
         }
 
-        // A line or a row that cannot be read may hold other points for any criterion.
+        // `problems` lists the lines of markers' files and the rows of the sheet that cannot be
+        // read. They may hold other points for any criterion. Without any points on the current
+        // upload, the criterion is outdated if other work has points that nobody has carried over
+        // or dismissed.
         let is_disputed = distinct_points.len() > 1 || !self.history.problems.is_empty();
         let mut other_work = self.others.iter();
         let stage = if is_disputed {
@@ -148,7 +161,8 @@ impl<'a> Standing<'a> {
         }
     }
 
-    /// Returns each marker's assessment of `criterion` on the current upload.
+    /// Returns each marker's assessment of `criterion` on the current upload. An assessment is one
+    /// marker's starting points and deductions.
     pub(super) fn current_assessments(&self, criterion: &ManualCriterion) -> Vec<Assessment<'a>> {
         match self.current.get(&criterion.exercise) {
             Some(tally) => tally.assessments(&criterion.id),
@@ -161,14 +175,15 @@ impl<'a> Standing<'a> {
         self.current.values().flat_map(Tally::comments).collect()
     }
 
-    /// Returns the points for `criterion` on which all markers agree, with the assessment that
-    /// explains them in the report.
+    /// Returns the points for `criterion` on which all markers agree, with the one marker's
+    /// assessment (starting points and deductions) that explains the points in the report.
     pub(super) fn agreed(&self, criterion: &ManualCriterion) -> Option<(Assessment<'a>, Points)> {
         let tally = self.current.get(&criterion.exercise)?;
         tally.agreed(criterion, self.rules)
     }
 
-    /// Returns the comments in `group` that nobody has carried over or dismissed.
+    /// Returns the comments in `group`, the entries on other work, that nobody has carried over to
+    /// the current upload or dismissed.
     pub(super) fn unreviewed_comments(
         &self,
         group: &OtherWork<'a>,
@@ -178,8 +193,8 @@ impl<'a> Standing<'a> {
         comments
     }
 
-    /// Returns the entries in `group` that give points for `criterion`, and that nobody has carried
-    /// over or dismissed.
+    /// Returns the entries in `group` that give points for `criterion` on other work, and that
+    /// nobody has carried over to the current upload or dismissed.
     pub(super) fn unreviewed_points(
         &self,
         group: &OtherWork<'a>,
@@ -193,8 +208,8 @@ impl<'a> Standing<'a> {
         entries.filter(|entry| !self.is_reviewed(entry)).collect()
     }
 
-    /// Returns the entries in `group` with points that are still needed, because the current upload
-    /// has no points to take their place.
+    /// Returns the entries in `group` whose points for other work are still needed, because the
+    /// current upload has no points to take their place.
     pub(super) fn needed_points(&self, group: &OtherWork<'a>) -> Vec<&'a Entry> {
         let mut needed = Vec::new();
         for criterion in &self.rules.criteria {
@@ -214,12 +229,14 @@ impl<'a> Standing<'a> {
         needed
     }
 
-    /// Returns whether `group` has comments to carry over or dismiss, or points that are needed.
+    /// Returns whether a marker must still deal with `group`, the entries on other work: the group
+    /// has comments to carry over or dismiss, or points that the current upload lacks.
     pub(super) fn is_open(&self, group: &OtherWork<'a>) -> bool {
         !self.unreviewed_comments(group).is_empty() || !self.needed_points(group).is_empty()
     }
 
-    /// Returns whether a marker has carried `entry` over or dismissed it, and not taken that back.
+    /// Returns whether a marker has carried `entry` over to newer work or dismissed the entry, and
+    /// has not taken that back.
     pub(super) fn is_reviewed(&self, entry: &Entry) -> bool {
         let reference = entry.reference();
         self.history.entries.iter().any(|other| {

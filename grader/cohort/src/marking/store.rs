@@ -60,8 +60,8 @@ impl<'a> Store<'a> {
         self.add_marker_files(of_sheet, student)
     }
 
-    /// Sorts the `history` of `student` by the work that its entries are on. `version` is the
-    /// [version](crate::work) of the upload that is to be marked.
+    /// Sorts `history`, all markers' entries about `student`, by the work that the entries are on.
+    /// `version` is the [version](crate::work) of the upload that is to be marked.
     pub(crate) fn standing<'h>(
         &'h self,
         student: &Student,

@@ -9,7 +9,8 @@ use crate::marker_files::entry::{Action, Entry, MarkerName, Remark};
 use moulinette_model::ids::CriterionId;
 use moulinette_model::points::Points;
 
-/// The criteria and deductions by which entries become points. They are the same for all students.
+/// The manual criteria and the deductions of a class, which are needed to work out points from the
+/// markers' entries.
 pub(super) struct Rules {
     pub(super) criteria: Vec<ManualCriterion>,
     pub(super) deductions: Deductions,
@@ -29,9 +30,9 @@ pub(super) struct Assessment<'a> {
     /// The IDs of the deductions that the marker applied.
     deductions: BTreeSet<&'a str>,
     /// The entries that set the starting points, apply the deductions, or overrule other markers.
-    /// There is at least one.
+    /// The list is never empty.
     pub(super) entries: Vec<&'a Entry>,
-    /// The markers whose points count instead.
+    /// The markers who overruled this marker, and whose points count instead.
     overruled_by: BTreeSet<&'a MarkerName>,
 }
 
@@ -43,11 +44,13 @@ pub(super) struct Start {
     pub(super) marked_maximum: Points,
 }
 
-/// Assessments by their marker, and by their row if the marker is the sheet. Two rows for the same
-/// work can disagree just as two people can.
+/// Each marker's starting points and deductions for one criterion. The key is the marker's name,
+/// with the row's number if the marker is the sheet. Two rows for the same work can disagree just
+/// as two people can.
 type Assessments<'a> = BTreeMap<(&'a MarkerName, Option<usize>), Assessment<'a>>;
 
-/// A reason why an [`Assessment`] gives no points. The message ends with the remedy.
+/// A reason why one marker's [`Assessment`] of a criterion gives no points. The message ends with
+/// the remedy.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Obstacle {
     #[error(
@@ -76,7 +79,8 @@ pub(super) enum Obstacle {
 }
 
 impl Obstacle {
-    /// Returns the stage of a criterion whose points have this obstacle.
+    /// Returns how a criterion is shown when a marker's points cannot be used for this reason: as
+    /// outdated or as disputed.
     pub(super) fn stage(&self) -> Stage {
         match self {
             Self::OtherMaximum { .. } | Self::DeductionForOtherMaximum { .. } => Stage::Outdated,
@@ -108,11 +112,14 @@ impl<'a> Tally<'a> {
     }
 
     /// Returns an assessment for each marker who has set points for `criterion`, or has applied one
-    /// of its deductions. The assessments are sorted by the marker's name.
+    /// of its deductions. An assessment has the marker's starting points, and the deductions that
+    /// are subtracted from them. The assessments are sorted by the marker's name.
     pub(super) fn assessments(&self, criterion: &CriterionId) -> Vec<Assessment<'a>> {
         let mut assessments = Assessments::new();
 
-        // A marker's last starting points replace their earlier ones.
+        // A marker's last starting points replace their earlier ones, and `None` withdraws them.
+        // `row` is the row's number for an entry of the sheet, so that each row counts as a
+        // separate marker.
         for &entry in &self.entries {
             if let Action::Points {
                 criterion: id,
@@ -144,11 +151,15 @@ impl<'a> Tally<'a> {
         // A marker who withdrew their points, and has no deduction left, gives no points.
         assessments.retain(|_, it| it.start.is_some() || !it.deductions.is_empty());
 
+        // Note which markers have been overruled by another marker.
         self.find_overruled(criterion, &mut assessments);
         assessments.into_values().collect()
     }
 
-    /// Sets `overruled_by` in those of the `assessments` for `criterion` that others overrule.
+    /// Sets `overruled_by` in each of the `assessments` that other markers have overruled. An
+    /// assessment is one marker's starting points and deductions for `criterion`. A marker
+    /// overrules others by an entry that lists their entries, by reference (`MARKER/ID`), in
+    /// `replaces`.
     fn find_overruled(&self, criterion: &CriterionId, assessments: &mut Assessments<'a>) {
         // The entry that overrules becomes part of its marker's assessment. If two markers overrule
         // each other at once, neither has seen the other's entry, so they still disagree.
@@ -164,8 +175,9 @@ impl<'a> Tally<'a> {
             }
         }
 
-        // An assessment is overruled only if all its entries are. So it counts again as soon as its
-        // marker changes it.
+        // An assessment is overruled only if all its entries are, so the assessment counts again as
+        // soon as its marker changes it. Collecting into an `Option` gives `None` if any entry is
+        // not overruled.
         for assessment in assessments.values_mut() {
             let entries = assessment.entries.iter();
             let overrulers: Option<BTreeSet<&MarkerName>> = entries
@@ -175,8 +187,9 @@ impl<'a> Tally<'a> {
         }
     }
 
-    /// Returns the first assessment of `criterion` that is not overruled, and its points. Returns
-    /// `None` unless all assessments that are not overruled give those same points.
+    /// Returns the points for `criterion` if all markers who are not overruled give the same
+    /// points. Also returns the first such marker's assessment, that is, their starting points and
+    /// deductions.
     pub(super) fn agreed(
         &self,
         criterion: &ManualCriterion,
@@ -221,7 +234,9 @@ impl<'a> Assessment<'a> {
         Ok(points)
     }
 
-    /// Returns the starting points. Fails if they were given out of another maximum.
+    /// Returns the points from which the marker's deductions are subtracted. They default to
+    /// `current_maximum`, the criterion's maximum in the rubric. Fails if the points were given out
+    /// of another maximum.
     fn starting_points(&self, current_maximum: Points) -> Result<Points, Obstacle> {
         let Some(start) = self.start else {
             return Ok(current_maximum);
@@ -247,7 +262,7 @@ impl<'a> Assessment<'a> {
         })
     }
 
-    /// Returns the assessment in the form that the marking page shows.
+    /// Returns this marker's points for `criterion` in the form that the marking page shows.
     pub(super) fn describe(&self, criterion: &ManualCriterion, rules: &Rules) -> Given {
         let points = self.points(criterion, rules);
         let times = self.entries.iter().filter_map(|entry| entry.known_time());
@@ -264,7 +279,9 @@ impl<'a> Assessment<'a> {
     }
 }
 
-/// Returns the points that the deduction `id` costs, in a criterion with this `current_maximum`.
+/// Returns the points that the deduction `id` costs. `current_maximum` is the maximum that its
+/// criterion has in the rubric now. Fails if the deduction is unknown, has disputed points, or was
+/// saved for another maximum.
 fn find_cost(
     id: &str,
     current_maximum: Points,

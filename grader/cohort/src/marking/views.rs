@@ -23,13 +23,15 @@ pub struct Progress {
     pub name: String,
     /// The student's team, whose members share their marks. It is empty if they have no team.
     pub team: String,
-    /// The stage of each criterion, by the criterion's name.
+    /// How far each manual criterion has been marked, by the criterion's name.
     pub criteria: BTreeMap<String, Stage>,
-    /// Whether there are marks on other work to carry over or dismiss.
+    /// Whether there are hand marks on other work that a marker must carry over to the current
+    /// upload, or dismiss.
     pub has_earlier: bool,
 }
 
-/// The progress of marking one criterion of one student. A later stage needs more attention.
+/// How far one criterion of one student has been marked. The variants are ordered so that a later
+/// variant needs more attention.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Stage {
@@ -169,8 +171,8 @@ pub struct Deduction {
     pub(super) maximum: Points,
     /// The explanation in Markdown. If two markers changed it at the same time, it has both texts.
     pub text: String,
-    /// The references of the deduction's current definitions, which an edit must name to replace
-    /// them.
+    /// The entries that currently define the deduction, each as `MARKER/ID`. An edit must name
+    /// these entries in order to replace them.
     pub(super) versions: Vec<String>,
 }
 
@@ -181,8 +183,10 @@ pub struct Effect {
     pub student: StudentId,
     /// The student's name, or their ID if the name is unknown.
     pub(super) name: String,
-    /// The student's present points, or `None` if the points wait.
+    /// The student's present points for the criterion, or `None` if the markers' points cannot be
+    /// used.
     pub before: Option<Points>,
-    /// The student's points after the change, or `None` if the points would wait.
+    /// The student's points after the change, or `None` if the markers' points could not be used
+    /// then.
     pub after: Option<Points>,
 }

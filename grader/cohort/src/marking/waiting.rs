@@ -1,4 +1,4 @@
-//! Tells the instructor which hand marks wait, and what to do about them.
+//! Tells the instructor which hand marks cannot be applied yet, and what to do about them.
 
 use std::collections::BTreeSet;
 
@@ -61,9 +61,10 @@ impl<'a> Standing<'a> {
             .collect()
     }
 
-    /// Describes the points for `criterion` on the current upload that cannot be used, and the
-    /// points that disagree.
+    /// Returns messages for the instructor about the markers' points for `criterion` on the current
+    /// upload: one for each marker whose points cannot be used, and one if the markers disagree.
     fn describe_unusable_points(&self, criterion: &ManualCriterion) -> Vec<String> {
+        // `given` has each marker's points. Points that another marker has overruled do not count.
         let mut counting = self.criterion_marks(criterion).given;
         counting.retain(|given| given.overruled_by.is_empty());
 
@@ -84,6 +85,7 @@ impl<'a> Standing<'a> {
         }
 
         if distinct_points.len() > 1 {
+            // Only points from the sheet have a `row`.
             let remedy = if counting.iter().any(|given| given.row.is_some()) {
                 "settle it on the marking page or in the sheet"
             } else {
@@ -97,13 +99,16 @@ impl<'a> Standing<'a> {
         texts
     }
 
-    /// Describes the entries in `group` that somebody must look at, because the work has changed
-    /// since they were made. `attempt` is the number of the current upload.
+    /// Returns a message for each entry in `group` that a marker must look at, because the work has
+    /// changed since the entry was made. `group` has the entries on one other version of an
+    /// exercise. `attempt` is the number of the current upload.
     fn describe_other_work(&self, group: &OtherWork<'a>, attempt: Option<usize>) -> Vec<String> {
+        // Points are needed if the current upload has no points to take their place.
         let mut waiting = self.needed_points(group);
 
-        // An attempt that is later than the current one may count in a term, or after a choice. Its
-        // comments are kept for that case, and have not been left behind.
+        // Comments that nobody has carried over or dismissed are reported too. But an attempt that
+        // is later than the current attempt may still count in a term, or after a choice, so its
+        // comments are kept silently.
         let is_later_attempt = group.attempt > attempt;
         if !is_later_attempt {
             let comments = self.unreviewed_comments(group).into_iter();
@@ -124,11 +129,13 @@ impl<'a> Standing<'a> {
         texts
     }
 
-    /// Describes each criterion that has points or comments on the current upload, but that the
-    /// rubric does not have as a manual criterion.
+    /// Returns a message for each criterion that has points or comments on the current upload, but
+    /// that the rubric does not have as a manual criterion.
     fn describe_unknown_criteria(&self) -> Vec<String> {
         let mut texts = Vec::new();
         for (exercise, tally) in &self.current {
+            // Collect the criteria that the markers use. A criterion without `assessments` has no
+            // points left, because the markers withdrew them.
             let mut used_ids = BTreeSet::new();
             for entry in &tally.entries {
                 if let Action::Points { criterion, .. } = &entry.action

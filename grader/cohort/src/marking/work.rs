@@ -28,7 +28,8 @@ pub struct Work {
     name: String,
     /// The student's team. It is empty if they have no team.
     team: String,
-    /// The version of the upload. An edit repeats it, to say which files the marker saw.
+    /// The version of the upload. The marking page sends the version back with each edit, to say
+    /// which files the marker saw.
     pub upload: String,
     /// The number of the attempt, which counts from 1. It is `None` for an absentee.
     pub attempt: Option<usize>,
@@ -76,9 +77,12 @@ pub struct LeftOut {
 }
 
 impl Marking {
-    /// Reads the files and the results of the student with this ID.
+    /// Reads, for the marking page, the files of the upload that counts for the student with this
+    /// ID, and the student's stored scorecard.
     pub fn work(&self, student: &str) -> Result<Work, CohortError> {
         let student = self.student(student)?;
+
+        // `upload` is the version of the upload that counts, by which its stored files are found.
         let upload = student.counted_version();
         let card: Option<Scorecard> =
             match storage::read(&self.class.dir.join(student.scorecard_path()))? {
@@ -106,8 +110,11 @@ impl Marking {
     }
 }
 
-/// Returns the `stored` files of `exercise` in the form that the marking page shows. `score` is the
-/// exercise's part of the scorecard, if the student has one.
+/// Returns the `stored` files of a student's `exercise` in the form that the marking page shows.
+/// `score` is the exercise's part of the scorecard, if the student has one.
+///
+/// `starter` has, for each path, the starter's text in each language that the course is translated
+/// into.
 fn describe(
     exercise: ExerciseId,
     stored: Files,
@@ -118,13 +125,16 @@ fn describe(
     for (path, text) in stored.texts {
         let is_graded = stored.graded.contains(&path);
 
-        // The student had the translation with which their file shares the most lines.
+        // `is_starter` has a flag for each line, which is true if the line is unchanged from the
+        // starter. The language of the student's starter is not recorded, so take the language with
+        // which the file shares the most lines.
         let originals = starter.get(&path).into_iter().flatten();
         let is_starter = originals
             .map(|original| lines::find_unchanged(original, &text))
             .max_by_key(|lines| lines.iter().filter(|&&is_same| is_same).count())
             .unwrap_or_else(|| vec![false; text.lines().count()]);
 
+        // Notes are the compiler errors, findings and panics at the file's lines.
         let notes = match score {
             Some(score) if is_graded => notes::find(score, &path),
             _ => Vec::new(),
@@ -141,6 +151,7 @@ fn describe(
     // Graded files come first, and files that belong to no exercise come last.
     files.sort_by_key(|file| (!file.is_graded, file.path.starts_with("../")));
 
+    // The files that the class does not keep are listed with the reason.
     let left_out = stored.left_out.into_iter();
     ExerciseFiles {
         exercise,

@@ -7,7 +7,7 @@ use crate::{Platform, Student};
 pub(super) struct Forms<'a> {
     pub(super) exact: &'a str,
     pub(super) lower: String,
-    /// Without case, accents and punctuation.
+    /// The text without case, accents and punctuation.
     pub(super) folded: String,
 }
 
@@ -21,7 +21,8 @@ impl<'a> Forms<'a> {
     }
 }
 
-/// A line of a roster, with its names in all forms.
+/// One student of the roster, with the student's name, identifiers and team in every spelling that
+/// matching compares.
 pub(super) struct Candidate<'a> {
     pub(super) student: &'a Student,
     /// Whether the student is in a real team, and not in a placeholder such as `N/A`.
@@ -64,7 +65,8 @@ impl<'a> Candidate<'a> {
         }
     }
 
-    /// Returns the student's number on `platform`, or an empty text.
+    /// Returns the student's number in the LMS `platform`, or an empty string if the roster has no
+    /// such number.
     ///
     /// [`Platform::Folders`] stands for an unknown platform, and so agrees with any other.
     pub(crate) fn number_on(&self, platform: Platform) -> &str {

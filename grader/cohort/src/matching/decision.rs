@@ -7,7 +7,8 @@ use super::candidate::Candidate;
 use super::fit::{self, Claim, Evidence, Fit};
 use crate::Platform;
 
-/// The thing that made a match certain: an identifier, a student's name or a team's name.
+/// The kind of evidence that made a match certain: an identifier, a student's name or a team's
+/// name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Basis {
     Id,
@@ -15,7 +16,7 @@ pub(super) enum Basis {
     Team,
 }
 
-/// The reason why a claim has no certain match.
+/// The reason why an identity, such as the author of an upload, has no certain match in the roster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 pub(crate) enum Doubt {
     #[display("no identifier or name fits")]
@@ -32,11 +33,11 @@ pub(crate) enum Doubt {
     Namesakes,
 }
 
-/// The result of seeking one claim in the roster.
+/// The result of seeking one identity, such as the author of an upload, in the roster.
 #[derive(Debug, Clone)]
 pub(super) struct Decision {
-    /// The indices of the owners' lines if the match is certain, and otherwise the indices of the
-    /// possible owners' lines.
+    /// The indices of the roster's lines that fit: the owners if the match is certain, and
+    /// otherwise the possible owners.
     pub(super) lines: Vec<usize>,
     pub(super) outcome: Result<Basis, Doubt>,
 }
@@ -50,8 +51,9 @@ impl Decision {
     }
 }
 
-/// Seeks each of `claims` among `candidates`, the lines of the roster. Returns a decision for each
-/// claim.
+/// Seeks each of `claims` among `candidates`, the lines of the roster. A claim is an identity, such
+/// as the author of an upload. Returns the matching lines for each claim, and whether the match is
+/// certain.
 pub(super) fn decide_all(claims: &[Claim<'_>], candidates: &[Candidate<'_>]) -> Vec<Decision> {
     let has_groups = candidates.iter().any(|candidate| candidate.has_team)
         || claims.iter().any(is_default_group);
@@ -73,14 +75,15 @@ pub(super) fn decide_all(claims: &[Claim<'_>], candidates: &[Candidate<'_>]) -> 
     decisions
 }
 
-/// Returns whether the claim is by Moodle's default group, which is the only author without a
-/// number.
+/// Returns whether `claim` is the author of an upload by Moodle's default group, which is the only
+/// Moodle author without a number.
 fn is_default_group(claim: &Claim<'_>) -> bool {
     matches!(claim, Claim::Author(Platform::Moodle, author) if author.lms_id.is_empty())
 }
 
-/// Turns matches by name into doubts if two different authors have matched the same student or
-/// team. The name then proves nothing. Matches by identifier stay certain.
+/// Makes matches by name doubtful if two different authors have matched the same student or team.
+/// The name then proves nothing. Matches by identifier stay certain. `decisions` has the match for
+/// each of `claims`, the identities that were sought in the roster.
 fn doubt_namesakes(claims: &[Claim<'_>], decisions: &mut [Decision]) {
     let mut claims_by_owner: BTreeMap<(bool, Vec<usize>), Vec<usize>> = BTreeMap::new();
     for (index, decision) in decisions.iter().enumerate() {
@@ -103,8 +106,8 @@ fn doubt_namesakes(claims: &[Claim<'_>], decisions: &mut [Decision]) {
     }
 }
 
-/// Returns whether two claims are by different people or teams. Authors on different platforms
-/// cannot be compared.
+/// Returns whether two identities that are sought in the roster are different people or teams.
+/// Authors on different platforms cannot be compared.
 fn are_rivals(a: Claim<'_>, b: Claim<'_>) -> bool {
     match (a, b) {
         (Claim::Author(first, _), Claim::Author(second, _)) if first != second => false,
@@ -112,7 +115,8 @@ fn are_rivals(a: Claim<'_>, b: Claim<'_>) -> bool {
     }
 }
 
-/// A claim, with its fit to each line of the roster. Lines are given by their indices.
+/// An identity that is sought in the roster (the *claim*), with how well it fits each line of the
+/// roster. Lines are given by their indices.
 struct WeighedClaim<'a> {
     claim: Claim<'a>,
     candidates: &'a [Candidate<'a>],
@@ -120,7 +124,8 @@ struct WeighedClaim<'a> {
 }
 
 impl WeighedClaim<'_> {
-    /// Returns the student or team that the claim certainly belongs to, if there is one.
+    /// Returns the student or team of the roster that the sought identity certainly is, if there is
+    /// one.
     ///
     /// Tries an identifier, a team's name and a student's name, in this order. If one of these fits
     /// but is in doubt, the later ones are not tried.
@@ -139,8 +144,9 @@ impl WeighedClaim<'_> {
         self.match_by_name()
     }
 
-    /// Accepts the only `line` with the claim's identifier, unless the claim could also mean
-    /// another student or a team that the student is not in.
+    /// Returns a certain match with `line`, the only line of the roster that has the sought
+    /// identifier. Returns `None` if the identity could also mean another student, or a team that
+    /// the student is not in.
     fn match_by_id(&self, line: usize) -> Option<Decision> {
         // Only in a folder's name can an identifier be confused with somebody's name.
         let is_folder = matches!(self.claim, Claim::Author(Platform::Folders, _));
@@ -159,8 +165,9 @@ impl WeighedClaim<'_> {
         Some(Decision::certain(Basis::Id, vec![line]))
     }
 
-    /// Accepts the `members` of the only team with the claim's name. Returns `None` if that name is
-    /// a placeholder such as `N/A`, or could also mean a student outside the team.
+    /// Returns a certain match with `members`, the roster's lines of the only team that has the
+    /// sought name. Returns `None` if that name is a placeholder such as `N/A`, or could also mean
+    /// a student outside the team.
     fn match_by_team(&self, members: Vec<usize>) -> Option<Decision> {
         let member = members[0];
         let is_real_team = self.candidates[member].has_team;
@@ -170,8 +177,8 @@ impl WeighedClaim<'_> {
         Some(Decision::certain(Basis::Team, members))
     }
 
-    /// Accepts a student with exactly the claim's name, if no other student or team has a similar
-    /// one.
+    /// Returns a certain match with the student who has exactly the sought name, if no other
+    /// student or team has a similar name.
     fn match_by_name(&self) -> Option<Decision> {
         let [line] = self.persons_with(Evidence::Similar)[..] else {
             return None;
@@ -183,7 +190,8 @@ impl WeighedClaim<'_> {
         Some(Decision::certain(Basis::Name, vec![line]))
     }
 
-    /// Returns the lines that fit the claim best, with the reason why the match is not certain.
+    /// Returns the lines of the roster that fit the sought identity best, with the reason why the
+    /// match is not certain.
     fn list_possible_owners(&self) -> Decision {
         let threshold = self.threshold_for_suggestions();
         let lines = self.lines_where(|fit| fit.strongest() >= threshold);
@@ -206,9 +214,9 @@ impl WeighedClaim<'_> {
         }
     }
 
-    /// Returns the least evidence that a line needs to be suggested as a possible owner. This is
-    /// the evidence of the best fit, lowered so that it includes the lines that put the best fit in
-    /// doubt.
+    /// Returns the least evidence that a line of the roster needs to be suggested as a possible
+    /// owner of an upload. This is the evidence of the best fit, lowered so that it includes the
+    /// lines that put the best fit in doubt.
     fn threshold_for_suggestions(&self) -> Evidence {
         let best = self.fits.iter().map(Fit::strongest).max();
         match best.unwrap_or_default() {
@@ -220,12 +228,14 @@ impl WeighedClaim<'_> {
         }
     }
 
-    /// Returns the lines whose student fits with at least this evidence.
+    /// Returns the indices of the roster's lines whose student fits the sought identity with at
+    /// least the evidence `least`.
     fn persons_with(&self, least: Evidence) -> Vec<usize> {
         self.lines_where(|fit| fit.person >= least)
     }
 
-    /// Returns the lines whose team fits with at least this evidence.
+    /// Returns the indices of the roster's lines whose team fits the sought identity with at least
+    /// the evidence `least`.
     fn members_with(&self, least: Evidence) -> Vec<usize> {
         self.lines_where(|fit| fit.team >= least)
     }
@@ -236,8 +246,9 @@ impl WeighedClaim<'_> {
             .collect()
     }
 
-    /// Returns whether each of `others` is `line` itself or a teammate. A team and its member are
-    /// the same owner, since members share their uploads.
+    /// Returns whether each of `others` is `line` itself or a teammate of that student. All
+    /// arguments are indices of the roster's lines. A team and its member are the same owner, since
+    /// members share their uploads.
     fn are_one_owner(&self, line: usize, others: &[usize]) -> bool {
         let has_team = self.candidates[line].has_team;
         others

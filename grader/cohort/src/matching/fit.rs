@@ -11,7 +11,8 @@ use folders::{weigh_classroom50, weigh_folder};
 use lms_entries::{folded_endings, weigh_canvas, weigh_moodle};
 use persons::weigh_student;
 
-/// The strength of the evidence that a claim concerns a person or a team, weakest first.
+/// The strength of the evidence that an identity, such as the author of an upload, is a given
+/// person or team. The weakest comes first.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Evidence {
     #[default]
@@ -22,7 +23,7 @@ pub(super) enum Evidence {
     /// The names are equal apart from case, accents and punctuation. An exact name that a number or
     /// an address contradicts counts as similar too.
     Similar,
-    /// Too weak for a match, but strong enough to put any other match in doubt.
+    /// Evidence that is too weak for a match, but strong enough to put any other match in doubt.
     Rival,
     /// The name is exactly the same, or is the platform's rewriting of the name, and nothing
     /// contradicts the match.
@@ -31,8 +32,8 @@ pub(super) enum Evidence {
     Id,
 }
 
-/// The evidence that a claim concerns the student on one line of the roster, and the evidence that
-/// it concerns the student's team.
+/// The evidence that an identity, such as the author of an upload, is the student on one line of
+/// the roster, and the evidence that the identity is the student's team.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Fit {
     pub(super) person: Evidence,
@@ -50,12 +51,12 @@ impl Fit {
 pub(super) enum Claim<'a> {
     /// An author of an upload.
     Author(Platform, &'a Author),
-    /// A student of another list.
+    /// A student of our class who is sought in another list, such as a CSV file from an LMS.
     Student(&'a Student),
 }
 
-/// Returns how well `claim`, the author of an upload or a student of another list, fits each of
-/// `candidates`, the lines of the roster.
+/// Returns how well `claim` fits each of `candidates`, the lines of the roster. A claim is an
+/// identity that is sought: the author of an upload, or a student of another list.
 ///
 /// Each platform writes names differently, and so has its own comparison. `has_groups` says that
 /// Moodle uploads may be by groups.
@@ -92,12 +93,12 @@ pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: 
     }
 }
 
-/// Compares two texts exactly. An empty one equals nothing.
+/// Returns whether two texts are equal and not empty.
 fn same(a: &str, b: &str) -> bool {
     !a.is_empty() && a == b
 }
 
-/// Returns whether two texts contradict each other. An empty one contradicts nothing.
+/// Returns whether two texts contradict each other. An empty text contradicts nothing.
 fn differ(a: &str, b: &str) -> bool {
     !a.is_empty() && !b.is_empty() && a != b
 }

@@ -8,14 +8,15 @@ use super::{Authorship, NO_UPLOAD};
 use crate::roster::Line;
 use crate::{Attention, Author, Concern, Platform, Student, Upload, safe_cell};
 
-/// Indices of uploads.
+/// A set of indices into the class's list of uploads.
 pub(super) type UploadSet = BTreeSet<usize>;
 
 /// Returns, for each line of the roster, the indices of that student's own uploads. Also completes
 /// `students`, which has an element for each line, with the names and numbers in those uploads.
 ///
-/// A line whose `upload` cell is filled in gets only what that cell names. Any other line gets the
-/// uploads whose author certainly matches it, according to `authorships`.
+/// A line whose `upload` cell is filled in gets only the uploads that the cell names. Any other
+/// line gets the uploads whose author certainly matches it. `authorships` has each author of each
+/// upload, with the lines that the author fits.
 pub(super) fn assign(
     uploads: &[Upload],
     lines: &[Line],
@@ -57,6 +58,8 @@ pub(super) fn assign(
             own_uploads[index].insert(authorship.upload);
 
             let student = &mut students[index];
+
+            // If the author is this student, and not their team, fill in what the roster lacks.
             if basis != Basis::Team {
                 complete_identity(student, authorship.author, found.platform);
             }
@@ -70,7 +73,8 @@ pub(super) fn assign(
     own_uploads
 }
 
-/// Returns the uploads that an `upload` cell such as `hw-ada | ada` names. Names that do not exist
+/// Returns the indices of the `uploads` that `cell` names. `cell` is from the roster's column
+/// `upload`, and separates several names with `|`, as in `hw-ada | ada`. Names that do not exist
 /// are reported in `attention`.
 ///
 /// An empty cell, or one that says `none`, names no upload.
@@ -112,9 +116,11 @@ fn uploads_named(name: &str, uploads: &[Upload]) -> UploadSet {
     named
 }
 
-/// Fills in the parts of the student's identity that the roster lacks and the download has.
+/// Fills in the name, email address and numbers that the roster lacks for `student`. They are taken
+/// from `author`, the same person as a download from `platform` names them.
 fn complete_identity(student: &mut Student, author: &Author, platform: Platform) {
     if student.name.is_empty() && !author.is_anonymous() {
+        // The roster has no name to compare, so only the number can have matched.
         if platform == Platform::Moodle {
             let text = "matched by the number alone, which could be a Moodle group's; add `name` to the roster to confirm";
             student
@@ -123,7 +129,7 @@ fn complete_identity(student: &mut Student, author: &Author, platform: Platform)
         }
 
         // Only these platforms give a person's real name. A folder's name is an identifier, and the
-        // name in a Canvas entry may be a group's.
+        // name in a Canvas download may be a group's.
         if matches!(platform, Platform::Moodle | Platform::Gradescope) {
             student.name.clone_from(&author.name);
         }
@@ -138,7 +144,8 @@ fn complete_identity(student: &mut Student, author: &Author, platform: Platform)
         student.email.clone_from(&author.email);
     }
 
-    // A Canvas entry that can be split into a name and a number in several ways has alternatives.
+    // The author has alternatives if the name of a Canvas file can be split into a name and a
+    // number in several ways.
     let is_number_certain = author.alternatives.is_empty();
     if student.lms_id.is_empty() && is_number_certain {
         student.lms_id.clone_from(&author.lms_id);

@@ -10,8 +10,10 @@ use crate::{Attention, Concern, Platform, Student, Upload};
 /// The most students that one message names.
 const MAX_NAMED: usize = 5;
 
-/// Returns the remark on an upload that no line of the roster has taken, and gives the same remark
-/// to the students whose work it may be.
+/// Returns the remark on an `upload` that no student of the roster has got, and gives the same
+/// remark to the students whose work it may be. `authorship` has the upload's author, with the
+/// indices of the roster's `lines` that the author may fit. `students` has an element for each
+/// line.
 ///
 /// If only one student or team fits, but not exactly, the upload is also recorded as the
 /// suggested value of their `upload` cell.
@@ -79,19 +81,24 @@ pub(super) fn complete_suggestion(student: &mut Student, own: &UploadSet, upload
     }
 }
 
-/// Compares the student's status in a Moodle worksheet with their uploads. Returns a remark if they
-/// disagree, or if the upload is unsubmitted or was reopened.
+/// Compares the student's status in Moodle's worksheet with their uploads. `line` is the student's
+/// line in the roster, and `uploads` are all uploads of the class. Returns a remark if the status
+/// and the uploads disagree, or if the upload is unsubmitted or was reopened.
 pub(super) fn check_moodle_status(
     line: &Line,
     student: &Student,
     uploads: &[Upload],
 ) -> Option<Attention> {
+    // The stage is Moodle's status of the student's latest attempt. Only a worksheet gives a stage.
     let stage = line.moodle.as_ref()?.stage;
 
     let is_from_moodle = match student.attempts.last() {
         Some(latest) => uploads[latest.upload].found.platform == Platform::Moodle,
         None => false,
     };
+
+    // A student does not count as absent if an unmatched upload may be theirs, or if the instructor
+    // has filled in their `upload` cell.
     let has_doubtful_upload = student.has_concern(Concern::Unmatched);
     let is_absent = student.attempts.is_empty() && !has_doubtful_upload && line.upload.is_empty();
 

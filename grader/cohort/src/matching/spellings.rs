@@ -2,7 +2,8 @@
 
 use crate::moodle;
 
-/// The folded words that people write in a `team` column to mean "no team".
+/// The words that people write in a `team` column to mean "no team", without case, accents and
+/// punctuation.
 const PLACEHOLDERS: &str = "0 na nan nil null none no not nobody nothing tbd tba todo unknown unassigned empty \
     blank solo single alone self individual individually ungrouped default false \
     aucun aucune non neant rien vide seul seule individuel individuelle monome inconnu nd";

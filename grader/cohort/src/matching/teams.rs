@@ -9,8 +9,11 @@ use super::ownership::UploadSet;
 use crate::roster::Line;
 use crate::{Attempt, Attention, Concern, Student};
 
-/// Sets each student's attempts to their own uploads and those of their team. Members without a
-/// submission time get the team's latest. All slices have an element for each line of the roster.
+/// Sets each student's attempts to their own uploads and those of their team. A member without a
+/// submission time gets the team's latest time.
+///
+/// All slices have an element for each line of the roster. `candidates` are the lines prepared for
+/// matching, and `own_uploads` has the indices of the uploads that were matched to each line.
 ///
 /// A student whose `upload` cell is filled in gives uploads to the team, but gets none from it.
 pub(super) fn give_attempts(
@@ -64,11 +67,12 @@ fn members_by_team(lines: &[Line]) -> BTreeMap<&str, Vec<usize>> {
     teams
 }
 
-/// Returns an attempt for each upload of any of `members`, in order of arrival. `members` are
-/// indices into `own_uploads` and `students`.
+/// Returns an attempt for each upload of any of a team's `members`, in order of arrival. `members`
+/// are indices into `students`, and into `own_uploads`, which has the indices of each student's own
+/// uploads.
 ///
-/// If members upload separately, each attempt gets the latest submission time of those who uploaded
-/// it. Otherwise none has a time yet.
+/// If members upload separately, each attempt gets the latest submission time of the members who
+/// uploaded it. Otherwise the attempts have no time yet.
 fn team_attempts(
     members: &[usize],
     own_uploads: &[UploadSet],

@@ -8,7 +8,8 @@ use crate::{Attempt, Attention, Author, Concern, Platform, Student, StudentId, U
 /// The authors who are not on the roster, in order of arrival.
 pub(super) struct UnlistedAuthors {
     students: Vec<Student>,
-    /// The index in `students` of each account, by the number of its platform.
+    /// The index in `students` of each author, by platform and account. The `u8` is the `Platform`
+    /// as a number.
     by_account: BTreeMap<(u8, Account), usize>,
     /// The IDs in use, in lower case because some file systems ignore case.
     used_ids: BTreeSet<String>,
@@ -56,9 +57,9 @@ impl UnlistedAuthors {
         }
     }
 
-    /// Gives the upload to its author as an attempt, and adds the author to the list if this is
-    /// their first upload. `remark` says why no student of the roster got the upload, and is `None`
-    /// if there is no roster.
+    /// Gives `upload` as an attempt to the author in `authorship`, who is not on the roster. Adds
+    /// the author to the list if this is their first upload. `remark` says why no student of the
+    /// roster got the upload, and is `None` if there is no roster.
     pub(super) fn add(
         &mut self,
         upload: &Upload,
@@ -73,6 +74,9 @@ impl UnlistedAuthors {
             Some(&index) => index,
             None => {
                 let mut student = self.create_student(author, upload);
+
+                // If there is a roster, this student is only a placeholder for an upload that fits
+                // nobody on it.
                 student.unmatched = remark.is_some();
 
                 let index = self.students.len();
@@ -98,8 +102,8 @@ impl UnlistedAuthors {
         self.students
     }
 
-    /// Returns `author` as a student with a new ID. A folder that is named like an earlier author,
-    /// apart from case, gets a remark.
+    /// Returns `author` as a student with a new ID. Adds a remark if the upload is a folder whose
+    /// name is the ID of an earlier author, apart from case.
     fn create_student(&mut self, author: &Author, upload: &Upload) -> Student {
         let platform = upload.found.platform;
         let mut student = author.to_student(platform);

@@ -36,7 +36,8 @@ impl<'a> Numbered<'a> {
     }
 }
 
-/// Returns a remark if there is a reason to doubt that the student's attempt `number` should count.
+/// Returns a remark if there is a reason to doubt that the student's attempt `number` is the
+/// attempt that should count.
 pub(super) fn review_choice(
     scorer: &Scorer<'_>,
     student: &Student,
@@ -60,8 +61,8 @@ pub(super) fn review_choice(
     Some(Attention::new(Concern::Attempts, doubt))
 }
 
-/// Returns a warning if one of the `others` arrived after the attempt that the instructor has
-/// `chosen`.
+/// Returns a warning if one of the student's `others` attempts came in a later download than the
+/// attempt that the instructor has `chosen`.
 fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Option<String> {
     let later = others
         .iter()
@@ -127,7 +128,8 @@ fn describe_returned_attempt(
     ))
 }
 
-/// Says which upload counts, if the student's team handed in different work under several names.
+/// Returns a message that says which upload counts, if the student's team handed in different work
+/// under several names. `rule` selected the attempt `counted` over the `others`.
 fn describe_team_uploads(
     student: &Student,
     rule: AttemptRule,
@@ -151,8 +153,8 @@ fn describe_team_uploads(
     ))
 }
 
-/// Returns a remark if the submission time of attempt `number` is missing or questionable, so that
-/// the late deduction may be wrong.
+/// Returns a remark if the submission time of the student's attempt `number`, which counts, is
+/// missing or questionable. The points lost for lateness may then be wrong.
 pub(super) fn review_time(
     scorer: &Scorer<'_>,
     student: &Student,
@@ -176,7 +178,8 @@ pub(super) fn review_time(
         return Some(Attention::new(Concern::Time, text));
     }
 
-    // The roster's times were interpreted with the course's settings, which may have changed since.
+    // The roster's times were read with the course's time zone and due date. `outdated_by` names
+    // such a setting if it has changed since.
     let rules = &scorer.catalog.rules;
     let exercises = scorer.catalog.packages.keys();
     let last_due = exercises.filter_map(|id| student.due_date(rules, id)).max();
@@ -190,7 +193,8 @@ pub(super) fn review_time(
         return Some(Attention::new(Concern::Time, text));
     }
 
-    // Different work from an earlier download with the same time suggests an outdated roster.
+    // The alternatives are the student's attempts with other files. An attempt from an earlier
+    // download with the same time suggests an outdated roster.
     for other in counted.alternatives(state, student) {
         let arrived_earlier = other.upload.download < counted.upload.download;
         if arrived_earlier && other.attempt.submitted_at == time {

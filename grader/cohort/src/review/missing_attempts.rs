@@ -16,10 +16,12 @@ struct MissingAttempt {
     platform: Platform,
 }
 
-/// Returns a remark if a missing attempt could count in place of the student's attempt `number`.
+/// Returns a remark if a *missing* attempt could count in place of the student's attempt `number`.
+/// A missing attempt is listed by Gradescope or Classroom 50, but no download has its files.
 ///
 /// A later attempt is always reported, because the student probably meant it to count. An earlier
-/// attempt is reported only if `choice` takes the best attempt.
+/// attempt is reported only if `choice`, the way in which the attempt that counts is selected,
+/// takes the best attempt.
 pub(super) fn review(
     state: &ClassState,
     student: &Student,
@@ -50,7 +52,8 @@ pub(super) fn review(
     Some(Attention::new(Concern::Attempts, text))
 }
 
-/// Returns the latest attempt that any of the student's downloads lists, and that none has brought.
+/// Returns the student's latest attempt that a download lists, but whose files no download has
+/// brought.
 fn find_latest_missing(state: &ClassState, student: &Student) -> Option<MissingAttempt> {
     let mut stored_times = Vec::new();
     let mut listed = Vec::new();

@@ -23,7 +23,7 @@ pub(super) enum Column {
     Username,
     FirstName,
     LastName,
-    /// `student`, or a kind of staff.
+    /// The person's role in a list of Classroom 50: `student`, or a kind of staff.
     Role,
     MoodleStatus,
     MoodleSubmittedAt,
@@ -78,9 +78,9 @@ const CANVAS_TOTALS: [&str; 9] = [
     "override status",
 ];
 
-/// The meanings of all columns of a sheet.
+/// The meanings of all columns of a roster.
 pub(super) struct Columns {
-    /// The LMS that wrote the sheet, or [`Platform::Folders`] if none did.
+    /// The LMS that wrote the roster's file, or [`Platform::Folders`] if no LMS did.
     pub(super) platform: Platform,
     meanings: Vec<Column>,
 }
@@ -144,7 +144,8 @@ impl Columns {
         self.cells(line, column).pop().unwrap_or_default()
     }
 
-    /// Returns a warning that names the unknown columns, if there are any.
+    /// Returns a warning that names the roster's unknown columns, if there are any. A column
+    /// without a heading is named only if it has text. `sheet` is the roster's CSV table.
     pub(crate) fn warn_of_unknown(&self, sheet: &Sheet) -> Option<String> {
         let mut unknown = Vec::new();
         for (index, meaning) in self.meanings.iter().enumerate() {

@@ -44,8 +44,9 @@ impl Interval {
 }
 
 impl Roster {
-    /// Warns where Moodle and the course disagree on the due date, or on how late a student is.
-    /// `zone` is the time zone in which the roster was read.
+    /// Adds warnings to the roster where Moodle's worksheet and the course disagree on the due date
+    /// of `exercises`, or on how late a student is. `zone` is the time zone in which the roster was
+    /// read.
     ///
     /// Also removes Moodle's due date from each line where it equals a due date of the course or of
     /// the student's section. Only personal due dates remain.
@@ -79,17 +80,21 @@ impl Roster {
         self.course_due = None;
         let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
         for line in &mut self.lines {
+            // Each line is one student. A section without dates of its own has the course's due
+            // dates.
             let section_dues = section_dues(line, rules, exercises);
             let has_course_dues = section_dues == course_dues;
 
-            // A due date that the course or the section has too is not personal. Remember the
-            // latest such date of the course, to notice later if the course changes its date.
+            // `remove_shared_due` removes Moodle's due date from the line if it is one of the given
+            // dates, because such a date is not personal. `self.course_due` remembers the latest
+            // removed date of the course, to notice later if the course changes its date.
             let removed_course_due = remove_shared_due(line, &course_dues);
             if has_course_dues {
                 self.course_due = self.course_due.max(removed_course_due);
             }
             remove_shared_due(line, &section_dues);
 
+            // Compare the delay that Moodle shows with the delay after the student's due date.
             let last_due = section_dues.into_iter().max().unwrap_or(last_course_due);
             let problem = compare_delays(line, &last_due.to_zoned(rules.time_zone.clone()), grace);
 
@@ -113,9 +118,9 @@ impl Roster {
         }
     }
 
-    /// Returns Moodle's due date if it conflicts with the course: no line of the worksheet has the
-    /// due date of its section. If the lines have several dates, returns the date nearest to
-    /// `course_due`.
+    /// Returns Moodle's due date if that date conflicts with the course, which is so if no student
+    /// in the worksheet has the due date of their section. If the students have several dates,
+    /// returns the date nearest to `course_due`.
     fn conflicting_due(
         &self,
         rules: &CourseRules,
@@ -176,7 +181,8 @@ fn describe_conflict(
     )
 }
 
-/// Returns the due date that a line states, or that follows from its submission time and delay.
+/// Returns the range in which Moodle's due date lies for one student: the date that the worksheet
+/// states, or else the submission time minus the rounded delay.
 fn implied_due(status: &Status) -> Option<Interval> {
     if let Some(due) = status.due {
         return Some(Interval::exactly(due));
@@ -193,7 +199,9 @@ fn implied_due(status: &Status) -> Option<Interval> {
     })
 }
 
-/// Describes how the student's delay after `course_due` differs from the delay that Moodle shows.
+/// Describes how a student's lateness by the course's due date differs from the delay that Moodle
+/// shows. `line` is the student's line in the roster, and `course_due` is the due date before
+/// personal extensions.
 ///
 /// Returns `None` if the delays agree, if Moodle's status is not known, or if the instructor gave a
 /// submission time. Delays of up to `grace` count as being on time.

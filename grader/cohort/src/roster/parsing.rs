@@ -1,4 +1,4 @@
-//! Turns the lines of a sheet into students.
+//! Turns the lines of a roster's CSV table into students.
 
 use std::collections::BTreeSet;
 
@@ -31,7 +31,8 @@ pub enum LineError {
     Status(#[from] UnreadableStatus),
 }
 
-/// Returns the students of `sheet`, each with the index of their line in the sheet.
+/// Returns the students in `sheet`, the CSV table of a roster, each with the index of their line in
+/// the table. Times without a UTC offset are in `zone`.
 ///
 /// Fails if a line is invalid, or if two students have the same ID apart from case.
 pub(crate) fn parse_lines(
@@ -63,7 +64,8 @@ pub(crate) fn parse_lines(
     Ok(lines)
 }
 
-/// The index of a line in its sheet, with the student on that line or the line's mistake.
+/// The index of a line in a roster's CSV table, with the student on that line or the line's
+/// mistake.
 type Parsed = (usize, Result<Line, RosterError>);
 
 /// Like [`parse_lines`], but an invalid line gives an error for that line only, and several lines
@@ -91,7 +93,7 @@ pub(crate) fn parse_each_line(sheet: &Sheet, zone: &TimeZone) -> Result<Vec<Pars
     Ok(lines)
 }
 
-/// The cells of one line, with all that is needed to interpret them.
+/// The cells of one line of a roster, with the meanings of the columns and the time zone.
 struct Cells<'a> {
     columns: &'a Columns,
     values: &'a [String],
@@ -126,8 +128,11 @@ impl Cells<'_> {
         })
     }
 
-    /// Reads the student's identity, and the times that the instructor gave.
+    /// Reads a student from this line of a roster: their identity, team and section, and the times
+    /// that the instructor gave.
     fn student(&self) -> Result<Student, LineError> {
+        // `text` gives the cell in the column with this meaning, and `all` gives the cells of all
+        // such columns. `OtherId` is a login or a student number from an LMS.
         let mut student = Student {
             id: self.id()?,
             name: self.full_name(),

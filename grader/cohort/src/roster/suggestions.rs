@@ -9,9 +9,11 @@ use super::{RosterError, parse_lines};
 use crate::sheet::Sheet;
 use crate::{Student, StudentId, safe_cell};
 
-/// Parses `roster`, the contents of a CSV file, and enters the suggestions of `students` in its
-/// `upload` column. The column is added if need be. Returns `None` if no student of the roster has
-/// a suggestion.
+/// Returns a copy of `roster`, the contents of a CSV file, with suggested uploads in its column
+/// `upload`. The column is added if need be.
+///
+/// The `suggestion` of each of `students` names the uploads that are probably theirs, but did not
+/// match with certainty. Returns `None` if no student of the roster has a suggestion.
 pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>, RosterError> {
     let mut sheet = Sheet::parse(roster)?;
 
@@ -32,6 +34,7 @@ pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>,
         if let Some(student) = students_by_id.get(&line.student.id)
             && !student.suggestion.is_empty()
         {
+            // `safe_cell` keeps a spreadsheet from reading a name as a formula.
             let names: Vec<String> = student
                 .suggestion
                 .iter()

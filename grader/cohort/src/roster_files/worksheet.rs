@@ -5,8 +5,9 @@
 use crate::roster::{Line, Roster};
 use crate::{Attention, Concern, Platform, Student, matching};
 
-/// Combines the `roster` and the `worksheet` of this run into one roster. Returns `None` if the run
-/// has neither. A worksheet that comes alone updates the `earlier` roster of the class.
+/// Combines the instructor's `roster` and Moodle's `worksheet`, as given in this run, into one
+/// roster. Returns `None` if the run has neither. A worksheet that comes alone updates the
+/// `earlier` roster of the class.
 pub(super) fn combine(
     roster: Option<Roster>,
     worksheet: Option<Roster>,
@@ -69,11 +70,15 @@ impl Roster {
     ///
     /// The instructor's own values stay, and the values from an earlier worksheet are replaced.
     fn completed_by(mut self, worksheet: &Self) -> Self {
+        // Find each student's line in the worksheet. `as_written` is the student as the instructor
+        // described them, without the values from an earlier worksheet.
         let students: Vec<&Student> = self.lines.iter().map(Line::as_written).collect();
         let matches = matching::find_lines(&students, &worksheet.lines);
 
         let mut unmatched_ids = Vec::new();
         for (line, matched) in self.lines.iter_mut().zip(matches) {
+            // A student needs exactly one line. `line.moodle` is set if an earlier worksheet had
+            // the student.
             match matched.as_deref() {
                 Ok(&[index]) => line.complete_from(&worksheet.lines[index]),
                 _ if line.moodle.is_some() => line.warn(
@@ -121,13 +126,14 @@ impl Line {
         student.extension_days = student.extension_days.max(old.extension_days);
     }
 
-    /// Takes Moodle's status from `worksheet_line`, the same student's line in a worksheet. Also
-    /// fills in the name, address, team, section and number where this line lacks them.
+    /// Completes this line of the roster from `worksheet_line`, the same student's line in Moodle's
+    /// worksheet. Takes Moodle's status, and fills in the name, email address, team, section and
+    /// number where this line lacks them.
     fn complete_from(&mut self, worksheet_line: &Self) {
         let participant = &worksheet_line.student;
 
-        // Start from the instructor's own cells, so that values from an earlier worksheet are
-        // replaced.
+        // Start from the instructor's own cells, which `written` keeps, so that values from an
+        // earlier worksheet are replaced. `moodle` holds the status from the last worksheet.
         if let Some(written) = &self.written {
             self.student = Student::clone(written);
         } else if self.moodle.is_none() {

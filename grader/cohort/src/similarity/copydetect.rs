@@ -13,24 +13,24 @@ use super::SimilarityError;
 use super::corpus::Corpus;
 use moulinette_host::{scheduler, signals};
 
-/// The results for one corpus.
+/// The results of comparing all solutions of one exercise with each other.
 #[derive(Debug, Deserialize)]
 pub(super) struct Comparison {
-    /// The most similar pairs, in descending order.
+    /// The most similar pairs of solutions, the most similar first.
     pub(super) pairs: Vec<[Side; 2]>,
-    /// Documents with almost nothing besides the starter code.
+    /// The numbers of the solutions that have almost nothing besides the starter code.
     pub(super) trivial: Vec<usize>,
-    /// Documents that exceeded a resource limit.
+    /// The numbers of the solutions that were not compared, because they exceeded a resource limit.
     pub(super) skipped: Vec<usize>,
 }
 
-/// One document of a pair.
+/// One of the two solutions in a similar pair.
 #[derive(Debug, Deserialize)]
 pub(super) struct Side {
     pub(super) document: usize,
-    /// The fraction of this document's code, from 0 to 1, that the other document has too.
+    /// The fraction of this solution's code, from 0 to 1, that the other solution has too.
     pub(super) share: f64,
-    /// The ranges of matching lines. Lines are counted from 0, through all files of the document.
+    /// The ranges of matching lines. Lines are counted from 0, through all files of the solution.
     pub(super) passages: Vec<Range<usize>>,
 }
 
@@ -43,7 +43,7 @@ pub enum ScriptError {
     /// The script failed. The last line of its standard error names Python's exception.
     #[error("{last_line}")]
     Exception {
-        /// That line.
+        /// The last line of the script's standard error.
         last_line: String,
     },
     /// The script failed without a message.
@@ -57,7 +57,8 @@ pub(super) struct Copydetect {
 }
 
 impl Copydetect {
-    /// Writes the script into `scratch`, and checks that it can import copydetect.
+    /// Finds a Python interpreter, writes `compare.py` into the folder `scratch`, and checks that
+    /// the script can import copydetect.
     pub(super) fn locate(scratch: &Path) -> Result<Self, SimilarityError> {
         let python = find_python();
 
@@ -75,7 +76,8 @@ impl Copydetect {
         }
     }
 
-    /// Finds the most similar pairs of documents in `corpus`, up to `max_pairs` of them.
+    /// Finds the most similar pairs among the solutions of one exercise in `corpus`, up to
+    /// `max_pairs` pairs.
     pub(super) fn compare(
         &self,
         corpus: &Corpus,
@@ -94,7 +96,8 @@ impl Copydetect {
         Ok(comparison)
     }
 
-    /// Runs the script and returns its standard output. A signal kills it.
+    /// Runs `compare.py`, the script that calls copydetect, with `args`, and returns its standard
+    /// output. The script is killed if this process is interrupted.
     fn run(&self, args: &[&OsStr]) -> Result<Vec<u8>, ScriptError> {
         let mut command = Command::new(&self.python);
         command.arg(&self.script).args(args).kill_on_drop(true);

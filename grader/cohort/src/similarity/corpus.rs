@@ -13,10 +13,10 @@ use moulinette_course::{Course, hash_file};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 
-/// The Rust files of one solution: text by path.
+/// The Rust files of one solution to an exercise: the text of each file, by its path.
 pub(super) type Document = BTreeMap<String, String>;
 
-/// The origin of a document.
+/// The origin of a solution that is compared: the reference or an upload.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Author {
     Reference,
@@ -25,20 +25,21 @@ pub(super) enum Author {
     Upload(String),
 }
 
-/// The documents of one exercise, numbered from 0.
+/// The distinct solutions of one exercise that are compared for similarity, numbered from 0. Each
+/// solution is a `Document`: the Rust files of one upload or of the reference.
 pub(super) struct Corpus {
     pub(super) exercise: ExerciseId,
     pub(super) folder: PathBuf,
-    /// The authors of each document.
+    /// The authors of each solution, by its number. Identical solutions share one number.
     pub(super) authors: Vec<Vec<Author>>,
-    /// The number of each document, by its [`digest`].
+    /// The number of each solution, by the [`digest`] of its files.
     numbers: HashMap<blake3::Hash, usize>,
 }
 
 impl Corpus {
-    /// Creates the corpus of `exercise`, the set of sources to compare, in a new folder below
-    /// `parent`. It starts with the reference solution, and with the starter code, which
-    /// comparisons ignore.
+    /// Creates the corpus of `exercise`, the set of solutions to compare for similarity, in a new
+    /// folder below `parent`. The corpus starts with the reference, and with the starter code,
+    /// which comparisons ignore. A `Document` holds the text of each file by its path.
     fn new(course: &Course, exercise: &ExerciseId, parent: &Path) -> Result<Self, SimilarityError> {
         let mut corpus = Self {
             exercise: exercise.clone(),
@@ -70,8 +71,9 @@ impl Corpus {
         Ok(corpus)
     }
 
-    /// Adds the library code among `files` as a document by `author`. If the corpus has an
-    /// identical document, `author` is only added to the authors of that document.
+    /// Adds the solution of `author` to the corpus, without the tests and the build script among
+    /// `files`. If the corpus has an identical solution, `author` is only added to the authors of
+    /// that solution.
     fn add(&mut self, author: Author, files: Document) -> io::Result<()> {
         let document = library(files);
         let digest = digest(&document);
@@ -100,8 +102,8 @@ fn write(path: &Path, document: &Document) -> io::Result<()> {
     fs::write(path, serde_json::to_vec(document)?)
 }
 
-/// Returns the library of an exercise's starter, with each translated file under a path such as
-/// `fr/src/lib.rs`.
+/// Returns the Rust files of an exercise's starter, without tests and the build script. Each
+/// translated file is added under a path such as `fr/src/lib.rs`.
 fn read_starter(course: &Course, exercise: &ExerciseId) -> Result<Document, TranslationError> {
     let original = library(course.texts(&format!("templates/{exercise}")));
 
@@ -137,8 +139,9 @@ fn digest(document: &Document) -> blake3::Hash {
     hasher.finalize()
 }
 
-/// Writes the sources of the uploads that count below `folder`, as one corpus per exercise. Returns
-/// the corpora, and the authors of the uploads whose sources are not stored.
+/// Writes the sources of the uploads that count below `folder`, to be compared for similarity.
+/// Returns a corpus, the set of distinct solutions, for each of `exercises`. Also returns the
+/// authors of the uploads whose sources are not stored.
 pub(super) fn collect(
     class: &Class,
     course: &Course,

@@ -16,8 +16,9 @@ const MAX_NAMES: usize = 3;
 /// The limit with which [`names`] lists every author.
 const ALL: usize = usize::MAX;
 
-/// Renders the front page. `unread` are the uploads that could not be compared, and `limit` is the
-/// maximum number of pairs per exercise.
+/// Renders the front page of the similarity report. `results` has the comparison of each exercise.
+/// `unread` has the authors of the uploads that could not be compared, and `limit` is the maximum
+/// number of pairs per exercise. The date of the report is shown in `zone`.
 pub(super) fn index(
     results: &[Compared],
     unread: &[Author],
@@ -70,7 +71,8 @@ fn omissions(results: &[Compared], unread: &[Author]) -> Markup {
     }
 }
 
-/// Renders a table with a row for each document that several authors handed in.
+/// Renders a table with a row for each group of authors who handed in identical sources for an
+/// exercise.
 fn identical(results: &[Compared]) -> Markup {
     if results.iter().all(|result| result.identical().is_empty()) {
         return html! { p { "None, apart from starter code." } };
@@ -96,23 +98,27 @@ fn identical(results: &[Compared]) -> Markup {
     }
 }
 
-/// A pair in the ranking of all exercises.
+/// A pair of similar solutions, in the ranking that covers all exercises.
 struct RankedPair<'a> {
-    /// The mean of the shares of its two sides.
+    /// The mean of two fractions: for each solution, how much of its code the other solution has
+    /// too.
     similarity: f64,
     corpus: &'a Corpus,
     sides: &'a [Side; 2],
-    /// The name of its page.
+    /// The file name of the pair's HTML page.
     file: String,
 }
 
-/// Renders a table of the pairs of all exercises, the most similar first.
+/// Renders a table of the pairs of similar solutions in all exercises, the most similar first. Each
+/// element of `results` has an exercise's solutions (`corpus`) and the pairs that were found among
+/// them.
 fn ranking(results: &[Compared]) -> Markup {
     let mut pairs = Vec::new();
     for Compared { corpus, comparison } in results {
         for (rank, sides) in comparison.pairs.iter().enumerate() {
-            // A pair has two sides. The `share` of each is the fraction of its code that the other
-            // has too, and the similarity is their mean.
+            // A pair has two sides, which are solutions. The `share` of each is the fraction of its
+            // code that the other has too, and the similarity is their mean. `side.document` is the
+            // solution's number in the corpus.
             pairs.push(RankedPair {
                 similarity: sides[0].share.midpoint(sides[1].share),
                 corpus,
@@ -147,12 +153,13 @@ fn ranking(results: &[Compared]) -> Markup {
     }
 }
 
-/// Returns the name of the page of a pair. `rank` counts from 0.
+/// Returns the file name of the page for a pair of similar solutions. `rank` is the pair's position
+/// within its exercise, from 0.
 pub(super) fn pair_file(corpus: &Corpus, rank: usize) -> String {
     format!("{}.{}.html", corpus.exercise, rank + 1)
 }
 
-/// Renders the page that shows both sides of a pair.
+/// Renders the page that shows a pair of similar solutions side by side.
 pub(super) fn pair(corpus: &Corpus, pair: &[Side; 2]) -> io::Result<String> {
     let body = html! {
         nav { a href="index.html" { "All pairs" } }
@@ -162,7 +169,7 @@ pub(super) fn pair(corpus: &Corpus, pair: &[Side; 2]) -> io::Result<String> {
     Ok(document(&title, &body))
 }
 
-/// Renders the authors and all files of one side of a pair.
+/// Renders the authors and all files of one solution in a similar pair.
 fn listing(corpus: &Corpus, side: &Side) -> io::Result<Markup> {
     let mut files = Vec::new();
     let mut first_line = 0;
@@ -180,8 +187,9 @@ fn listing(corpus: &Corpus, side: &Side) -> io::Result<Markup> {
     })
 }
 
-/// Renders one file with line numbers, and highlights the matching passages of `side`. Passages
-/// count their lines through all files of a document, and this file starts at `first_line`.
+/// Renders one file with line numbers, and highlights the passages that the solution `side` shares
+/// with the other solution of its pair. Passages count their lines through all files of a solution,
+/// and this file starts at `first_line`.
 fn highlight(path: &str, source: &str, first_line: usize, side: &Side) -> Markup {
     html! {
         h3 { code { (text(path)) } }

@@ -32,25 +32,25 @@ pub enum StorageError {
 /// The way to replace an unusable file. The remedy depends on the kind of file.
 #[derive(Debug, Clone, derive_more::Display)]
 pub enum Remedy {
-    /// For `class.json`.
+    /// Restore an earlier state, because `class.json` is unusable.
     #[display("`{}` lists the states to restore", advise!("history {}", class.display()))]
     RestoreState { class: PathBuf },
-    /// For a state in the history.
+    /// Choose another state, because the requested state of the history is unusable.
     #[display("choose another state")]
     ChooseAnotherState,
-    /// For the results of an upload.
+    /// Grade again, because the stored results of an upload are unusable.
     #[display(
         "no grade was changed, and `{}` grades it again",
         advise!("cohort --output {}", class.display())
     )]
     GradeAgain { class: PathBuf },
-    /// For the copy of an upload.
+    /// Give the download again, because the stored copy of an upload is unusable.
     #[display("grade a download that has this upload into the class")]
     GiveDownloadAgain,
-    /// For the file that says where the course is.
+    /// Give `--course`, because the file that says where the course is cannot be used.
     #[display("give `--course`")]
     GiveCourse,
-    /// For the record of exported grades.
+    /// Delete the list of exported grades, because the list is unusable.
     #[display("delete it, and the LMS's grades count as given by hand")]
     ForgetExports,
 }

@@ -35,15 +35,16 @@ pub(super) struct Graded {
     /// The course with the rubrics of the recorded marks.
     course: Course,
     decisions: Decisions,
-    /// The grades that teachers gave in the LMS, and that kept marks of this class from being
-    /// exported.
+    /// The grades that teachers gave directly in the LMS, and that kept marks of this class from
+    /// being exported.
     disputes: Vec<Dispute>,
     /// The exercises, for scoring late work again. `None` if free late days cannot change a mark.
     catalog: Option<Catalog>,
 }
 
 impl Graded {
-    /// Reads the class in `dir`, which was graded with `course`.
+    /// Reads the class directory `dir`, which was graded with `course`, as one assignment of a
+    /// term. Fails if the class's stored rubrics do not fit `course`.
     pub(super) fn open(dir: &Path, course: &Course) -> Result<Self, CohortError> {
         let class = Class::open(dir)?;
 
@@ -61,6 +62,9 @@ impl Graded {
             Some(name) => name.clone(),
             None => folder.file_name().unwrap_or_default().display().to_string(),
         };
+
+        // `decisions` holds the adjustments, choices and excuses of `adjustments.toml`. The
+        // `disputes` below are grades that teachers gave in the LMS and that differ from the marks.
         let decisions = adjustments::parse(&class, rules.scale)?;
         Ok(Self {
             name,
@@ -122,7 +126,7 @@ impl Graded {
             files.push(ADJUSTMENTS.to_owned());
         }
 
-        // Without the file, a class keeps the sheet that it has.
+        // A missing `hand-marks.csv` is no edit, because the class then keeps its stored sheet.
         let sheet = storage::read(&self.class.dir.join(HAND_MARKS))?;
         if sheet.is_some_and(|sheet| sheet != self.class.state.hand_marks.as_bytes()) {
             files.push(HAND_MARKS.to_owned());
@@ -133,7 +137,8 @@ impl Graded {
         Ok(files)
     }
 
-    /// Returns the adjustments that apply to the student's attempt with this number, from 1.
+    /// Returns the adjustments that apply to an attempt of `student`. `attempt` is the number of
+    /// the attempt, from 1, or `None` if no attempt counts.
     fn applied_adjustments(
         &self,
         student: &Student,

@@ -59,8 +59,10 @@ pub(super) fn is_file(path: &Path) -> bool {
     path.is_file() || (has_extension && !path.is_dir())
 }
 
-/// Reads the external marks that `rules` declare from the CSV files at `paths`. Adds a remark to
-/// `notes` for each row that belongs to none of `people`.
+/// Reads the external marks, such as those of an exam, from the CSV files at `paths`. Each
+/// `[[term.external]]` in `rules` declares one column of marks. The result has an element for each
+/// declared column that some file has. Adds a remark to `notes` for each row that belongs to none
+/// of `people`, the students of the term.
 ///
 /// Fails if a file has none of the declared marks, or if the same marks are in two files or
 /// columns.
@@ -95,8 +97,9 @@ pub(super) fn read(
     Ok(all_marks)
 }
 
-/// Returns the file and the column that hold the marks for `external`, or `None` if no file has
-/// them. Fails if two files have them.
+/// Returns the file and the index of the column that hold the marks for `external`, or `None` if no
+/// file has these marks. Fails if two files have them. `declared` lists all external marks of the
+/// term.
 fn find_column<'a>(
     files: &'a [MarkFile<'a>],
     external: &External,
@@ -133,8 +136,9 @@ fn lacks_marks(path: &Path, declared: &[External]) -> ExternalError {
 }
 
 impl<'a> MarkFile<'a> {
-    /// Reads the CSV file at `path`, and finds the row of each of `people`. Adds a remark to
-    /// `notes` for each row that is invalid or belongs to nobody.
+    /// Reads the CSV file of external marks at `path`, and finds the row of each of `people`, the
+    /// students of the term. Adds a remark to `notes` for each row that is invalid or belongs to
+    /// nobody.
     fn open(
         path: &'a Path,
         people: &[Person],
@@ -147,8 +151,9 @@ impl<'a> MarkFile<'a> {
         };
         let sheet = Sheet::parse_leniently(&bytes).map_err(|error| invalid(error.into()))?;
 
-        // The rows identify students like the lines of a roster. `sheet_indices` has the position
-        // in the sheet of each of the valid `lines`.
+        // The rows identify students in the same way as the lines of a roster, so the roster's
+        // parser reads them. `lines` gets the valid rows, and `sheet_indices` the position of each
+        // in the file.
         let mut sheet_indices = Vec::new();
         let mut lines = Vec::new();
         for (index, line) in roster::parse_each_line(&sheet, &TimeZone::UTC).map_err(invalid)? {
@@ -164,6 +169,8 @@ impl<'a> MarkFile<'a> {
             }
         }
 
+        // For each person, find the index of their row in `lines`, or the reason why they have no
+        // row. Then report the rows that nobody got.
         let line_by_person = match_people(people, &lines);
         for (index, line) in lines.iter().enumerate() {
             let has_owner = line_by_person.iter().flatten().any(|&owned| owned == index);
@@ -177,6 +184,7 @@ impl<'a> MarkFile<'a> {
             }
         }
 
+        // Convert the indices in `lines` into positions among all rows of the file.
         let mut positions = Vec::new();
         for line in line_by_person {
             positions.push(line.map(|index| sheet_indices[index]));
@@ -242,8 +250,9 @@ impl<'a> MarkFile<'a> {
         }
     }
 
-    /// Parses the cell in `column` of the line at `position`. The cell has `absent`, `excused`, or
-    /// a mark out of `out_of`, which is converted to the course's `scale`.
+    /// Parses the mark in one cell of the CSV file. `position` is the index of the cell's row. The
+    /// cell has `absent`, `excused`, or a number out of `out_of`, which is converted to the
+    /// course's `scale`.
     fn parse_cell(
         &self,
         position: usize,
@@ -252,6 +261,8 @@ impl<'a> MarkFile<'a> {
         scale: Scale,
     ) -> Result<Work, NoMark> {
         let line = self.sheet.line_numbers[position];
+
+        // `cut_lines` lists the rows that had more cells than the file has headings.
         if self.sheet.cut_lines.contains(&position) {
             return Err(NoMark::ExtraCells { line });
         }
@@ -268,7 +279,8 @@ impl<'a> MarkFile<'a> {
             return Ok(Work::Excused(String::new()));
         }
 
-        // `sheet::number` skips the separators of thousands, and so would read `1 5` as 15.
+        // Allow one decimal separator and no spaces. `sheet::number` skips the separators of
+        // thousands, and so would read `1 5` as 15.
         let is_one_number = text.matches(|c: char| !c.is_ascii_digit()).count() <= 1
             && !text.contains(char::is_whitespace);
         let points = sheet::number(text).and_then(|number| Points::new(number).ok());
@@ -287,10 +299,12 @@ impl<'a> MarkFile<'a> {
     }
 }
 
-/// Returns, for each of `people`, the index of their line in `lines`. A person gets a line only if
-/// it is their only line, and nobody else matches it.
+/// Matches the students of a term, `people`, with the `lines` of a CSV file of marks. Returns for
+/// each person the index of their line, or the reason why they have none. A person gets a line only
+/// if they match no other line, and nobody else matches that line.
 fn match_people(people: &[Person], lines: &[Line]) -> Vec<Result<usize, NoMark>> {
-    // A row may give the `id` that the term's grades.csv shows.
+    // A row may give the `id` that the term's `grades.csv` shows. So add that ID to each student's
+    // identifiers, and let the matching treat the identity as coming from a roster.
     let mut students = Vec::new();
     for person in people {
         let mut student = person.student.clone();
@@ -300,6 +314,9 @@ fn match_people(people: &[Person], lines: &[Line]) -> Vec<Result<usize, NoMark>>
     }
 
     let students: Vec<&Student> = students.iter().collect();
+
+    // For each student, `matches` has the indices of the lines that certainly fit, or a failure
+    // that lists the lines that might fit.
     let matches = matching::find_lines(&students, lines);
 
     // Count the people who match each line.
@@ -322,8 +339,9 @@ fn match_people(people: &[Person], lines: &[Line]) -> Vec<Result<usize, NoMark>>
 }
 
 impl ExternalMarks {
-    /// Returns these marks as an entry in the statement of the person with the index `person`. Adds
-    /// a remark to `attention` if the person was absent or has no valid mark.
+    /// Returns one student's external mark as an item of their statement. `person` is the student's
+    /// index among the people of the term. Adds a remark to `attention` if the student was absent
+    /// or has no valid mark.
     pub(super) fn entry(&self, person: usize, attention: &mut Vec<Attention>) -> TermEntry {
         let TermAssignment { name, source, .. } = &self.part;
         let work = match &self.work[person] {

@@ -32,8 +32,9 @@ const TRAILING_HEADINGS: [&str; 5] = [
 ];
 
 impl Term {
-    /// Replaces the outputs of the term in `dir`. If the instructor had edited an output, keeps a
-    /// copy and adds a remark to `totals`.
+    /// Writes the outputs of the term into `dir`: `grades.csv`, the HTML page and each student's
+    /// statement. If the instructor had edited an earlier output, keeps a copy of that file and
+    /// adds a remark to `totals`.
     ///
     /// # Errors
     ///
@@ -44,6 +45,8 @@ impl Term {
             source,
         })?;
 
+        // The writer needs the paths of all outputs in advance. It copies the files that the
+        // instructor has edited, and lists each file with its copy in `kept`.
         let mut planned = BTreeSet::from([GRADES, PAGE].map(str::to_owned));
         for row in &totals.rows {
             planned.insert(row.student.statement_path());
@@ -142,6 +145,8 @@ fn grade_cells(row: &Row<'_>, statement: &Statement, categories: &[Category]) ->
             .unwrap_or_default(),
     ];
 
+    // A statement has an item for each assignment and each external mark. Also collect the names of
+    // the items that were dropped as lowest marks, or excused.
     let mut dropped = Vec::new();
     let mut excused = Vec::new();
     for entry in &statement.entries {
@@ -179,7 +184,8 @@ impl Student {
     }
 }
 
-/// Creates `dir`, readable by this user alone. Fails if `dir` is a class directory or lies in one.
+/// Creates the output directory `dir` of a term, readable by this user alone. Fails if `dir` is a
+/// class directory or lies in one, because the outputs could overwrite files of the class.
 fn create_output_dir(dir: &Path) -> Result<(), OutputDirError> {
     let absolute = path::absolute(dir)?;
     let (existing_part, new_part) =

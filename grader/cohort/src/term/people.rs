@@ -11,7 +11,7 @@ mod lookalikes;
 
 /// A student of the term.
 pub(super) struct Person {
-    /// The student's identity, with remarks on doubts about that identity.
+    /// The student's ID, name and address, with a remark if the identity is uncertain.
     pub(super) student: Student,
     /// For each class, the student's index in that class, or `None` if the class lacks the student.
     pub(super) places: Vec<Option<usize>>,
@@ -19,7 +19,7 @@ pub(super) struct Person {
     pub(super) is_doubtful: bool,
 }
 
-/// A student as one class knows them.
+/// A student as listed in one class.
 #[derive(Clone, Copy)]
 struct Record<'a> {
     student: &'a Student,
@@ -27,19 +27,21 @@ struct Record<'a> {
     place: Option<usize>,
 }
 
-/// One person's records, with an element for each class. The element is `None` if the class lacks
-/// the person.
+/// The listings of one person, with an element for each class of the term. The element is `None` if
+/// the class lacks the person.
 type Records<'a> = Vec<Option<Record<'a>>>;
 
-/// Returns the students of all `classes`, sorted by ID.
+/// Returns the students of all `classes`, sorted by ID. A student who is in several classes becomes
+/// one `Person`, with an ID that is unique in the term. `classes` are sorted by due date.
 ///
 /// A student who was removed from their last class has left the course. Such a student is left out,
 /// and gets a remark in `notes`.
 pub(super) fn join(classes: &[&ClassState], notes: &mut Vec<Attention>) -> Vec<Person> {
     let mut enrolled = Vec::new();
 
-    // `records` has an element per class: the person's record in it, if any. The `place` of a
-    // record is their index among the students of the class, or `None` if they were removed.
+    // `link` groups the students of all classes by person. `records` has an element per class: the
+    // person as listed in that class, if at all. `place` is the person's index among the students
+    // of the class, or `None` if the person was removed.
     for records in linking::link(classes) {
         if let Some(last) = records.iter().flatten().next_back()
             && last.place.is_none()
@@ -54,16 +56,18 @@ pub(super) fn join(classes: &[&ClassState], notes: &mut Vec<Attention>) -> Vec<P
         }
     }
 
-    // Sort by how many classes ago each person was last seen. If an ID has passed to another
-    // person, its latest holder then reserves it first, and the other gets a form such as `ada-2`.
+    // Put the most recently seen people first. If an ID has passed to another person, the latest
+    // holder then keeps the ID, and the earlier holder gets a form such as `ada-2`.
     enrolled.sort_by_key(|records| records.iter().rev().position(Option::is_some));
 
-    // For each person, this has a remark if they may be the same as somebody in another class.
+    // For each person, `doubts` has a remark if the person may be the same as somebody in another
+    // class.
     let doubts = lookalikes::find(&enrolled);
 
     let mut used_ids = BTreeSet::new();
     let mut people = Vec::new();
     for (records, doubt) in enrolled.iter().zip(doubts) {
+        // Combine the IDs, names and addresses from the person's classes into one identity.
         let mut student = merge(records);
         student.id = reserve_id(&student.id, &mut used_ids);
 
@@ -97,10 +101,13 @@ fn reserve_id(wanted: &StudentId, used_ids: &mut BTreeSet<String>) -> StudentId 
     id
 }
 
-/// Combines one person's records into a single identity.
+/// Combines one person's `records`, which describe the person as each class lists them, into a
+/// single identity for the term.
 ///
 /// The name, the address and the section each come from the most reliable record that has a value.
-/// Everything else comes from the most reliable record of all, the primary record.
+/// Everything else comes from the most reliable record of all, the *primary* record. A record is
+/// more reliable if its ID is no Moodle number, if it is from a roster, and if it is from a later
+/// class.
 fn merge(records: &Records<'_>) -> Student {
     let sources = by_reliability(records);
     let primary = sources[0];
@@ -134,6 +141,7 @@ fn merge(records: &Records<'_>) -> Student {
         student.upload.clone_from(&primary.upload);
     }
 
+    // `Unsubmitted` means that the student uploaded files to Moodle but never pressed "Submit".
     if sources
         .iter()
         .any(|source| source.has_concern(Concern::Unsubmitted))
@@ -146,8 +154,9 @@ fn merge(records: &Records<'_>) -> Student {
     student
 }
 
-/// Sorts a person's records, most reliable first. An ID that is not a Moodle number counts most,
-/// then being on a roster, and then being in a later class.
+/// Returns a person as each of their classes lists them, the most reliable listing first. An ID
+/// that is not a Moodle number counts most, then being on a roster, and then being in a later
+/// class.
 fn by_reliability<'a>(records: &Records<'a>) -> Vec<&'a Student> {
     let latest_first = records.iter().rev().flatten();
     let mut students: Vec<&Student> = latest_first.map(|record| record.student).collect();

@@ -17,7 +17,8 @@ const FILE: &str = "course.toml";
 const PATH: &str = "rubrics/course.toml";
 
 /// Returns the rules of the term, and remarks on classes whose marks do not follow these rules.
-/// `edited` is the course with the files of `--rubrics` applied.
+/// `assignments` holds the graded classes, one for each assignment. `edited` is the course with the
+/// files of `--rubrics` applied.
 ///
 /// The rules for each class come from the first `course.toml` that exists: the file from
 /// `--rubrics`, the class's own file, or the course's file. Fails unless all classes then agree on
@@ -29,9 +30,11 @@ pub(super) fn resolve(
     let mut rules_by_class = Vec::new();
     let mut notes = Vec::new();
     for (index, graded) in assignments.iter().enumerate() {
+        // Fail if an earlier class is for the same assignment.
         require_new_assignment(graded, &assignments[..index])?;
 
-        // `apply_own` puts the class's own files into `course`, but keeps those from `--rubrics`.
+        // `apply_own` puts the rubric files that the class has its own versions of into `course`,
+        // but keeps the files from `--rubrics`.
         let mut course = edited.clone();
         graded
             .class
@@ -40,17 +43,24 @@ pub(super) fn resolve(
             .apply_own(&mut course, &graded.class.dir);
         let rules = read_rules(&course)?;
         let course_toml_label = course.label(PATH);
+
+        // Fail if the rules lack the class's assignment, or have another scale than the class's
+        // marks.
         require_class_fits_rules(graded, &rules, &course_toml_label)?;
 
-        // A class keeps its recorded marks, so report each edit that those marks do not reflect.
+        // A class keeps its recorded marks, so report each edit of the rubrics that those marks do
+        // not reflect. `remedy` tells the instructor how to bring the marks up to date.
         let changes = find_unapplied_changes(graded, &course);
         let remedy = describe_remedy(graded, &changes, &rules);
         notes.extend(report_unapplied_changes(graded, &changes, &remedy));
+
+        // Also report if the assignment now lists other exercises than the class was graded on.
         notes.extend(report_other_exercises(graded, &rules, &remedy));
         rules_by_class.push(rules);
     }
 
-    // Settle on one set of rules, and check that they have a place for each class.
+    // Settle on one set of rules. If the term has categories, each assignment must be in a
+    // category.
     let rules = require_agreement(rules_by_class, assignments)?;
     for graded in assignments {
         require_category(graded, &rules)?;
@@ -78,13 +88,16 @@ fn require_new_assignment(graded: &Graded, earlier: &[Graded]) -> Result<(), Ter
     })
 }
 
-/// Fails if the `rules` of the term lack the assignment of the class, or have another scale. `file`
-/// is the path of the rules, for messages.
+/// Fails if the `rules` of the term lack the assignment of the class `graded`, or have another
+/// scale than the class's marks. `file` is the path of the `course.toml` with these rules, for
+/// messages.
 fn require_class_fits_rules(
     graded: &Graded,
     rules: &CourseRules,
     file: &str,
 ) -> Result<(), TermError> {
+    // A class that was graded without `--assignment` is named after its directory, and need not be
+    // in the rules.
     let names_an_assignment = graded.class.state.assignment.is_some();
     let is_in_rules = rules
         .assignments
@@ -148,6 +161,8 @@ fn describe_remedy(graded: &Graded, changes: &[Change], rules: &CourseRules) -> 
         );
     }
 
+    // `rescore` needs `--confirm` to remove an exercise, or to return a setting to a value that it
+    // had earlier (`superseded`).
     let drops_exercise = marked.iter().any(|id| !assigned.contains(id));
     let undoes_change = changes.iter().any(|it| it.undoes(&state.superseded));
     if drops_exercise || undoes_change {
@@ -172,7 +187,8 @@ fn report_unapplied_changes(graded: &Graded, changes: &[Change], remedy: &str) -
     notes
 }
 
-/// Returns a remark if the class was graded on other exercises than its assignment has in `rules`.
+/// Returns a remark if the class `graded` has marks for other exercises than its assignment lists
+/// in `rules`. `remedy` is the advice on how to update the marks.
 fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) -> Option<Attention> {
     let assignment = rules.assignment(graded.class.state.assignment.as_ref()?)?;
     let mut assigned = assignment.exercises.clone();
@@ -188,7 +204,8 @@ fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) ->
         names.join(", ")
     );
 
-    // If the instructor chose these exercises with `--exercise`, the marks are still final.
+    // `assigned_exercises` respects exercises that the instructor chose with `--exercise`. If that
+    // choice explains the difference, the marks are final and the remark only informs.
     let mut expected = graded.class.state.assigned_exercises(rules);
     expected.sort();
     if expected == marked {
@@ -222,7 +239,9 @@ fn require_agreement(
     Ok(last_rules)
 }
 
-/// Returns the name of the first setting that differs between `a` and `b` and affects the total.
+/// Compares the rules `a` and `b` in the settings that affect a term's total. Returns the name of
+/// the first setting that differs, for an error message, or `None` if all agree. Settings of single
+/// assignments are compared only for `assignments`, the classes of the term.
 fn first_difference(
     a: &CourseRules,
     b: &CourseRules,
@@ -262,8 +281,8 @@ pub(super) fn review(rules: &CourseRules, parts: &[TermAssignment]) -> Vec<Atten
     let mut notes = Vec::new();
 
     for known in &rules.assignments {
-        // A course may define more assignments than one term uses. One is taken to belong to this
-        // term if it was given a due date, a category, or a weight other than the default.
+        // A course may define more assignments than one term uses. An assignment is taken to belong
+        // to this term if it has a due date, a category, or a weight other than the default.
         let is_in_this_term =
             known.due.is_some() || known.category.is_some() || known.weight != Weight::ONE;
         if is_in_this_term && !is_given(&known.name) {
@@ -284,6 +303,8 @@ pub(super) fn review(rules: &CourseRules, parts: &[TermAssignment]) -> Vec<Atten
         }
     }
 
+    // Warn of categories that have no marks, or whose setting for dropping the lowest marks is
+    // doubtful. A term without categories counts as a single category.
     for category in rules.term.groups() {
         let members = parts.iter().filter(|part| part.category == category.name);
         let weights: Vec<Weight> = members.map(|part| part.weight).collect();

@@ -33,7 +33,8 @@ pub enum UpdateError {
     ReassignedIds(#[from] ReassignedIds),
     #[error("{}", join_lines(.0))]
     Unconfirmed(Vec<Unconfirmed>),
-    /// `difference` names the first setting or input in which two parts of a merge differ.
+    /// Two class directories cannot be merged. `difference` names the first setting or input in
+    /// which they differ.
     #[error(
         "`{first}` and `{other}` differ in {difference}; grade all parts with the same program, \
          input and options"
@@ -43,7 +44,8 @@ pub enum UpdateError {
         other: PathBuf,
         difference: String,
     },
-    /// `changes` has an indented line for each setting in which the rubrics differ.
+    /// Two class directories to merge have different rubrics. `changes` has an indented line for
+    /// each setting that differs.
     #[error(
         "`{first}` and `{other}` have different rubrics:\n{changes}\nNothing was changed. Give the \
          right ones with `--rubrics`, or add `--confirm` to use those of `{first}`."
@@ -58,14 +60,16 @@ pub enum UpdateError {
 /// A change that is applied only with `--confirm`.
 #[derive(Debug, thiserror::Error)]
 pub enum Unconfirmed {
-    /// `adjustments` has an indented line for each adjustment that keeps its number.
+    /// The scale changes, but some adjustments were not converted to the new scale. `adjustments`
+    /// has an indented line for each.
     #[error(
         "`scale` changes, but these numbers in {ADJUSTMENTS} do not:\n{lines}\nConvert them to the \
          new scale, or add `--confirm` to use them as they are.",
         lines = adjustments.join("\n")
     )]
     NewScale { adjustments: Vec<String> },
-    /// `changes` has an indented line for each change that undoes an applied change.
+    /// The update would undo changes that were applied earlier. `changes` has an indented line for
+    /// each.
     #[error(
         "this would undo changes that were applied to the class:\n{changes}\nNothing was changed. \
          To go ahead, add `--confirm`. Otherwise correct the file or the option that differs.{hint}",

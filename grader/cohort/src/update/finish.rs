@@ -18,9 +18,11 @@ use moulinette_host::signals;
 type Outcomes = BTreeMap<StudentId, Outcome>;
 
 impl Update {
-    /// Returns a description of everything that [`Self::finish`] would change, and the number of
-    /// students whose work would be left without a mark.
+    /// Scores the class without writing anything. Returns a description of everything that
+    /// [`Self::finish`] would change, and the number of students whose work would be left without a
+    /// mark.
     pub fn preview(&self, catalog: &Catalog) -> Result<(String, usize), CohortError> {
+        // `doubts` has a line for each hand mark or adjustment that cannot be applied yet.
         let (marks, doubts) = self.compute_marks(catalog)?;
 
         // Describe the changed settings and marks, and the changes that need `--confirm`.
@@ -32,11 +34,13 @@ impl Update {
             let undone = announce::list(&self.undone, &self.class.state);
             text += &format!("\nThese undo applied changes, so they need `--confirm`:\n{undone}");
         }
+
+        // List the adjustments whose points stay the same although the scale changes.
         if !self.unconverted.is_empty() {
             text += &format!("\n{}", self.describe_unconverted());
         }
 
-        // List the students who would get no mark, and the human decisions that would wait.
+        // List the gaps, which are students whose work would get no mark, followed by the `doubts`.
         let gaps = self.describe_gaps(&marks);
         if !gaps.is_empty() || !doubts.is_empty() {
             let lines = [gaps.as_slice(), doubts.as_slice()].concat();
@@ -51,7 +55,7 @@ impl Update {
         for student in &self.class.state.students {
             let status = marks[&student.id].status;
             if status.is_gap_for(student) {
-                // With a mark, the gap is another upload that could not be read.
+                // If the student has a mark, the problem is another upload that could not be read.
                 let shown = if status.has_mark() {
                     Status::Failed
                 } else {
@@ -89,6 +93,9 @@ impl Update {
 
     /// Scores the class, announces the changes, and records the new state. Unlike [`Self::finish`],
     /// this writes no outputs.
+    ///
+    /// `announce` gets a description of the changes for the instructor. `command` names the command
+    /// in the history.
     pub(crate) fn record(
         &mut self,
         catalog: &Catalog,
@@ -96,6 +103,8 @@ impl Update {
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<(), CohortError> {
         let (marks, _) = self.compute_marks(catalog)?;
+
+        // Record nothing if the user has interrupted the run, as with Ctrl-C.
         if signals::received().is_some() {
             return Err(CohortError::Host(io::ErrorKind::Interrupted.into()));
         }
@@ -111,12 +120,13 @@ impl Update {
             self.restore_adjustments()?;
         }
 
-        // A new class has no `class.json` yet. Write it before the first entry of the history,
-        // since a history without it would look like a class that has lost the file.
+        // A new class has no `class.json` yet. Write that file before the first state of the
+        // history, since a history alone would look like a class that has lost its `class.json`.
         if self.saved.is_none() {
             self.save()?;
         }
 
+        // Remember from which state on markers have seen the present uploads and criteria.
         if self.changes_work_to_mark(&marks) {
             self.class.state.same_work_since = self.next_state()?;
         }
@@ -180,8 +190,8 @@ impl Update {
         storage::write(&dir.join(STATE_FILE), &bytes)
     }
 
-    /// Scores every student, and returns their outcomes by ID. Also returns an indented line for
-    /// each decision that waits.
+    /// Scores every student, and returns their outcomes by ID. Also returns the *doubts*: an
+    /// indented line for each hand mark or adjustment that cannot be applied yet.
     ///
     /// Without `--confirm`, fails if a recorded mark would be withdrawn: the work had a mark, and
     /// now has none because its results are missing.
@@ -198,6 +208,9 @@ impl Update {
             &class.state.students,
             |student| -> Result<_, CohortError> {
                 let mut entry = scorer.mark(student)?;
+
+                // Add the student's items of the attention list. The outcome is the part of the
+                // result that the state stores, and the row is the student's line of grades.
                 review::review(&scorer, &mut entry);
                 Ok((entry.outcome(class), entry.row))
             },
@@ -210,8 +223,9 @@ impl Update {
                     }
                 }
 
-                // A mark from before an exercise was added is wrong, so withdrawing it needs no
-                // confirmation.
+                // `describe_unread` finds an exercise that was added to the class after the attempt
+                // was stored. A mark without that exercise is wrong, so withdrawing the mark needs
+                // no confirmation.
                 let lacks_added_exercise = match outcome.attempt {
                     Some(number) => scorer.describe_unread(row.student, number).is_some(),
                     None => false,
@@ -238,8 +252,9 @@ impl Update {
     }
 }
 
-/// Returns whether an attempt that the class already had loses its mark, because its results are
-/// missing or failed. A new attempt that fails is no withdrawal.
+/// Returns whether a student's mark is withdrawn between the outcomes `old` and `new`: an attempt
+/// that the class already had loses its mark, because its results are missing or failed. A new
+/// attempt that fails is no withdrawal.
 fn is_withdrawal(old: &Outcome, new: &Outcome) -> bool {
     let lacks_results = matches!(new.status, Status::Pending | Status::Failed);
     let is_known_attempt = new.attempt.is_some_and(|number| number <= old.attempts);

@@ -10,11 +10,13 @@ use crate::{ClassState, CohortError, Concern, adjustments, ledger, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 
-/// The file to which a restored state's sheet is written, so that the instructor's sheet stays.
+/// The file to which `history --restore` writes the earlier sheet of hand marks, so that the
+/// instructor's `hand-marks.csv` is not overwritten.
 const RESTORED: &str = "restored-hand-marks.csv";
 
 impl Update {
-    /// Copies the markers' files into the state. A restored state keeps the copies that it has.
+    /// Copies the markers' files in `marks/` into the state. When an earlier state is being
+    /// restored, that state keeps its own copies.
     pub(super) fn read_marker_files(&mut self) -> io::Result<()> {
         let on_disk = MarkerFiles::read(&self.class.dir)?;
         if self.is_restoring() {
@@ -32,7 +34,8 @@ impl Update {
         Ok(())
     }
 
-    /// Copies the sheet into the state, and parses it. A restored state keeps the copy that it has.
+    /// Copies `hand-marks.csv` into the state, and parses the copy. When an earlier state is being
+    /// restored, that state keeps its own copy.
     pub(super) fn read_sheet(&mut self, catalog: &Catalog) -> Result<HandSheet, CohortError> {
         if !self.is_restoring() {
             hand_marks::read_file(&mut self.class)?;
@@ -51,7 +54,8 @@ impl Update {
         sheet: &HandSheet,
         catalog: &Catalog,
     ) -> Result<(), CohortError> {
-        // The authors of the decisions cannot have seen what this run brings.
+        // The authors of the decisions cannot have seen the uploads that this run adds, so use the
+        // state from before the run.
         let before_this_run = match &self.saved {
             Some(_) if self.is_restoring() => &self.class.state.clone(),
             Some(saved) => saved,
@@ -64,10 +68,12 @@ impl Update {
         Ok(())
     }
 
-    /// Adds the rows and columns that `hand-marks.csv` lacks.
+    /// Adds the rows and columns that `hand-marks.csv` lacks, so that the sheet has a cell for each
+    /// student and manual criterion.
     ///
-    /// The state holds the text that the marks were computed from. If the file differs from that
-    /// text, it is left alone with a note, so that no edit of the instructor's is lost.
+    /// `state.hand_marks` holds the text of the sheet that the marks were computed from. If the
+    /// file differs from that text, the file is left alone and a note is added, so that no edit of
+    /// the instructor's is lost.
     pub(super) fn extend_hand_marks(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
         let sheet = HandSheet::of(&self.class, catalog)?;
         let state = &self.class.state;
@@ -88,6 +94,8 @@ impl Update {
             self.note(Concern::Ignored, text);
             return Ok(());
         }
+
+        // An assignment without manual criteria needs no sheet.
         if !sheet.has_criteria() {
             return Ok(());
         }

@@ -12,12 +12,14 @@ use crate::{announce, changes, hand_marks, storage};
 use moulinette_course::Course;
 
 impl Update {
-    /// Adds the uploads, the roster and the results of `parts`, the class directories to merge. The
-    /// class that is being updated may be one of them.
+    /// Adds the uploads, the roster and the results of `parts` to the class. `parts` are the class
+    /// directories to merge, each of which graded a share of the same download. The class that is
+    /// being updated may be one of these directories.
     ///
     /// # Errors
     ///
-    /// Fails before writing anything if their settings, downloads or rosters differ.
+    /// Fails before writing anything if the settings, downloads or rosters of the directories
+    /// differ.
     pub fn merge(&mut self, parts: &[Class]) -> Result<(), CohortError> {
         let Some((first, others)) = parts.split_first() else {
             return Ok(());
@@ -26,7 +28,7 @@ impl Update {
             require_same_input(first, other)?;
         }
 
-        // The parts agree, so the first one speaks for all.
+        // The directories agree on their settings, so take the settings from the first directory.
         self.set_settings(first.state.settings.clone())?;
         let merged = &mut self.class.state;
         merged.has_named_exercises = first.state.has_named_exercises;
@@ -36,20 +38,24 @@ impl Update {
             merged.removed = first.state.removed.clone();
         }
 
-        // Take over each part's uploads from earlier downloads, and its counts of repeated
-        // gradings.
+        // Take over each directory's uploads from earlier downloads, and its counts of how often
+        // `--regrade` graded an upload again.
         for part in parts {
             add_earlier_uploads(merged, &part.state);
             add_regrades(merged, &part.state);
         }
 
-        // The latest download and roster are the same in all parts, so they are added only once.
+        // The latest download and roster are the same in all directories, so they are added only
+        // once. `take_in` adds them as the command `cohort` would, and matches the uploads with
+        // students.
         let download = Download {
             uploads: current_uploads(&first.state).cloned().collect(),
             ignored: first.state.ignored.clone(),
         };
         merged.take_in(Some(download), first.state.latest_roster());
 
+        // Copy the stored uploads and results. Hand marks and adjustments are not merged, and only
+        // get a note.
         for part in parts {
             copy_results(part, &self.class)?;
             self.note_unused_files(part)?;
@@ -57,8 +63,9 @@ impl Update {
         Ok(())
     }
 
-    /// Puts the rubrics of `parts` into `course`, except for files that `course` has already
-    /// replaced. Without `--confirm`, fails if the parts disagree on a file that would be used.
+    /// Puts the rubrics of `parts`, the class directories to merge, into `course`, except for files
+    /// that `course` has already replaced. Without `--confirm`, fails if the directories disagree
+    /// on a file that would be used.
     pub(super) fn apply_rubrics_of_parts(
         &self,
         course: &mut Course,
@@ -82,10 +89,12 @@ impl Update {
         Ok(())
     }
 
-    /// Adds a note for each file of human decisions in `part` that the merged class lacks:
-    /// adjustments, markers' files and the sheet of hand marks. These files are never merged
-    /// automatically.
+    /// Adds a note for each file of decisions that `part`, a class directory being merged, has and
+    /// the merged class lacks: adjustments, markers' files and the sheet of hand marks. These files
+    /// are never merged automatically.
     fn note_unused_files(&mut self, part: &Class) -> io::Result<()> {
+        // "Their" files are those of `part`, and "our" files those of the merged class. The sheet
+        // matters only if somebody has filled in a cell.
         let sheet_path = part.dir.join(HAND_MARKS);
         let their_sheet = storage::read(&sheet_path)?.unwrap_or_default();
         let is_filled_in = hand_marks::is_filled_in(&their_sheet);
@@ -123,7 +132,8 @@ impl Update {
     }
 }
 
-/// Fails unless two parts have the same settings, assignment, latest download and latest roster.
+/// Fails unless two class directories that are to be merged have the same settings, assignment,
+/// latest download and latest roster.
 fn require_same_input(first: &Class, other: &Class) -> Result<(), UpdateError> {
     let Some(difference) = first_difference(&first.state, &other.state) else {
         return Ok(());
@@ -135,7 +145,8 @@ fn require_same_input(first: &Class, other: &Class) -> Result<(), UpdateError> {
     })
 }
 
-/// Names the first thing in which the inputs of two parts differ.
+/// Compares the states of two class directories that are to be merged. Returns the name of the
+/// first input that differs, for an error message, or `None` if all agree.
 fn first_difference(ours: &ClassState, theirs: &ClassState) -> Option<String> {
     if let Some(setting) = ours.settings.difference(&theirs.settings) {
         return Some(setting);
@@ -160,8 +171,8 @@ fn first_difference(ours: &ClassState, theirs: &ClassState) -> Option<String> {
     None
 }
 
-/// Fails if two parts have different settings in a rubric file, unless `course` has already
-/// replaced that file.
+/// Fails if two class directories that are to be merged have different settings in a rubric file. A
+/// file that `course` has already replaced, as with `--rubrics`, is not compared.
 fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result<(), UpdateError> {
     let mut differences = Vec::new();
     for (name, text) in first.state.rubrics.files() {
@@ -181,8 +192,9 @@ fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result
     })
 }
 
-/// Adds the uploads that `part` has from earlier downloads, unless `merged` has them already. Those
-/// downloads get new numbers, which follow the numbers in `merged`.
+/// Adds to `merged` the uploads that `part`, a class directory being merged, has from earlier
+/// downloads, unless `merged` has them already. Those downloads get new numbers, which follow the
+/// numbers in `merged`.
 fn add_earlier_uploads(merged: &mut ClassState, part: &ClassState) {
     let mut number_in_merged = merged.next_download() - 1;
     let mut number_in_part = None;
@@ -215,8 +227,9 @@ fn add_regrades(merged: &mut ClassState, part: &ClassState) {
     }
 }
 
-/// Copies the uploads of `part` to `merged`. Also copies the results of each upload, if they are
-/// from the grading that counts in `merged`, and `merged` has no better results.
+/// Copies the stored uploads of the class directory `part` to `merged`. Also copies the results of
+/// each upload, if they are from the grading that counts in `merged`, and `merged` has no better
+/// results.
 fn copy_results(part: &Class, merged: &Class) -> Result<(), CohortError> {
     for upload in &part.state.uploads {
         if upload.error.is_some() {

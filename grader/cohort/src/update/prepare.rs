@@ -13,8 +13,9 @@ use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 
 impl Update {
-    /// Takes over the rubrics of `course`, the assignment of `catalog`, the adjustments and the
-    /// hand marks. Then finds the settings that have changed.
+    /// Copies the inputs of the update into the class's state: the rubrics of `course`, the
+    /// assignment of `catalog`, the adjustments and the hand marks. Then finds the settings that
+    /// have changed.
     ///
     /// # Errors
     ///
@@ -22,7 +23,8 @@ impl Update {
     /// checks, or if a student's ID passes to another person. Without `--confirm`, also fails if an
     /// applied change would be undone, or if an adjustment would be read on another scale.
     pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
-        // Check that the roster and the course fit the class.
+        // Check that the roster and the course fit the class. `self.saved` is the state before this
+        // update, and `renumbering::check` fails if a student's ID would pass to another person.
         if !self.is_restoring()
             && let Some(saved) = &self.saved
         {
@@ -30,10 +32,14 @@ impl Update {
                 .map_err(UpdateError::from)?;
         }
         self.require_same_checks(catalog)?;
+
+        // Remove the exercises that are no longer assigned. Then fail if an exercise has several
+        // due dates, and none is selected.
         self.take_over_exercises(catalog)?;
         self.require_clear_due_dates(catalog)?;
 
-        // Copy the instructor's files into the state. A restored state keeps its own adjustments.
+        // Copy the instructor's files into the state. When an earlier state is being restored, that
+        // state keeps its own adjustments.
         self.class.state.assignment = catalog.rules.selected_assignment.clone();
         self.take_over_rubrics(course);
         if !self.is_restoring() {
@@ -43,7 +49,8 @@ impl Update {
         let sheet = self.read_sheet(catalog)?;
         self.record_judgements(&sheet, catalog)?;
 
-        // Stop at changes that need `--confirm`. A preview only lists them.
+        // Find the changed settings, and stop at changes that need `--confirm`. A preview, which
+        // holds no lock, only lists those changes.
         self.compare_with_saved(course, &sheet);
         let is_preview = self.lock.is_none();
         if self.confirmed || self.is_restoring() || is_preview {
@@ -72,11 +79,13 @@ impl Update {
         Ok(())
     }
 
-    /// Removes the exercises that `catalog` lacks from the class. The stored results stay valid.
+    /// Removes from the class the exercises that `catalog`, the new selection of exercises, lacks.
+    /// The stored results stay valid.
     ///
     /// Fails if both the assignment and the exercises change, because the run is then probably
     /// meant for another class directory.
     fn take_over_exercises(&mut self, catalog: &Catalog) -> Result<(), UpdateError> {
+        // `saved` is the state before this update. Restoring an earlier state may change anything.
         if let Some(saved) = &self.saved
             && !self.is_restoring()
             && saved.assignment.is_some()
@@ -119,7 +128,7 @@ impl Update {
     }
 
     /// Stores the rubrics of `course` in the class. Adds a note for each file that was edited in
-    /// the course to no effect, because the class has its own version.
+    /// the course to no effect, because the class has its own copy of the file.
     fn take_over_rubrics(&mut self, course: &Course) {
         let exercises = self.class.exercises();
         let rubrics = &mut self.class.state.rubrics;
@@ -145,9 +154,10 @@ impl Update {
 
     /// Compares the class's new settings with those that are saved in `class.json`.
     ///
-    /// Stores the changes in `self.changes`, and those that need `--confirm` in `self.undone` and
-    /// `self.unconverted`. Adds the replaced values to the state's `superseded`, so that a later
-    /// return to one of them is noticed.
+    /// Stores all changes in `self.changes`. Changes that need `--confirm` also go into
+    /// `self.undone` or `self.unconverted`. Adds the replaced values to the state's `superseded`,
+    /// so that a later return to an old value is noticed. `sheet` is the parsed `hand-marks.csv`,
+    /// whose changes count too.
     fn compare_with_saved(&mut self, course: &Course, sheet: &HandSheet) {
         let state = &self.class.state;
         let mut new_changes = Vec::new();
@@ -179,7 +189,8 @@ impl Update {
             self.class.state.superseded.insert(old_value);
         }
 
-        // An earlier run may have saved its changes without announcing them.
+        // An earlier run may have been interrupted after it saved its changes, and before it showed
+        // them to the instructor. Include those changes.
         self.changes = self.class.state.unannounced.clone().unwrap_or_default();
         self.changes.extend(new_changes);
     }
@@ -218,8 +229,8 @@ impl Update {
         Err(UpdateError::Unconfirmed(problems))
     }
 
-    /// Lists the changes that would undo applied changes. If a student would lose an upload by
-    /// moving to another team, the move is listed too.
+    /// Returns the error that lists the changes that would undo applied changes. If a student would
+    /// lose an upload by moving to another team, the move is listed too.
     fn describe_undone(&self) -> Unconfirmed {
         let mut shown = Vec::new();
         for undone in &self.undone {

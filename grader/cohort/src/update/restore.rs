@@ -14,23 +14,31 @@ impl Update {
     ///
     /// Restoring adds a state to the history, and works even if `class.json` is lost.
     pub fn restore(dir: &Path, number: u32, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
+        // A class or a state that moulinette 1.0 wrote cannot be used any more.
         Class::refuse_version_1_0(dir)?;
         let earlier = history::read(dir, number)?;
         if earlier.is_of_version_1_0 {
             return Err(ClassError::StateOfVersion1_0 { number }.into());
         }
+
+        // Convert a state of release 1.1 to the present format.
         let earlier = Class::with_stored_state(dir, earlier).state;
         let lock = Class::lock(dir, on_wait)?;
+
+        // If `class.json` is lost or damaged, the latest readable state of the history takes its
+        // place.
         let current = match Class::open(dir) {
             Ok(class) => class.state,
             Err(_) => recover_state(dir, &earlier)?,
         };
 
-        // Take the contents of the class from the earlier state, but keep the current record of its
-        // marks and changes. The restored marks are later computed and compared with that record,
-        // so that they are announced like any other change.
+        // Take the contents of the class from the earlier state, but keep the current marks, the
+        // current number of the state and the lists of changed settings. The restored marks are
+        // later computed and compared with the current marks, so that the instructor sees them like
+        // any other change.
         //
-        // The sheet is not restored, so the judgements of its later cells are kept too.
+        // `hand-marks.csv` is not restored, so also keep the judgements of the cells that were
+        // filled in later. A judgement says which version of the work a cell is for.
         let mut judgements = current.judgements.clone();
         judgements.extend(earlier.judgements.clone());
         let state = ClassState {

@@ -16,7 +16,8 @@ impl Update {
     /// using the copy as the roster.
     ///
     /// Returns the path of the copy. Returns `None` and writes nothing if there are no suggestions,
-    /// or if the copy is itself the roster in `files`.
+    /// or if the copy is itself the roster in use. `files` names the roster and the Moodle
+    /// worksheet that the instructor gave.
     pub fn write_suggestions(&mut self, files: RosterFiles<'_>) -> io::Result<Option<PathBuf>> {
         let Some(roster_path) = files.roster.or(files.worksheet) else {
             return Ok(None);
@@ -40,8 +41,8 @@ impl Update {
             return Ok(None);
         };
 
-        // If the instructor has edited the file that this replaces, `write_export` backs it up
-        // first, and returns a note that says where.
+        // If the instructor has edited an earlier copy, `write_export` backs up that file first,
+        // and returns a note that says where.
         if let Some(note) = write_export(&self.class.dir, FILE, &sheet.render()?)? {
             self.note(Concern::Ignored, note);
         }

@@ -15,11 +15,12 @@ use moulinette_model::rules::CourseRules;
 use moulinette_score::scorecard::Scorecard;
 
 impl Scorer<'_> {
-    /// Completes `automatic`, the entry that the checks alone give, with all markers' points and
-    /// comments.
+    /// Adds all markers' points and comments to `automatic`, the student's row of grades and
+    /// scorecard from the checks alone. `rules` are the course's rules with the student's own due
+    /// dates.
     ///
-    /// If points are missing or cannot be used, the entry has no mark and says why. A student
-    /// without an upload gets a mark only if there are hand marks or adjustments for them.
+    /// If points are missing or cannot be used, the result has no mark and says why. A student
+    /// without an upload gets a mark only if there are hand marks or adjustments for that student.
     pub(super) fn add_hand_marks<'s>(
         &self,
         automatic: Entry<'s>,
@@ -27,8 +28,12 @@ impl Scorer<'_> {
     ) -> Result<Entry<'s>, CohortError> {
         let student = automatic.row.student;
         let attempt = automatic.row.attempt;
+
+        // `history` has the markers' entries for this student, on any of the student's uploads.
         let history = self.hand_marks.history(student);
 
+        // There is nothing to add if the attempt has no scorecard, or if there are neither manual
+        // criteria nor entries. An absentee always goes on, because an adjustment may give a mark.
         let is_absent = automatic.row.status == Status::Absent;
         let is_marked_by_hand = self.sheet().has_criteria() || !history.is_empty();
         let needs_hand_marks = automatic.card.is_some() && is_marked_by_hand;
@@ -49,6 +54,8 @@ impl Scorer<'_> {
         let mut entry = if let Some(reason) = reason_to_wait {
             withhold_mark(automatic, reason)
         } else if !is_absent {
+            // Score again with the hand marks. The mark stays provisional if another attempt may
+            // still turn out to be the best.
             let card = self.score_attempt_again(&automatic.row, rules, marks, &applied)?;
             carry_over_provisional_status(Entry::marked(student, card), automatic)
         } else if marks.is_empty() && applied.is_empty() {
@@ -76,8 +83,9 @@ impl Scorer<'_> {
         Ok(entry)
     }
 
-    /// Returns why the student of `automatic` can have no mark yet, if hand marks are missing or
-    /// cannot be used. `marks` are the usable points in `standing`.
+    /// Returns the reason why a student can have no mark yet, if hand marks are missing or cannot
+    /// be used. `automatic` is the student's result from the checks alone, and `marks` are the
+    /// usable points in `standing`.
     fn find_reason_to_wait(
         &self,
         automatic: &Entry<'_>,
@@ -99,7 +107,9 @@ impl Scorer<'_> {
         Some(describe_awaited(&awaited, &outdated, &self.class.dir))
     }
 
-    /// Reads the results of the attempt of `row` again, and scores them with hand marks.
+    /// Reads the stored results of the attempt that counts in `row`, a student's line in the table
+    /// of grades. Returns the scorecard for these results with the hand marks `marks` and the
+    /// `adjustments`.
     fn score_attempt_again(
         &self,
         row: &Row<'_>,
@@ -174,7 +184,8 @@ fn awaited_criteria(
     names
 }
 
-/// Says what to do about the `awaited` criteria of the class in `dir`. Those that are also
+/// Tells the instructor what to do about the manual criteria that still need points, in the class
+/// in `dir`. `awaited` has their names, such as `ex00/design`. The criteria that are also in
 /// `outdated` already have points, but for other work.
 fn describe_awaited(awaited: &[String], outdated: &[&str], dir: &Path) -> String {
     let (to_check, to_fill_in): (Vec<&str>, Vec<&str>) = awaited
@@ -200,8 +211,9 @@ fn describe_awaited(awaited: &[String], outdated: &[&str], dir: &Path) -> String
     )
 }
 
-/// Returns an entry with the status `awaiting` for this `reason`. The entry has no mark, but keeps
-/// the scorecard of `automatic`, so that the student still gets feedback from the checks.
+/// Returns a student's result with the status `awaiting`, for this `reason`. The result has no
+/// mark, but keeps the scorecard of `automatic`, the result from the checks alone, so that the
+/// student still gets feedback.
 fn withhold_mark(automatic: Entry<'_>, reason: String) -> Entry<'_> {
     let mut row = Row::unmarked(automatic.row.student, Status::Awaiting, reason);
     row.days_late = automatic.row.days_late;
@@ -211,7 +223,8 @@ fn withhold_mark(automatic: Entry<'_>, reason: String) -> Entry<'_> {
     }
 }
 
-/// Returns `entry`, made provisional if `automatic` was provisional because another attempt with an
+/// Returns `entry`, a student's result with hand marks. The result is made provisional if
+/// `automatic`, the result without hand marks, was provisional because another attempt with an
 /// inconclusive check may still turn out to be the best.
 fn carry_over_provisional_status<'s>(mut entry: Entry<'s>, automatic: Entry<'s>) -> Entry<'s> {
     // The row's upper bound exceeds the scorecard's only if it comes from another attempt.

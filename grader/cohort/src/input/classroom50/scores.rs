@@ -37,7 +37,8 @@ impl Score {
     }
 }
 
-/// Returns the scores in the order of the file.
+/// Parses the `text` of Classroom 50's `scores.csv`. Returns a `Score` for each line, which is one
+/// submission of one student, in the order of the file.
 pub(super) fn parse(text: &str) -> Result<Vec<Score>, ScoresError> {
     let sheet = Sheet::parse(text.as_bytes())?;
 
@@ -54,6 +55,8 @@ pub(super) fn parse(text: &str) -> Result<Vec<Score>, ScoresError> {
             });
         }
 
+        // No column names the graded commit or repository. The commit's ID is at the end of the
+        // review's URL or of the tag, and the repository's name is within that URL.
         let review_url = cell("review_url");
         let commit = commit_at_end(review_url).or(commit_at_end(cell("submission_tag")));
         scores.push(Score {

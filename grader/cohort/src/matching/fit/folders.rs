@@ -12,12 +12,15 @@ pub(super) fn weigh_folder(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Fit
     }
 }
 
-/// Returns the strongest evidence that `folder` is named after the candidate, a student of the
-/// roster. Names are compared exactly, in lower case, and folded (without accents and punctuation).
+/// Returns the strongest evidence that an upload's `folder` is named after `candidate`, a student
+/// of the roster. Names are compared exactly, in lower case, and *folded*: without case, accents
+/// and punctuation.
 ///
 /// Only `Id` and `Name` are enough for a match. `Rival` is not, but puts any other match in doubt.
 /// `Similar` is weaker still.
 fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
+    // `ids` are the student's logins, numbers and email address. `same` never matches an empty
+    // text.
     let student = candidate.student;
     let ids = &candidate.identifiers;
     let is_id = ids.iter().any(|id| same(folder.exact, id.exact));
@@ -34,6 +37,7 @@ fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
         return Evidence::Rival;
     }
 
+    // The mailbox is the part of the email address before the `@`.
     let is_like_id = ids.iter().any(|id| same(&folder.folded, &id.folded));
     let is_mailbox = match student.email.split_once('@') {
         Some((mailbox, _domain)) => same(folder.exact, mailbox),
@@ -68,8 +72,8 @@ fn folder_as_team(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
     }
 }
 
-/// Weighs a name or an identifier in lower case as a part of the folder's name, as `ada` is of
-/// `hw1-ada`.
+/// Returns the evidence from `part`, a name or an identifier in lower case, occurring as whole
+/// words in the folder's name, as `ada` does in `hw1-ada`. A longer part is stronger evidence.
 fn as_part_of(folder: &Forms<'_>, part: &str) -> Evidence {
     if spellings::contains_words(&folder.lower, part) {
         Evidence::Part(part.len())
@@ -78,8 +82,9 @@ fn as_part_of(folder: &Forms<'_>, part: &str) -> Evidence {
     }
 }
 
-/// Weighs the owner of a Classroom 50 clone. Only the username or the email address identifies a
-/// person; any other resemblance counts as [`Evidence::Similar`] at most.
+/// Returns how well the GitHub account that owns a repository in Classroom 50 fits `candidate`, a
+/// student of the roster. Only the `username` or the `email` address identifies a person; any other
+/// resemblance counts as [`Evidence::Similar`] at most.
 pub(super) fn weigh_classroom50(
     username: &Forms<'_>,
     email: &str,
@@ -97,7 +102,8 @@ pub(super) fn weigh_classroom50(
     }
 }
 
-/// Returns whether the candidate has this account. GitHub ignores the case of usernames.
+/// Returns whether `candidate`, a student of the roster, has the GitHub account with this
+/// `username` and `email`. GitHub ignores the case of usernames.
 fn is_github_user(username: &Forms<'_>, email: &str, candidate: &Candidate<'_>) -> bool {
     let student = candidate.student;
     let has_known_username =

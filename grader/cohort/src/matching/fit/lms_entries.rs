@@ -1,4 +1,5 @@
-//! Weighs the name and the number in an entry of a Moodle or Canvas download.
+//! Works out how well the name and the number of an upload's author in a Moodle or Canvas download
+//! fit a student of the roster.
 
 use std::iter;
 
@@ -63,6 +64,8 @@ pub(super) fn weigh_moodle(
         Evidence::None
     };
 
+    // `moodle_teams` has the spellings that Moodle's downloads give to the name of the candidate's
+    // team.
     let team = if candidate
         .moodle_teams
         .iter()
@@ -77,7 +80,9 @@ pub(super) fn weigh_moodle(
     Fit { person, team }
 }
 
-/// Weighs an upload of Moodle's default group, which is never more than a suggestion.
+/// Returns how well an upload of Moodle's default group, which holds the students without a group,
+/// fits `candidate`. The fit is never enough for a match, only for a suggestion. `folded_name` is
+/// the author's name without case, accents and punctuation.
 fn weigh_default_group(folded_name: &str, candidate: &Candidate<'_>) -> Fit {
     let mut fit = Fit::default();
     if candidate.has_name_like(folded_name) {
@@ -91,23 +96,27 @@ fn weigh_default_group(folded_name: &str, candidate: &Candidate<'_>) -> Fit {
     fit
 }
 
-/// One way to split the name of a Canvas entry into a name and a number.
+/// One way to split the name of a file in a Canvas download into the author's name and number.
 struct Reading<'a> {
     author: &'a Author,
     folded_name: String,
-    /// Whether the entry has no other reading.
+    /// Whether this is the only way to split the file's name.
     is_only: bool,
-    /// Whether the entry's main reading has the name of any student or team of the roster.
+    /// Whether the author's name, in the likeliest way to split the file's name, is the name of any
+    /// student or team of the roster.
     is_name_on_roster: bool,
 }
 
-/// Returns how well the `author` of a Canvas entry fits each of `candidates`, the lines of the
-/// roster.
+/// Returns how well the `author` of a file in a Canvas download fits each of `candidates`, the
+/// lines of the roster.
 ///
-/// An entry such as `ada_2_101_9001_hw.zip` can be split into a name and a user ID in several ways.
-/// Each is called a reading: `author` is the first, and `author.alternatives` are the others. Each
-/// candidate gets the strongest evidence of any reading, separately for the person and the team.
+/// A file name such as `ada_2_101_9001_hw.zip` can be split into a name and a user ID in several
+/// ways. Each way is called a reading: `author` is the first, and `author.alternatives` are the
+/// others. Each candidate gets the strongest evidence of any reading, separately for the person and
+/// the team.
 pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec<Fit> {
+    // `fold` removes case, accents and punctuation. If the name belongs to somebody on the roster,
+    // `weigh_reading` does not accept an equal number alone.
     let folded_name = fold(&author.name);
     let is_name_on_roster = candidates.iter().any(|candidate| {
         let is_team_name = candidate.has_team && candidate.canvas_team == author.name;
@@ -136,12 +145,13 @@ pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec
     best_fits
 }
 
-/// Returns the evidence that a Canvas entry is by the candidate, a student of the roster, and the
-/// evidence that it is by the candidate's team. `reading` is one way to split the entry's name into
-/// a name and a user number.
+/// Returns the evidence that a file in a Canvas download is by `candidate`, a student of the
+/// roster, and the evidence that the file is by the candidate's team. `reading` is one way to split
+/// the file's name into the author's name and user number.
 ///
-/// A Canvas number is always a user's, even under a group's name. It is enough by itself, unless
-/// the entry has other readings or the name is on the roster. Then the name must agree too.
+/// A Canvas number is always a user's, even under a group's name. The number is enough by itself,
+/// unless the file's name has other readings or the author's name is on the roster. Then the name
+/// must agree too.
 fn weigh_reading(reading: &Reading<'_>, candidate: &Candidate<'_>) -> Fit {
     let author = reading.author;
     let roster_number = candidate.number_on(Platform::Canvas);

@@ -37,6 +37,8 @@ fn compare_persons(
     candidate: &Candidate<'_>,
     is_name_on_roster: bool,
 ) -> Evidence {
+    // `lms_number` is the candidate's number in the LMS that `other` is from. An empty value is
+    // unknown: `same` and `differ` are both false for it.
     let student = candidate.student;
     let lms_number = candidate.number_on(other.lms_platform);
 
@@ -79,7 +81,8 @@ fn compare_persons(
     }
 }
 
-/// Returns whether both have the same address, as their `email` or among their identifiers.
+/// Returns whether two students have the same email address, as their `email` or among their
+/// identifiers.
 fn share_email_address(a: &Student, b: &Student) -> bool {
     email_addresses(a)
         .any(|address| email_addresses(b).any(|other| address.eq_ignore_ascii_case(other)))

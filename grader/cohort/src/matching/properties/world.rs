@@ -1,7 +1,8 @@
 //! Generates classes of example students with confusable names.
 //!
-//! The generator knows the authors of each upload. It writes entries as the platforms do, without
-//! the code under test, and leaves out only those that no reader of the roster could attribute.
+//! The generator knows the authors of each upload. It names the files of a download as the
+//! platforms do, without the code under test. It leaves out only the uploads that no reader of the
+//! roster could attribute.
 
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
@@ -48,7 +49,8 @@ const TEAMS: &[&str] = &[
     "Participant",
 ];
 const NO_TEAMS: &[&str] = &["", "N/A", "none", "Default group"];
-/// Few, so that the numbers of groups, users and students collide.
+/// The numbers of people in the LMS. The list is short, so that the numbers of groups, users and
+/// students collide.
 const NUMBERS: &[u32] = &[1, 2, 3, 4, 11, 12, 101, 112];
 const PLATFORMS: &[Platform] = &[
     Platform::Folders,
@@ -64,7 +66,8 @@ pub(super) struct Person {
     pub(super) number: u32,
     pub(super) team: &'static str,
     is_listed: bool,
-    /// The way in which they name or sign their upload, if they hand one in.
+    /// A number that selects how the person names or signs their upload, or `None` if they hand in
+    /// nothing.
     pub(super) habit: Option<usize>,
 }
 
@@ -105,31 +108,44 @@ impl From<[bool; 3]> for Columns {
     }
 }
 
-/// An entry of a download.
+/// The name under which one generated upload appears in a download.
 struct Entry {
-    /// The entry, in the form that [`upload`] takes.
+    /// The description of the upload, in the form that [`upload`] takes.
     text: String,
-    /// The name of the person or the team in it.
+    /// The name of the person or the team within `text`.
     name: String,
-    /// Whether the roster would contradict a namesake's claim to it.
+    /// Whether the roster has data, such as a number, that would keep the upload from going to
+    /// another person of the same name.
     is_contradicted: bool,
 }
 
+/// Returns a strategy that generates a random class for the property tests of matching: a platform,
+/// two to seven people with confusable names, and the optional columns of the roster.
 pub(super) fn worlds() -> impl Strategy<Value = World> {
+    // Draw four team names, of which about a third are placeholders for having no team.
     let team = prop_oneof![2 => select(TEAMS), 1 => select(NO_TEAMS)];
     let teams = prop::collection::vec(team, 4);
+
+    // The traits of one person: a name, an index into `teams`, whether the roster lists the person,
+    // and a *habit*. The habit selects how the person names their upload, and is `None` for no
+    // upload.
     let traits = (
         select(NAMES),
         0..4_usize,
         prop::bool::weighted(0.85),
         prop::option::weighted(0.6, 0..8_usize),
     );
+
+    // IDs and LMS numbers are distinct within a class.
     let people = (
         subsequence(IDS, 7).prop_shuffle(),
         subsequence(NUMBERS, 7).prop_shuffle(),
         prop::collection::vec(traits, 2..=7),
         teams,
     );
+
+    // `by_groups` says whether the LMS collects one upload per group. `columns` says whether the
+    // roster has names, email addresses and numbers.
     (select(PLATFORMS), people, any::<bool>(), any::<[bool; 3]>()).prop_map(
         |(platform, (ids, numbers, traits, teams), by_groups, columns)| {
             let mut people = Vec::new();
@@ -228,7 +244,8 @@ impl World {
         }
     }
 
-    /// Returns the entry that a person with this habit leaves in the download.
+    /// Returns the name under which the upload of `person` appears in the download. `habit` selects
+    /// one of several ways to name or sign the upload.
     fn entry(&self, person: &Person, habit: usize) -> Entry {
         match self.platform {
             Platform::Folders | Platform::Classroom50 => Self::folder_entry(person, habit),
@@ -311,11 +328,14 @@ impl World {
         }
     }
 
-    /// Returns the uploads, each with the people whose work it is.
+    /// Generates the uploads of this test class. Returns the uploads, and for each upload the
+    /// people whose work it is.
     pub(super) fn download(&self) -> (Vec<Upload>, Vec<Vec<&Person>>) {
         let mut uploads: Vec<Upload> = Vec::new();
         let mut authors = Vec::new();
         for person in &self.people {
+            // The habit selects how the person names their upload. Without a habit, there is no
+            // upload.
             let Some(habit) = person.habit else { continue };
             let entry = self.entry(person, habit);
             let upload = upload(self.platform, &entry.text);
@@ -323,6 +343,9 @@ impl World {
             let is_author = |other: &&Person| {
                 other.id == person.id || (person.has_team() && other.team == person.team)
             };
+
+            // Leave out an upload that nobody could attribute correctly, such as an upload whose
+            // name the roster has for a stranger, but not for any of its authors.
             let has_the_name = |other: &Person| self.known_names(other).contains(&entry.name);
             let is_traceable = self.listed().filter(is_author).any(has_the_name);
             let passes_for_another =
@@ -338,8 +361,11 @@ impl World {
         (uploads, authors)
     }
 
-    /// Returns whether the upload has another student's exact number, and nothing says otherwise.
+    /// Returns whether the upload of `person` has another student's exact number, and nothing in
+    /// the roster shows that it is not that student's. No matching could attribute such an upload
+    /// correctly, so the tests leave it out.
     fn is_undecidable(&self, person: &Person, upload: &Upload) -> bool {
+        // These flags say which optional columns the roster has.
         let Columns {
             has_names,
             has_emails,
@@ -352,13 +378,14 @@ impl World {
 
         let mut others = self.listed().filter(|other| other.id != person.id);
         match self.platform {
-            // A mistyped student number.
+            // A mistyped student number can be another student's. Only an email address or a name
+            // in the roster can reveal the mistake.
             Platform::Gradescope => others.any(|other| {
                 let by_email = has_emails && (person.is_listed || !has_names);
                 let by_name = has_other_name(other) && (person.is_listed || has_emails);
                 (other.id == author.lms_id || has_number(other)) && !by_email && !by_name
             }),
-            // A group that the roster lacks.
+            // The number of a group that the roster lacks can be a student's number.
             Platform::Moodle => {
                 let is_unlisted =
                     self.by_groups && self.listed().all(|other| other.team != person.team);

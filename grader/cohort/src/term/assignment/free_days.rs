@@ -82,8 +82,8 @@ impl Graded {
         outcome.days_late > 0 || (best_attempt_counts && outcome.attempts > 1)
     }
 
-    /// Spends up to `days_left` free late days on `work`, and updates its mark. `place` is the
-    /// student's index in the class.
+    /// Spends up to `days_left` free late days on `work`, which is one student's result for this
+    /// assignment, and updates the mark in `work`. `place` is the student's index in the class.
     ///
     /// If the new mark is not final, makes the work pending, and returns a remark that says why.
     pub(crate) fn spend(
@@ -103,10 +103,13 @@ impl Graded {
             return Ok(None);
         }
 
-        // `offered_days` is the number of free days that `entry` was scored with. The work may need
-        // fewer.
+        // `entry` holds the new scorecard and the new row of grades. `offered_days` is the number
+        // of free days that it was scored with, which may be more than the work needs.
         let (entry, offered_days) = self.rescore(scorer, student, days_left)?;
         let row = &entry.row;
+
+        // The new mark is not final if, for example, another attempt counts now and awaits hand
+        // marks.
         let Some(mark) = final_mark(row.status, row.mark, row.mark_at_most) else {
             *work = Work::Pending;
             let text = self.describe_pending(scorer, row);
@@ -168,8 +171,9 @@ impl Graded {
             return Ok((with_all_days, days_left));
         }
 
-        // Another attempt has the best automatic part now. With its hand marks it may still earn
-        // less than the recorded attempt, and free days must never lower a mark.
+        // With free days, another attempt has the best automatic part. With its hand marks, that
+        // attempt may still earn less than the recorded attempt. Keep the recorded attempt then,
+        // because free days must never lower a mark.
         if let Some(number) = recorded_attempt
             && row_with_all_days.mark.is_some()
         {
@@ -179,7 +183,8 @@ impl Graded {
             }
         }
 
-        // Find out whether fewer free days give the same mark.
+        // Find out whether fewer free days give the same mark. The search starts at the number of
+        // days for which the recorded attempt lost points (`charged_days`).
         let without_free_days = scorer.mark_with_free_days(student, 0)?;
         let fewest_days = self.charged_days(&without_free_days)?;
         let most_days = row_with_all_days.days_late.min(days_left);

@@ -12,7 +12,8 @@ use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::term::{TermEntry, Work};
 
-/// The kinds of attention in a class that the term repeats, because they put a mark in doubt.
+/// The kinds of attention in a class that make a mark questionable, the most urgent first. The
+/// term's attention list repeats these kinds.
 const DOUBTS: [Concern; 7] = [
     Concern::Conflict,
     Concern::Unmatched,
@@ -55,10 +56,12 @@ enum NotFinal {
 }
 
 impl Graded {
-    /// Returns a student's entry for this assignment, with the mark that the class recorded. Also
-    /// returns a remark if the work is missing, pending or in doubt.
+    /// Returns a student's result for this assignment, with the mark that the class recorded, its
+    /// weight and its due date. Also returns a remark if the work is missing or pending, or if the
+    /// mark is questionable.
     ///
     /// `place` is the student's index in the class, or `None` if the class lacks the student.
+    /// `rules` are the rules of the whole term.
     pub(crate) fn entry(
         &self,
         place: Option<usize>,
@@ -85,6 +88,7 @@ impl Graded {
         entry.due = self.due_of(student);
         let remark = match self.recorded_work(student) {
             Ok(Work::Missing) => Some(self.note(Concern::Absent, "no upload, which counts as 0")),
+            // The mark counts, but repeat any warning that the class has about the mark.
             Ok(work) => {
                 entry.work = work;
                 self.repeat_doubt(student)
@@ -97,8 +101,9 @@ impl Graded {
         (entry, remark)
     }
 
-    /// Returns a remark if the class lists the student for a reason that puts the mark in doubt,
-    /// such as a questionable submission time. The mark still counts.
+    /// Returns a remark if the student's mark is questionable: the LMS has another grade, or the
+    /// class's attention list names the student for a reason such as an uncertain submission time.
+    /// The mark still counts.
     fn repeat_doubt(&self, student: &Student) -> Option<Attention> {
         let outcome = self.class.state.marks.get(&student.id)?;
         let page = self.class.dir.join(PAGE);
@@ -139,6 +144,8 @@ impl Graded {
     fn recorded_work(&self, student: &Student) -> Result<Work, NotFinal> {
         let state = &self.class.state;
         let dir = self.class.dir.clone();
+
+        // Most errors refer to the HTML page of the class, which shows the attention list.
         let page = dir.join(PAGE);
 
         // `unannounced` is set while a run has saved changes but not yet recorded their marks.
@@ -150,11 +157,16 @@ impl Graded {
         if let Some(reason) = self.decisions.excused.get(student.id.as_str()) {
             return Ok(Work::Excused(reason.clone()));
         }
+
+        // A concern is a kind of attention. `Failed` means that one of the student's uploads could
+        // not be read.
         if student.has_concern(Concern::Failed) {
             return Err(NotFinal::UnreadableUpload { page });
         }
 
         let status = outcome.status;
+
+        // A hand mark or an adjustment is not applied yet, so the mark may change.
         if outcome.concerns.contains(&Concern::Decision) {
             return Err(NotFinal::WaitingDecision { page });
         }
@@ -168,6 +180,9 @@ impl Graded {
             if student.has_concern(Concern::Conflict) {
                 return Err(NotFinal::MissingUpload { page });
             }
+
+            // After a teacher reopens a submission in Moodle, the download lacks the earlier
+            // attempt. The student then only seems to be absent.
             let stage = state
                 .roster
                 .as_ref()
@@ -185,8 +200,8 @@ impl Graded {
         }
     }
 
-    /// Returns the student's work with the final `mark` from the class, before any free late days
-    /// are spent.
+    /// Returns the student's work as marked, before any free late days are spent. `outcome` is the
+    /// result that the class recorded for the student, and `mark` is its final mark.
     fn marked_work(
         &self,
         student: &Student,
@@ -198,6 +213,8 @@ impl Graded {
         // If adjustments set the marks of all exercises, the delay has cost nothing.
         let mut exercises = self.class.state.settings.exercises.keys();
         let is_all_replaced = exercises.all(|id| is_replaced(&adjustments, id));
+
+        // The charged days are the days late that cost points.
         let charged_days = if is_all_replaced {
             0
         } else {

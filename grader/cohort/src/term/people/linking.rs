@@ -17,7 +17,7 @@ enum Key {
 /// All keys, most reliable first.
 const KEYS: [Key; 3] = [Key::Email, Key::Id, Key::Name];
 
-/// A key with a student's value of it.
+/// A field, such as the email address, with a student's value of that field.
 type KeyValue = (Key, String);
 
 impl Key {
@@ -32,8 +32,8 @@ impl Key {
         Some((self, value))
     }
 
-    /// Returns whether two records are the same person, given that they have the same value of this
-    /// key.
+    /// Returns whether `a` and `b`, two students of different classes, are the same person. The
+    /// caller has found that both have the same value in this field.
     fn proves(self, a: &Student, b: &Student) -> bool {
         match self {
             Self::Email => true,
@@ -67,10 +67,11 @@ fn key_values(student: &Student) -> Vec<KeyValue> {
         .collect()
 }
 
-/// Groups the records of `classes` by person.
+/// Groups the students of `classes` by person. Returns for each person a *record* per class, which
+/// is the student as that class lists them, or `None`.
 ///
-/// The records of each class are linked to the people of the earlier classes, by one key after the
-/// other. Each record that is left over is a new person.
+/// The records of each class are linked to the people of the earlier classes: first by email
+/// address, then by ID, then by name. Each record that is left over is a new person.
 pub(super) fn link<'a>(classes: &[&'a ClassState]) -> Vec<Records<'a>> {
     let mut linker = Linker {
         people: Vec::new(),
@@ -89,6 +90,8 @@ pub(super) fn link<'a>(classes: &[&'a ClassState]) -> Vec<Records<'a>> {
             new_person[class] = Some(record);
             linker.people.push(new_person);
         }
+
+        // Index the addresses, IDs and names of this class, for linking the later classes.
         linker.learn_values(class);
     }
     linker.people
@@ -131,10 +134,11 @@ fn ambiguous_values(classes: &[&ClassState]) -> BTreeSet<KeyValue> {
     ambiguous
 }
 
-/// The people of the classes that have been linked so far. Classes are given by their indices.
+/// The people who were found in the classes so far, with an index for recognising them in later
+/// classes.
 struct Linker<'a> {
     people: Vec<Records<'a>>,
-    /// The index in `people` of the last person who had each value.
+    /// For each address, ID or name, the index in `people` of the last person who had that value.
     person_by_value: BTreeMap<KeyValue, usize>,
     ambiguous: BTreeSet<KeyValue>,
 }

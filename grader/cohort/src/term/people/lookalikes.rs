@@ -7,7 +7,7 @@ use super::{Records, have_other_emails, is_numbered};
 use crate::matching::spellings;
 use crate::{Attention, Concern, Student};
 
-/// An ID or a name, reduced so that similar ones are equal.
+/// An ID or a name without case, accents and punctuation, so that similar spellings are equal.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Likeness {
     Id(String),
@@ -15,15 +15,15 @@ enum Likeness {
 }
 
 /// Returns, for each of `people`, a remark if the person may also be in the list under another
-/// identity.
+/// identity. Each element of `people` describes one person as each class of the term lists them.
 ///
 /// Two people may be the same if they share no class, and either have a similar ID or name, or have
 /// nothing that could be compared. A similar name does not count if the email addresses differ.
 pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
     let mut remarks = vec![None; people.len()];
 
-    // Each group has people with something in common, such as a similar name. It maps their index
-    // in `people` to their record as a student.
+    // Each group holds the people who have a similar ID or a similar name, the `likeness`. A group
+    // maps a person's index in `people` to the student as a class lists them.
     for (likeness, group) in group_by_likeness(people) {
         let is_by_name = matches!(likeness, Likeness::Name(_));
 
@@ -48,6 +48,8 @@ pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
         }
     }
 
+    // Also flag people who have no kind of identity in common with somebody of another class, such
+    // as a person who is known only by a Moodle number.
     for person in find_incomparable(people) {
         let text = "cannot be matched across classes, which have no name, address or `id` to compare; after blind \
                     marking, reveal the identities and rescore that class with its new `--moodle-worksheet`, or else \
@@ -57,7 +59,7 @@ pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
     remarks
 }
 
-/// The kinds of identity that the records of a person give.
+/// The kinds of identity that at least one class knows for a person.
 struct Known {
     email: bool,
     name: bool,
@@ -138,7 +140,8 @@ fn likenesses(student: &Student) -> Vec<Likeness> {
         likenesses.push(Likeness::Id(spellings::fold(student.id.as_str())));
     }
 
-    // The least rotation is the same whichever word comes first.
+    // A rotation moves the first words of the name to its end. Taking the smallest rotation makes
+    // "Ada Lovelace" and "Lovelace Ada" equal.
     if let Some(name) = spellings::rotations(&student.name).into_iter().min() {
         likenesses.push(Likeness::Name(name));
     }
