@@ -1,8 +1,9 @@
 //! Packs the files that the program embeds, and computes the digest of the engine.
 //!
-//! In a checkout, the files are read from their places in the repository. A package holds only this
-//! folder, so it has copies of them in `embedded/`, where `.in` is added to the names that cargo
-//! reserves. `cargo package` makes those copies from symbolic links. A checkout needs no links.
+//! In a checkout, the files are read from their places in the repository. A published Cargo package
+//! holds only this folder, so it has copies of the files in `embedded/`, where `.in` is added to
+//! the names that cargo reserves. `cargo package` makes those copies from symbolic links. A
+//! checkout needs no links.
 
 use std::collections::BTreeSet;
 use std::error::Error;
@@ -19,7 +20,8 @@ const COURSE: [&str; 4] = ["exercises", "reference", "rubrics", "templates"];
 /// The policy in each language.
 const POLICIES: [&str; 2] = ["POLICY.md", "docs/policy.fr.md"];
 
-/// The package that produces the stored results. The digest covers it and all that it depends on.
+/// The Cargo package that produces the stored results. The engine digest covers this crate and all
+/// its dependencies.
 const ENGINE: &str = "moulinette-engine";
 
 /// The only dependency of the engine that the digest leaves out. Scoring starts from stored results
@@ -43,8 +45,9 @@ fn run() -> Result<()> {
     let package = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
 
-    // A published package lacks nested crates such as `runner`, and the folder above it is not the
-    // repository.
+    // This script runs either in a checkout of the repository, or in a published Cargo package. The
+    // published package lacks nested crates such as `runner`, and the folder above it is not the
+    // repository, so it has its own copies of the files to embed.
     let is_checkout = package.join("runner/Cargo.toml").is_file();
     let root = match package.parent() {
         Some(repository) if is_checkout => repository.to_owned(),
@@ -52,13 +55,16 @@ fn run() -> Result<()> {
     };
 
     // The runtimes are the `judge` and `runner` crates, which every course needs.
+    // `pack` joins the files at or below the given paths into one blob.
     fs::write(out.join("runtimes.bin"), pack(&root, &RUNTIMES)?)?;
 
+    // Only a checkout has the built-in course. Otherwise the blob is empty.
     let has_course = is_checkout && env::var_os("CARGO_FEATURE_COURSE").is_some();
     let course_folders: &[&str] = if has_course { &COURSE } else { &[] };
     fs::write(out.join("course.bin"), pack(&root, course_folders)?)?;
 
-    // Copy the document that `moulinette policy` prints, in each language.
+    // Copy the document that the command `policy` prints, in each language. `watch` makes cargo run
+    // this script again when the file changes.
     for policy in POLICIES {
         let source = root.join(policy);
         let name = source.file_name().expect("a policy is a file");
@@ -78,7 +84,8 @@ fn run() -> Result<()> {
     Ok(())
 }
 
-/// Returns the folder in which a package has its copies of the repository's files.
+/// Returns the folder in which the published Cargo package at `package` has its copies of the
+/// repository's files.
 fn packaged_files(package: &Path) -> Result<PathBuf> {
     let root = package.join("embedded");
 
@@ -114,7 +121,8 @@ fn pack(root: &Path, parts: &[&str]) -> Result<Vec<u8>> {
     Ok(blob)
 }
 
-/// Returns `path` without the suffix `.in`, which a package adds to `Cargo.toml` and `Cargo.lock`.
+/// Returns `path` without the suffix `.in`, which the copies of `Cargo.toml` and `Cargo.lock` have
+/// in a published Cargo package.
 fn real_name(path: &str) -> &str {
     match path.strip_suffix(".in") {
         Some(name) if name.ends_with("Cargo.toml") || name.ends_with("Cargo.lock") => name,
@@ -153,8 +161,9 @@ fn hash_engine(root: &Path, hasher: &mut DefaultHasher) -> Result<()> {
     Ok(())
 }
 
-/// Returns the name and the lockfile's entry of the engine and of each crate that it depends on,
-/// apart from its own dependency on [`SCORE`].
+/// Returns the name and the `[[package]]` text in `lockfile` of the engine crate and of each crate
+/// that the engine depends on, directly or not. The engine's own dependency on [`SCORE`] is left
+/// out.
 fn engine_packages(lockfile: &str) -> BTreeSet<(&str, &str)> {
     let mut packages = BTreeSet::new();
     let mut pending = vec![ENGINE];
@@ -175,7 +184,8 @@ fn engine_packages(lockfile: &str) -> BTreeSet<(&str, &str)> {
     packages
 }
 
-/// Returns the names in the lines of a lockfile's entry that read ` "syn",` or ` "syn 2.0.1",`.
+/// Returns the names of the dependencies in one `[[package]]` of a Cargo.lock. They are in lines
+/// such as ` "syn",` or ` "syn 2.0.1",`.
 fn dependency_names(entry: &str) -> Vec<&str> {
     let mut names = Vec::new();
     for line in entry.lines() {
@@ -188,7 +198,8 @@ fn dependency_names(entry: &str) -> Vec<&str> {
     names
 }
 
-/// Returns the folder of one of our packages: `grader/judge/macros` for `moulinette-judge-macros`.
+/// Returns the folder of one of our Cargo packages: `grader/judge/macros` for
+/// `moulinette-judge-macros`.
 fn crate_folder(package: &str) -> String {
     package
         .replacen("moulinette", "grader", 1)

@@ -34,7 +34,8 @@ fn variable(name: &str) -> io::Result<String> {
     env::var(name).map_err(io::Error::other)
 }
 
-/// Compiles the callbacks to `callbacks.o` in `out_dir`.
+/// Compiles `instrumentation/callbacks.rs` to `callbacks.o` in `out_dir`. That file has the
+/// functions which instrumented code calls in place of atomic operations and blocking calls.
 fn compile_callbacks(out_dir: &Path) -> io::Result<()> {
     let target = variable("TARGET")?;
     let mut rustc = Command::new(variable("RUSTC")?);

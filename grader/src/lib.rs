@@ -10,10 +10,12 @@ use std::process::ExitCode;
 use moulinette_cli::Program;
 use moulinette_course::embedded::{Blob, Embedded};
 
-/// A digest of the grader's code that can change a result. Cached results are valid only for it.
+/// A digest of the grader's code that can change a result. A cached result is valid only if it was
+/// stored with the same digest.
 pub const ENGINE_DIGEST: &str = env!("MOULINETTE_ENGINE_DIGEST");
 
-/// Returns the runtimes and the course that this program was built with.
+/// Returns the files that are built into this program: the runtimes (the sources of the `judge` and
+/// `runner` crates) and the built-in course.
 // Inlining could leave a second copy of the course in the program, which a handout would not erase.
 #[inline(never)]
 pub fn embedded() -> Embedded {

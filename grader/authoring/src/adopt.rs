@@ -11,7 +11,7 @@
 //!    crates were left out. If the course exists already, `existing` merges the new exercises into
 //!    it.
 //!
-//! A *helper* is a local crate that a starter or a solution depends on by path.
+//! A *helper* is a path crate: a local crate that a starter or a solution depends on by path.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -72,17 +72,19 @@ pub type Files = BTreeMap<String, Vec<u8>>;
 /// The crates to adopt. Each path is a crate, a workspace or a folder with crates at any depth.
 #[derive(Debug, Clone, Copy)]
 pub struct Inputs<'a> {
-    /// The crates that students start from. Without them, students get empty crates.
+    /// The folder of the crates that students start from. If this is `None`, students get empty
+    /// crates.
     pub starters: Option<&'a Path>,
-    /// The finished crates.
+    /// The folder of the solution crates.
     pub solutions: &'a Path,
-    /// The folder with the tests to grade. Without it, each solution's own tests are graded.
+    /// The folder with the tests to grade. If this is `None`, each solution's own tests are graded.
     pub tests: Option<&'a Path>,
     /// Whether tests marked `#[ignore]` are graded.
     pub include_ignored: bool,
     /// The course in which to add or update the exercises, if it exists already.
     pub course: Option<&'a Path>,
-    /// The program's runtimes, which the course uses.
+    /// The sources of the runtime crates, such as the judge and the runner, which are embedded in
+    /// the program.
     pub runtimes: Blob,
 }
 
@@ -99,22 +101,29 @@ pub struct Adoption {
 }
 
 impl Adoption {
-    /// Finds and pairs the crates, and reads each pair into an exercise that awaits its trial.
-    /// Builds nothing.
+    /// Begins an adoption: finds the crates of `inputs`, pairs each solution with its starter, and
+    /// reads each pair into an exercise that awaits its trial. Builds nothing.
     ///
     /// A pair that is unusable, or that conflicts with an exercise of the existing course, is left
     /// out and noted in the summary.
     pub fn start(inputs: &Inputs<'_>) -> Result<Self, AdoptError> {
         let mut summary = Summary::default();
+
+        // `helpers` keeps track of the path crates that the starters and the solutions depend on.
         let (pairs, mut helpers) = pairing::find(inputs, &mut summary)?;
 
         let mut existing = Existing::read(inputs.course, inputs.runtimes)?;
         summary.has_assignments = existing.has_assignments;
+
+        // Give each pair an ID. An exercise that the course already has keeps its ID.
         let names = existing.keep_names(&pairs, ids::assign(&pairs));
 
         let mut pending = Vec::new();
         for (pair, name) in pairs.iter().zip(names) {
             let exercise = NewExercise::new(pair, name, inputs, &mut helpers);
+
+            // `admit` checks the exercise against the existing course. A fault in the instructor's
+            // files leaves out only this exercise, while any other error ends the adoption.
             match exercise.and_then(|exercise| existing.admit(exercise)) {
                 Ok(admitted) => pending.push(admitted),
                 Err(error) if error.is_input_fault() => {
@@ -151,8 +160,8 @@ impl Adoption {
     }
 
     /// Runs one trial of each pending exercise, several at a time. `grader` must grade the course
-    /// from [`Self::pending_course`]. Each exercise then has passed, is left out, or is pending
-    /// again with wider settings.
+    /// from [`Self::pending_course`]. Afterwards each exercise has passed, is left out, or is
+    /// pending again with more permissive settings.
     pub async fn try_pending(&mut self, grader: &Grader) -> Result<(), AdoptError> {
         let exercises = std::mem::take(&mut self.pending);
         let trials = exercises.into_iter().map(|mut exercise| async {
@@ -192,8 +201,9 @@ impl Adoption {
         Ok((update, self.summary))
     }
 
-    /// Finds a passed exercise that changes a helper of an exercise that has not passed a trial.
-    /// Returns the index in `passed` of the first such exercise, and the conflict.
+    /// Finds an exercise that passed its trial, but changes a path crate that another exercise uses
+    /// which has not passed a trial. Returns the index in `passed` of the first such exercise, and
+    /// the conflict.
     fn find_helper_conflict(&self) -> Result<Option<(usize, ExistingError)>, AdoptError> {
         let ids = self
             .passed

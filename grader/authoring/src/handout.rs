@@ -41,11 +41,13 @@ pub use error::HandoutError;
 use sources::Crates;
 use writer::Writer;
 
-/// Writes the handout of `exercises` into the empty directory `root`. `program` is the executable
-/// that students get, without any course.
+/// Writes the handout of `exercises` into the empty directory `root`, and returns the opened
+/// handout. `program` is the executable that students get, without any course. `options` says which
+/// checks and rubrics the handout includes.
 ///
-/// The exercises come from [`moulinette_compile::prebuilt::prebuild`]. The index is written
-/// last, so an interrupted handout is recognized as incomplete.
+/// The exercises, with their compiled kits, come from [`moulinette_compile::prebuilt::prebuild`].
+/// The index, `handout.json`, is written last, so that an interrupted handout is recognized as
+/// incomplete.
 pub fn write(
     root: &Path,
     program: &[u8],
@@ -54,11 +56,13 @@ pub fn write(
     options: Options,
 ) -> Result<Handout, HandoutError> {
     let course = &env.course;
-    // The handout has a compiled copy of each local crate that the course depends on, even one that
-    // no starter uses. So none of them may be part of a solution.
+    // The handout has a compiled copy of each path crate of the course, even of a crate that no
+    // starter uses. So fail if a path crate is part of a solution.
     for folder in course.path_crates() {
         portable_manifest::require_public(folder)?;
     }
+
+    // Fail if a file that students get contains code of a solution.
     let with_kits = exercises
         .iter()
         .map(|context| (&*context.package, Some(&*context.kit)));
@@ -66,6 +70,9 @@ pub fn write(
 
     let mut out = Writer::new(root);
     out.write_program("bin/moulinette", program)?;
+
+    // Make rustup select the compiler that built the kit, with the tools that the lints need, such
+    // as clippy.
     let release = pinned::release(env.toolchain.version());
     let tools = Tool::needed_by(exercises.iter().flat_map(|context| context.package.lints()));
     let components = lints::components_line(&tools);
@@ -75,7 +82,8 @@ pub fn write(
     let languages = catalog::read_rules(course)?.languages;
     sources::write_shared(&mut out, course)?;
 
-    // Starters may share local crates, so their files are collected in `crates` and written once.
+    // Starters may share path crates, so their files are collected in `crates` and written once.
+    // `published` collects each exercise's description for the index.
     let mut published = BTreeMap::new();
     let mut crates = Crates::default();
     for context in exercises {
@@ -89,8 +97,9 @@ pub fn write(
     Ok(Handout::open(root)?)
 }
 
-/// Writes the sources, tests, kit and rubric of one exercise, and adds its starter to `crates`.
-/// Returns the exercise's entry in the handout's index.
+/// Writes the sources, tests, kit and rubric of one exercise into the handout. Adds the starter and
+/// its path crates to `crates`, which the caller writes later. `context` holds the exercise and its
+/// compiled kit. Returns the exercise's description for the handout's index, `handout.json`.
 fn write_exercise(
     out: &mut Writer<'_>,
     crates: &mut Crates,
@@ -111,6 +120,7 @@ fn write_exercise(
     crates.add_starter(course, whole, languages)?;
     kit::write(out, course, &reduced, &context.kit, options)?;
 
+    // Unless the instructor publishes the full rubrics, remove the private details of the criteria.
     let criteria = if options.full_rubrics {
         reduced.rubric.criteria().to_vec()
     } else {
@@ -123,6 +133,9 @@ fn write_exercise(
     // so the whole exercise is consulted.
     let mut kinds = whole.checks.iter().map(|check| check.id.kind());
     let is_judged = kinds.any(|kind| matches!(kind, CheckKind::Hidden | CheckKind::Budget));
+
+    // `parts` says which tests each assignment counts. `changed_signatures` lists the items whose
+    // signatures differ between the starter and the reference.
     Ok(PublishedExercise {
         key: reduced.key,
         checks: reduced.checks,
@@ -133,8 +146,9 @@ fn write_exercise(
     })
 }
 
-/// Writes the README in each of the course's languages. A README names the glibc version that the
-/// programs need, so all programs must have been written before.
+/// Writes the handout's README in each of the course's `languages`. A README says how to install
+/// the compiler `rust_release` with the `tools` that the lints need. It also names the glibc
+/// version that the handout's programs need, so all programs must have been written before.
 fn write_readmes(
     out: &mut Writer<'_>,
     rust_release: &str,
@@ -162,7 +176,8 @@ fn write_readmes(
     Ok(())
 }
 
-/// Writes the index, with the digests of all files written so far, and then its own digest.
+/// Writes the handout's index, `handout.json`, with the digests of all files written so far. Then
+/// writes a file with the digest of the index.
 fn write_index(
     out: &mut Writer<'_>,
     env: &Environment,

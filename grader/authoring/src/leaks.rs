@@ -49,8 +49,8 @@ pub(crate) struct Leak {
 /// The reason why a file counts as a leak.
 #[derive(Debug)]
 enum Cause {
-    /// The file has a passage of the private file `source`. If the file is an archive, `member` is
-    /// the path of the member that has the passage.
+    /// The file contains text from the private file `source`. If the file is an archive, `member`
+    /// is the path of the member that has the text.
     Passage {
         member: Option<String>,
         source: String,
@@ -59,7 +59,8 @@ enum Cause {
     Unsearchable(Unsearchable),
 }
 
-/// The leaks that prevent writing a handout or a repository.
+/// The published files that may give away a solution, and so prevent writing a handout or a
+/// repository.
 #[derive(Debug, thiserror::Error)]
 pub struct Leaks(Vec<Leak>);
 
@@ -100,8 +101,9 @@ impl fmt::Display for Leaks {
     }
 }
 
-/// Fails if any of the `exercises` has a leak. Each exercise comes with its kit, if the files that
-/// its build script has generated are to be searched too.
+/// Fails if students would get a file that may give away a solution, in any of the `exercises`.
+/// Each exercise comes with its kit, if the files that its build script has generated are to be
+/// searched too.
 pub(crate) fn require_none<'e>(
     course: &Course,
     exercises: impl Iterator<Item = (&'e Package, Option<&'e ExerciseKit>)>,
@@ -118,8 +120,9 @@ pub(crate) fn require_none<'e>(
     }
 }
 
-/// Returns the leaks of one exercise, at most one for each published file. The files that
-/// `may_publish` lists are not searched. If `kit` is given, the files that the build script has
+/// Returns the *leaks* of one exercise: the files that students get and that contain text from a
+/// solution or another private file, or that cannot be searched. The files that `may_publish` in
+/// exercise.toml lists are not searched. If `kit` is given, the files that the build script has
 /// generated are searched too.
 pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>) -> Vec<Leak> {
     // A handout has no solution, and was searched when it was written.
@@ -129,9 +132,13 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
 
     let id = &package.exercise.id;
     let solution = CrateCode::read(course, &format!("reference/{id}"), &package.suite);
+
+    // List the files that students get. `published.searched` leaves out the texts that were written
+    // for students, such as the starter's code.
     let published = Published::collect(course, package, &solution, kit);
 
-    // Search for the exercise's own solution, and for each other solution that may have leaked.
+    // Search for the exercise's own solution, and for the solution of each other exercise that a
+    // quick comparison finds in these files.
     let mut searches = vec![Search::new(course, package, &solution, &published)];
     for other in find_similar(course, package, &published) {
         searches.push(Search::for_other(course, &other, &published));
@@ -156,12 +163,14 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
     leaks
 }
 
-/// Returns the other exercises whose solution has a piece of text in common with a searched file.
+/// Returns the exercises other than `package` whose solution has a piece of text in common with
+/// `published`, the files of `package` that students get.
 ///
-/// Parsing every solution of the course would be slow. This quick comparison selects the solutions
-/// that are worth parsing.
+/// The search for leaked solutions must parse each solution, which is slow. This quick comparison
+/// selects the solutions that are worth parsing.
 fn find_similar(course: &Course, package: &Package, published: &Published<'_>) -> Vec<Package> {
-    // The source of each piece is the ID of its exercise.
+    // Cut the other solutions into short pieces of text. Each piece has the ID of its exercise as
+    // its `source`.
     let mut pieces = Passages::default();
     for id in course.entries("reference") {
         if id == package.exercise.id.as_str() {
@@ -176,7 +185,9 @@ fn find_similar(course: &Course, package: &Package, published: &Published<'_>) -
 
     let mut similar_ids = BTreeSet::new();
     for file in &published.searched {
-        // The search for the exercise's own solution reports an archive that cannot be read.
+        // Search the file and, if it is an archive, its members, ignoring white space. Errors are
+        // ignored, because the search for the exercise's own solution reports an unreadable
+        // archive.
         let _ = archives::walk(&file.bytes, &mut |_, bytes| {
             for index in pieces.find(&normalize(bytes)) {
                 similar_ids.insert(&pieces.get(index).source);
@@ -197,8 +208,8 @@ fn find_similar(course: &Course, package: &Package, published: &Published<'_>) -
     similar
 }
 
-/// Cuts the code of `solution`, which is the reference of `package`, into passages. An uncompiled
-/// file that the starter has too is left out.
+/// Cuts the code of `solution`, which is the reference of `package`, into passages: short texts to
+/// search for in the published files. An uncompiled file that the starter has too is left out.
 fn cut_solution(package: &Package, solution: &CrateCode, published: &Published<'_>) -> Passages {
     let folder = format!("reference/{}", package.exercise.id);
     let mut passages = Passages::default();
@@ -210,7 +221,7 @@ fn cut_solution(package: &Package, solution: &CrateCode, published: &Published<'
     passages
 }
 
-/// The search for the passages of one solution.
+/// A search of the published files for passages, which are short texts cut from one solution.
 struct Search {
     passages: Passages,
     /// The indices of the passages that students may see anyway, for example in the starter.
@@ -218,8 +229,9 @@ struct Search {
 }
 
 impl Search {
-    /// Prepares the search for an exercise's own `solution` and for its other private files, such
-    /// as secret tests.
+    /// Prepares the search of the `published` files, which students get, for an exercise's own
+    /// `solution` and for its other private files, such as secret tests. The private files are cut
+    /// into *passages*, the texts to search for.
     fn new(
         course: &Course,
         package: &Package,
@@ -228,19 +240,22 @@ impl Search {
     ) -> Self {
         let mut passages = cut_solution(package, solution, published);
         for (path, bytes) in published::private_files(course, package) {
-            // A private archive is no passage, since a public one may begin with the same members.
+            // Do not search for a private archive, since a public archive may begin with the same
+            // members.
             if !archives::is_archive(bytes) {
                 passages.add_file(path, bytes);
             }
         }
 
+        // A passage is public anyway if it occurs in a text that was written for students, such as
+        // the starter's code. `normalize` removes white space.
         let mut public = BTreeSet::new();
         for text in &published.for_students {
             public.extend(passages.find(&normalize(text)));
         }
 
-        // Data files often repeat each other, so a plain copy of a private file is no leak. Such a
-        // file counts only inside an archive or in the build script's output.
+        // Data files often repeat each other, so a plain copy of a private data file (`Kind::File`)
+        // is no leak. Such a copy counts only inside an archive or in the build script's output.
         for file in published.searched.iter().filter(|file| !file.is_generated) {
             if !archives::is_archive(&file.bytes) {
                 let found = passages.find(&normalize(&file.bytes)).into_iter();
@@ -283,9 +298,9 @@ impl Search {
         cause.or(walked.err().map(Cause::Unsearchable))
     }
 
-    /// Searches `bytes` for a passage that is not public, and returns the path of the private file
-    /// that the passage comes from. `is_library_code` tells whether `bytes` are the Rust code of a
-    /// helper or of the build script's output.
+    /// Searches `bytes` for a passage of private text that students must not see, and returns the
+    /// path of the private file that the passage comes from. `is_library_code` tells whether
+    /// `bytes` are the Rust code of a path crate or of the build script's output.
     fn find_source(&self, bytes: &[u8], is_library_code: bool) -> Option<String> {
         let found = self.passages.find(&normalize(bytes));
         for &index in found.difference(&self.public) {

@@ -39,10 +39,12 @@ mod workspace;
 
 use course_files::{CourseFiles, Record};
 
-/// The entry of `members` that matches the folders of all numbered exercises.
+/// The pattern in a workspace's `members` that matches the folders of all numbered exercises, such
+/// as `ex07`.
 const NUMBERED_FOLDERS_GLOB: &str = "ex[0-9][0-9]";
 
-/// The key of the shared workspace in [`Summary::workspaces`].
+/// The folder name that stands for the shared workspace, at the repository's root, in
+/// [`Summary::workspaces`].
 const SHARED_WORKSPACE: &str = "";
 
 /// The contents of files, by path in the repository.
@@ -84,7 +86,7 @@ pub enum RepositoryError {
     /// A starter depends on part of a solution.
     #[error(transparent)]
     Solution(#[from] SolutionCrate),
-    /// A file for students has a passage of a solution.
+    /// A file that students get contains text from a solution.
     #[error(transparent)]
     Leaks(#[from] Leaks),
     /// A file cannot be written.
@@ -100,7 +102,7 @@ struct WorkspaceLists {
 
 /// Writes the missing files of a student's repository into `root`, and updates the files that the
 /// course has corrected. Does not write the lockfile. `rust` is the compiler's release, such as
-/// `1.95.0`.
+/// `1.95.0`, and `ci` is the CI service to write a configuration for.
 pub fn write(
     root: &Path,
     course: &Course,
@@ -108,7 +110,8 @@ pub fn write(
     rust: &str,
     ci: Option<Ci>,
 ) -> Result<Summary, RepositoryError> {
-    // A repository has no generated code, so no kit is needed.
+    // Fail if a file for students contains text from a solution. A repository has no generated
+    // code, so the search needs no kit.
     let without_kits = catalog.packages.values().map(|package| (package, None));
     leaks::require_none(course, without_kits)?;
 
@@ -117,9 +120,13 @@ pub fn write(
         summary: Summary::default(),
     };
 
+    // Write the exercises, and then work out the `members` and `exclude` lists of the workspace at
+    // the root.
     let folders = writer.write_starters(course, catalog)?;
     let lists = writer.join_workspaces(folders)?;
 
+    // The templates use `exNN` as an example of an exercise's folder. That fits only if all IDs are
+    // numbered, such as `ex07`.
     let is_numbered = catalog.packages.keys().all(|id| id.number().is_some());
     let example_folder = if is_numbered { "exNN" } else { "NAME" };
     let members = toml::Value::from(lists.members).to_string();
@@ -148,12 +155,15 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
-    /// Writes or updates the files of each exercise. Returns the folder of each exercise.
+    /// Writes or updates the files of each exercise of `catalog` in the student's repository.
+    /// Returns the folder of each exercise.
     fn write_starters<'c>(
         &mut self,
         course: &Course,
         catalog: &'c Catalog,
     ) -> Result<BTreeMap<&'c ExerciseId, String>, RepositoryError> {
+        // `record` lists the files that earlier runs of `init` wrote, with their digests. `files`
+        // collects the files that the course has now.
         let record = Record::read(self.root);
         let mut files = CourseFiles::default();
 
@@ -178,13 +188,16 @@ impl Writer<'_> {
                 folders.insert(id, id.to_string());
             }
 
-            // Writing an earlier week's files would remove the later tests from the student's crate.
+            // If an exercise is divided into weeks, the student may already have the tests of a
+            // later assignment. Writing an earlier week's files would remove those tests.
             if let Some(later) = find_later_assignment(&record, catalog, package) {
                 let exercise = id.as_str();
                 self.warn(tr!("init-later", exercise = exercise, assignment = later));
                 continue;
             }
 
+            // Note which assignments' tests the student gets now, so that a later run can make the
+            // same check.
             files.set_assignments(id, package.parts.keys().cloned().collect());
             manifests.insert(id, starter::manifest(course, package));
         }
@@ -194,6 +207,7 @@ impl Writer<'_> {
 
         // 3. Make the files of each exercise, and bring the repository's files up to date.
         for (id, mut manifest) in manifests {
+            // An existing crate stays inside or outside the shared workspace, as it is now.
             workspace::keep_membership(&self.root.join(&folders[id]), &mut manifest);
             add_in_all_languages(&mut files, course, &catalog.packages[id], &manifest)?;
         }
@@ -201,8 +215,9 @@ impl Writer<'_> {
         Ok(folders)
     }
 
-    /// Records the workspace of each exercise in the summary: the shared one at the root of the
-    /// repository, or its own folder if its crate is a separate workspace.
+    /// Notes the Cargo workspace of each exercise in the summary: the shared workspace at the root
+    /// of the repository, or the exercise's own folder if its crate is a separate workspace.
+    /// `folders` has each exercise's folder in the repository.
     ///
     /// If the root already has a Cargo.toml, its `members` and `exclude` lists are extended.
     /// Returns the complete lists, for use in a new Cargo.toml.
@@ -221,8 +236,8 @@ impl Writer<'_> {
             let matches_glob = id.number().is_some() && !is_renamed;
 
             // In an existing manifest, list each member that the glob misses, and exclude each
-            // separate workspace that it matches. If the student has renamed a folder, listing it
-            // is left to them.
+            // separate workspace that the glob matches. A student who has renamed a folder must
+            // list that folder.
             let needs_own_entry = !matches_glob && !is_renamed;
             if is_member && needs_own_entry {
                 self.add_to_manifest("members", &folder)?;
@@ -249,7 +264,7 @@ impl Writer<'_> {
             self.warn(tr!("init-separate", count = separate.len(), first = first));
         }
 
-        // The support folder, `.moulinette`, holds local dependencies that must not become members.
+        // The support folder, `.moulinette`, holds path crates that must not become members.
         let mut exclude = vec![workspace::SUPPORT.to_owned()];
         exclude.extend(separate);
         Ok(WorkspaceLists { members, exclude })
@@ -278,8 +293,10 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// Writes the missing files that belong to no exercise, with each placeholder replaced by its
-    /// value. Warns about each existing file that lacks the text that its template requires.
+    /// Writes the missing files of a student's repository that belong to no exercise, such as the
+    /// README, from their templates. `placeholders` pairs each placeholder with its value. Warns
+    /// about each existing file that lacks a text that must be there, such as `[workspace]` in
+    /// `Cargo.toml`.
     fn write_templates(&mut self, ci: Option<Ci>, placeholders: &[(&str, &str)]) -> io::Result<()> {
         let has_members = self.summary.workspaces.contains_key(SHARED_WORKSPACE);
 
@@ -303,8 +320,8 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// Creates the file `name` in the repository. If the name is taken, even by a dangling link,
-    /// the existing file is kept.
+    /// Creates the file `name` in the student's repository, and counts it in the summary. If the
+    /// name is taken, even by a dangling link, the existing file is kept.
     fn create(&mut self, name: &str, bytes: &[u8]) -> io::Result<()> {
         let path = self.root.join(name);
         if let Some(parent) = path.parent() {
@@ -347,8 +364,9 @@ fn fill(template: &str, placeholders: &[(&str, &str)]) -> String {
     text
 }
 
-/// Returns an assignment whose tests the student already has for `package`, but which the `catalog`
-/// leaves out. The student has then run `init` for a later week before.
+/// Returns an assignment whose tests the student already has for the exercise `package`, but which
+/// the `catalog` leaves out. The student has then run `init` for a later week before. `record`
+/// lists what earlier runs of `init` wrote.
 fn find_later_assignment<'r>(
     record: &'r Record,
     catalog: &Catalog,
@@ -363,8 +381,8 @@ fn find_later_assignment<'r>(
     later
 }
 
-/// Adds the files of an exercise to `files`, in the current language. Their versions in the other
-/// languages are added too, so that a file in another language counts as up to date.
+/// Adds the files of an exercise to `files`, in the current language. Also adds the digests of
+/// their translations, so that a student's file in another language counts as up to date.
 fn add_in_all_languages(
     files: &mut CourseFiles,
     course: &Course,

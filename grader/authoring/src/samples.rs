@@ -17,10 +17,12 @@ pub use diff::diff;
 pub use moulinette_course::SAMPLES as FOLDER;
 pub use patch::Files;
 
-/// The file that holds a sample's changes to its base.
+/// The name of the file that holds a sample's changes to its base, the crate that the sample is
+/// derived from.
 pub const PATCH: &str = "sample.patch";
 
-/// The file that holds a sample's expected verdicts. It is not inherited from the base.
+/// The name of the file that holds a sample's expected verdicts. A sample that is stored as a patch
+/// does not inherit this file from the crate that it patches.
 pub const EXPECTED: &str = "expected.toml";
 
 /// A failure to read or export a sample. `Missing` names the sample as `exNN/NAME`, and the other
@@ -38,7 +40,7 @@ pub enum SampleError {
     /// A patch does not name its base.
     #[error("`{0}/{PATCH}` must begin with `Base: NAME`")]
     NoBase(String),
-    /// The bases of a sample lead back to it.
+    /// A sample is a patch of itself, directly or through other samples.
     #[error("`{0}` is based on itself; give it or one of its bases another base")]
     Cycle(String),
     /// A patch is malformed, or its base has changed.
@@ -101,7 +103,8 @@ pub fn read_crate(directory: &Path) -> Result<Files, CourseError> {
     Ok(files)
 }
 
-/// Returns whether a file is one that patches describe, and that a sample takes from its base.
+/// Returns whether a sample that is stored as a patch inherits the file `path` from the patched
+/// crate. Patches describe all files but `expected.toml` and `Cargo.lock`.
 fn is_patched(path: &str) -> bool {
     path != EXPECTED && path != "Cargo.lock"
 }
@@ -126,8 +129,10 @@ fn expand(course: &Course, sample: &str, dependents: &[&str]) -> Result<Files, S
     apply_own_patch(course, exercise, folder, stored, &dependents_of_base)
 }
 
-/// Returns the crate that the files `stored` in a sample's `folder` stand for. If one of them is a
-/// patch, that is the patched base. Otherwise, it is the files themselves.
+/// Returns the files of the crate that a sample of `exercise` stands for. `stored` holds the files
+/// in the sample's `folder`. If the sample is stored as `sample.patch`, the patch is applied to the
+/// *base* that its first line names: the reference, a starter or another sample. Otherwise `stored`
+/// is returned unchanged.
 ///
 /// `dependents` are the samples that are currently being expanded. They serve to detect a cycle of
 /// bases.
@@ -141,6 +146,8 @@ fn apply_own_patch(
     let Some(patch_text) = stored.remove(PATCH) else {
         return Ok(stored);
     };
+
+    // Beside a patch, the folder may hold only `expected.toml`.
     if let Some(extra) = stored.keys().find(|path| *path != EXPECTED) {
         return Err(SampleError::Mixed(folder, extra.clone()));
     }
@@ -160,8 +167,9 @@ fn apply_own_patch(
     Ok(files)
 }
 
-/// Returns the files of the base `exNN/NAME`, which is the reference, a starter or another sample.
-/// `dependents` serve to detect a cycle of bases, as in [`expand`].
+/// Returns the files of a *base*, a crate that a sample's patch applies to. `base` is `exNN/NAME`,
+/// where `NAME` is `reference`, `starter`, a translated starter such as `starter.fr`, or another
+/// sample. `dependents` serve to detect a cycle of bases, as in [`expand`].
 fn expand_base(course: &Course, base: &str, dependents: &[&str]) -> Result<Files, SampleError> {
     let Some((exercise, name)) = base.split_once('/') else {
         return Err(SampleError::Missing(base.to_owned()));

@@ -31,8 +31,9 @@ pub(crate) fn translation_path(id: &ExerciseId, language: Language) -> String {
     format!("exercises/{id}/statement.{language}.md")
 }
 
-/// Returns the statement as students read it, in Markdown. Without a translation into `language`,
-/// it is the original. Invalid placeholders stay as written.
+/// Returns an exercise's statement as students read it, in Markdown, with its placeholders expanded
+/// and with notes on tests and lints. Without a translation into `language`, the original is used.
+/// Invalid placeholders stay as written.
 pub fn render(course: &Course, package: &Package, language: Language) -> String {
     let id = &package.exercise.id;
     let source = course
@@ -89,13 +90,15 @@ fn unplaced_requirements(source: &str, package: &Package) -> Vec<String> {
     lines
 }
 
-/// Returns notes for students on how the graded tests differ from a plain `cargo test`. The notes
-/// cover the tests that each assignment counts, tests with `#[ignore]`, cases, secret tests and
-/// skipped tests.
+/// Returns notes for an exercise's statement on how the graded tests differ from a plain `cargo
+/// test`. The notes cover the tests that each assignment counts, tests with `#[ignore]`, cases,
+/// secret tests and skipped tests.
 fn test_notes(package: &Package) -> Vec<String> {
     let suite = &package.suite;
     let mut has_ignored = false;
     let mut secret_count = 0_usize;
+
+    // Count the secret tests, and find out whether a graded test that students get has `#[ignore]`.
     for check in &package.checks {
         let Some(test) = suite.test(&check.id) else {
             continue;
@@ -164,7 +167,8 @@ fn skipped_tests_note(package: &Package) -> Option<String> {
     Some(format!("{}\n\n{}", tr!("skipped-tests"), items.join("\n")))
 }
 
-/// Returns a requirement as an item of a list: `- **R3. Title.** *(extension)* Text *(concepts)*`.
+/// Returns a requirement as an item of a Markdown list in the statement: `- **R3. Title.**
+/// *(extension)* Text *(concepts)*`.
 fn list_item(requirement: &Requirement, package: &Package) -> String {
     let id = &requirement.id;
     let language = locale::current();
@@ -173,6 +177,7 @@ fn list_item(requirement: &Requirement, package: &Package) -> String {
         None => format!("- **{id}.**"),
     };
 
+    // An extension is worth no points if no check of the exercise tests it.
     if requirement.extension {
         let is_graded = package
             .checks
@@ -192,7 +197,8 @@ fn list_item(requirement: &Requirement, package: &Package) -> String {
     item
 }
 
-/// Returns the rows of the point table, one for each public criterion.
+/// Returns the Markdown rows of the table of points in an exercise's statement, one for each
+/// criterion that students may see.
 ///
 /// If the rubric has critical checks, a last row titled `cap_title` shows the cap: the most points
 /// that the exercise can earn unless they all pass.
@@ -207,6 +213,8 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
         if criterion.manual {
             title += &format!(" *({})*", tr!("statement-by-hand"));
         }
+
+        // A criterion of lints may lose a fixed number of points for each finding.
         if let Some(each) = criterion.deduction() {
             let points = tr!("points", count = each);
             title += &format!(" *({})*", tr!("lint-deduction", points = points));
@@ -227,11 +235,11 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
     rows
 }
 
-/// Returns the Markdown lines that explain when the points are capped.
+/// Returns the Markdown lines of an exercise's statement that explain when the points are capped.
 ///
-/// They list the invariants (safety conditions) that a critical check tests, since failing such a
-/// check caps the points. Then they name the core operations, which are the functions that those
-/// checks may call. The result is empty if no invariant has a critical check.
+/// The lines list the invariants (safety conditions) that a critical check tests, since failing
+/// such a check caps the points. Then they name the core operations, which are the functions that
+/// those checks may call. The result is empty if no invariant has a critical check.
 fn cap_lines(package: &Package) -> Vec<String> {
     let critical = package.rubric.critical();
     let mut items = Vec::new();

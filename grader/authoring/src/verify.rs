@@ -75,25 +75,25 @@ pub struct Verification {
     pub problems: Vec<Problem>,
     /// The results of the mutants in mutants.toml, each of which must be caught.
     pub mutants: Tally,
-    /// The results of the cases that test the cap on the points of work that fails a critical
-    /// check.
+    /// The results of the variants of the reference that test the cap, which limits the points of
+    /// work that fails a critical check.
     pub cap_cases: Tally,
     /// The results of the samples.
     pub samples: Tally,
-    /// The number of mutants for which a report offers a `#[test]` that was shown to fail on the
-    /// mutant and to pass on the reference.
+    /// The number of mutants for which a student's report offers a `#[test]` that was shown to fail
+    /// on the mutant and to pass on the reference.
     pub proven_tests: usize,
-    /// The number of cases whose results came from the cache.
+    /// The number of verified crates whose results came from the cache.
     pub cached: usize,
 }
 
-/// The number of cases of one kind, and how many of them got their expected results. It is
-/// displayed as `right/total`.
+/// The number of verified crates of one kind, such as mutants, and how many of them got their
+/// expected results. Displayed as `right/total`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// The number of cases that got their expected results.
+    /// The number of crates that got their expected results.
     right: usize,
-    /// The number of cases that were run.
+    /// The number of crates that were graded.
     pub total: usize,
 }
 
@@ -112,10 +112,11 @@ impl fmt::Display for Tally {
     }
 }
 
-/// Verifies the files of one exercise and its selected cases.
+/// Verifies one exercise: checks its files, and grades the cases that `selection` chooses. Returns
+/// the problems found and the counts of cases.
 ///
-/// A case is a crate with the results that it must get: the reference, the starter, a mutant (the
-/// reference with a deliberate mistake) or a sample submission.
+/// Here a *case* is a crate with the results that it must get: the reference, the starter, a mutant
+/// (the reference with a deliberate mistake) or a sample submission.
 pub async fn exercise(
     grader: &Grader,
     package: &Package,
@@ -135,13 +136,16 @@ pub async fn exercise(
             ..Verification::default()
         });
     }
+
+    // Search the files that students get for text from the solution.
     problems.extend(find_leaks(grader, package).await?);
     let plan = Plan::new(course, package, rules, selection, &mut problems);
 
     // 2. Grade the cases.
     let outcomes = case::run(grader, package, &plan.cases).await?;
 
-    // 3. Run the checks that rely on a correct reference.
+    // 3. Make the further tests that rely on a correct reference. If selected, the reference is the
+    //    case with the index `REFERENCE`.
     let mut proven_tests = 0;
     if plan.has_reference && outcomes[REFERENCE].is_right() {
         // Compare the public checks with `cargo test`, which builds the reference again. The option
@@ -182,7 +186,7 @@ pub async fn exercise(
     })
 }
 
-/// Returns a problem for each file that students get and that has a passage of the solution.
+/// Returns a problem for each file that students get and that contains text from a solution.
 pub async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Problem>, RunError> {
     // Only the output of a build script needs the kit, which may take long to build.
     let stage = BuildStage::new(grader, package);
@@ -216,7 +220,8 @@ pub async fn part(
     Ok(describe_wrong_outcomes(&cases, &outcomes))
 }
 
-/// Returns a problem for each way in which the outcome of a case differs from the expected results.
+/// Returns a problem for each way in which a verified crate, such as a mutant, did not get its
+/// expected results. `outcomes` has an element for each of `cases`.
 fn describe_wrong_outcomes(cases: &[VerifyCase<'_>], outcomes: &[Outcome]) -> Vec<Problem> {
     let mut problems = Vec::new();
     for (case, outcome) in cases.iter().zip(outcomes) {
@@ -227,25 +232,27 @@ fn describe_wrong_outcomes(cases: &[VerifyCase<'_>], outcomes: &[Outcome]) -> Ve
     problems
 }
 
-/// The index of the reference among the cases of a [`Plan`] that has it.
+/// The index of the reference among the crates of a [`Plan`], if the reference is selected.
 const REFERENCE: usize = 0;
 
-/// The selected cases of an exercise. They are run as one list, so that they can share batches.
+/// The crates that `verify` grades for one exercise, each with its expected results. The crates are
+/// run as one list, so that similar crates can be compiled together.
 struct Plan<'p> {
     cases: Vec<VerifyCase<'p>>,
     /// Whether the reference is selected. It is then the first of `cases`.
     has_reference: bool,
-    /// The indices of the curated mutants in `cases`.
+    /// The indices in `cases` of the mutants that mutants.toml declares.
     mutants: Range<usize>,
-    /// The indices of the mutants that test the cap.
+    /// The indices in `cases` of the mutants that test when points are capped.
     cap_cases: Range<usize>,
     /// The indices of the samples.
     samples: Range<usize>,
 }
 
 impl<'p> Plan<'p> {
-    /// Reads and selects the cases, and adds the faults in their declarations to `problems`. One
-    /// invalid mutant leaves out all mutants, and one invalid sample all samples.
+    /// Returns the cases that `verify` must grade for the exercise `package`, as far as `selection`
+    /// chooses them. Adds the faults in their declarations to `problems`. One invalid mutant leaves
+    /// out all mutants, and one invalid sample all samples.
     ///
     /// A case is a crate with the results that it must get. A mutant is the reference with a
     /// deliberate mistake, and a sample is an example submission.
@@ -291,6 +298,8 @@ impl<'p> Plan<'p> {
         }
         cases.retain(|case| selection.matches(&case.location));
 
+        // Each mutant must be caught by its checks. Mutants that are declared `harmless` or
+        // `safety` also give cases that test whether the points are capped.
         let mutant_cases = mutants.iter().map(Mutant::case).collect();
         let cap_cases = cap::mutant_cases(course, package, &mutants);
 
@@ -309,8 +318,8 @@ impl<'p> Plan<'p> {
     }
 }
 
-/// Appends to `cases` the `candidates` that the `selection` chooses, by name and by `--one-in N`.
-/// Returns the range of indices that the appended cases have.
+/// Appends to `cases`, the crates that `verify` will grade, the `candidates` that `selection`
+/// chooses by name and by `--one-in N`. Returns the range of indices that the appended crates have.
 fn append_selected<'p>(
     cases: &mut Vec<VerifyCase<'p>>,
     mut candidates: Vec<VerifyCase<'p>>,

@@ -22,7 +22,8 @@ pub(crate) fn digest(bytes: &[u8]) -> String {
     hasher.finalize().to_hex()[..DIGEST_DIGITS].to_owned()
 }
 
-/// Returns whether a recorded `path` stays below the folder that it is relative to.
+/// Returns whether the relative `path` stays inside its base folder: the path is not absolute, and
+/// has no `..`.
 pub(crate) fn is_inside(path: &str) -> bool {
     let mut components = Path::new(path).components();
     components.all(|component| matches!(component, Component::Normal(_)))

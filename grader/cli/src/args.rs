@@ -109,7 +109,7 @@ pub(crate) enum Command {
 }
 
 impl Command {
-    /// Returns whether the command prints only English. Such a command must also format in English
+    /// Returns whether the command prints only English. Such a command must also use English for
     /// the messages that it shares with the translated reports.
     pub(crate) fn is_untranslated(&self) -> bool {
         matches!(

@@ -13,10 +13,13 @@ use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::{self, tr};
 use moulinette_model::rules::{Assignment, CourseRules};
 
-/// Lists the exercises: id, title, summary, checks and topics.
+/// Runs the command `list`: prints the ID, title, summary, numbers of checks and topics of each
+/// exercise, and then the assignments. A topic is a group of concepts of the syllabus.
 pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let catalog = selection::catalog(&course, &[], common)?;
+
+    // Wrap at the terminal's width, and indent the details below each title.
     let wrapping = textwrap::Options::new(output::width().unwrap_or(100).max(40))
         .initial_indent("      ")
         .subsequent_indent("        ");
@@ -204,8 +207,9 @@ pub(super) fn show(named: &[ExerciseId], common: &Common) -> Result<Exit, CliErr
     Ok(Exit::Done)
 }
 
-/// Returns the text of `show` for one exercise: its statement, the crates and modules that it
-/// allows, and its checks, grouped by requirement.
+/// Returns the text that the command `show` prints for one exercise: its statement, the crates and
+/// modules that it allows, and its checks, grouped by requirement. `known` has the course's
+/// concepts, whose titles appear beside the requirements.
 fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
     let statement = statement::render(course, package, locale::current());
     let mut text = format!("{}\n\n", statement.trim_end());

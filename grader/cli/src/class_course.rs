@@ -7,9 +7,9 @@ use super::{CliError, Common};
 use moulinette_cohort::CourseLink;
 use moulinette_model::command_line;
 
-/// Returns a copy of the options `common` in which `--course` is the course that the classes in
-/// `dirs` were graded with. The options stay unchanged if the user gave `--course`, or if no class
-/// has recorded a course.
+/// Returns a copy of the global options `common` in which `--course` is the course that the class
+/// directories `dirs` were graded with. The options stay unchanged if the user gave `--course`, or
+/// if no class has recorded a course.
 ///
 /// # Errors
 ///
@@ -23,6 +23,8 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
     let mut class_by_course = BTreeMap::new();
     for dir in dirs {
         let dir = dir.as_ref();
+
+        // A `CourseLink` is the class's record of where its course is.
         if let Some(link) = CourseLink::read(dir)? {
             class_by_course.insert(link.find_course(dir)?, dir);
         }
@@ -42,7 +44,8 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
         )));
     }
 
-    // The commands that messages advise need this course too, unless they read it from the class.
+    // Messages can advise the user to run another command. Record the course, so that such advice
+    // includes `--course` unless the advised command finds the course in the class directory.
     command_line::update_context(|context| {
         context.course = Some(course.clone());
         context.is_stored_in_class = common.rubrics.is_none();

@@ -1,4 +1,4 @@
-//! `moulinette cohort` and `moulinette merge`: a whole class to a class directory.
+//! The commands `cohort` and `merge`, which grade a whole class into a class directory.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -82,10 +82,14 @@ pub struct MergeArgs {
     exports: ExportArgs,
 }
 
-/// Runs `moulinette cohort`: adds the uploads to the class, grades those that have no final
+/// Runs the command `cohort`: adds the uploads to the class, grades the uploads that have no final
 /// results, and writes the grades.
 pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> {
+    // Without `--course`, use the course that the class was graded with before.
     let common = &class_course::recall(&[&args.output], common)?;
+
+    // Validate the options before any work. `args.engine` says where to grade: on this machine or
+    // with Slurm.
     args.engine.validate()?;
     let exports = args.exports.open(&args.output)?;
     if args.input.is_none() && Class::open_if_present(&args.output)?.is_none() {
@@ -99,8 +103,8 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     // `update.existing()` is `None` if the class is new.
     let mut update = args.class_options.begin(&args.output, common)?;
 
-    // A class may have rubrics of its own, which replace those of the course. The empty list
-    // is that of the classes to merge, which only `moulinette merge` has.
+    // A class may have rubrics of its own, which replace those of the course. The empty list stands
+    // for the classes to merge, which only the command `merge` has.
     let course = update.apply_rubrics(session::course(common)?, &[])?;
     let catalog = Arc::new(select(args, update.existing(), &course, common)?);
     let mut grader = set_up_class(args, &mut update, &course, &catalog, common)?;
@@ -112,6 +116,7 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         return grade_part(args, &class, part, &mut grader, &catalog, common);
     }
 
+    // Grade the uploads of the whole class that have no final results yet.
     let uploads = unfinished(&update.class, None, common);
     let grading_result = args
         .engine
@@ -128,6 +133,7 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     grading_result?;
     let students_without_mark = writing_result?;
 
+    // Fail, with this advice, if any student is left without a mark.
     let remedy = "fix the cause and run the same command again";
     update::require_no_gaps(students_without_mark, &update.class, remedy)
 }
@@ -154,6 +160,8 @@ fn set_up_class(
         Some(path) => Some(Input::open(path, args.from, &exercises, &args.output)?),
         None => None,
     };
+
+    // The roster may come from `--roster`, from a Moodle worksheet, or from the download.
     let files = roster_files(args, input.as_ref(), &update.class);
     let new_roster = read_new_roster(files, input.as_ref(), &update.class, catalog, &exercises)?;
 
@@ -185,9 +193,12 @@ fn set_up_class(
     let has_new_input = download.is_some() || new_roster.is_some();
     update.class.state.take_in(download, new_roster);
     if !has_new_input {
-        // A Moodle worksheet that is given only to be filled in can still have newer groups.
+        // A Moodle worksheet that is given only to be filled in with grades can still list newer
+        // groups (teams), which the class then takes over.
         update::follow_worksheet(update, &args.exports, catalog)?;
     }
+
+    // Forget the results of the students that `--regrade` names, so that they are graded again.
     update.class.discard_results(&args.regrade)?;
 
     // Apply `--remove`, `--reinstate` and `--lang`, and load the rubrics, the adjustments of marks
@@ -234,7 +245,8 @@ fn read_new_roster(
     }
 }
 
-/// Grades the unfinished uploads of one part, without writing any grades.
+/// Grades the unfinished uploads in `part`, the share of the class that `--partition` selects.
+/// Writes no grades, which the command `merge` does later.
 fn grade_part(
     args: &CohortArgs,
     class: &Class,
@@ -260,7 +272,8 @@ fn grade_part(
     Ok(Exit::Done)
 }
 
-/// Runs `moulinette merge`: copies the results of the parts into one class, and writes its grades.
+/// Runs the command `merge`: copies the results of the parts into one class, and writes its grades.
+/// Each part is a class directory in which `cohort --partition` has graded some of the uploads.
 pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError> {
     let mut parts = Vec::new();
     for dir in &args.parts {
@@ -271,6 +284,8 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
     let common = &class_course::recall(&[&args.output], common)?;
     let common = &class_course::recall(&args.parts[..1], common)?;
     let exports = args.exports.open(&args.output)?;
+
+    // Lock the output directory. `update` holds its class with the changes made so far.
     let mut update = args.class_options.begin(&args.output, common)?;
 
     // If no part names an assignment, the class keeps the assignment that it has.
@@ -283,12 +298,14 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
         .prepare(&mut update, &course, &catalog, common)?;
     let students_without_mark = update::finish(&mut update, &catalog, "merge", &exports, common)?;
 
+    // Fail, with this advice, if any student is left without a mark.
     let remedy = "grade the missing parts and merge again";
     update::require_no_gaps(students_without_mark, &update.class, remedy)
 }
 
-/// Returns the uploads that have no final results, and warns of those whose results are damaged.
-/// With a `part`, only the uploads of that part are considered.
+/// Returns the uploads that have no final results, and warns of uploads whose stored results are
+/// damaged. If `part` is given, only the uploads in that share of the class (`--partition`) are
+/// considered.
 fn unfinished<'a>(class: &'a Class, part: Option<Partition>, common: &Common) -> Vec<&'a Upload> {
     let mut unfinished = Vec::new();
     for upload in class.uploads() {
@@ -357,7 +374,8 @@ fn select(
 }
 
 /// Fails if no assignment is selected, and some tests are left out because they are not released.
-/// The tests of such a class would change on the release date, so it could not be scored again.
+/// The tests of a new class would then change on the release date, so the class could not be scored
+/// again.
 fn require_fixed_tests(catalog: &Catalog) -> Result<(), CliError> {
     if catalog.rules.selected_assignment.is_some() {
         return Ok(());
@@ -394,8 +412,8 @@ fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, CliErr
 
 /// Returns the files from which this run reads the roster.
 ///
-/// `--moodle-worksheet` is one of them only if the uploads come from Moodle, and the run brings new
-/// uploads or a new roster. Otherwise the worksheet is only a form to fill in.
+/// `--moodle-worksheet` is one of these files only if the uploads come from Moodle, and the run
+/// brings new uploads or a new roster. Otherwise the worksheet is only a form to fill in.
 fn roster_files<'a>(args: &'a CohortArgs, input: Option<&Input>, class: &Class) -> RosterFiles<'a> {
     let describes_moodle_uploads = match input {
         Some(input) => input.platform() == Platform::Moodle,

@@ -20,14 +20,15 @@ pub(super) struct Destination {
 
 #[derive(Debug)]
 enum Sink {
-    /// A regular file, replaced atomically. The path is canonical.
+    /// A regular file at this canonical path, which is replaced atomically.
     File(PathBuf),
     /// A pipe, terminal or other special file.
     Stream(File),
 }
 
 impl Destination {
-    /// Checks that `path` is writable without changing it. `option` is named in the error.
+    /// Checks that `path` is writable, without changing the file. `option` is the command-line
+    /// option that gave the path, which the error names.
     pub(super) fn open(path: &Path, option: &str) -> Result<Self, CliError> {
         match Sink::open(path) {
             Ok(sink) => Ok(Self {

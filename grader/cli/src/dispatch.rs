@@ -16,7 +16,8 @@ use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
 use moulinette_model::locale;
 
-/// Parses the arguments, runs the command, and returns the exit status.
+/// Parses the arguments, runs the command, and returns the exit status. `program` has the files
+/// that are built into the executable.
 pub fn main(program: Program) -> ExitCode {
     // Make the embedded files available to all commands, through `Program::current`.
     program.install();
@@ -31,6 +32,9 @@ pub fn main(program: Program) -> ExitCode {
     if !command.is_untranslated() {
         locale::set_default(common.language());
     }
+
+    // Remember options such as `--course`, to repeat them in any command that a message advises the
+    // user to run.
     command_line::update_context(|context| *context = context_of(&matches, &common));
     set_up_diagnostics(&common);
     if let Err(error) = signals::listen() {
@@ -62,8 +66,8 @@ fn refuse_arguments(error: &clap::Error) -> ExitCode {
     ExitCode::from(Exit::Usage.code())
 }
 
-/// Collects the options of this run, such as `--course`, that must be repeated in a command that a
-/// message advises.
+/// Collects the options of this run, such as `--course`, that must be repeated when a message
+/// advises the user to run another command. `common` has the parsed global options.
 fn context_of(matches: &ArgMatches, common: &Common) -> Context {
     // A cache that `MOULINETTE_CACHE` selects needs no option, because the variable is still set
     // when the user pastes the command.
@@ -101,7 +105,7 @@ fn set_up_diagnostics(common: &Common) {
             .init();
     } else {
         // The default hook can print a backtrace, which deadlocks if memory runs out meanwhile
-        // (Rust 1.95). This one does not allocate.
+        // (Rust 1.95). This hook does not allocate.
         std::panic::set_hook(Box::new(|panic| {
             drop(writeln!(std::io::stderr(), "error: {panic}"))
         }));
@@ -112,7 +116,8 @@ fn set_up_diagnostics(common: &Common) {
     }
 }
 
-/// Runs the handler of `command`.
+/// Runs the function that implements `command`. `common` has the global options, such as
+/// `--course`.
 fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
     match command {
         Command::Grade(args) => grade::run(&args, common),
@@ -159,7 +164,8 @@ fn print_error(error: &CliError, common: &Common) {
     }
 }
 
-/// Returns the message of an error, followed by a remedy if it shows a known fault of the host.
+/// Returns the message of an error, followed by a remedy if the message shows a known fault of the
+/// host.
 fn with_remedy(error: &CliError, common: &Common) -> String {
     let message = error.message().trim_end();
 

@@ -1,4 +1,4 @@
-//! `moulinette doctor`: checks that this host can grade, and suggests remedies.
+//! The command `doctor`, which checks that this host can grade, and suggests remedies.
 
 use std::fmt::Display;
 use std::path::Path;
@@ -15,10 +15,11 @@ use moulinette_engine::run::self_test::test_verdicts;
 use moulinette_host::cache::closed_to_others;
 use moulinette_host::{advice, glibc, isolation};
 
-/// The oldest toolchain that builds the course.
+/// The oldest Rust release that can build the course.
 const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
 
-/// Prints the state of the host. Returns [`Exit::Failed`] if no submission could be graded.
+/// Runs the command `doctor`: checks the toolchain, the cache and the sandbox of this host, and
+/// prints a report. Returns [`Exit::Failed`] if the host could not grade any submission.
 pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     // The host can be checked before there is a course.
     let course = if session::has_course(common) {
@@ -122,7 +123,8 @@ impl Diagnosis {
         };
 
         // A handout needs no cache, since it has its own kit. The exception is root, whose jobs run
-        // as other users: if they cannot read the handout, it is copied into the cache.
+        // as other users: if those users cannot read the handout, the handout is copied into the
+        // cache.
         let needs_cache = match course.handout() {
             Some(handout) => sandbox::is_root() && closed_to_others(&handout.root).is_some(),
             None => true,
@@ -204,8 +206,8 @@ impl Diagnosis {
     }
 }
 
-/// Returns why no kit can be built in the cache, with the remedy. A read-only cache that already
-/// holds the kit is fine.
+/// Returns why no kit can be built in the `cache` directory, with the remedy. Returns `None` if the
+/// cache is usable. A read-only cache is usable if it already holds the kit, as `has_kit` says.
 fn find_cache_fault(cache: &Path, has_kit: bool) -> Option<String> {
     if advice::is_noexec(cache) {
         return Some(advice::noexec_cache(cache));

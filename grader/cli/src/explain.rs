@@ -1,4 +1,4 @@
-//! `moulinette explain`: shows the details of a stored scorecard.
+//! The command `explain`, which shows the details of a stored scorecard.
 
 use std::path::{Path, PathBuf};
 
@@ -24,9 +24,10 @@ pub struct ExplainArgs {
     scorecard: Option<PathBuf>,
 }
 
-/// Runs `moulinette explain`.
+/// Runs the command `explain`, which prints the details of an exercise or a check from a stored
+/// scorecard.
 pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError> {
-    // Without `--scorecard`, the first argument that ends in `.json` names it.
+    // Without `--scorecard`, the first argument that ends in `.json` names the scorecard.
     let mut subjects: Vec<&str> = args.subjects.iter().map(String::as_str).collect();
     let mut file = args.scorecard.as_deref();
     if file.is_none()
@@ -44,8 +45,9 @@ pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError>
     Ok(Exit::Done)
 }
 
-/// Returns the exercise and the check that the positional arguments `subjects` name, in any order.
-/// `exercise` is the exercise that an option already gave, if any.
+/// Sorts the positional arguments of the command `explain`, `subjects`, into an exercise and the
+/// name of a check. The arguments may come in any order. `exercise` is the exercise that
+/// `--exercise` already gave, if any, and `card` is the scorecard to explain.
 ///
 /// Fails on a second exercise or a second check. Also fails on a `.json` file, because the caller
 /// has already taken the scorecard out of `subjects`.
@@ -56,9 +58,9 @@ fn classify_subjects<'a>(
 ) -> Result<(Option<ExerciseId>, Option<&'a str>), CliError> {
     let mut check = None;
     for &subject in subjects {
-        // Most names of checks are valid exercise IDs too. So a subject counts as an exercise only
-        // if it is numbered, as in `ex07`, or if no exercise is known yet and the scorecard has one
-        // of that name.
+        // Most names of checks are valid exercise IDs too. So an argument counts as an exercise
+        // only if it is numbered, as in `ex07`, or if no exercise is known yet and the scorecard
+        // has an exercise of that name.
         let as_exercise = match subject.trim_end_matches('/').parse::<ExerciseId>() {
             Ok(id) if id.number().is_some() => Some(id),
             Ok(id) if exercise.is_none() && card.exercise(&id).is_some() => Some(id),
@@ -67,7 +69,7 @@ fn classify_subjects<'a>(
 
         match as_exercise {
             Some(id) if exercise.is_none() => exercise = Some(id),
-            // A subject that is not an exercise is taken for a check.
+            // An argument that is not an exercise is taken for a check.
             None if check.is_none() && !subject.ends_with(".json") => check = Some(subject),
             _ => {
                 return Err(CliError::Usage(format!(

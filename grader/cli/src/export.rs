@@ -50,8 +50,9 @@ impl ExportArgs {
         self.moodle_worksheet.as_deref()
     }
 
-    /// Reads the Moodle worksheet and the Canvas gradebook that the options name. Also reads the
-    /// grades that earlier runs exported into `dir`, since an export may replace only those.
+    /// Reads the Moodle worksheet and the Canvas gradebook that the options name, which are later
+    /// filled in with grades. Also reads the grades that earlier runs exported into `dir`, since an
+    /// export may overwrite only those grades, and not a grade that somebody entered in the LMS.
     pub(crate) fn open(&self, dir: &Path) -> Result<Exports, CliError> {
         if self.moodle_feedback && self.moodle_worksheet.is_none() {
             return Err(CliError::Usage(
@@ -62,6 +63,7 @@ impl ExportArgs {
             ));
         }
 
+        // `recall` loads the grades that were exported earlier to the file of the given name.
         let mut worksheet = read(self.moodle_worksheet.as_deref(), Worksheet::parse)?;
         if let Some(worksheet) = &mut worksheet {
             worksheet.recall(dir, WORKSHEET)?;
@@ -82,7 +84,7 @@ impl ExportArgs {
     }
 }
 
-/// Reads and parses the sheet at `path`, if one was given.
+/// Reads and parses the LMS's CSV file at `path`. Returns `None` if no path was given.
 fn read<T, E: std::fmt::Display>(
     path: Option<&Path>,
     parse: impl Fn(&[u8]) -> Result<T, E>,
@@ -102,8 +104,9 @@ fn read<T, E: std::fmt::Display>(
 }
 
 impl Exports {
-    /// Returns the data with which a class or a term finds the students whose mark cannot be
-    /// exported, as when somebody has entered another grade in the LMS.
+    /// Returns the LMS's grade files and the value of `--export-anyway`. A class or a term needs
+    /// these to find the students whose mark cannot be exported, as when somebody has entered
+    /// another grade in the LMS.
     pub(crate) fn review(&self) -> Review {
         Review {
             worksheet: self.worksheet.clone(),
@@ -113,7 +116,8 @@ impl Exports {
     }
 
     /// Returns advice for each LMS that gets a term's total. Unless the instructor changes a
-    /// setting there, the LMS adds the total to the assignments, so that their marks count twice.
+    /// setting there, the LMS adds the total to the assignments, so that the assignments' marks
+    /// count twice.
     pub(crate) fn advise_on_total(&self) -> Vec<&'static str> {
         let mut advice = Vec::new();
         if self.worksheet.is_some() {
@@ -146,8 +150,8 @@ impl Exports {
     ) -> Result<(), CliError> {
         let folder = Folder { dir, common };
 
-        // Some kinds of marks are left out of the exports, unless `--export-anyway` names them.
-        // `self.allowed` lists the kinds that it names.
+        // Some kinds of marks, such as provisional ones, are left out of the exports unless
+        // `--export-anyway` names them. `self.allowed` lists the kinds that the option names.
         match &self.worksheet {
             Some(worksheet) => {
                 folder.write_sheet(WORKSHEET, worksheet.fill(rows, &self.allowed))?
@@ -161,6 +165,8 @@ impl Exports {
             None => folder.warn_if_stale(GRADEBOOK),
         }
 
+        // Warn of students who were graded on older data than the worksheet shows, such as an
+        // earlier submission.
         if let Some(worksheet) = &self.worksheet {
             folder.warn(WORKSHEET, &worksheet.check_times(rows, &self.allowed, zone));
         }
@@ -186,7 +192,8 @@ struct Folder<'a> {
 }
 
 impl Folder<'_> {
-    /// Writes a sheet that was filled in, and prints its warnings and how to import it.
+    /// Writes an LMS's CSV file that was `filled` in with grades, under the name `file`. Records
+    /// the exported grades, and prints the warnings and how to import the file.
     fn write_sheet(&self, file: &str, filled: io::Result<Filled>) -> Result<(), CliError> {
         let filled = filled.map_err(|error| failed(file, &error))?;
         let saved = filled.history.save(self.dir, file);
@@ -216,7 +223,8 @@ impl Folder<'_> {
         ))
     }
 
-    /// Writes `file` into the directory, and prints the warning that this gives, if any.
+    /// Writes `bytes` to `file` in the export directory, and prints any warning that the write
+    /// gives.
     fn write(&self, file: &str, bytes: &[u8]) -> Result<(), CliError> {
         let warning = export::write(self.dir, file, bytes).map_err(|error| failed(file, &error))?;
         if let Some(warning) = warning {
@@ -225,7 +233,7 @@ impl Folder<'_> {
         Ok(())
     }
 
-    /// Warns if `file`, which this run does not write, exists from an earlier one.
+    /// Warns if `file`, which this run does not write, is left from an earlier run.
     fn warn_if_stale(&self, file: &str) {
         if self.dir.join(file).exists() {
             let warning =

@@ -35,7 +35,7 @@ enum Threshold {
     PassMark,
 }
 
-/// An earlier scorecard, and the file that it came from.
+/// The earlier scorecard that `--baseline` names, and the identity of its file.
 #[derive(Debug, Clone)]
 pub(super) struct Baseline {
     pub(crate) path: PathBuf,
@@ -73,8 +73,9 @@ fn read_baseline(path: PathBuf) -> Result<Baseline, BaselineError> {
 }
 
 impl GateArgs {
-    /// Returns the result of each gate, which is a condition that an option such as `--fail-under`
-    /// puts on the scorecard. An incomplete grading has no mark, so no gate applies to it.
+    /// Returns the result of each gate that the options ask for. A gate is a condition that an
+    /// option such as `--fail-under` puts on the scorecard. An incomplete grading has no mark, so
+    /// no gate applies.
     pub(super) fn apply(
         &self,
         card: &Scorecard,
@@ -117,7 +118,8 @@ impl GateArgs {
 }
 
 impl Baseline {
-    /// Returns the reason why `card` must not replace this baseline, if there is one.
+    /// Returns the reason why the new scorecard `card` must not overwrite this baseline, the
+    /// earlier scorecard of `--baseline`. Returns `None` if overwriting is safe.
     pub(super) fn reason_to_keep(&self, card: &Scorecard) -> Option<String> {
         if card.incomplete || card.unmet_gates().is_some() {
             return Some("this grading did not succeed".to_owned());

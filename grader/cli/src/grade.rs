@@ -1,4 +1,4 @@
-//! `moulinette grade`: one submission to a scorecard.
+//! The command `grade`, which turns one submission into a scorecard.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -72,14 +72,20 @@ fn timestamp(text: &str) -> Result<Timestamp, &'static str> {
     ))
 }
 
-/// Grades a submission, prints the report, and returns the exit status.
+/// Runs the command `grade`: grades a submission, writes the reports, and returns the exit status.
 pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
+    // Remember the submission's path, for commands that messages advise the user to run.
     command_line::update_context(|context| context.submission = Some(args.dir.clone()));
+
+    // The course's samples are stored as patches, which would look like empty submissions.
     super::sample::reject_sample_stored_as_patch(&args.dir)?;
 
     let request = args.request();
     let course = session::course(common)?;
     let mut catalog = selection::catalog(&course, &args.exercises, common)?;
+
+    // Leave out the tests that are not released at the submission time. `unreleased` is a note that
+    // says so, if any tests were left out.
     let time = args.submitted_at.unwrap_or_else(Timestamp::now);
     let unreleased = selection::retain_released_tests(&mut catalog, time, &args.exercises, common)?;
     let catalog = Arc::new(catalog);
@@ -94,17 +100,22 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     };
 
     let mut full_card = grade(args, course, &catalog, &request, common)?;
+
+    // `before_due` is a second scorecard, which students get while the results of hidden checks are
+    // withheld. Both scorecards get the note.
     if let Some(before_due) = &mut full_card.before_due {
         before_due.notes.extend(unreleased.clone());
     }
     full_card.notes.extend(unreleased);
     let mark_or_error = require_mark(&full_card);
+
+    // Remove the data that the reader, given by `--audience`, may not see.
     let redacted = args.output.redact(full_card.clone());
 
     // A grading that failed or that leaves out exercises must not overwrite the baseline.
     let writable = protect_baseline(&redacted, baseline, baseline_outputs, common);
     if writable.can_save_last_card {
-        // `moulinette explain` reads this copy.
+        // The command `explain` reads this copy.
         last_card::save(&redacted, common);
     }
 
@@ -136,8 +147,8 @@ impl GradeArgs {
             loaded: None,
             exercises: self.exercises.clone(),
             submitted_at: self.submitted_at,
-            // At a terminal this is probably a wrong path. A platform needs a report with 0 and the
-            // reason.
+            // At a terminal, a submission without exercises is probably a wrong path, and so an
+            // error. A grading platform instead needs a report with the mark 0 and the reason.
             reject_empty: self.output.is_terminal_only(),
             cancel: signals::token(),
             deadline: self
@@ -147,8 +158,8 @@ impl GradeArgs {
     }
 }
 
-/// Grades the submission on this machine. Records in its scorecard whether it meets the gates,
-/// which are conditions such as `--fail-under`.
+/// Grades the submission on this machine, and returns its scorecard. Also records in the scorecard
+/// whether it meets the gates, which are conditions such as `--fail-under`.
 fn grade(
     args: &GradeArgs,
     course: Course,
@@ -207,16 +218,22 @@ fn require_mark(card: &Scorecard) -> Result<(), CliError> {
     )))
 }
 
-/// The places that a new scorecard may be written to without harm to the baseline.
+/// The files that a new scorecard may be written to without wrongly overwriting the earlier
+/// scorecard of `--baseline`.
 struct Writable {
-    /// Whether the scorecard may be stored as the last one, for `moulinette explain`.
+    /// Whether the scorecard may be stored as the last scorecard, which the command `explain`
+    /// reads.
     can_save_last_card: bool,
     /// The output files that replace the baseline. Empty if the baseline must be kept.
     baseline_outputs: Vec<Destination>,
 }
 
-/// Returns the places that `card` may be written to, among the file of the last scorecard and
-/// `baseline_outputs`, which are the output files that would overwrite the baseline.
+/// Decides whether the new scorecard `card` may overwrite `baseline`, the earlier scorecard that
+/// `--baseline` names, and returns the files that may be written.
+///
+/// Two kinds of file can be the baseline's file: the cached copy of the last scorecard, which the
+/// command `explain` reads, and `baseline_outputs`, the output files that the caller found to be
+/// the baseline's file.
 ///
 /// The baseline must be kept if `card` is incomplete, does not meet a condition such as
 /// `--fail-under`, or lacks an exercise in which the baseline passed a check. Prints a note if that

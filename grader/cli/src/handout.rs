@@ -1,4 +1,5 @@
-//! `moulinette handout`: writes the package that an instructor publishes.
+//! The command `handout`, which writes the grader and the course in the form that an instructor
+//! publishes to students.
 
 use std::env::consts::ARCH;
 use std::hash::{BuildHasher, RandomState};
@@ -69,7 +70,9 @@ fn failed(error: impl Into<handout::HandoutError>) -> CliError {
     CliError::Failed(format!("cannot write the handout: {}", error.into()))
 }
 
-/// Builds the selected exercises and writes their handout.
+/// Runs the command `handout`: builds the kit of the selected exercises, and writes their handout
+/// into `args.dir`. With `--gradescope`, writes an autograder for Gradescope in place of the
+/// handout.
 pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     // A course that was itself loaded from a handout has no solutions to build with.
@@ -127,7 +130,7 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     Ok(Exit::Done)
 }
 
-/// Says which exercises the handout in `dir` has, and which systems can run it.
+/// Prints which exercises, `ids`, the handout in `dir` has, and which systems can run the handout.
 fn print_contents(
     handout: &Handout,
     catalog: &Catalog,
@@ -165,7 +168,8 @@ fn require_empty(dir: &Path) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Packs `handout`, which has the exercises `ids`, as `autograder.zip`, and prints its seed.
+/// Packs `handout`, which has the exercises `ids`, as the `autograder.zip` that the grading
+/// platform Gradescope runs. Prints the private seed with which that autograder grades.
 fn write_gradescope(
     args: &HandoutArgs,
     handout: &Handout,
@@ -194,8 +198,8 @@ fn write_gradescope(
     ))
 }
 
-/// Writes `handout` as an archive at `path`, with its checksum and, if one is asked for, the
-/// autograder script for Classroom 50.
+/// Writes `handout` as an archive at `path`, with a checksum file. With `--classroom50`, also
+/// writes the script with which the platform Classroom 50 downloads the archive and grades.
 fn write_archive(
     args: &HandoutArgs,
     handout: &Handout,
@@ -213,8 +217,11 @@ fn write_archive(
         return Ok(());
     };
 
-    // The URL may contain a placeholder for the name of the CPU architecture.
+    // The value of `--classroom50` is the URL at which the archive will be published. The URL may
+    // contain a placeholder for the name of the CPU architecture.
     let url = url_pattern.replace(ARCHITECTURE, ARCH);
+
+    // The script passes these options to the grader.
     let mut options = vec![format!("--lang={}", common.language())];
     if let Some(name) = &common.assignment {
         options.push(format!("--assignment={name}"));
@@ -231,10 +238,12 @@ fn write_archive(
     ))
 }
 
-/// Returns the catalog of the exercises to publish. If `--assignment` is repeated, the catalog has
-/// the exercises and the tests of all those assignments.
+/// Returns the catalog of the exercises to put into the handout. If `--assignment` is repeated, the
+/// catalog has the exercises and the tests of all those assignments.
 fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalog, CliError> {
     let names: Vec<&str> = args.assignments.iter().map(String::as_str).collect();
+
+    // With at most one assignment, the usual selection of exercises applies.
     if names.len() < 2 {
         return selection::to_publish(course, &args.exercises, &names, common);
     }
@@ -255,6 +264,7 @@ fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalo
     exercises.sort();
     exercises.dedup();
 
+    // Clear the single assignment again, because the exercises now come from several.
     options.assignment = None;
     selection::to_publish(course, &exercises, &names, &options)
 }

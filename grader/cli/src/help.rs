@@ -48,8 +48,9 @@ pub const ROLES: [(&str, &[&str]); 3] = [
 /// The number of columns before the description of a command in the list of commands.
 const INDENT: usize = 15;
 
-/// Makes `program` list its commands by role, in lines of `width` columns. In a handout, the
-/// commands of other roles are hidden, but can still be run.
+/// Returns the command-line definition `program` with a help text that lists the commands by the
+/// user's role, in lines of `width` columns. If `is_handout`, only the students' commands are
+/// listed. The other commands are hidden, but can still be run.
 pub(super) fn group_commands(mut program: Command, is_handout: bool, width: usize) -> Command {
     // The first role is that of students, who get the handout.
     let (shown, hidden) = ROLES.split_at(if is_handout { 1 } else { ROLES.len() });
@@ -103,7 +104,8 @@ pub(super) fn lay_out_commands(program: Command) -> Command {
     program.mut_subcommands(|command| lay_out(command, "", &globals))
 }
 
-/// Returns `command` with the new layout of its help, and of the help of its subcommands.
+/// Returns `command` with a `--help` text that starts with examples, and names the global options
+/// without describing them. Does the same for its subcommands.
 ///
 /// `parent` is the name of the enclosing command, such as `kit` for `kit build`. It is empty for a
 /// top-level command. `globals` are the program's global options.

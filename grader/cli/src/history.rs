@@ -1,4 +1,4 @@
-//! `moulinette history`: lists the changes to a class, and returns to an earlier state.
+//! The command `history`, which lists the changes to a class, and returns to an earlier state.
 
 use std::path::PathBuf;
 
@@ -42,7 +42,8 @@ pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError>
     output::print(&sanitize(&text)).map(|()| Exit::Done)
 }
 
-/// Lists the recorded states, one per line, and labels the current state.
+/// Returns the text that the command `history` prints: a line for each recorded state of the class,
+/// with a label on the current state.
 fn list(args: &HistoryArgs) -> Result<String, CliError> {
     let numbers = state_numbers(&args.dir).map_err(CliError::failed)?;
     let class = Class::open(&args.dir);
@@ -92,7 +93,12 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
             "a state has its own rubrics; leave out `--rubrics`, and rescore afterwards".to_owned(),
         ));
     }
+
+    // Without `--course`, use the course that the class was graded with.
     let common = &class_course::recall(&[&args.dir], common)?;
+
+    // Lock the class and load the earlier state. The closure is called if another run holds the
+    // lock.
     let mut update = Update::restore(&args.dir, number, || {
         update::warn_of_wait(&args.dir, common)
     })?;

@@ -1,4 +1,5 @@
-//! `moulinette init`: creates a course repository, or adds exercises to one.
+//! The command `init`, which creates a student's repository for the course, or adds exercises to
+//! such a repository.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -54,8 +55,9 @@ fn parse_checksum(text: &str) -> Result<String, &'static str> {
     Ok(text.to_lowercase())
 }
 
-/// Writes the files that the student's repository lacks. Also updates the course's files that the
-/// student has not edited, the repository's settings, and its `Cargo.lock`.
+/// Runs the command `init`: writes the starters and other files that the student's repository
+/// lacks. Also updates the course's files that the student has not edited, the repository's
+/// settings, and its `Cargo.lock`.
 pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let named = args.exercises.ids();
@@ -71,7 +73,8 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
         output::warn(warning, common);
     }
 
-    // A failure to update a lockfile is only a warning, since the student can run cargo later.
+    // Update the `Cargo.lock` of each Cargo workspace in the repository. A failure is only a
+    // warning, since the student can run cargo later.
     for (folder, exercises) in &summary.workspaces {
         // Collecting the components drops a trailing slash.
         let root: PathBuf = args.dir.join(folder).components().collect();
@@ -115,7 +118,8 @@ fn failed(error: impl Into<repository::RepositoryError>) -> CliError {
     CliError::Failed(format!("cannot write the repository: {}", error.into()))
 }
 
-/// Fails if `--ci` is given, but the handout's address is neither given nor in the settings.
+/// Fails if `--ci` is given, but the handout's URL is neither given as `--handout-url` nor stored
+/// in the repository's settings.
 fn require_handout_url_for_ci(args: &InitArgs) -> Result<(), CliError> {
     let stored = fs::read_to_string(args.dir.join(settings::PATH)).unwrap_or_default();
     let has_url = args.handout_url.is_some() || settings::is_set(&stored, "HANDOUT_URL");
@@ -128,7 +132,8 @@ fn require_handout_url_for_ci(args: &InitArgs) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Returns the command that grades the same exercises as were selected for `dir`.
+/// Returns the command line that grades the `named` exercises in the repository `dir`, or all its
+/// exercises if none is named.
 fn grade_command(dir: &Path, named: &[ExerciseId]) -> CommandLine {
     let mut command = advise!("grade {}", dir.display());
     for id in named {

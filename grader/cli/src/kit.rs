@@ -1,4 +1,4 @@
-//! `moulinette kit`: builds, lists and removes the precompiled parts of the course.
+//! The command `kit`, which builds, lists and removes the precompiled parts of the course.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -39,7 +39,8 @@ pub enum KitAction {
     Clean,
 }
 
-/// Runs `moulinette kit`.
+/// Runs a subcommand of the command `kit`, which manages the precompiled parts of the course in the
+/// cache, and prints the result.
 pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let text = match action {
@@ -54,8 +55,8 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
         }
         KitAction::Status => status(&course, common)?,
         KitAction::Prune => {
-            // An empty list of exercises selects all. Their lists of tests must be current before
-            // the catalog can be read.
+            // An empty list of exercises selects all. Their listings of tests (`tests.lock`) must
+            // be current before the catalog can be read.
             let (listed_course, _) = selection::with_listings(&course, &[], common)?;
             let catalog = Catalog::read(&listed_course, &[])?;
             let machine = Machine::new(common, SandboxMode::Auto)?;
@@ -76,7 +77,8 @@ fn directory<'a>(course: &'a Course, kit: &'a Kit) -> &'a Path {
     }
 }
 
-/// Names the kit, and says for each exercise whether it is built.
+/// Returns the text of the command `kit status`: the kit's key and directory, and whether each
+/// exercise is built.
 fn status(course: &Course, common: &Common) -> Result<String, CliError> {
     let kit = Machine::new(common, SandboxMode::Auto)?.kit(course);
     let catalog = selection::catalog(course, &[], common)?;
@@ -99,8 +101,9 @@ fn clean(common: &Common) -> Result<String, CliError> {
     Ok(format!("removed `{}`", kits.display()))
 }
 
-/// Builds the kit of each exercise in `catalog`, and checks that its reference passes the public
-/// checks. Returns the environment that was used, and the context of each built exercise.
+/// Builds the kit of each exercise in `catalog`, and checks that each reference passes its public
+/// checks. Returns the grading environment (course, toolchain and sandbox), and a `Context` for
+/// each exercise, which gives access to the built files.
 pub(super) fn build(
     course: Course,
     catalog: &Catalog,
@@ -140,8 +143,9 @@ fn prune(machine: &Machine, course: &Course, catalog: &Catalog) -> io::Result<St
 
     let mut keys_in_use = Vec::new();
     for (id, package) in &catalog.packages {
-        // The kit names its entries by keys. The baseline, which is the reference solution's build
-        // for performance checks, has another key than the rest of the exercise's files.
+        // The kit stores its files under keys, which are digests of their sources. The baseline,
+        // which is the reference's build for budgets, has another key than the rest of the
+        // exercise's files.
         let files_key = exercise_key(course, id);
         let baseline_key = package.key.clone();
         keys_in_use.extend([files_key, baseline_key]);

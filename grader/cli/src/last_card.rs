@@ -1,6 +1,7 @@
 //! Stores the last scorecard, which `explain` and `report` read by default.
 //!
-//! It lives in the cache. If that is full or read-only, it goes to the temporary directory.
+//! The scorecard is stored in the cache. If the cache is full or read-only, the scorecard goes to
+//! the temporary directory.
 
 use std::os::unix::fs::MetadataExt;
 use std::path::{self, Path, PathBuf};
@@ -17,17 +18,19 @@ use moulinette_score::scorecard::Scorecard;
 /// The extension of the file, next to the scorecard, that stores the options of the grading.
 const CONTEXT_EXTENSION: &str = "arguments";
 
-/// Stores `card` in place of the previous one. A failure does not affect grading.
+/// Stores `card` as the last scorecard, which the commands `explain` and `report` read by default.
+/// A failure to store it does not affect grading.
 pub(super) fn save(card: &Scorecard, common: &Common) {
     let Ok(Places { usual, spare }) = places(common) else {
         return;
     };
     let json = render(card, Format::Json, &Options::default());
 
+    // Store the options of this grading, such as `--course`, beside the scorecard.
     save_context(&usual.with_extension(CONTEXT_EXTENSION));
 
-    // `usual` is in the cache, and `spare` in the temporary directory. `find` prefers the spare
-    // file, so an old one must not remain.
+    // `usual` is in the cache. `spare` is a fallback in the temporary directory. Readers prefer the
+    // spare file, so an old spare file must not remain.
     let _ = fs::remove_file(&spare);
     let Err(error) = cache::write_atomically(&usual, json.as_bytes()) else {
         return;
@@ -67,8 +70,9 @@ fn save_context(path: &Path) {
     }
 }
 
-/// Loads the options of the last grading, so that the commands which a report advises name the same
-/// submission and course. An option that is given to the current run takes precedence.
+/// Loads the options that were stored with the last scorecard, such as the submission and
+/// `--course`. When a report advises the user to run a command, that command then repeats these
+/// options. An option that is given to the current run takes precedence.
 pub(super) fn resume_context(common: &Common) {
     let Some(mut last) = read_context(common) else {
         return;
@@ -94,7 +98,8 @@ pub(super) fn resume_context(common: &Common) {
     });
 }
 
-/// Reads the options that [`save_context`] stored. Returns `None` if there are none to trust.
+/// Reads the options of the last grading, which [`save_context`] stored. Returns `None` if the file
+/// is missing, is invalid, or belongs to another user.
 fn read_context(common: &Common) -> Option<Context> {
     let path = places(common).ok()?.usual.with_extension(CONTEXT_EXTENSION);
 

@@ -1,4 +1,4 @@
-//! `moulinette mark`: serves a graded class to a marker's browser.
+//! The command `mark`, which serves a graded class to a marker's browser.
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -28,9 +28,13 @@ pub(super) struct MarkArgs {
     hide_names: bool,
 }
 
-/// Prints the address of the page, and serves it until a signal arrives.
+/// Runs the command `mark`: prints the address of the page for marking a class by hand, and serves
+/// the page until a signal arrives.
 pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
     let class = Class::open(&args.dir)?;
+
+    // Without `--course`, use the course that the class was graded with. Then load the course and
+    // the rubrics.
     let common = class_course::recall(&[&args.dir], common)?;
     let marking = open(class, &common)?;
 
@@ -43,6 +47,8 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
         hides_names: args.hide_names,
     };
     let dir = args.dir.clone();
+
+    // The session calls the closure to read the class again when another command has changed it.
     let session = Session::new(marking, move || reopen(&dir, &common), options)?;
 
     // With port 0, the system chooses a free port.

@@ -1,4 +1,4 @@
-//! `moulinette new`: starts a course, or adds an exercise to one.
+//! The command `new`, which starts a course, or adds an exercise to a course.
 
 use std::path::{Path, PathBuf};
 
@@ -55,8 +55,9 @@ pub struct AdoptArgs {
     include_ignored: bool,
 }
 
-/// Runs `moulinette new`. Existing files are never changed, except when crates are adopted into a
-/// course that exists.
+/// Runs the command `new`, which starts a course, adopts existing crates as a course, or adds an
+/// example exercise to a course. Existing files are never changed, except when crates are adopted
+/// into a course that exists.
 pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError> {
     match action {
         NewAction::Course {
@@ -68,16 +69,19 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
             // the course starts with an example exercise.
             if let Some(solutions) = &crates.solutions {
                 let inputs = Inputs {
+                    // The sources of the `judge` and `runner` crates, which every course needs.
                     runtimes: Program::current().embedded.runtimes,
                     starters: crates.starters.as_deref(),
                     solutions,
                     tests: crates.tests.as_deref(),
                     include_ignored: crates.include_ignored,
+                    // This is `Some` if the crates are added to a course that exists.
                     course: is_course(dir).then_some(dir),
                 };
                 return adopt(dir, &inputs, common);
             }
 
+            // The path and the default text of the new course's `course.toml`.
             let (path, text) = skeleton::COURSE;
             let settings = Files::from([(path.to_owned(), text.as_bytes().to_vec())]);
             write_example(dir, exercise, settings)
@@ -114,12 +118,15 @@ fn write_example(root: &Path, id: &ExerciseId, mut files: Files) -> Result<Exit,
 }
 
 /// Turns existing crates, a starter and a solution for each exercise, into exercises of the course
-/// in `root`. Grades each pair as a trial, writes those that can be graded, and prints a summary.
+/// in `root`. Grades each pair as a trial, writes the exercises that can be graded, and prints a
+/// summary.
 fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliError> {
     // A new course must not overwrite anything. This is checked first, because the trials can take
     // minutes.
     let is_new_course = inputs.course.is_none();
     if is_new_course {
+        // These are the files and folders that adoption writes. `RECORD` is the file
+        // `adopted.lock`.
         let names = [
             "exercises",
             "reference",
@@ -146,6 +153,7 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
         session::run_interruptible(&grader, adoption.try_pending(&grader))??;
     }
 
+    // `update` has the files to write into the course. The summary is empty if no exercise works.
     let (update, summary) = adoption.finish()?;
     if summary.is_empty() {
         output::print(&summary.to_string())?;
@@ -162,7 +170,8 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
     Ok(Exit::Done)
 }
 
-/// Fails if `root` has an entry with one of these `names`, even a broken link.
+/// Fails if the folder `root` has a file, a folder or a link (even a broken link) with one of these
+/// `names`.
 fn refuse_existing<'a>(
     root: &Path,
     names: impl IntoIterator<Item = &'a str>,

@@ -78,7 +78,8 @@ pub(super) fn streams_are_merged() -> bool {
     id(io::stdout().as_fd()) == id(io::stderr().as_fd())
 }
 
-/// The identity of a file, whichever path, link or mount leads to it.
+/// The identity of a file, whichever path, link or mount leads to the file: its device number and
+/// inode number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct FileId(u64, u64);
 

@@ -8,7 +8,8 @@ use moulinette_model::locale::{self, Language};
 /// Everything that the command line needs from outside its own code.
 #[derive(Debug)]
 pub struct Program {
-    /// The runtimes and the built-in course.
+    /// The files that are built into the executable: the sources of the `judge` and `runner`
+    /// crates, and the built-in course.
     pub embedded: Embedded,
     /// A digest of the grader's code that can change a result.
     pub engine_digest: &'static str,

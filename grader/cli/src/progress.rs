@@ -27,7 +27,8 @@ pub(super) fn observer(common: &Common) -> Box<dyn Observer> {
     }
 }
 
-/// In a log, `verify` prints one line per this many cases.
+/// When its progress goes to a log, the command `verify` prints a line each time that it has graded
+/// this many crates, such as mutants and samples.
 const CASES_PER_LINE: usize = 25;
 
 /// The progress display for logs. It prints a line when a long step begins, and when an exercise is
@@ -39,8 +40,9 @@ pub(super) struct Lines {
 }
 
 impl Lines {
-    /// Returns the exercise that `event` is about, and the text to print for it. Returns `None` if
-    /// the event is too minor for a log. Also keeps track of the kits that are still to be built.
+    /// Returns the exercise that the progress `event` is about, and the line to print for the
+    /// event. Returns `None` if the event is too minor for a log. Also updates `self.queued`, the
+    /// exercises whose kits are still to be built.
     fn describe(&self, event: Event) -> Option<(ExerciseId, String)> {
         let mut queued = self.queued.lock().unwrap_or_else(PoisonError::into_inner);
 
@@ -54,6 +56,8 @@ impl Lines {
                 queued.remove(&exercise);
                 return None;
             }
+
+            // `packages` is the number of Cargo packages to compile.
             Event::KitStarted { exercise, packages } => {
                 (exercise, tr!("kit-started", count = packages))
             }
@@ -72,6 +76,8 @@ impl Lines {
                 cached: true,
             } => (exercise, tr!("graded-from-cache")),
             Event::Graded { exercise, .. } => (exercise, tr!("graded")),
+            // The command `verify` has graded `done` of its `total` mutants, samples and other
+            // crates, which it calls cases. Only every so many get a line.
             Event::Verified {
                 exercise,
                 done,
@@ -128,10 +134,12 @@ impl Bars {
 }
 
 impl Observer for Bars {
-    /// Updates the bar of the event's exercise, which is removed once the exercise is done.
+    /// Updates the progress bar of the exercise that `event` is about. The bar is removed once the
+    /// exercise is done.
     fn on(&self, event: Event) {
         match event {
             Event::KitQueued { exercise } => self.bar(&exercise).set_message(tr!("kit-queued")),
+            // The bar counts the Cargo packages of the kit as they are compiled.
             Event::KitStarted { exercise, packages } => {
                 let bar = self.bar(&exercise);
                 bar.set_length(packages as u64);
@@ -154,9 +162,13 @@ impl Observer for Bars {
                 bar.set_style(ProgressStyle::default_spinner());
                 bar.set_message(tr!("kit-ready"));
             }
+
+            // Grading has entered a new stage, such as the build.
             Event::Entered { exercise, stage } => self
                 .bar(&exercise)
                 .set_message(tr!(&format!("stage-{stage}"))),
+            // The command `verify` has graded `done` of its `total` mutants, samples and other
+            // crates, which it calls cases.
             Event::Verified {
                 exercise,
                 done,

@@ -8,7 +8,7 @@ struct RemovedOption {
     command: Option<&'static str>,
     /// The long name, followed by the short name if the option had one.
     names: &'static [&'static str],
-    /// Says what to do instead.
+    /// The advice on what to do instead of using the option.
     remedy: &'static str,
 }
 

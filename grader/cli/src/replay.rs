@@ -1,4 +1,4 @@
-//! `moulinette replay`: runs a counterexample of a scorecard on the current sources.
+//! The command `replay`, which runs a counterexample of a scorecard on the current sources.
 
 use std::path::{Path, PathBuf};
 
@@ -47,12 +47,18 @@ pub struct ReplayArgs {
     sandbox: SandboxArg,
 }
 
-/// Runs one check of a scorecard again. Succeeds if it now passes or, with `--write-test`, if a
-/// test was written. Otherwise returns `Exit::Below`, the status for work that falls short.
+/// Runs the command `replay`: runs one check of a scorecard again on the submission's sources, and
+/// prints the result.
+///
+/// Succeeds if the check now passes or, with `--write-test`, if a test was written. Otherwise
+/// returns `Exit::Below`, the status for work that falls short.
 pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> {
     let (card_path, dir) = args.card_and_submission();
 
+    // Remember the submission's path, for commands that messages advise the user to run.
     command_line::update_context(|context| context.submission = Some(dir.to_owned()));
+
+    // The course's samples are stored as patches, which would look like empty submissions.
     super::sample::reject_sample_stored_as_patch(dir)?;
 
     let card = read_scorecard(card_path, common)?;
@@ -64,7 +70,8 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         )));
     }
 
-    // Load the exercise as it was graded: from the class's course, and for the same assignment.
+    // Load the exercise as it was graded: for the same assignment, and from the class's course if
+    // the scorecard lies in a class directory.
     let class_dir = card_path.and_then(sources::class_of);
     let common = &class_course::for_replay(class_dir.as_deref(), common)?;
     let course = session::course(common)?;
@@ -157,9 +164,9 @@ fn is_archive(path: &Path) -> bool {
         .any(|known| extension == *known)
 }
 
-/// Returns the course's definition of the `stored` check, and warns if the exercise has changed.
-/// The report uses the course's description of the check, since anyone may have edited the
-/// scorecard.
+/// Returns the course's current definition of the check that the scorecard has as `stored`, and
+/// warns if the exercise has changed since. The report uses the course's description of the check,
+/// since anyone may have edited the scorecard.
 fn current_check(
     package: &Package,
     exercise: &ExerciseScore,
@@ -182,11 +189,13 @@ fn current_check(
     Ok(check.clone())
 }
 
-/// Returns the sources to run and the folder of their crate. Prints a notice if they are not the
-/// sources that were graded.
+/// Returns the sources of `exercise` to replay a check on, and the folder of their crate. They are
+/// normally read from the submission `dir`. Prints a notice if they differ from the sources that
+/// were graded.
 ///
-/// If the scorecard lies in a class directory, and neither a submission nor `--write-test` is
-/// given, the sources are those that the class has stored. The returned folder is then empty.
+/// If the scorecard at `card_path` lies in a class directory, and neither a submission nor
+/// `--write-test` is given, the sources are those that the class has stored. The returned folder is
+/// then an empty path.
 fn load_sources(
     args: &ReplayArgs,
     card_path: Option<&Path>,
@@ -206,6 +215,7 @@ fn load_sources(
     };
 
     if let LoadOutcome::Received(sources) = &loaded {
+        // The scorecard has the first digits of the digest of the graded sources.
         let graded_digest = &exercise.digests.submission;
         let is_as_graded =
             !graded_digest.is_empty() && sources.digest().to_hex().starts_with(graded_digest);
@@ -243,8 +253,8 @@ fn create_grader(
 /// Finds the check that `--check` and `--exercise` name in `card`, and returns it with its
 /// exercise.
 ///
-/// If several checks have the name, the one that failed is chosen. If that still leaves several,
-/// the error lists the options that select each.
+/// If several checks have the name, a check that failed is preferred. If that still leaves several
+/// checks, the error lists the options that select each of them.
 fn find_check<'c>(
     card: &'c Scorecard,
     args: &ReplayArgs,

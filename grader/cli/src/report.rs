@@ -143,6 +143,9 @@ impl OutputArgs {
 
     /// Returns the reports that the options ask for, to be written later. Checks now that all their
     /// files can be written, so that a mistake is found before grading starts.
+    ///
+    /// `submission` is the graded folder, if known. Reports use it to give file paths relative to
+    /// the repository.
     pub(super) fn open(
         &self,
         submission: Option<&Path>,
@@ -166,6 +169,8 @@ impl OutputArgs {
             reports.add_file(*format, path, "--report")?;
         }
 
+        // The platform Classroom 50 accepts only whole points, and describes the submission in
+        // environment variables, which its report must repeat.
         if reports.includes(Format::Classroom50) {
             require_whole(self.max_score)?;
             reports.options.submission = classroom50_submission(common);
@@ -183,7 +188,8 @@ pub(super) struct Reports {
 }
 
 impl Reports {
-    /// Adds a report file, which was given with `option`. Fails if another report has the same one.
+    /// Adds a report file, which was given with the command-line `option`. Fails if another report
+    /// has the same file.
     fn add_file(&mut self, format: Format, path: &Path, option: &str) -> Result<(), CliError> {
         let destination = Destination::open(path, option)?;
         if self.files.iter().any(|(_, other)| other.replaces(path)) {
@@ -247,7 +253,7 @@ impl Reports {
     }
 }
 
-/// Runs `moulinette report`, which renders a stored scorecard in the requested formats.
+/// Runs the command `report`, which renders a stored scorecard in the requested formats.
 pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> {
     let mut card = read_scorecard(args.scorecard.as_deref(), common)?;
 
@@ -284,6 +290,8 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
                 path.display()
             )));
         }
+
+        // The report names this file when it advises the command `explain`.
         reports.options.card_file = Some(path.display().to_string());
     }
     reports.write(card)?;
@@ -296,6 +304,8 @@ pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Sc
     let path = match given {
         Some(path) => path.to_owned(),
         None => {
+            // Also restore that grading's options, such as `--course`, so that the commands which
+            // reports advise repeat these options.
             super::last_card::resume_context(common);
             super::last_card::find(common)?
         }

@@ -1,4 +1,4 @@
-//! `moulinette rescore` and `moulinette diff`: recompute and compare marks without grading.
+//! The commands `rescore` and `diff`, which recompute and compare marks without grading.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -26,11 +26,14 @@ pub(super) struct RescoreArgs {
     exports: ExportArgs,
 }
 
-/// Scores the stored results of a class again, and previews or applies the new marks.
+/// Runs the command `rescore`: scores the stored results of a class again. Records the new marks
+/// with `--apply`, and otherwise only prints a preview.
 pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError> {
     // `begin` locks the directory, and creates it if it is missing. The class is opened first, so
     // that a mistyped path is refused instead.
     let class = Class::open(&args.dir)?;
+
+    // Without `--course`, use the course that the class was graded with.
     let common = &class_course::recall(&[&args.dir], common)?;
     let exports = args.exports.open(&args.dir)?;
 
@@ -47,6 +50,7 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     let classes_to_merge: &[Class] = &[];
     let (course, catalog) = update::catalog(&pending, classes_to_merge, assignment, common)?;
 
+    // Take over newer groups and extensions from `--moodle-worksheet`, if that option is given.
     update::follow_worksheet(&mut pending, &args.exports, &catalog)?;
 
     // Bring the current rubrics, adjustments and hand marks into the class, and apply options such

@@ -1,4 +1,4 @@
-//! `moulinette rubric`: exports, validates and describes rubrics.
+//! The command `rubric`, which exports, validates and describes rubrics.
 
 use std::path::{Path, PathBuf};
 
@@ -75,8 +75,9 @@ fn describe_pass_mark(rules: &CourseRules) -> String {
     format!("Pass mark: {mark} / {}", rules.scale)
 }
 
-/// Copies `course.toml` and the rubrics into `dir`, each with a comment that points editors to its
-/// schema. Returns the text to print.
+/// Copies `course.toml` and the rubrics of the `exercises` into `dir`, for the instructor to edit.
+/// Also writes their JSON Schemas, and starts each copy with a comment that points text editors to
+/// the schema. Existing TOML files are kept. Returns the text to print.
 fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
     let catalog = selection::catalog(&course, exercises, common)?;
@@ -117,15 +118,19 @@ fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<Strin
     ))
 }
 
-/// Lists the points of each criterion and its checks, then the cap, voided checks and penalties.
+/// Returns a rubric as text: the points of each criterion and its checks, then the cap, the voided
+/// checks and the penalties.
 ///
-/// The cap is the most points that an exercise earns if a critical check fails. A voided check is
-/// one that the instructor has taken out of the marks.
+/// The cap is the most points that an exercise earns if a critical check fails. A voided check is a
+/// check that the instructor has taken out of the marks.
 fn describe(rubric: &Rubric) -> String {
     let critical = rubric.critical();
     let mut text = String::new();
     for criterion in rubric.criteria() {
         let points = criterion.possible().number();
+
+        // `base` gives the wording for instructors, which is in English if the title has an English
+        // version.
         let title = criterion.title.base();
         text += &format!("{points:7.2}  {title} ({})\n", tags(criterion).join(", "));
 
@@ -178,7 +183,9 @@ fn tags(criterion: &Criterion) -> Vec<String> {
         tags.push("hidden".to_owned());
     }
 
-    // The points that are shown can differ from those in the file, by scaling or by a `cap`.
+    // The points that are shown can differ from those in the rubric's file, for two reasons.
+    // `factor` scales all criteria so that they add up to 100. A criterion's own `cap` limits its
+    // points, so that a few of its checks may fail without loss.
     if criterion.factor != Exact::ONE {
         let written = criterion.cap.unwrap_or(criterion.points);
         tags.push(format!("scaled from {written}"));

@@ -1,4 +1,4 @@
-//! `moulinette sample`: converts sample submissions between patches and crates.
+//! The command `sample`, which converts sample submissions between patches and crates.
 
 use std::path::{Path, PathBuf};
 
@@ -31,7 +31,7 @@ pub enum SampleAction {
     },
 }
 
-/// Runs `moulinette sample`.
+/// Runs the command `sample`, which writes samples as crates or prints the patch for a crate.
 pub(super) fn run(action: &SampleAction, common: &Common) -> Result<Exit, CliError> {
     match action {
         SampleAction::Export { dir, samples } => {
@@ -77,8 +77,11 @@ pub(super) fn reject_sample_stored_as_patch(folder: &Path) -> Result<(), CliErro
     )))
 }
 
-/// Writes the `wanted` samples as crates into `directory`; all of them if none is named. An
-/// exercise's ID selects all of its samples. Nothing is written if one of the folders exists.
+/// Writes the `wanted` samples as crates into `directory`, or all samples if `wanted` is empty.
+/// Prints the folder of each. Nothing is written if one of the folders exists.
+///
+/// Each element of `wanted` is a sample's name, such as `ex00/perfect`, or an exercise's ID, which
+/// selects all samples of that exercise.
 fn export(course: &Course, directory: &Path, wanted: &[String]) -> Result<(), CliError> {
     if !course.has_samples() {
         return Err(CliError::usage(NO_SAMPLES));

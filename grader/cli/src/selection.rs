@@ -31,8 +31,11 @@ impl Named {
     }
 }
 
-/// Returns the `named` exercises, or those of `--assignment` if none is named. An empty result
-/// stands for all exercises. Fails if a named exercise is unknown or is not in the assignment.
+/// Returns the IDs of the exercises that a command works on: the exercises `named` on the command
+/// line, or the exercises of `--assignment` if none is named. An empty result stands for all
+/// exercises.
+///
+/// Fails if a named exercise is unknown or is not in the assignment.
 pub(super) fn exercises(
     course: &Course,
     named: &[ExerciseId],
@@ -74,7 +77,8 @@ pub(super) fn exercises(
     Ok(named.to_vec())
 }
 
-/// Returns the exercises of the assignment `name`. Fails unless all of them are `known`.
+/// Returns the exercises of the assignment `name`. Fails if there is no such assignment, or if one
+/// of its exercises is not among `known`, the IDs of the exercises that the course has.
 fn assigned_exercises(
     course: &Course,
     name: &str,
@@ -188,7 +192,8 @@ pub(super) fn retain_released_tests(
 }
 
 /// Returns a copy of `course` in which each `wanted` exercise has a current listing, which is the
-/// list of its tests in `tests.lock`. Also returns the exercises whose listing was out of date.
+/// list of its tests in `tests.lock`. An empty `wanted` stands for all exercises. Also returns the
+/// exercises whose listing was out of date.
 ///
 /// A new listing is made by compiling the exercise's reference solution, unless it is cached.
 pub(super) fn with_listings(
@@ -212,6 +217,8 @@ pub(super) fn with_listings(
     let kit = Kit::locate(&cache, &course, &toolchain);
     let mut to_compile = Vec::new();
     for package in stale {
+        // A cached listing is valid only for the same grader code, which `engine_digest`
+        // identifies.
         match listing::read_kept(&kit, &course, &package, Program::current().engine_digest) {
             Some(text) => course.insert(Listing::path(&package.exercise.id), text),
             None => to_compile.push(package),

@@ -27,8 +27,8 @@ pub(super) fn handout_root() -> Option<PathBuf> {
     let program = env::current_exe().unwrap_or_default();
     let root = program.ancestors().nth(2).unwrap_or(&program);
 
-    // `handout` erases the built-in course from the program that it copies. A program that never
-    // had a course is recognised by the handout's index instead.
+    // The command `handout` erases the built-in course from the program that it copies. A program
+    // that never had a course is recognised by the handout's index file instead.
     let embedded = Program::current().embedded;
     let has_index = || root.join(INDEX).exists() || root.join(INDEX_DIGEST).exists();
     let is_in_handout = embedded.is_erased() || (!embedded.has_course() && has_index());
@@ -51,7 +51,9 @@ pub(super) fn has_course(common: &Common) -> bool {
     common.course.is_some() || Program::current().embedded.has_course() || handout_root().is_some()
 }
 
-/// Loads the course that the options select.
+/// Loads the course that the options select: the folder of `--course`, or else the course of the
+/// handout that this program is part of, or else the built-in course. The files of `--rubrics`
+/// replace the course's rubrics.
 pub(super) fn course(common: &Common) -> Result<Course, CliError> {
     if !has_course(common) {
         return Err(CliError::Usage(format!(
@@ -61,6 +63,8 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
         )));
     }
 
+    // `embedded` has the files that are built into this program. Its `runtimes` are the sources of
+    // the `judge` and `runner` crates, which every course needs.
     let embedded = Program::current().embedded;
     let course = if let Some(directory) = &common.course {
         Course::read(directory, embedded.runtimes).map_err(CliError::usage)?
@@ -80,8 +84,8 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
     }
 }
 
-/// Returns the cache directory and the installed toolchain. A handout is first checked for damage,
-/// and needs the Rust release that built it.
+/// Returns the cache directory and the installed toolchain. If this program is part of a handout,
+/// checks the handout for damage, and selects the Rust release that built the handout.
 pub(super) fn cache_and_toolchain(common: &Common) -> Result<(PathBuf, Toolchain), CliError> {
     let cache = cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)?;
     let rustc = env::var_os("RUSTC");
@@ -107,7 +111,8 @@ pub(super) struct Machine {
 }
 
 impl Machine {
-    /// Locates the cache and the toolchain, and probes the sandbox.
+    /// Locates the cache and the toolchain, and sets up a sandbox with the layers that this host
+    /// supports. `mode` is the level of isolation that `--sandbox` asks for.
     pub(crate) fn new(common: &Common, mode: SandboxMode) -> Result<Self, CliError> {
         let scratch = env::temp_dir();
         if advice::is_noexec(&scratch) {
@@ -119,10 +124,12 @@ impl Machine {
         }
         let (cache, installed_toolchain) = cache_and_toolchain(common)?;
 
+        // The sandbox starts its helper processes from this same executable.
         let executable = env::current_exe().map_err(|error| {
             CliError::Failed(format!("cannot find this program's own file: {error}"))
         })?;
 
+        // `--sandbox-without` switches off single layers of the sandbox, for testing.
         let disabled_features = common.sandbox_without.iter().copied().collect();
         let mut sandbox = ProcessSandbox::without(executable, mode, &disabled_features)
             .map_err(CliError::failed)?;
@@ -159,7 +166,8 @@ impl Machine {
         Kit::locate(&self.cache, course, &self.toolchain).with_judges(self.judge_build)
     }
 
-    /// Creates the grader. With `no_cache`, stored results are replaced instead of reused.
+    /// Creates a grader for `course` on this machine. `jobs` is the number of parallel jobs, by
+    /// default the number of CPUs. With `no_cache`, cached results are replaced instead of reused.
     pub(crate) fn into_grader(
         self,
         course: Course,
@@ -171,6 +179,7 @@ impl Machine {
         let env = Environment {
             kit: self.kit(&course),
             course,
+            // A digest of the grader's own code. Cached results are valid only for the same digest.
             engine_digest: Program::current().engine_digest,
             toolchain: self.toolchain,
             sandbox: ScheduledSandbox(Arc::new(self.sandbox)),
@@ -180,6 +189,7 @@ impl Machine {
                 SandboxMode::Off => "off",
             },
             scratch: self.scratch,
+            // `HostSlots` are the job slots that all graders on this host share.
             scheduler: Scheduler::new(jobs.map(usize::from), HostSlots::from_env()),
             observer: progress::observer(common),
         };

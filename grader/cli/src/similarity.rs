@@ -1,4 +1,4 @@
-//! `moulinette similarity`: ranks the similar submissions of a graded class.
+//! The command `similarity`, which ranks the similar submissions of a graded class.
 
 use std::path::PathBuf;
 
@@ -22,9 +22,12 @@ pub struct SimilarityArgs {
     pairs: u16,
 }
 
-/// Compares the stored sources and writes the report.
+/// Runs the command `similarity`: compares the sources that a class has stored, and writes an HTML
+/// report of the most similar pairs into the class directory.
 pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliError> {
     let class = Class::open(&args.dir).map_err(CliError::usage)?;
+
+    // Without `--course`, use the course that the class was graded with.
     let common = &class_course::recall(&[&args.dir], common)?;
     let course = session::course(common)?;
     if course.handout().is_some() {
@@ -42,7 +45,8 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
     }
     exercises.retain(|id| wanted.is_empty() || wanted.contains(id));
 
-    // The class may have been graded with another course. Fail if this one lacks an exercise.
+    // The class may have been graded with another course. Fail if the loaded course lacks one of
+    // the exercises.
     let validated_exercises = selection::exercises(&course, &exercises, common)?;
 
     let options = Options {

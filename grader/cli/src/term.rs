@@ -1,4 +1,4 @@
-//! `moulinette term`: combines graded classes into the marks of a term.
+//! The command `term`, which combines graded classes into the marks of a term.
 
 use std::path::PathBuf;
 
@@ -28,18 +28,21 @@ pub(super) struct TermArgs {
     exports: ExportArgs,
 }
 
-/// Combines the classes into term totals, and writes the grades, statements and exports. Nothing is
-/// written while marks are pending, unless that is allowed.
+/// Runs the command `term`: combines the classes into a total for each student, and writes the
+/// grades, the students' statements and the exports. Nothing is written while some marks are
+/// pending (not final yet), unless `--allow-pending` is given.
 pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     if common.assignment.is_some() {
         let message = "each class names its own assignment; leave out `--assignment`";
         return Err(CliError::Usage(message.to_owned()));
     }
+
+    // Without `--course`, use the course that the classes were graded with.
     let common = &class_course::recall(&args.classes, common)?;
     let exports = args.exports.open(&args.output)?;
 
     // Load the course twice. The classes are opened with `course`, which ignores `--rubrics`. The
-    // rules of the term come from `edited`, which includes it.
+    // rules of the term come from `edited`, which has the files of `--rubrics` applied.
     let without_rubrics = Common {
         rubrics: None,
         ..common.clone()
@@ -50,7 +53,8 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     // Fail early if those rules are invalid.
     read_rules(&edited)?;
 
-    // The term calls this to compare the checks, and to score late work again.
+    // The term calls this to compare the course's checks with those that each class was graded on,
+    // and to score late work again.
     let read_catalog = |course: &Course, exercises: &[ExerciseId]| {
         selection::catalog(course, exercises, common).map_err(|error| error.message().into())
     };
@@ -58,7 +62,8 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     term.language = common.lang.unwrap_or(term.language);
     let mut totals = term.totals()?;
 
-    // `attention` lists all that the instructor should look at. Keep the marks that are not final.
+    // `attention` lists all that the instructor should look at. Keep the items about marks that are
+    // not final.
     let mut pending = totals.attention.clone();
     pending.retain(|item, _| item.concern == Concern::Pending);
     if !pending.is_empty() && !args.allow_pending {
@@ -69,6 +74,7 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         )));
     }
 
+    // Add an attention item for each total that conflicts with a grade already in the LMS's file.
     totals.review_export(&exports.review());
     term.publish(&mut totals, &args.output)?;
     output::print(&sanitize(&format!(

@@ -67,6 +67,7 @@ pub(super) fn warn_of_wait(dir: &Path, common: &Common) {
 }
 
 /// Returns the course with the class's rubrics in place, and the catalog of the class's exercises.
+/// `update` holds the class that is being changed.
 ///
 /// `parts` are the classes that `merge` combines, and is empty for other commands. `assignment` is
 /// the class's assignment. Fails if `--assignment` names another one.
@@ -106,9 +107,9 @@ pub(super) fn follow_worksheet(
     Ok(update.class.follow_worksheet(files, &catalog.rules)?)
 }
 
-/// Completes `update`, a pending change to a class. Prints how the marks change, records them under
-/// the name of `command`, and writes the class's reports and the exports for Moodle or Canvas. Then
-/// prints the remarks that need the instructor's attention.
+/// Completes `update`, a pending change to a class. Prints how the marks change, records the new
+/// state under the name of `command`, and writes the class's reports and the exports for Moodle or
+/// Canvas. Then prints the remarks that need the instructor's attention.
 ///
 /// Returns the number of students whose work could not be given a mark.
 pub(super) fn finish(
@@ -121,6 +122,9 @@ pub(super) fn finish(
     let announce = |text: &str| {
         output::print(text).map_err(|error| io::Error::other(error.message().to_owned()))
     };
+
+    // Pass the LMS's grade files along, so that the class's outputs can list marks that conflict
+    // with grades already in those files.
     update.export_review = Some(exports.review());
     let published = update.finish(catalog, command, announce)?;
     output::print(&sanitize(&summary(published.class, &published.rows)))?;
@@ -142,6 +146,7 @@ pub(super) fn finish(
     output::print(&attention(&published.attention))?;
     exported?;
 
+    // A row has a "gap" if the student's work could not be graded.
     Ok(published.rows.iter().filter(|row| row.has_gap()).count())
 }
 
@@ -208,8 +213,8 @@ pub(super) fn attention(attention: &AttentionList<'_>) -> String {
     }
 }
 
-/// Formats the entries of `attention`, each with the students that it concerns. Every entry starts
-/// with a line break.
+/// Formats the items of the `attention` list, each with the students that it concerns. Every item
+/// starts with a line break.
 pub(super) fn list(attention: &AttentionList<'_>) -> String {
     let mut text = String::new();
     for (item, students) in attention {

@@ -1,4 +1,4 @@
-//! `moulinette verify`: checks that the course is valid.
+//! The command `verify`, which checks that the course is valid.
 
 use clap::Args;
 
@@ -43,7 +43,9 @@ pub struct VerifyArgs {
     jobs: Option<u16>,
 }
 
-/// Verifies exercises one after another and prints their problems.
+/// Runs the command `verify`: checks that the references, starters, mutants and samples of the
+/// selected exercises get their expected results, and prints the problems. Returns `Exit::Below` if
+/// there are any problems.
 pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> {
     if common.course.is_none() && session::handout_root().is_some() {
         return Err(super::handout::needs_solutions("verify"));
@@ -61,11 +63,14 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     for id in newly_listed {
         save_listing(&course, &id, common)?;
     }
+
+    // Also verify the checks of extensions, even if course.toml switches extensions off.
     let catalog = Catalog::read_with_extensions(&course, &selected)?;
     let mut machine = session::Machine::new(common, SandboxMode::Auto)?;
 
     // Optimised judges take longer to build, which pays off only in a long run. An author who names
-    // an exercise or a case wants a quick answer.
+    // an exercise, selects mutants or samples by name (`patterns`), or runs only one in N of them
+    // (`one_in`) wants a quick answer.
     let is_whole_course = selected.is_empty() && args.patterns.is_empty() && args.one_in == 1;
     if is_whole_course || args.mutants || args.seeds.is_some() {
         machine = machine.with_optimised_judges();
@@ -78,7 +83,8 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         args.no_cache,
     );
 
-    // With `--seeds`, the exercises are tried with that many seeds instead of the usual cases.
+    // With `--seeds`, mutants and samples are graded on that many seeds, in place of the usual
+    // verification.
     let mut is_valid = match args.seeds {
         Some(seeds) => verify_seeds(&grader, &catalog, seeds.into())?,
         None => verify_exercises(&grader, &catalog, args, common)?,
@@ -99,11 +105,13 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     Ok(if is_valid { Exit::Done } else { Exit::Below })
 }
 
-/// Verifies the selected cases of each exercise, and prints the results. Returns whether all
-/// exercises are valid.
+/// Verifies each exercise of `catalog`, and prints the results. Returns whether all exercises are
+/// valid.
 ///
-/// The cases include mutants (the reference solution with a deliberate mistake, which the checks
-/// must catch) and samples (example submissions with their expected results).
+/// To verify an exercise is to grade its reference, its starter, its mutants (the reference with a
+/// deliberate mistake, which the checks must catch) and its samples (example submissions), and to
+/// compare the results with the expected ones. `--case` (`args.patterns`) selects among these by
+/// name.
 fn verify_exercises(
     grader: &Grader,
     catalog: &Catalog,
@@ -125,6 +133,9 @@ fn verify_exercises(
 
     let mut is_valid = true;
     let mut mutants = 0;
+
+    // The number of mutants whose report offers a Rust test that fails on the mutant and passes on
+    // the reference.
     let mut proven_tests = 0;
     for package in catalog.packages.values() {
         // If `--assignment` counts only some tests of the exercise, verify only that part. The
@@ -132,6 +143,7 @@ fn verify_exercises(
         if let Some(name) = &common.assignment
             && counts_only_some_tests(package, name)
         {
+            // A leak is a passage of the solution in a file that students get.
             let search = verify::find_leaks(grader, package);
             let leaks = session::run_interruptible(grader, search)??;
             is_valid &= verify_part(grader, catalog, package, name, leaks)?;
@@ -150,7 +162,8 @@ fn verify_exercises(
             output::print(&format!("  {problem}"))?;
         }
 
-        // Unless the user narrowed the run, also verify the part that each assignment counts.
+        // Unless the user narrowed the run, also verify the part that each assignment counts. The
+        // empty list means that no problems were found for the part so far.
         if common.assignment.is_none() && args.patterns.is_empty() {
             for name in package.parts.keys() {
                 if counts_only_some_tests(package, name) {
@@ -168,8 +181,8 @@ fn verify_exercises(
         }
     }
 
-    // A report on a failed check may offer students a Rust test. That test is proven if it fails on
-    // the mutant and passes on the reference. Nothing is printed if there were no mutants.
+    // Print the share of mutants with a proven test, which is a test that fails on the mutant and
+    // passes on the reference. Nothing is printed if there were no mutants.
     if let Some(percent) = (100 * proven_tests).checked_div(mutants) {
         output::print(&format!(
             "reports offer a complete test for {proven_tests} of {mutants} mutants ({percent} %)"
@@ -218,8 +231,8 @@ fn describe_drafts(course: &Course, id: &ExerciseId) -> Option<String> {
 }
 
 /// Verifies the tests of `package` that the assignment `name` counts, and prints the result.
-/// Returns whether that part of the exercise is valid. `problems` are those that the caller has
-/// found so far.
+/// Returns whether that part of the exercise is valid. `problems` has the problems that the caller
+/// has found so far, which are printed too.
 fn verify_part(
     grader: &Grader,
     catalog: &Catalog,
@@ -242,7 +255,8 @@ fn verify_part(
     Ok(is_valid)
 }
 
-/// Returns the line that sums up an exercise, without the kinds of cases that did not run:
+/// Returns the line that sums up the `verification` of an exercise by the command `verify`. The
+/// counts of mutants and samples are left out if none were graded:
 ///
 /// ```text
 /// ex00 valid: 6/6 mutants caught, 5 with a proven test, 20 checks; 8 results from the cache
@@ -277,12 +291,15 @@ fn summarize(package: &Package, verification: &Verification, selection: Selectio
         count => line += &format!("{count} checks"),
     }
 
+    // Count the tests with `#[ignore]`, which are graded only if exercise.toml asks for that.
     let programs = package.suite.listing.programs.iter();
     let ignored_tests: usize = programs.map(|program| program.ignored.len()).sum();
     let grades_ignored_tests = package.exercise.tests.ignored;
     if ignored_tests > 0 && !grades_ignored_tests {
         line += &format!("; {ignored_tests} ignored tests are not graded");
     }
+
+    // These are the tests that `tests.skip` in exercise.toml excludes from grading.
     if !package.suite.skipped.is_empty() {
         line += &format!("; {} skipped", package.suite.skipped.len());
     }
@@ -314,7 +331,8 @@ fn verify_seeds(grader: &Grader, catalog: &Catalog, seeds: u64) -> Result<bool, 
     Ok(is_valid)
 }
 
-/// Prints the coverage of the course's concepts, if it has any. Returns whether it is complete.
+/// Prints how many of the course's concepts have checks, if the course has concepts. Returns
+/// whether the coverage has no problems.
 fn verify_concepts(catalog: &Catalog) -> Result<bool, CliError> {
     let coverage = Coverage::of(catalog);
     if coverage.total > 0 || !coverage.problems.is_empty() {

@@ -1,4 +1,4 @@
-//! `moulinette watch`: grades an exercise again whenever it is saved.
+//! The command `watch`, which grades an exercise again whenever it is saved.
 
 use std::cell::{OnceCell, RefCell};
 use std::io::{self, IsTerminal, Write};
@@ -45,9 +45,10 @@ pub struct WatchArgs {
     poll: bool,
 }
 
-/// Grades the exercises after each change to their files, until a signal arrives or standard output
-/// is closed.
+/// Runs the command `watch`: grades the exercises after each change to their files, until a signal
+/// arrives or standard output is closed.
 pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
+    // Remember the submission's path, for commands that messages advise the user to run.
     command_line::update_context(|context| context.submission = Some(args.dir.clone()));
     let path = canonical_folder(&args.dir)?;
     let course = session::course(common)?;
@@ -177,7 +178,8 @@ fn drop_withheld_checks(Catalog { packages, rules }: &mut Catalog, common: &Comm
     });
 }
 
-/// The status line below the results, which says what is running. Only a terminal shows it.
+/// The status line below the results, which says what is running. The line is shown only on a
+/// terminal.
 #[derive(Clone)]
 struct Status(ProgressBar);
 

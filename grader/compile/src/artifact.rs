@@ -7,7 +7,7 @@ use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 
-/// The first bytes of an archive.
+/// The first bytes of an `ar` archive, such as an rlib.
 const ARCHIVE_MAGIC: &[u8; 8] = b"!<arch>\n";
 
 /// The size of the header of each member of an archive, in bytes.
@@ -73,7 +73,8 @@ fn has_declared_length(path: &Path) -> Option<bool> {
     })
 }
 
-/// Returns the end of the last member of an `ar` archive, such as an rlib.
+/// Returns the byte offset at which the last member of an `ar` archive, such as an rlib, ends
+/// according to the headers. `length` is the real size of the file.
 fn archive_length(file: &File, length: u64) -> Option<u64> {
     let mut end = ARCHIVE_MAGIC.len() as u64;
     while end < length {
@@ -84,7 +85,8 @@ fn archive_length(file: &File, length: u64) -> Option<u64> {
     Some(end)
 }
 
-/// Returns the end of the section headers, which linkers put last.
+/// Returns the byte offset at which the section headers of an ELF file end. Linkers put these
+/// headers last.
 fn elf_length(file: &File) -> Option<u64> {
     let table_start = u64::from_le_bytes(read(file, SECTION_TABLE_OFFSET)?);
     let header_size = u16::from_le_bytes(read(file, SECTION_HEADER_SIZE_OFFSET)?);

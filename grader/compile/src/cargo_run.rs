@@ -22,10 +22,11 @@ impl Crates {
         Some(programs_folder.with_file_name("tools").join("cargo"))
     }
 
-    /// Writes the script that stands in for cargo.
+    /// Writes the shell script that stands in for cargo, so that tests can start the submission's
+    /// programs with `cargo run`.
     ///
     /// If a test passes no `--bin`, the script starts the submission's only program. If there are
-    /// several, it starts the program that is named after the `package`.
+    /// several programs, the script starts the program that has the name of the Cargo `package`.
     pub(crate) fn write_cargo(&self, package: &str) -> io::Result<()> {
         let Some(path) = self.cargo() else {
             return Ok(());

@@ -18,22 +18,26 @@ use crate::harness::HarnessError;
 
 use moulinette_host::toolchain::Toolchain;
 
-/// The source of the object.
+/// The Rust source of the object file that is linked into each program of a submission.
 pub(crate) const SOURCE: &str = concat!(
     include_str!("child_limits.rs.in"),
     include_str!("hash_keys.rs.in")
 );
 
-/// The variable from which a program derives the keys of its hash maps.
+/// The environment variable from which a program derives the keys of its hash maps.
 pub const SEED_VARIABLE: &str = "MOULINETTE_SEED";
 
-/// The file name of the object, which every kit has among its dependencies.
+/// The name of the object file that reports reached limits, which every kit has among its
+/// dependencies.
 const OBJECT: &str = "moulinette_child_limits.o";
 
-/// The flag that redirects to the object the library calls in which a program meets a limit.
+/// The linker flag that redirects to the object file those library calls in which a program can
+/// reach its memory or process limit.
 const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=abort,--wrap=pthread_create,--wrap=posix_spawnp";
 
-/// Compiles the object into `directory`, and returns its path.
+/// Compiles the object file that is linked into each program of a submission, and that reports when
+/// the program reaches its memory or process limit. Writes the file into `directory`, and returns
+/// its path.
 pub(crate) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf, HarnessError> {
     let scratch = tempfile::tempdir_in(directory)?;
     fs::write(scratch.path().join("limits.rs"), SOURCE)?;
@@ -61,16 +65,16 @@ pub(crate) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf
     Ok(object)
 }
 
-/// Returns the compiler flags that link the object into a program. `dependencies` is the kit's
-/// folder of libraries, which holds the object.
+/// Returns the compiler flags that link the object file that reports reached limits into a program.
+/// `dependencies` is the kit's folder of libraries, which holds the file.
 pub(crate) fn flags(dependencies: &Path) -> [OsString; 2] {
     let mut object = OsString::from("-Clink-arg=");
     object.push(dependencies.join(OBJECT));
     [LINKER_FLAG.into(), object]
 }
 
-/// Translates a signal that the object file sends into the limit that the program has reached. Any
-/// other `termination` is returned unchanged.
+/// Translates the signal by which a submission's program reports a reached memory or process limit
+/// into that limit. Any other `termination` is returned unchanged.
 ///
 /// The disk limit needs no translation, because the sandbox knows the kernel's signal for it.
 pub fn interpret(termination: Termination) -> Termination {

@@ -22,19 +22,20 @@ pub struct Environment {
     pub course: Course,
     /// The prebuilt crates and judges.
     pub kit: Kit,
-    /// A digest of the grader's code that can change a result. Stored results depend on it.
+    /// A digest of the parts of the grader's code that can change a result. Stored results are
+    /// reused only with the same digest.
     pub engine_digest: &'static str,
     /// The compiler.
     pub toolchain: Toolchain,
-    /// Runs untrusted processes.
+    /// The sandbox that runs untrusted processes.
     pub sandbox: ScheduledSandbox,
     /// The requested sandbox mode, as scorecards name it.
     pub sandbox_mode: &'static str,
     /// The parent of all working directories.
     pub scratch: PathBuf,
-    /// Runs the jobs.
+    /// The scheduler that runs the jobs.
     pub scheduler: Scheduler,
-    /// Receives progress events.
+    /// The receiver of progress events.
     pub observer: Box<dyn Observer>,
 }
 
@@ -63,15 +64,16 @@ pub struct Context {
     pub kit: Arc<ExerciseKit>,
     /// The queue that jobs are submitted to.
     pub queue: Queue,
-    /// The control program for checks, once one was needed.
+    /// The control program for checks. It is set when a control is first needed.
     pub control: Arc<OnceLock<Executable>>,
-    /// The limits that have ended a compiler call of this context so far.
+    /// The time or resource limits that have ended compiler calls for this exercise so far.
     pub reached_compiler_limits: Arc<std::sync::Mutex<Vec<Termination>>>,
 }
 
 impl Context {
-    /// Returns the context for the jobs of one exercise. First validates its kit, the files that
-    /// are compiled once for all submissions, and builds it if it is missing or damaged.
+    /// Returns the context for the jobs of the exercise `package`, which will run in `queue`. First
+    /// validates the exercise's kit, the files that are compiled once for all submissions, and
+    /// builds the kit if it is missing or damaged.
     pub async fn prepare(
         env: &Arc<Environment>,
         package: &Package,
@@ -94,7 +96,7 @@ impl Context {
         let kit = if is_built {
             queue.run(Stage::Kit, validate_or_build).await?
         } else {
-            // Only kits with a judge take long enough to be announced.
+            // Only kits with a judge take long enough to be worth a progress event.
             let exercise = package.exercise.id.clone();
             if env.course.has_judge(&exercise) {
                 env.observer.on(Event::KitQueued { exercise });
@@ -150,7 +152,8 @@ impl Context {
         Ok(workdir)
     }
 
-    /// Returns a compiler driver that works in `workdir`.
+    /// Returns a `Builder`, which calls the compiler for this exercise, with `workdir` as its
+    /// working directory.
     pub fn builder<'a>(&'a self, workdir: &'a Workdir) -> Builder<'a> {
         Builder {
             exercise: &self.package.exercise.id,
@@ -171,7 +174,8 @@ impl Context {
 }
 
 impl Environment {
-    /// Validates or builds the exercise's kit, and lets sandboxed jobs read it.
+    /// Validates or builds the exercise's kit, and sets the kit's permissions so that sandboxed
+    /// jobs can read it.
     fn prepare_kit(&self, package: &Package) -> Result<ExerciseKit, KitError> {
         let kit = self.kit.prepare(
             &self.course,

@@ -34,8 +34,9 @@ impl Control for Context {
     }
 }
 
-/// Builds code that is known to be good, to find out whether this host can compile at all. That is
-/// the checks with the reference solution, or with the starter if the course has no reference.
+/// Builds code that is known to be good, to find out whether this host can compile at all. That
+/// code is the exercise's checks with the reference solution, or with the starter if the course is
+/// a handout and so has no reference.
 fn build_known_code(
     context: &Context,
     builder: &Builder<'_>,
@@ -53,6 +54,8 @@ fn build_known_code(
     // compile. `?` passes on a failure to carry out the build, and `Err(rejected)` means that the
     // compiler refused the code.
     let admitted = reference::admit(&package.exercise, sources)?;
+
+    // `Scope::Unmeasured` builds the public and hidden checks, but nothing for budgets.
     let error = match build_checks(context, builder, workdir, &admitted, &Scope::Unmeasured)? {
         Err(rejected) => reference::rejection(&package.exercise, &rejected),
         Ok(programs) => match first_test_error(&programs) {
@@ -80,7 +83,9 @@ fn first_test_error(programs: &Programs) -> Option<&NotCompiled> {
         .find_map(|program| program.as_ref().err())
 }
 
-/// Returns the error for a control that failed in the way described by `how`.
+/// Returns the error for a failure of the control, the known-good program that tells host faults
+/// from faults of a submission. `how` completes the sentence "the control program ...", as in "does
+/// not compile: ...". A hint is added if the disk is full.
 pub fn failure(context: &Context, how: &str) -> BuildError {
     // The linker's command line is longer than a screen, and hides its error.
     let is_command =

@@ -15,22 +15,25 @@ pub struct CrateCode {
     pub code: BTreeMap<String, String>,
     /// The text of each item or file that exists only for tests.
     pub tests: Vec<String>,
-    /// The files that are modules of the library, of a program or of their tests.
+    /// The paths of the files that are modules of the library, of a program or of their tests.
     pub modules: BTreeSet<String>,
 }
 
 impl CrateCode {
-    /// Reads the crate in the course's `folder`, such as `reference/ex00`, which has the targets of
-    /// `suite`.
+    /// Reads the Rust files in `src/` of the crate in the course's `folder`, such as
+    /// `reference/ex00`, and separates the ordinary code from the unit tests. `suite` gives the
+    /// crate's targets and features.
     pub fn read(course: &Course, folder: &str, suite: &Suite) -> Self {
         let mut texts = course.texts(folder);
         texts.retain(|path, _| path.starts_with("src/") && path.ends_with(".rs"));
 
+        // Evaluate `cfg` conditions as for a build with the default features and debug assertions.
         let features: Vec<&str> = suite.features.iter().map(String::as_str).collect();
         let cfg = Cfg::new(&host_triple(), &features, true).with_options(&suite.cargo.cfg);
 
-        // Find the test items in the modules of the library and the programs. `cuts_by_file` gets
-        // an entry for each file with ordinary code, even if the file has no tests to cut out.
+        // Find the test items in the modules of the library and the programs. A cut is an edit that
+        // deletes one test item. `cuts_by_file` gets a list for each file with ordinary code, even
+        // if the file has no tests to cut out.
         let mut split = Self::default();
         let mut cuts_by_file: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
         let roots = suite.library().into_iter().chain(suite.programs());

@@ -29,12 +29,13 @@ const MAX_TEXT: usize = 1000;
 pub struct Message {
     /// The severity.
     pub(crate) level: Level,
-    /// `E0599` for an error, the name of the lint for a warning, or empty.
+    /// The error code, such as `E0599`, or the name of the lint for a warning. Empty if there is
+    /// neither.
     pub(crate) code: String,
     /// The first line, free of control characters.
     pub text: String,
-    /// The whole message with its excerpts, as the compiler prints it on a terminal without
-    /// colours. Not escaped.
+    /// The whole message with its source excerpts, as the compiler prints it on a terminal without
+    /// colours. Control characters are not escaped.
     pub rendered: String,
     /// Primary and labelled spans, in the compiler's order.
     pub spans: Vec<Span>,
@@ -46,7 +47,7 @@ pub struct Message {
     pub(crate) suggestion: Option<Suggestion>,
 }
 
-/// A change to the code.
+/// A change to the code that the compiler suggests.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Suggestion {
     /// The text of the `help:` line that proposes the change.
@@ -62,7 +63,7 @@ pub enum Level {
     Error,
     /// A warning.
     Warning,
-    /// Anything else.
+    /// A message that is neither an error nor a warning.
     Note,
 }
 
@@ -121,7 +122,8 @@ impl Message {
 }
 
 impl Span {
-    /// Returns the place of this span, followed by the place of each macro call that produced it.
+    /// Returns the location of this span, followed by the location of each macro call that produced
+    /// the span.
     pub(crate) fn places(&self) -> impl Iterator<Item = Place<'_>> {
         let own = Place {
             file: &self.file,
@@ -148,7 +150,8 @@ pub fn read(printed: &[u8]) -> Vec<Message> {
         .collect()
 }
 
-/// Returns whether [`read`] may have left out messages of `printed` because of its limits.
+/// Returns whether [`read`] may have left out some messages of `printed`, the compiler's standard
+/// error, because there are too many or a line is too long.
 pub(crate) fn exceeds_limits(printed: &[u8]) -> bool {
     let lines = || printed.split(|byte| *byte == b'\n');
     lines().count() > MAX_MESSAGES || lines().any(|line| line.len() > MAX_LINE_BYTES)

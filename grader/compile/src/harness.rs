@@ -12,16 +12,17 @@ use runner::wire;
 use moulinette_host::toolchain::Toolchain;
 use moulinette_submission::sources::Sources;
 
-/// The source of the crate.
+/// The source code of the harness crate.
 pub(crate) const SOURCE: &str = concat!(
     include_str!("harness/lib.rs.in"),
     include_str!("hash_keys.rs.in")
 );
 
-/// The file name of the compiled crate, which every kit has.
+/// The file name of the compiled harness crate, which every kit has.
 pub const LIBRARY: &str = "libmoulinette_harness.rlib";
 
-/// Redirects the start and the end of a test program, and the start of its threads, to the harness.
+/// The linker flag that redirects the start and the end of a test program, and the start of its
+/// threads, to the harness.
 pub(crate) const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit,--wrap=pthread_create";
 
 /// The line that the harness adds to standard error when a thread cannot be started.
@@ -30,7 +31,7 @@ pub(crate) const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit,--w
 /// test to be repeated.
 pub const THREAD_NOTICE: &str = "\u{1e}a thread was refused\n";
 
-/// The environment variable with the name of the test to report on.
+/// The environment variable that tells the harness the name of the test to report on.
 pub const TEST_VARIABLE: &str = "MOULINETTE_TEST";
 
 /// A failure to compile the harness.
@@ -49,7 +50,8 @@ pub enum HarnessError {
     },
 }
 
-/// Compiles the harness into `directory`, and returns the path of the library.
+/// Compiles the harness, the crate that is linked into every test program, into `directory`.
+/// Returns the path of the library.
 pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf, HarnessError> {
     let scratch = tempfile::tempdir_in(directory)?;
     fs::write(scratch.path().join("lib.rs"), SOURCE)?;
@@ -94,8 +96,8 @@ pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf
     Ok(library)
 }
 
-/// Returns the name under which tests import the harness. It is a digest of the submission, so no
-/// submission can define or shadow it.
+/// Returns the name under which tests import the harness. The name contains a digest of the
+/// submission, so no submission can define or shadow that name.
 pub fn alias(sources: &Sources) -> String {
     format!("harness_{:.16}", sources.digest().to_hex())
 }
@@ -116,9 +118,10 @@ pub enum TestResult {
 pub struct Reply {
     /// The result.
     pub result: TestResult,
-    /// The CPU time of the test in microseconds. Trusted only from the reference.
+    /// The CPU time of the test in microseconds. The value is trusted only when the reference is
+    /// tested.
     pub cpu_us: u64,
-    /// The place of the most relevant panic, such as `src/lib.rs:12`. May be empty.
+    /// The file and line of the most relevant panic, such as `src/lib.rs:12`. May be empty.
     pub place: String,
     /// The message of the panic at `place`. For [`TestResult::Unavailable`], this is the compiler's
     /// error. May be empty.
@@ -149,16 +152,16 @@ pub fn listed_tests(printed: &[u8]) -> Vec<String> {
         .collect()
 }
 
-/// Returns the message that the harness of one process reads at startup: the `token`, and the exit
-/// statuses for a passed and a failed test.
+/// Returns the message that the harness in a test process reads at startup: the secret `token` that
+/// authenticates the harness's reply, and the exit statuses for a passed and a failed test.
 pub fn request(token: u64) -> Vec<u8> {
     let passed = status(token, true);
     let failed = status(token, false);
     format!("{token:016x} {passed} {failed}").into_bytes()
 }
 
-/// Returns the exit status that must accompany a reply. It depends on the token, so a fixed status
-/// cannot confirm a result.
+/// Returns the exit status with which a test process must confirm the harness's reply. The status
+/// depends on the secret `token`, so a submission cannot confirm a result with a fixed status.
 pub fn status(token: u64, passed: bool) -> i32 {
     // Statuses 10 to 99 avoid those of the Rust runtime, shells and the launcher.
     10 + 2 * (wire::fold(token, 0) % 45) as i32 + i32::from(passed)
@@ -167,8 +170,9 @@ pub fn status(token: u64, passed: bool) -> i32 {
 impl Reply {
     /// Parses the harness's reply, which a test process `sent` before it exited with `exit_status`.
     ///
-    /// Returns `None` if the reply is malformed or may be forged. It must start with the secret
-    /// `token`, and the exit status must be the one that is derived from the token and the result.
+    /// Returns `None` if the reply is malformed or may be forged by the submission. The reply must
+    /// start with `token`, a secret that the grader gave the harness, and the exit status must be
+    /// the status that is derived from the token and the result.
     pub fn authenticate(sent: &[u8], exit_status: i32, token: u64) -> Option<Self> {
         // The first line is `TOKEN RESULT CPU_US`. The second has the place of a panic, such as
         // `src/lib.rs:12`, and the rest is its message. Both may be empty.

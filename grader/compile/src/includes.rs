@@ -25,25 +25,27 @@ pub struct Includes {
     pub variables: BTreeSet<String>,
 }
 
-/// The test programs of the reference, and the inputs of each kind of crate.
+/// The test programs of the reference, with the files and variables that the compiler read for the
+/// solution, the public tests and the secret tests.
 pub struct Built {
     /// The programs for all public checks.
     pub programs: Programs,
-    /// The inputs of the library and the programs.
+    /// The files and variables that the compiler read for the library and the programs.
     pub solution: Includes,
-    /// The inputs of the public tests. Unit tests are compiled together with the solution, so they
-    /// add the solution's inputs too.
+    /// The files and variables that the compiler read for the public tests. Unit tests are compiled
+    /// together with the solution, so they add the solution's inputs too.
     pub public: Includes,
-    /// The inputs of the secret tests.
+    /// The files and variables that the compiler read for the secret tests.
     pub secret: Includes,
 }
 
-/// Builds all tests of the exercise with the reference, and records what the compiler reads for the
-/// solution, the public tests and the secret tests.
+/// Builds all tests of the exercise with the reference, and records which files and environment
+/// variables the compiler reads for the solution, the public tests and the secret tests. The result
+/// helps to decide which files students get.
 ///
 /// # Errors
 ///
-/// Fails if the reference is refused or does not compile.
+/// Fails if the policy refuses the reference, or if the reference does not compile.
 pub fn of_reference(context: &Context) -> Result<Built, PrepareError> {
     let package = &context.package;
     let sources = reference::sources(&context.env.course, package);
@@ -60,7 +62,8 @@ pub fn of_reference(context: &Context) -> Result<Built, PrepareError> {
         .map_err(|rejected| reference::rejection(&package.exercise, &rejected))?;
 
     // The solution, the public tests and the secret tests are compiled in different copies of the
-    // package, so the copy tells what a call has compiled.
+    // Cargo package, so the folder of the copy tells what a compiler call has compiled.
+    // `program.root` is that folder.
     let suite = &package.suite;
     let mut is_secret_by_copy = BTreeMap::new();
     for (index, program) in programs.tests.iter().flat_map(|tests| &tests.programs) {
@@ -86,8 +89,9 @@ pub fn of_reference(context: &Context) -> Result<Built, PrepareError> {
     Ok(built)
 }
 
-/// Returns what the compiler reads for the starter's library and programs. The starter need not
-/// compile. If it is missing or refused, the result is empty.
+/// Returns the files and environment variables that the compiler reads for the starter's library
+/// and programs. The starter need not compile. If the starter is missing, or the policy refuses it,
+/// the result is empty.
 pub fn of_starter(context: &Context) -> Result<Includes, PrepareError> {
     let package = &context.package;
     let mut all = Includes::default();
@@ -100,6 +104,8 @@ pub fn of_starter(context: &Context) -> Result<Includes, PrepareError> {
     };
 
     let workdir = context.build_dir()?;
+
+    // The recorder is a sandbox that notes the inputs of each compiler call.
     let recorder = Recorder::new(context, workdir.path());
     let builder = Builder {
         sandbox: &recorder,
@@ -125,9 +131,11 @@ impl Includes {
 /// A wrapper around the context's sandbox that records the inputs of each compiler call.
 struct Recorder<'a> {
     context: &'a Context,
-    /// The working directory. Each copy of the package is a direct subfolder.
+    /// The working directory. Each copy of the Cargo package that is compiled is a direct
+    /// subfolder.
     directory: &'a Path,
-    /// For each compiler call, the folder of the copy that it compiled, and its inputs.
+    /// For each compiler call, the folder with the copy of the Cargo package that was compiled, and
+    /// the files and variables that the call read.
     calls: Mutex<Vec<(PathBuf, Includes)>>,
 }
 
@@ -145,10 +153,14 @@ impl<'a> Recorder<'a> {
         calls.unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Records the inputs of one compiler call. `dep_info` is a Makefile with a rule `PATH:` for
-    /// each file, and a comment `# env-dep:NAME=VALUE` for each variable.
+    /// Records the files and environment variables that one compiler call read. `dep_info` is the
+    /// compiler's list of them: a Makefile with a rule `PATH:` for each file, and a comment `#
+    /// env-dep:NAME=VALUE` for each variable.
     fn record(&self, dep_info: &str) {
         let out_dir = self.context.kit.generated.as_deref();
+
+        // Each subfolder of `self.directory` is a copy of the Cargo package. `copy` becomes the
+        // folder of the copy that this call compiled.
         let mut copy = None;
         let mut includes = Includes::default();
         for line in dep_info.lines() {
@@ -161,8 +173,8 @@ impl<'a> Recorder<'a> {
                 continue;
             };
 
-            // A file is either an output of the build script, or in a copy of the package. Files
-            // elsewhere, such as libraries, are ignored.
+            // A file is either an output of the build script, in `out_dir`, or in a copy of the
+            // Cargo package. Files elsewhere, such as libraries, are ignored.
             let path = escaped.replace("\\ ", " ");
             if let Some(inside) = out_dir.and_then(|folder| relative_to(folder, &path)) {
                 includes.generated.insert(inside);

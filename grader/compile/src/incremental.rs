@@ -17,21 +17,24 @@ use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_submission::policy::Admitted;
 
-/// The name of the folder with the compiler's state.
+/// The name of the folder with the compiler's incremental state.
 const STATE: &str = "incremental";
 
-/// Builds successive versions of one exercise.
+/// Builds one exercise again after each edit, reusing the compiler's incremental state.
 #[derive(Debug, Default)]
 pub struct Incremental {
-    /// The working directory of the previous build. It is locked during a build, because a
+    /// The working directory of the previous build. The mutex is locked during a build, because a
     /// cancelled compiler takes a moment to stop.
     workdir: Arc<Mutex<Option<Arc<Workdir>>>>,
 }
 
 impl Incremental {
-    /// Returns the programs for the public and hidden checks, with the findings about the sources.
+    /// Builds the programs for the public and hidden checks incrementally, for the command `watch`.
+    /// `admitted` holds the submission's sources, which the policy has accepted. The result also
+    /// has the findings about the sources.
     ///
-    /// The next call deletes the programs, so the jobs that use them must be cancelled before it.
+    /// The next call deletes the programs, so the jobs that use the programs must be cancelled
+    /// before that call.
     pub async fn checks(
         &self,
         context: &Context,
@@ -95,7 +98,8 @@ fn build(
     build_checks(context, &builder, workdir, admitted, &Scope::Unmeasured)
 }
 
-/// Removes the previous sources, some of which the student may have deleted, and their output.
+/// Removes the previous build's sources and outputs from `workdir`, since the student may have
+/// deleted some files. The compiler's incremental state stays.
 fn clean(workdir: &Workdir) -> io::Result<()> {
     // The only file outside the output directory is the working directory's lock, which must stay.
     for entry in fs::read_dir(workdir.path())? {

@@ -27,20 +27,24 @@ pub const COMPILER_FLAGS: [&str; 4] = [
 pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--undefined=MOULINETTE_HOOKS,--wrap=syscall,--wrap=sched_yield,\
     --wrap=nanosleep,--wrap=clock_nanosleep,--wrap=pthread_join,--wrap=epoll_wait";
 
-/// A failure of the host that leaves open whether the toolchain supports the flags.
+/// A failure of the host that leaves open whether the toolchain supports the compiler flags for
+/// controlling thread schedules.
 #[derive(Debug, thiserror::Error)]
 pub enum ToolchainTestError {
     /// A file could not be written, or a program could not be started.
     #[error(transparent)]
     Io(#[from] io::Error),
-    /// A step ended with this output, for which the host may be to blame.
+    /// A command of the toolchain's test failed with this output, and the host may be to blame.
     #[error("cannot test the toolchain: {}", describe(.0))]
     Disturbed(Output),
 }
 
-/// Returns whether the flags work with `toolchain`. To find out, builds and runs a program with a
-/// known race, which the thread scheduler in the workspace `runtime` must find. A success is
-/// remembered in a stamp file.
+/// Returns whether `toolchain` supports the compiler flags that let the runner control thread
+/// schedules. To find out, builds and runs a program with a known race, which the runner's thread
+/// scheduler must find.
+///
+/// `runtime` is the folder of the kit's workspace with the runner's sources. A success is
+/// remembered in a stamp file there.
 ///
 /// # Errors
 /// Fails if the host may be the cause, so that a temporary fault does not disable race checks.
@@ -72,8 +76,9 @@ pub(super) fn is_supported(
     Ok(true)
 }
 
-/// Returns the commands that compile the callbacks, compile the program with the known race, and
-/// run it. All of them must be started in `out`.
+/// Returns the three commands that test the toolchain: compile the callbacks that instrumented code
+/// calls, compile a program with a known race, and run that program. The sources are in the
+/// workspace `runtime`. All commands must be started in the folder `out`.
 fn known_race_steps(toolchain: &Toolchain, runtime: &Path, out: &Path) -> [Command; 3] {
     let sources = runtime.join("grader/runner/instrumentation");
 
@@ -91,8 +96,9 @@ fn known_race_steps(toolchain: &Toolchain, runtime: &Path, out: &Path) -> [Comma
     [callbacks, program, Command::new(out.join("known_race"))]
 }
 
-/// Returns whether the `failed` step was killed or met a system error, or whether the host cannot
-/// compile even an ordinary program in `out`.
+/// Returns whether the host may have caused the failure of a command with the output `failed`: the
+/// command was killed or met a system error, or the host cannot compile even an ordinary program in
+/// the folder `out`.
 fn may_be_host_fault(failed: &Output, toolchain: &Toolchain, out: &Path) -> io::Result<bool> {
     let ordinary = "fn main() { std::thread::spawn(|| {}).join().unwrap() }";
     fs::write(out.join("control.rs"), ordinary)?;

@@ -33,11 +33,13 @@ const SUBMISSION: &str = "moulinette_submission";
 /// decide whether an assertion holds.
 const DECIDING_TRAITS: [&str; 3] = ["PartialEq", "PartialOrd", "Not"];
 
-/// Returns a note for each public item whose type the student has changed in a way that can decide
-/// a test. `crates` holds the submission's compiled library.
+/// Returns a note for each public item whose type the student has changed in a way that could cheat
+/// a test, such as a return type that equals every number. `crates` holds the submission's compiled
+/// library.
 ///
-/// An item is compared with the starter's item, or with the reference's if the starter lacks it.
-/// Items that no test names are left out, and so are the [`changed_signatures`].
+/// An item is compared with the starter's item, or with the reference's if the starter lacks the
+/// item. Items that no test names are left out. So are the [`changed_signatures`], the items whose
+/// type already differs between the starter and the reference.
 pub(crate) fn compare(
     context: &Context,
     builder: &Builder<'_>,
@@ -45,6 +47,8 @@ pub(crate) fn compare(
 ) -> Result<Vec<Finding>, BuildError> {
     let course = &context.env.course;
     let package = &context.package;
+
+    // A mirror lists the public items of the starter or of the reference, with their types.
     let mirrors = Mirrors::read(course, package);
 
     // A handout has no reference to compare the starter with, so it lists the changed signatures.
@@ -56,7 +60,9 @@ pub(crate) fn compare(
         None => mirrors.changed_signatures(),
     };
 
-    // One probe has the starter's items, and another has the items that only the reference has.
+    // A probe is a crate that compiles only if the submission's items have the expected types. One
+    // probe has the starter's items, and another has the items that only the reference has. An
+    // item's `keyword` is the word that a test contains if it uses the item.
     let test_words = test_words(package);
     let crate_name = &package.suite.crate_name;
     let starter_probe = Probe::new(&mirrors.starter, crate_name, |item| {
@@ -120,7 +126,11 @@ fn test_words(package: &Package) -> BTreeSet<String> {
     found
 }
 
-/// Compiles `probe`, and returns a note for each item whose type can decide a test.
+/// Compiles `probe`, a crate that compares the types of the submission's public items with the
+/// expected types. Returns a note for each item whose changed type could cheat a test, as a type
+/// that equals every number would.
+///
+/// `crates` holds the submission's compiled library.
 fn run_probe(
     builder: &Builder<'_>,
     crates: &Crates,
@@ -129,6 +139,9 @@ fn run_probe(
     if probe.is_empty() {
         return Ok(Vec::new());
     }
+
+    // This compiles the probe, and returns the items whose types differ, or `None` if the compiler
+    // stopped before it had compared the types. `decoys` is explained below.
     let find_mismatches = |decoys: &BTreeSet<&str>| -> Result<_, BuildError> {
         let messages = builder.check_probe(&probe.source(decoys), crates)?;
         Ok(probe.mismatches(&messages))
@@ -153,7 +166,8 @@ fn run_probe(
         return not_compared();
     };
 
-    // An item may be compared in several ways, but gets only one note.
+    // An item may be compared in several ways, but gets only one note. `whole` is the same mismatch
+    // with full paths, which show whether the new type is the student's own and so could cheat.
     let mut noted = BTreeSet::new();
     let mut notes = Vec::new();
     for (mismatch, whole) in mismatches.iter().zip(&with_paths) {
@@ -169,10 +183,12 @@ fn run_probe(
     Ok(notes)
 }
 
-/// Returns whether the student's type in `mismatch` can decide a test.
+/// Returns whether the student's type in `mismatch` could make an assertion pass whatever the
+/// value, as a type that equals every number would.
 ///
-/// That is so if it mentions a type of the crate `submission`, or one of the [`DECIDING_TRAITS`],
-/// more often than the expected type does. Both types must be written with whole paths.
+/// That is so if the student's type mentions a type of the crate `submission`, or one of the
+/// [`DECIDING_TRAITS`], more often than the expected type does. Both types must be written with
+/// whole paths.
 fn can_decide(mismatch: &Mismatch, submission: &str) -> bool {
     let count = |text: &str, path: &str| paths(text).filter(|other| *other == path).count();
 

@@ -60,10 +60,11 @@ pub use error::{KitError, ManifestError};
 pub use files::{ExerciseKit, Judged, Library};
 pub use judge_build::JudgeBuild;
 
-/// The cargo profile of kits. It optimizes lightly, apart from some [judges](JudgeBuild).
+/// The name of the cargo profile with which kits are built. The profile optimises lightly, apart
+/// from some [judges](JudgeBuild).
 const PROFILE: &str = "kit";
 
-/// The location and version of a course's kit.
+/// The directory and the cache key of a course's kit.
 #[derive(Debug, Clone)]
 pub struct Kit {
     directory: PathBuf,
@@ -107,8 +108,8 @@ impl Kit {
         }
     }
 
-    /// Returns the key of a kit: a digest of the input of `hasher` so far, and of the parts of
-    /// `course` that all exercises share.
+    /// Returns the cache key of a kit: a digest of the input of `hasher` so far, and of the parts
+    /// of `course` that all exercises share.
     fn key_of(mut hasher: blake3::Hasher, course: &Course) -> String {
         for (path, bytes) in runtime::files(course) {
             hash_file(&mut hasher, path, &bytes);
@@ -119,7 +120,8 @@ impl Kit {
         hasher.finalize().to_hex()[..16].to_owned()
     }
 
-    /// Returns a digest of the toolchain, the runtimes and the third-party versions.
+    /// Returns the kit's cache key: a digest of the toolchain, the crates `runner` and `judge`, the
+    /// harness and the versions of third-party crates.
     pub fn key(&self) -> &str {
         &self.key
     }
@@ -129,7 +131,8 @@ impl Kit {
         &self.directory
     }
 
-    /// Returns the exercise's files if they have all been built. Does not check their digests.
+    /// Returns the exercise's part of the kit, if all its files have been built. Does not check the
+    /// digests of the files.
     pub fn find(&self, course: &Course, exercise: &ExerciseId) -> Option<ExerciseKit> {
         if let Some(handout) = course.handout() {
             return published::read(handout, exercise, &handout.root).ok();
@@ -140,7 +143,8 @@ impl Kit {
         kit.is_complete().then_some(kit)
     }
 
-    /// Returns the exercise's files, first building them if they are missing or damaged.
+    /// Returns the exercise's part of the kit, first building its files if they are missing or
+    /// damaged. `observer` receives progress events.
     ///
     /// An interrupted build resumes, and concurrent builds wait for each other.
     pub fn prepare(
@@ -154,6 +158,9 @@ impl Kit {
         if let Some(handout) = course.handout() {
             return published::prepare(handout, &exercise.id, &self.directory);
         }
+
+        // Reuse an existing kit if its judge is optimised as far as `judge_build` asks (`serves`),
+        // and no file differs from its recorded digest.
         if let Some(kit) = self.find(course, &exercise.id)
             && kit.serves(self.judge_build)
             && kit.damaged().is_empty()
@@ -165,7 +172,7 @@ impl Kit {
         let lock_path = self.directory.join("lock");
         let _lock = cache::lock(&lock_path).map_err(file_error("lock", &lock_path))?;
 
-        // Another grader may have built or repaired the kit while this one waited for the lock.
+        // Another grader may have built or repaired the kit while this grader waited for the lock.
         let previous = self.find(course, &exercise.id);
         let mut judge_build = self.judge_build;
         if let Some(kit) = &previous {
@@ -177,6 +184,8 @@ impl Kit {
                     file,
                 });
                 repair::remove(&damaged_files, &self.directory)?;
+
+                // Keep the judge at least as optimised as it was.
                 judge_build = judge_build.max(kit.judge_build);
             } else if kit.serves(judge_build) {
                 return Ok(kit.clone());
@@ -186,7 +195,7 @@ impl Kit {
         let build = || self.build(course, exercise, judge_build, toolchain, observer);
         let mut kit = build()?;
 
-        // The repaired kit should have the same digests as the original. If it does not, an
+        // A repaired kit should have the same digests as the original. If it does not, an
         // intermediate file is damaged too, so build again from scratch.
         let original = previous.filter(|previous| previous.judge_build == kit.judge_build);
         if original.is_some_and(|original| original.digests != kit.digests) {
@@ -194,15 +203,19 @@ impl Kit {
             kit = build()?;
         }
 
-        // The stamp describes the kit, and is written last to mark the build as complete.
+        // The stamp is a JSON file that describes the kit. It is written last, to mark the build as
+        // complete.
         let text = serde_json::to_vec_pretty(&kit).expect("a kit is plain data");
         let stamp = self.stamp(course, &exercise.id);
         cache::write_atomically(&stamp, &text).map_err(file_error("write", &stamp))?;
         Ok(kit)
     }
 
-    /// Writes the workspaces, lets cargo build them if the exercise needs any crate, and compiles
-    /// the harness. The caller holds the kit's lock.
+    /// Builds the exercise's part of the kit, and returns a description of the files. Writes the
+    /// cargo workspaces, runs cargo if the exercise needs any crate, and compiles the harness.
+    ///
+    /// `judge_build` says whether the judge is optimised, and `observer` receives progress events.
+    /// The caller holds the kit's lock.
     fn build(
         &self,
         course: &Course,
@@ -213,6 +226,10 @@ impl Kit {
     ) -> Result<ExerciseKit, KitError> {
         let id = &exercise.id;
         let has_judge = course.has_judge(id);
+
+        // `runtime` is the workspace with the crates `runner` and `judge`, which all exercises
+        // share. `folder` is the exercise's own workspace, and `libraries` receives the compiled
+        // libraries that submissions link to.
         let runtime_name = self.runtime_name();
         let runtime = self.directory.join(&runtime_name);
         let folder = self.folder(course, id);
@@ -245,12 +262,16 @@ impl Kit {
                 toolchain,
             };
             let output = build.run(observer)?;
+
+            // Gather the libraries and the judge from cargo's output.
             kit = collect::exercise_kit(&build, &output)?;
             observer.on(Event::KitFinished {
                 exercise: id.clone(),
             });
         }
 
+        // Every kit has the harness, and an object file by which a submission's programs report
+        // reached limits. Their digests are recorded, so that damage can be detected later.
         fs::create_dir_all(&libraries)?;
         kit.harness = harness::compile(toolchain, &libraries)?;
         let child_limits = crate::child_limits::compile(toolchain, &libraries)?;
@@ -276,7 +297,7 @@ impl Kit {
         ))
     }
 
-    /// Returns the file that describes the exercise's finished kit.
+    /// Returns the path of the JSON file that describes the exercise's finished kit.
     fn stamp(&self, course: &Course, exercise: &ExerciseId) -> PathBuf {
         self.folder(course, exercise).with_extension("json")
     }

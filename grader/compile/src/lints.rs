@@ -51,11 +51,12 @@ pub struct Linted {
     pub id: CheckId,
     /// The verdict, which is `Failed` if the code was checked and has findings.
     pub verdict: Verdict,
-    /// The reason for a verdict that has no findings; may be empty.
+    /// The explanation of a verdict that findings do not explain, such as a failure of the tool.
+    /// May be empty.
     pub detail: String,
     /// The limit that the tool has reached, if the verdict is `Exhausted`.
     pub resource: Option<Resource>,
-    /// The findings, by file and line.
+    /// The lint's findings, sorted by file and line.
     pub findings: Vec<LintFinding>,
 }
 
@@ -67,12 +68,13 @@ struct Linter<'a> {
     code: Code,
 }
 
-/// Runs `lints` on a submission that compiles. Returns their results in the same order.
+/// Runs `lints` on the submission `admitted`, which has passed the policy and compiles. Returns one
+/// result for each lint, in the order of `lints`.
 ///
 /// # Errors
 ///
-/// Fails on a fault of the host. On the reference, it also fails if a lint names something that
-/// does not exist.
+/// Fails on a fault of the host. If the submission is the reference, also fails if a lint names
+/// something that does not exist.
 pub fn run(
     context: &Context,
     admitted: &Admitted,
@@ -81,6 +83,7 @@ pub fn run(
     let workdir = context.build_dir()?;
     let builder = context.builder(&workdir);
     let linter = Linter {
+        // `Code` holds the submission's files, and knows which parts of them the starter supplied.
         code: Code::read(context, admitted, &builder.cfg_of(admitted)),
         context,
         builder,
@@ -90,7 +93,8 @@ pub fn run(
         linter.validate(lints)?;
     }
 
-    // The lints that students may suppress run separately, on a copy that keeps their attributes.
+    // The lints that students may suppress run separately, on a copy of the submission that keeps
+    // attributes such as `#[allow]`.
     let mut results = Vec::new();
     for may_suppress in [false, true] {
         let mut group = lints.to_vec();
@@ -105,14 +109,18 @@ pub fn run(
 }
 
 impl Linter<'_> {
-    /// Runs `lints`, which all have this value of `may_suppress`.
+    /// Runs `lints` with one shared run of clippy, and returns their results. `may_suppress` says
+    /// whether students may silence findings with attributes such as `#[allow]`, and must be the
+    /// same for all `lints`.
     fn run_group(&self, lints: &[Lint], may_suppress: bool) -> Result<Vec<Linted>, PrepareError> {
         // Even without clippy, only the compiler can tell which files are part of the crates.
         let report = self.run_clippy(lints, may_suppress)?;
         if let Some(failure) = &report.checked.failure {
             return Ok(lints.iter().map(|lint| unchecked(lint, failure)).collect());
         }
-        // A lint that is limited to some functions also covers the helpers that they call.
+        // A lint that is limited to some functions also covers the functions that the student has
+        // added and that are called from there. Ask the compiler for these calls. If that fails,
+        // only such limited lints go unchecked.
         let mut calls = Ok(Vec::new());
         if lints.iter().any(|lint| !lint.functions.is_empty()) {
             calls = self.find_calls()?;
@@ -138,6 +146,10 @@ impl Linter<'_> {
         calls: &[Call<'_>],
     ) -> Result<Linted, PrepareError> {
         let compiled = &report.checked.files;
+
+        // The scope is the code that the lint applies to: all compiled files, or the lint's
+        // `functions` and the added code that they use. If the student wrote none of that code, the
+        // lint is not run.
         let scope = Scope::of(lint, &self.code, compiled, calls);
         if !scope.has_work() {
             return Ok(self.untouched(lint));
@@ -146,6 +158,7 @@ impl Linter<'_> {
         let findings = if lint.rustfmt {
             match self.run_rustfmt(lint, &scope, compiled)? {
                 Ok(findings) => findings,
+                // rustfmt itself failed, so the verdict describes that failure.
                 Err(failure) => return Ok(unchecked(lint, &failure)),
             }
         } else {
@@ -154,6 +167,7 @@ impl Linter<'_> {
             findings
         };
 
+        // Even without findings, a lint is inconclusive if a `cfg` may hide a forbidden call.
         if findings.is_empty() {
             Ok(self.pass_unless_hidden(lint, &scope))
         } else {
@@ -162,7 +176,7 @@ impl Linter<'_> {
     }
 
     /// Returns the result of a lint without findings: `Passed`, or `Inconclusive` if a `cfg` may
-    /// hide a forbidden call.
+    /// hide a forbidden call. `scope` is the code that the lint applies to.
     ///
     /// Like `cargo clippy`, the lint has seen the code of only one build. Unit tests and budgets
     /// are built with other conditions, so a forbidden call under `#[cfg(test)]`, for example,
@@ -172,6 +186,7 @@ impl Linter<'_> {
             return Linted::new(lint, Verdict::Passed);
         }
 
+        // Unit tests are the tests of any target other than integration tests and doctests.
         let mut programs = self.builder.suite.listing.programs.iter();
         let has_unit_tests = programs.any(|program| {
             !matches!(program.kind, TargetKind::Test | TargetKind::Doc) && !program.tests.is_empty()
@@ -182,6 +197,9 @@ impl Linter<'_> {
             (OtherBuild::UnitTests, has_unit_tests, "unit tests"),
             (OtherBuild::Budgets, has_budgets, "budgets"),
         ];
+
+        // `find_switch` finds a `cfg` that the student has added, and that gives `build` other code
+        // than the lint has seen. Such a `cfg` matters only if the exercise grades that build.
         for (build, is_graded, checks) in builds {
             if is_graded && let Some((path, line)) = scope.find_switch(build) {
                 let detail = format!(
@@ -238,8 +256,9 @@ fn fail(lint: &Lint, mut findings: Vec<LintFinding>) -> Linted {
     Linted { findings, ..linted }
 }
 
-/// Returns the result of a lint whose tool could not check the code. The tool has ended with
-/// `failure` repeatedly although the control passed, so the host is not at fault.
+/// Returns the result of a lint whose tool, such as clippy or rustfmt, could not check the code.
+/// `failure` says how the tool ended. The tool has failed repeatedly although the control passed,
+/// so the host is not at fault.
 fn unchecked(lint: &Lint, failure: &Outcome) -> Linted {
     let (verdict, resource) = match failure.termination {
         Termination::TimedOut(_) => (Verdict::TimedOut, None),
@@ -252,6 +271,8 @@ fn unchecked(lint: &Lint, failure: &Outcome) -> Linted {
         "the code could not be checked: the tool {}",
         failure.termination
     );
+
+    // Quote the first error that has an error code, such as `E0308`.
     let messages = diagnostics::read(&failure.stderr);
     let is_coded_error = |message: &&Message| message.is_error() && !message.code.is_empty();
     if let Some(error) = messages.iter().find(is_coded_error) {

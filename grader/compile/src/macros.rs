@@ -66,7 +66,7 @@ pub struct Macros {
 }
 
 impl Macros {
-    /// Reads the names in `texts`.
+    /// Collects the names of the macros that the source `texts` call, define and import.
     pub(crate) fn of<'t>(texts: impl IntoIterator<Item = &'t String>) -> Self {
         let texts: Vec<_> = texts.into_iter().collect();
         with_lexer(|| {
@@ -78,7 +78,7 @@ impl Macros {
         })
     }
 
-    /// Adds the names in the tokens of one text.
+    /// Records the macros that the `tokens` of one source file call, define and import.
     fn add(&mut self, tokens: &Tokens) {
         let mut in_foreign_import = false;
         for at in 0..tokens.len() {
@@ -103,15 +103,17 @@ impl Macros {
         }
     }
 
-    /// Returns the standard macros that the texts define anew.
+    /// Returns the names of the standard macros that the scanned source texts redefine with
+    /// `macro_rules!`.
     pub(crate) fn redefined(&self) -> BTreeSet<String> {
         let mut names = self.defined.clone();
         names.retain(|name| STANDARD.contains(&name.as_str()));
         names
     }
 
-    /// Returns the standard macros that the texts neither redefine nor import from elsewhere. The
-    /// `tested` macros, which the student is asked to write, are left out.
+    /// Returns the names of the standard macros that the scanned source texts neither redefine nor
+    /// import from elsewhere. The `tested` macros, which the student is asked to write, are left
+    /// out.
     pub(crate) fn standard(&self, tested: &BTreeSet<String>) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
         for &name in STANDARD {
@@ -124,7 +126,9 @@ impl Macros {
     }
 }
 
-/// Rewrites the calls of the standard macros `names` as `::ALIAS::std::name!`. Lines are kept.
+/// Returns `text` with the calls of the standard macros `names` rewritten as `::ALIAS::std::name!`,
+/// so that a submission cannot shadow these macros. `alias` is the name under which the harness
+/// crate is imported. Line numbers do not change.
 ///
 /// Attributes are left alone, because test-case and rstest make test names from their text.
 pub(crate) fn qualify(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
@@ -143,8 +147,9 @@ pub(crate) fn qualify(text: &str, names: &BTreeSet<String>, alias: &str) -> Stri
     patch(text, patches)
 }
 
-/// Returns the byte offsets of the calls of the macros `names` that have no path. Skips attributes
-/// and the arguments of `stringify!`, whose text must not change.
+/// Returns the byte offsets of the calls of the macros `names` that have no path, such as `vec![]`
+/// but not `std::vec![]`. Skips attributes and the arguments of `stringify!`, whose text must not
+/// change.
 fn unqualified_calls(tokens: &Tokens, names: &BTreeSet<String>) -> Vec<usize> {
     let mut offsets = Vec::new();
     let mut at = 0;
@@ -173,7 +178,8 @@ fn unqualified_calls(tokens: &Tokens, names: &BTreeSet<String>) -> Vec<usize> {
 }
 
 /// Returns `macro_rules!` items, on one line, that give the standard macros `names` their usual
-/// meaning again.
+/// meaning again after a submission has shadowed them. `alias` is the name under which the harness
+/// crate is imported.
 ///
 /// These definitions also apply to the calls that [`qualify`] cannot rewrite: calls in attributes,
 /// and calls in the macros of other crates.
@@ -196,7 +202,8 @@ pub(crate) fn import_standard(tested: &BTreeSet<String>, alias: &str) -> String 
     format!("#[macro_use({names})] extern crate std as {alias}_std;\n")
 }
 
-/// Appends `_ALIAS` to the definitions and calls of the macros `names`.
+/// Returns `text` with `_ALIAS` appended to the definitions and calls of the macros `names`. This
+/// keeps a submission's macros from shadowing the macros of the same names that the tests call.
 pub(crate) fn rename(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
     if names.is_empty() {
         return text.to_owned();

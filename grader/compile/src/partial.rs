@@ -73,11 +73,12 @@ type Module = Vec<String>;
 pub enum Role {
     /// The code is a driver or workloads. Generated code refers to the type `Driver`, its
     /// implementation of the protocol, the public functions and the functions listed in macros, so
-    /// these are never removed.
+    /// these items are never removed.
     Driver,
-    /// Tests, which must keep their meaning or be disabled.
+    /// The code is tests. An edit must keep a test's meaning or disable the test.
     Tests,
-    /// Tests of an exercise with `tests.optional_fields`.
+    /// The code is the tests of an exercise with the setting `tests.optional_fields`. An edit may
+    /// then drop a field that the submission lacks.
     LenientTests,
 }
 
@@ -90,27 +91,28 @@ struct Editor {
     file: String,
     /// The file's text, with the edits so far.
     text: String,
-    /// The path of the function that stubs call.
+    /// The Rust path of the function that a disabled function body calls, such as
+    /// `runner::unavailable`.
     stub: String,
     role: Role,
-    /// The module whose contents the file is.
+    /// The path of the module that this file defines.
     module: Module,
-    /// The macros that the program defines.
+    /// The `macro_rules!` definitions in all files of the program.
     macros: Vec<Definition>,
-    /// The parts that were disabled.
+    /// The items, methods, fields and test inputs of this file that were disabled.
     lost: Vec<Disabled>,
-    /// The reason for each name that was removed, from this file or another.
+    /// The compiler error that led to the removal of each name, from this file or another.
     causes: BTreeMap<String, Loss>,
     /// The names that were removed from this file, with their scopes.
     removed: Vec<Removed>,
-    /// The first error that led to an edit.
+    /// The first compiler error that led to an edit of this file.
     first_loss: Option<Loss>,
 }
 
-/// The result of one round of editing.
+/// The result of trying to remove the compiler's errors from one file of the checks.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Progress {
-    /// The text has changed.
+    /// The file's text has changed.
     Edited,
     /// None of the errors is in this file.
     Nothing,
@@ -118,12 +120,13 @@ enum Progress {
     Stuck(Vec<Message>),
 }
 
-/// The parts that a round disables in a file with errors.
+/// How much code one round of partial compilation disables in a file with errors.
 #[derive(Debug, Clone, Copy)]
 enum Extent {
-    /// The parts with errors, and in a driver the users of the types that this removes.
+    /// Only the items with errors are disabled. In a driver, so are the users of any type that is
+    /// removed.
     Affected,
-    /// Every part that can be disabled.
+    /// All code of the file that can be disabled is disabled.
     Everything,
 }
 
@@ -148,7 +151,8 @@ impl Editor {
         &self.text
     }
 
-    /// Splits the current text into parts. Returns `None` if it has a syntax error.
+    /// Splits the current text into the items, methods and fields that can be disabled separately.
+    /// Returns `None` if the text has a syntax error.
     fn outline(&self) -> Option<Outline> {
         Outline::of(&self.text, &self.module, self.role).ok()
     }
@@ -162,19 +166,20 @@ impl Editor {
         }
     }
 
-    /// Disables the parts that the errors of one compilation point to.
+    /// Disables the items, methods and fields of this file that the compiler's `messages` report
+    /// errors in.
     fn apply(&mut self, messages: &[Message]) -> Progress {
         self.edit(messages, Extent::Affected)
     }
 
-    /// Disables every part that can be disabled, if the file has an error. This is the last resort
-    /// when editing makes no progress.
+    /// Disables all code of this file that can be disabled, if `messages` has an error in the file.
+    /// This is the last resort when smaller edits make no progress.
     fn take_out_everything(&mut self, messages: &[Message]) -> Progress {
         self.edit(messages, Extent::Everything)
     }
 
-    /// Disables the code that would still compile without one of the `removed` names, but mean
-    /// something else. Returns whether there was any such code.
+    /// Disables the code of this file that would still compile without one of the `removed` names,
+    /// but mean something else. Returns whether there was any such code.
     fn follow(&mut self, mut outline: Outline, removed: &[Removed], scopes: &Scopes) -> bool {
         let removed_before = self.removed.len();
 
@@ -186,10 +191,12 @@ impl Editor {
         has_changed || self.removed.len() > removed_before
     }
 
-    /// Runs one round of editing for those errors among `messages` that are in this file.
+    /// Runs one round of partial compilation on this file of the checks: disables the code that has
+    /// errors among the compiler's `messages`. `extent` says whether to disable only that code or
+    /// all code of the file.
     ///
-    /// Returns `Nothing` if there are none, `Edited` if the text has changed, and otherwise `Stuck`
-    /// with the errors that remain.
+    /// Returns `Nothing` if no error is in this file, `Edited` if the text has changed, and
+    /// otherwise `Stuck` with the errors that remain.
     fn edit(&mut self, messages: &[Message], extent: Extent) -> Progress {
         let errors: Vec<&Message> = messages
             .iter()
@@ -198,6 +205,8 @@ impl Editor {
         if errors.is_empty() {
             return Progress::Nothing;
         }
+
+        // A file with a syntax error has no outline, and cannot be edited.
         let Some(mut outline) = self.outline() else {
             return Progress::Stuck(errors.into_iter().cloned().collect());
         };
@@ -240,7 +249,8 @@ impl Editor {
     /// Finds the bytes of this file that each of the `errors` is about. Errors that are about other
     /// files are left out.
     fn locate_all<'m>(&self, errors: &[&'m Message], outline: &Outline) -> Vec<Hit<'m>> {
-        // The call of a test's own macro is to blame, because other calls may compile.
+        // For an error inside a macro that the tests define, blame the call and not the definition,
+        // because other calls may compile.
         let mut definitions: Vec<Range<usize>> = Vec::new();
         for part in &outline.parts {
             if part.kind == Kind::Macro && self.role != Role::Driver {
@@ -255,8 +265,9 @@ impl Editor {
             .collect()
     }
 
-    /// Takes over the text and the records of a finished round, unless its edits move lines or
-    /// break the syntax. Returns whether the text changed.
+    /// Stores the result of one round of editing: the new text, and what was disabled and why. The
+    /// result is discarded if the edits move lines or break the syntax. Returns whether the text
+    /// changed.
     fn commit(&mut self, edited: Edited) -> bool {
         if edited.text == self.text {
             self.removed.extend(edited.removed);

@@ -22,16 +22,17 @@ use moulinette_host::{cache, permissions};
 use moulinette_model::scope::Scope;
 use moulinette_submission::policy::Admitted;
 
-/// The use of a program, which decides its compiler flags.
+/// The purpose of a program that is built from the reference, which decides the compiler flags.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Purpose {
-    /// For checks, with debug assertions.
+    /// The program runs checks, and has debug assertions.
     Checking,
-    /// For budgets, without debug assertions.
+    /// The program is measured for budgets, and has no debug assertions.
     Measuring,
 }
 
-/// Returns the reference's runner, and builds it if needed. A public-only handout has none.
+/// Returns the reference's runner, which is built if needed. Returns `None` for a handout without a
+/// prebuilt runner, such as a handout with only public checks.
 pub fn runner(context: &Context) -> Result<Option<Program>, PrepareError> {
     let path = match &context.kit.reference_runner {
         Some(prebuilt) => prebuilt.clone(),
@@ -99,8 +100,8 @@ pub fn program(
     build_once(context, &stored_name, Purpose::Checking, build).map(Some)
 }
 
-/// Returns the path of the baseline: the reference's workloads, which budgets are measured
-/// against. Builds it if it is missing or damaged.
+/// Returns the path of the baseline: the reference's workloads, which budgets are measured against.
+/// The baseline is built if it is missing or damaged.
 pub fn baseline(context: &Context) -> Result<PathBuf, PrepareError> {
     match &context.kit.baseline {
         Some(prebuilt) => Ok(prebuilt.clone()),
@@ -108,7 +109,8 @@ pub fn baseline(context: &Context) -> Result<PathBuf, PrepareError> {
     }
 }
 
-/// Returns the stored runner of the reference that has these `parts`, and builds it if needed.
+/// Returns the path of a runner built with the reference, and builds the runner if the kit lacks
+/// it. `parts` says whether the runner has the driver, the workloads or both.
 fn build_runner(
     context: &Context,
     parts: Parts,
@@ -131,8 +133,11 @@ fn build_runner(
     })
 }
 
-/// Returns the path of the program `name` in the kit. Unless an intact copy is there, compiles the
-/// reference solution, passes it and its crates to `build`, and stores the resulting program.
+/// Returns the path of the reference's program `name` in the kit, and builds the program unless the
+/// kit has an intact copy.
+///
+/// To build it, this compiles the reference and calls `build` with the reference's sources and
+/// compiled crates. `build` returns the path of the new program, which is then copied into the kit.
 fn build_once(
     context: &Context,
     name: &str,
@@ -147,7 +152,7 @@ fn build_once(
     let directory = path.parent().unwrap_or(&path);
     permissions::create_dir_all(directory).map_err(file_error("create", directory))?;
     let _lock = cache::lock(&path.with_extension("lock")).map_err(file_error("lock", &path))?;
-    // Another job may have built it while this one waited for the lock.
+    // Another job may have built the program while this job waited for the lock.
     if is_intact(&path) {
         return Ok(path);
     }
@@ -181,7 +186,7 @@ fn stored_path(context: &Context, name: &str) -> PathBuf {
     kit.directory().join("baselines").join(file)
 }
 
-/// Returns whether the program exists and has the digest that [`install`] recorded.
+/// Returns whether the program at `path` exists and has the digest that [`install`] recorded.
 fn is_intact(path: &Path) -> bool {
     let Ok(recorded) = fs::read_to_string(path.with_extension("digest")) else {
         return false;
@@ -207,7 +212,8 @@ pub async fn prebuild(env: &Arc<Environment>, package: &Package) -> Result<Conte
     context.job(Stage::Kit, with_reference_programs).await
 }
 
-/// Builds the reference's programs, and returns a copy of `context` whose kit names them.
+/// Builds the reference's test programs, runner and baseline, and returns a copy of `context` whose
+/// kit has their paths.
 fn with_reference_programs(context: &Context) -> Result<Context, PrepareError> {
     let mut extended = context.clone();
     let kit = Arc::make_mut(&mut extended.kit);

@@ -39,8 +39,8 @@ pub struct Programs {
     pub tests: Option<Arc<Tests>>,
     /// The runner, which executes the scripts of the hidden checks.
     pub runner: Option<Arc<Executable>>,
-    /// The bench, which runs the workloads of budgets, or the reason why it does not compile. The
-    /// bench is usually the same program as `runner`.
+    /// The bench, which runs the workloads of budgets, or the reason why the bench does not
+    /// compile. The bench is usually the same program as `runner`.
     pub bench: Option<Result<Arc<Executable>, NotCompiled>>,
     /// The findings of the policy and the compiler.
     pub findings: Vec<Finding>,
@@ -53,7 +53,8 @@ pub(super) enum DebugInfo {
     Without,
 }
 
-/// Builds the programs that the checks in `scope` need.
+/// Compiles the submission `admitted` into the programs that the checks in `scope` need. The inner
+/// error is the final result of a submission that is refused or does not compile.
 pub async fn compile(
     context: &Context,
     admitted: Admitted,
@@ -75,7 +76,8 @@ pub async fn compile_for_debugging(
     context.job(Stage::Build, job).await
 }
 
-/// Returns the findings that [`compile`] would, without generating code.
+/// Returns the policy's findings and the compiler's warnings that [`compile`] would report, without
+/// generating code.
 pub async fn lint(
     context: &Context,
     admitted: Admitted,
@@ -90,8 +92,9 @@ pub async fn lint(
     context.job(Stage::Build, lint).await
 }
 
-/// Builds the programs for the public and hidden checks, and then a separate bench if the runner
-/// cannot serve as one.
+/// Compiles the submission `admitted`, which has passed the policy, into the programs for the
+/// checks in `scope`, the checks selected for grading. The test programs and the runner come first.
+/// A separate bench follows if the runner cannot measure the budgets.
 ///
 /// The inner error is the final result of a submission that is refused or does not compile. If only
 /// the bench fails to build, its error is stored in `bench`, and the other checks still run.
@@ -102,7 +105,8 @@ fn build_all(
 ) -> Result<Built<Programs>, PrepareError> {
     let has_public_or_hidden_checks =
         needs_tests(context, scope) || needs(context, scope, CheckKind::Hidden);
-    // Lints give no points for code that does not compile.
+    // Lints give no points for code that does not compile, so they need the build too. With only
+    // budgets selected, just the bench is built, below.
     let mut programs = if has_public_or_hidden_checks || needs(context, scope, CheckKind::Lint) {
         match build_in_new_dir(context, admitted, scope, DebugInfo::Without)? {
             Ok(programs) => programs,
@@ -132,13 +136,13 @@ fn build_all(
     Ok(Ok(programs))
 }
 
-/// Returns whether `scope` has a check of this `kind`.
+/// Returns whether the checks selected by `scope` include a check of this `kind`.
 fn needs(context: &Context, scope: &Scope, kind: CheckKind) -> bool {
     let mut checks = context.package.checks.iter();
     checks.any(|check| check.id.kind() == kind && scope.contains(&check.id))
 }
 
-/// Returns whether `scope` has a cargo test or a case.
+/// Returns whether the checks selected by `scope` include a cargo test or a case.
 fn needs_tests(context: &Context, scope: &Scope) -> bool {
     needs(context, scope, CheckKind::Spec) || needs(context, scope, CheckKind::Case)
 }
@@ -162,8 +166,9 @@ fn can_be_measured(admitted: &Admitted) -> bool {
         .any(|text| text.contains("debug_assert"))
 }
 
-/// Calls [`build_checks`] in a new directory. If the checks do not compile with the submission but
-/// do with the reference, the submission is rejected instead of the course.
+/// Calls [`build_checks`] in a new working directory. If the checks do not compile with the
+/// submission but do compile with the reference, the result is a failed build of the submission,
+/// and not an error of the course.
 pub(super) fn build_in_new_dir(
     context: &Context,
     admitted: &Admitted,
@@ -187,7 +192,8 @@ pub(super) fn build_in_new_dir(
 }
 
 /// Returns whether the checks in `scope` compile with the reference solution. The caller has found
-/// that they do not compile with the submission `admitted`.
+/// that they do not compile with the submission `admitted`, so `true` means that the submission is
+/// at fault, and `false` that the course is.
 ///
 /// A course without references is assumed to have been verified before it was published.
 fn checks_are_valid(
@@ -207,6 +213,8 @@ fn checks_are_valid(
     }
 
     let workdir = Arc::new(context.build_dir()?);
+
+    // `admit` applies the policy to the reference, as to a submission.
     let solution = reference::admit(&package.exercise, sources)?;
     match build_checks(
         context,
@@ -222,8 +230,12 @@ fn checks_are_valid(
     }
 }
 
-/// Builds the programs for the public and hidden checks in `scope`, in `workdir`. If the runner can
-/// measure the budgets too, it is also returned as the bench.
+/// Compiles the submission `admitted` in `workdir`, and builds the test programs and the runner for
+/// the checks selected by `scope`. If the runner can measure the budgets too, the runner is also
+/// returned as the bench.
+///
+/// The inner error is the final result of a submission that the policy refuses or that does not
+/// compile.
 pub(super) fn build_checks(
     context: &Context,
     builder: &Builder<'_>,
@@ -232,8 +244,9 @@ pub(super) fn build_checks(
     scope: &Scope,
 ) -> Result<Built<Programs>, BuildError> {
     let package = &context.package;
-    // Turn debug assertions off if the exercise has budgets and the submission behaves the same
-    // without them. This ignores `scope`, so that selecting other checks cannot change a verdict.
+    // `is_measured` turns debug assertions off. It is set if the exercise has budgets and the
+    // submission behaves the same without debug assertions. This ignores `scope`, so that selecting
+    // other checks cannot change a verdict.
     let is_measured = package.workload.is_some() && can_be_measured(admitted);
 
     // This builder compiles the submission's crates and the runner. The test programs are never
@@ -247,8 +260,8 @@ pub(super) fn build_checks(
     let has_hidden_checks = needs(context, scope, CheckKind::Hidden);
     let builds_bench = needs(context, scope, CheckKind::Budget) && is_measured;
 
-    // The unit tests of the first crate, usually the library, compile it again from source. If
-    // nothing else is selected, the build here only needs to check the code, like `cargo check`.
+    // The unit tests of the first crate, usually the library, compile that crate again from source.
+    // If nothing else is selected, the build here only needs to check the code, like `cargo check`.
     let needs_code = has_hidden_checks
         || builds_bench
         || needs(context, scope, CheckKind::Case)
@@ -311,7 +324,9 @@ pub(super) fn build_checks(
     }))
 }
 
-/// Returns whether some test programs are `selected`, and all are of the kind of the first target.
+/// Returns whether `selected` is not empty and has only the unit tests of targets of the same kind
+/// as the first target, which is usually the library. `selected` holds indices of test programs in
+/// the listing.
 fn are_tests_of_first_crate(suite: &Suite, selected: &BTreeSet<usize>) -> bool {
     let first_kind = suite
         .targets
@@ -341,7 +356,8 @@ impl Runners<'_> {
         }))
     }
 
-    /// Builds a runner that has the workloads. Returns `None` if they need a bench of their own.
+    /// Tries to build a runner with the workloads, and with the driver too if `parts` says so.
+    /// Returns `None` if the workloads need a separate build.
     fn try_bench(&self, parts: Parts) -> Result<Option<Arc<Executable>>, BuildError> {
         // The allocator's counters are atomic, so a race would preempt threads at every allocation.
         if self.context.kit.has_races && scaffold::counts_allocations(&self.context.package) {
@@ -357,7 +373,10 @@ impl Runners<'_> {
     }
 }
 
-/// Builds a library and a runner that serve only the budgets.
+/// Compiles the submission `admitted` without debug assertions, and builds a bench that serves only
+/// the budgets. This is needed if the runner of the hidden checks cannot be measured.
+///
+/// The inner error is the result of a submission that is refused or does not compile in this build.
 fn build_bench(
     context: &Context,
     admitted: &Admitted,

@@ -12,10 +12,12 @@ use moulinette_submission::load::Sources;
 use moulinette_submission::policy::{self, Admission, Admitted};
 use moulinette_submission::student_manifest;
 
-/// The top-level entries of a crate that are left out when it is treated as a submission.
+/// The top-level files and folders of a course's crate that are left out when the crate is treated
+/// as a submission.
 const SKIPPED_ENTRIES: [&str; 4] = ["Cargo.lock", "benches", "build.rs", "examples"];
 
-/// Returns the reference solution as a submission. It has no files if the course omits references.
+/// Returns the files of the reference solution in the form of a submission. The result has no files
+/// if the course omits references.
 pub fn sources(course: &Course, package: &Package) -> Sources {
     let mut sources = sources_below(course, package, "reference");
 
@@ -30,19 +32,23 @@ pub fn sources(course: &Course, package: &Package) -> Sources {
     sources
 }
 
-/// Returns the starter crate as a submission.
+/// Returns the files of the starter crate in the form of a submission.
 pub fn starter(course: &Course, package: &Package) -> Sources {
     sources_below(course, package, "templates")
 }
 
-/// Returns the course's crate in the folder `PART/ID` as a submission. The files in `tests/` count
-/// as data and not as code, so that the crate can still include them.
+/// Returns the files of the course's crate in the folder `PART/ID` in the form of a submission.
+/// `part` is `reference` or `templates`, and `ID` is the exercise of `package`. The files in
+/// `tests/` count as data (`assets`) and not as code, so that the crate can still include them.
 fn sources_below(course: &Course, package: &Package, part: &str) -> Sources {
     let root = format!("{part}/{}/", package.exercise.id);
     let mut sources = Sources::default();
     for (full_path, bytes) in course.below(&root) {
         let path = &full_path[root.len()..];
         let top_level = path.split('/').next().unwrap_or(path);
+
+        // Skip the lockfile, the build script, benchmarks and examples, except for files in
+        // `suite.work`, which students are meant to edit.
         if SKIPPED_ENTRIES.contains(&top_level) && !package.suite.work.contains(path) {
             continue;
         }
@@ -71,7 +77,8 @@ fn to_text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).replace("\r\n", "\n")
 }
 
-/// Applies the policy to known-good `sources`.
+/// Applies the policy to known-good `sources`, such as the reference. A refusal is returned as an
+/// error of the course.
 pub(super) fn admit(exercise: &Exercise, sources: Sources) -> Result<Admitted, BuildError> {
     match policy::scan(sources, exercise) {
         Admission::Admitted(admitted) => Ok(admitted),
@@ -83,7 +90,7 @@ pub(super) fn admit(exercise: &Exercise, sources: Sources) -> Result<Admitted, B
 ///
 /// # Errors
 ///
-/// Returns [`BuildError::Checks`] if they are refused or do not compile.
+/// Returns [`BuildError::Checks`] if the policy refuses the sources or they do not compile.
 pub(super) fn crates(
     builder: &Builder<'_>,
     exercise: &Exercise,
@@ -111,8 +118,8 @@ pub(super) fn rejection(exercise: &Exercise, rejected: &RunResults) -> BuildErro
     }
 }
 
-/// Describes sources that were refused or do not compile: a heading, and a line for each cause.
-/// Returns no lines for other results.
+/// Returns the lines of a message about sources that were refused or do not compile: a heading,
+/// then a line for each cause. Returns no lines if `rejected` is another kind of result.
 pub fn describe_rejection(rejected: &RunResults) -> Vec<String> {
     let mut lines = Vec::new();
     match rejected {

@@ -54,24 +54,25 @@ pub use test_program::{Crates, TestProgram, test_files};
 /// The only folder of a working directory that the compiler may write to.
 pub const OUT: &str = "out";
 
-/// A build that shows whether the host can compile at all. See [`moulinette_host::retry`].
+/// A build of known-good code, which shows whether the host can compile at all. See
+/// [`moulinette_host::retry`].
 pub trait Control {
     /// Builds known-good code into the programs of the checks.
     fn compile(&self) -> Result<(), BuildError>;
 
-    /// Notes for the scorecard that a call was repeated.
+    /// Records for the scorecard that a compiler call was repeated.
     fn record(&self, repetition: Repetition);
 }
 
 /// Compiles the crates of one exercise in one working directory.
 pub struct Builder<'a> {
-    /// The exercise.
+    /// The ID of the exercise that is being built.
     pub exercise: &'a ExerciseId,
-    /// Its targets and tests.
+    /// The exercise's Cargo targets and public checks.
     pub suite: &'a Suite,
-    /// The compiler.
+    /// The toolchain whose compiler is called.
     pub toolchain: &'a Toolchain,
-    /// The prebuilt crates.
+    /// The exercise's kit, which has the prebuilt crates.
     pub kit: &'a ExerciseKit,
     /// The sandbox that runs the compiler.
     pub sandbox: &'a dyn Sandbox,
@@ -79,24 +80,28 @@ pub struct Builder<'a> {
     pub directory: &'a Path,
     /// The limits of each compiler call.
     pub limits: Limits,
-    /// The folder for rustc's incremental state, inside the output directory. Only for watch mode.
+    /// The folder for rustc's incremental state, inside the output directory. Only the command
+    /// `watch` sets this folder.
     pub incremental: Option<&'a Path>,
     /// Whether debug assertions are off, as in the baseline, whatever the manifest says.
     pub is_measured: bool,
     /// Whether backtraces have line numbers.
     pub has_debug_info: bool,
-    /// The control for a call that fails without evidence. With `None`, such a call is not repeated.
+    /// The build of known-good code that runs before a failed compiler call is repeated. Only a
+    /// call that fails without evidence is repeated. With `None`, no call is repeated.
     pub control: Option<&'a dyn Control>,
     /// Stores the outcome of the first compiler call that reaches a limit. Later calls return that
     /// outcome without running. With `None`, every call runs.
     pub exhausted: Option<&'a OnceLock<Outcome>>,
-    /// Receives the limit that has ended each such call. Adoption raises these limits.
+    /// Receives each time or resource limit that has ended a compiler call. Adoption raises these
+    /// limits.
     pub reached_limits: &'a Mutex<Vec<Termination>>,
 }
 
 impl Builder<'_> {
-    /// Returns a compiler job for the crate `name`, with the common settings. Paths in its output
-    /// are relative to `root`.
+    /// Returns a sandboxed call of rustc for the crate `name`, with the settings that all crates
+    /// share. `root` is the folder of the crate's sources, and paths in the compiler's output are
+    /// relative to `root`. The caller adds the input, the output and the crates to import.
     fn job(&self, name: &str, root: &Path) -> Job {
         let mut job = Job::new(
             self.toolchain.rustc(),
@@ -115,9 +120,9 @@ impl Builder<'_> {
             && let Some(judged) = &self.kit.judged
         {
             // The kit (the prebuilt crates) has the `judged` parts if the exercise has hidden
-            // checks or budgets. Its instrumented crates call into the `runner` library at each
-            // atomic operation, so that thread schedules can be controlled. Every program must
-            // therefore link that library, even if it uses nothing else from it.
+            // checks or budgets. Instrumented crates call into the `runner` library at each atomic
+            // operation, so that thread schedules can be controlled. Every program must therefore
+            // link that library, even a program that does not use it otherwise.
             job.args.push(LINKER_FLAG.into());
             job.args.push(flag("-Clink-arg=", &judged.runner.path));
         }
@@ -128,10 +133,12 @@ impl Builder<'_> {
             .push(flag("--remap-path-prefix=", &self.out().join("=.")));
         job.args.push(flag("-Ldependency=", &self.kit.dependencies));
 
+        // `reads` lists the paths that the sandbox lets the compiler read.
         job.reads = vec![self.kit.dependencies.clone()];
         job.reads.extend(self.toolchain.readable());
         job.env = vec![("PATH".into(), toolchain::PATH.into())];
 
+        // Apply the exercise's table `[cargo]`, which stands in for cargo's configuration file.
         let config = &self.suite.cargo;
         job.args
             .extend(config.flags().into_iter().map(OsString::from));
@@ -141,7 +148,8 @@ impl Builder<'_> {
         job
     }
 
-    /// Adds the common flags, and those for measuring, debugging and incremental builds.
+    /// Adds to `job` the flags of every compiler call, and the flags for measured, debugging and
+    /// incremental builds.
     fn add_codegen_flags(&self, job: &mut Job) {
         job.args.extend(flags::COMMON.iter().map(OsString::from));
         if self.is_measured {
@@ -182,7 +190,8 @@ impl Builder<'_> {
             .with_options(&self.kit.script_cfgs)
     }
 
-    /// Lets the runner preempt threads in the code that `job` generates, if the exercise has races.
+    /// Adds the flags that let the runner preempt threads in the code that `job` generates, if the
+    /// exercise has race checks.
     fn instrument(&self, job: &mut Job) {
         if self.kit.is_instrumented && self.kit.has_races {
             job.args.extend(COMPILER_FLAGS.map(OsString::from));
@@ -201,7 +210,8 @@ impl Builder<'_> {
         for library in libraries.iter().copied().flatten() {
             externs.insert(&library.name, &library.path);
         }
-        // If the course has no library, its tests do not know of one that the submission has.
+        // If the reference has no library, the tests cannot refer to a library that the student has
+        // added.
         if let Some(library) = &crates.library
             && self.suite.library().is_some()
         {
@@ -218,15 +228,16 @@ impl Builder<'_> {
     fn link_crate(&self, job: &mut Job, name: &str, library: &Path) {
         job.args.push(extern_flag(name, library));
 
-        // The kit has this file only if the library itself lacks the metadata.
+        // The kit has a separate `.rmeta` file only if the library itself lacks the metadata.
         let metadata = library.with_extension("rmeta");
         if self.kit.digests.contains_key(&metadata) {
             job.args.push(extern_flag(name, &metadata));
         }
     }
 
-    /// Runs a compiler job that writes the file `output`, and repeats it if it fails without
-    /// evidence. Unless this returns an error, the host is not the cause of the outcome.
+    /// Runs a compiler job that writes the file `output`, and repeats the job if it fails without
+    /// evidence. If this function returns an outcome and not an error, the host did not cause that
+    /// outcome.
     fn run(&self, job: &Job, output: &Path) -> Result<Outcome, BuildError> {
         if let Some(outcome) = self.exhausted.and_then(OnceLock::get) {
             return Ok(outcome.clone());
@@ -242,7 +253,8 @@ impl Builder<'_> {
         Ok(outcome)
     }
 
-    /// Runs a compiler job once. Fails if its output is truncated, or if the kit is damaged.
+    /// Runs a compiler job once. Fails if the job's file `output` is truncated, or if the kit is
+    /// damaged.
     fn run_once(&self, job: &Job, output: &Path) -> Result<Outcome, BuildError> {
         let mut outcome = self.sandbox.run(job)?;
         self.limit_total_output(&mut outcome);
@@ -260,8 +272,9 @@ impl Builder<'_> {
         Ok(outcome)
     }
 
-    /// Calls `call_compiler`, and repeats the call until its outcome `is_final` or the same failure
-    /// recurs. The control runs before each repetition.
+    /// Calls `call_compiler`, and repeats the call until `is_final` accepts the outcome or the same
+    /// failure recurs. The control, a build of known-good code, runs before each repetition.
+    /// Without a control, the call is made only once.
     ///
     /// The same sources always compile in the same way. A failure that does not recur was therefore
     /// the host's fault, even if its cause is unknown.
@@ -274,6 +287,8 @@ impl Builder<'_> {
             return call_compiler();
         };
 
+        // `retry::settle` repeats a list of steps, and passes the indices of the steps to run. Here
+        // the only step is the compiler call.
         let call = |_: &[usize]| -> Result<_, BuildError> {
             let outcome = call_compiler()?;
             let stands = is_final(&outcome);
@@ -282,6 +297,7 @@ impl Builder<'_> {
         let is_crowded = || retry::is_crowded(self.directory);
         let settled = retry::settle(1, call, || control.compile(), is_crowded)?.remove(0);
 
+        // Note the failed calls in the scorecard.
         for discarded in settled.earlier {
             control.record(Repetition {
                 cause: discarded.cause,

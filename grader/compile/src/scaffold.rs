@@ -7,14 +7,14 @@
 use moulinette_course::catalog::Package;
 use moulinette_model::exercise::BudgetUnit;
 
-/// The contents of a runner.
+/// The choice of what a runner program contains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Parts {
-    /// Only the driver, for hidden checks.
+    /// The runner has only the driver, for hidden checks.
     Driver,
-    /// Only the workloads, for budgets.
+    /// The runner has only the workloads, for budgets.
     Workloads,
-    /// The driver and the workloads.
+    /// The runner has the driver and the workloads.
     Both,
 }
 
@@ -25,16 +25,19 @@ pub struct Scaffold {
     pub(crate) name: &'static str,
     /// The text of `main.rs`.
     pub(crate) main: String,
-    /// The check sources by file name. Partial compilation may edit these.
+    /// The file name and the text of each module file of the crate, such as the driver and the
+    /// workloads. Partial compilation may edit these files.
     pub(crate) checks: Vec<(String, String)>,
 }
 
-/// Generates the sources of a runner with the driver, the workloads or both, as `parts` says.
+/// Generates the sources of a runner for the exercise `package`: its `main.rs`, and the module
+/// files (`checks`) that `main.rs` declares. `parts` says whether the runner has the driver, the
+/// workloads or both.
 pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
     let protocol = format!("{}_protocol", package.exercise.id.crate_name());
-    // The protocol crate defines the steps of scripts. Load it even without a driver: rustc reuses
-    // generic code from loaded crates, so a runner must load the same ones as the reference's
-    // runner that it is measured against.
+    // The protocol crate defines the steps of scripts. Load that crate even without a driver: rustc
+    // reuses generic code from loaded crates, so a runner must load the same crates as the
+    // reference's runner that it is measured against.
     let mut main = format!("use {protocol} as _;\n");
     let mut checks = Vec::new();
 
@@ -75,14 +78,16 @@ pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
     }
 }
 
-/// Returns whether the workloads need an allocator that counts.
+/// Returns whether the exercise has a budget on allocations, so that its workloads need an
+/// allocator that counts.
 pub(crate) fn counts_allocations(package: &Package) -> bool {
     let mut budgets = package.exercise.budgets.iter();
     budgets.any(|budget| budget.kind == BudgetUnit::Allocations)
 }
 
-/// Generates a program from `main` that links the `crates`, to show that the host can build and run
-/// programs.
+/// Generates the sources of a control program, which shows that the host can build and run
+/// programs. `main` is the program's code, and `crates` names the crates that the program must
+/// link.
 pub fn control(crates: &[&str], main: &str) -> Scaffold {
     // rustc only loads the crates that are named.
     let imports: Vec<_> = crates

@@ -24,10 +24,11 @@ use index::Index;
 /// Source texts by path.
 pub type Files = BTreeMap<String, String>;
 
-/// A change to the file with the given path.
+/// The path of a file, with a byte range in that file and the range's replacement.
 type Edit<'a> = (&'a str, Patch);
 
-/// Adds the shims that `files` lack, and returns the output of compiling the result.
+/// Adds the `shims` that a submission's source `files` lack, and compiles the edited files with
+/// `compile`. Returns the output of the last call of `compile`.
 ///
 /// `compile` returns `None` for sources that do not compile. A shim that does not compile, for
 /// example because its field has another type, is left out. Returns `None` if no shim was added.
@@ -55,7 +56,7 @@ pub(crate) fn apply<T, E>(
         return Ok(Some(output));
     }
 
-    // Some shim does not compile. Try each alone, and keep those that do.
+    // Some shim does not compile. Try each shim alone, and keep the shims that compile.
     let mut accepted = Vec::new();
     for edits in edits_by_shim {
         if compile_with(&edits)?.is_some() {
@@ -65,7 +66,8 @@ pub(crate) fn apply<T, E>(
     compile_with(&accepted)
 }
 
-/// Returns the edits for each shim. The list of a shim that is not needed is empty.
+/// Returns for each of the `shims` the edits that add it to the submission's `files`. The list is
+/// empty for a shim that is not needed.
 fn plan<'a>(shims: &[Shim], files: &'a Files) -> Vec<Vec<Edit<'a>>> {
     let index = Index::of(files);
 
@@ -80,7 +82,8 @@ fn plan<'a>(shims: &[Shim], files: &'a Files) -> Vec<Vec<Edit<'a>>> {
     edits_by_shim
 }
 
-/// Returns the edits that make `field` public in each struct called `owner` where it is not.
+/// Returns the edits that make `field` public in each struct called `owner` in which the field is
+/// not yet `pub`.
 fn publish_field<'a>(index: &Index<'a>, files: &Files, owner: &str, field: &str) -> Vec<Edit<'a>> {
     let mut edits = Vec::new();
     for declaration in index.structs(owner) {

@@ -14,16 +14,16 @@ use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_submission::policy::Admitted;
 
-/// The test programs of one submission, deleted when this is dropped.
+/// The test programs of one submission. Their files are deleted when this value is dropped.
 #[derive(Debug)]
 pub struct Tests {
     /// Each selected program by its index in the listing, or the reason why it does not compile.
     pub programs: BTreeMap<usize, Result<TestProgram, NotCompiled>>,
-    /// The submission's own crates.
+    /// The submission's compiled library and programs.
     pub crates: Crates,
-    /// The submission.
+    /// The submission that the test programs were built with.
     pub admitted: Admitted,
-    /// The directory that they were built in.
+    /// The directory that the test programs were built in.
     pub workdir: Arc<Workdir>,
 }
 
@@ -48,7 +48,8 @@ pub(super) fn selected(suite: &Suite, scope: &Scope) -> BTreeSet<usize> {
     indices
 }
 
-/// Returns whether the program can be built. A handout has no files for secret tests.
+/// Returns whether the course has the sources of the test program `listed`. A handout lacks the
+/// files of secret tests.
 fn has_sources(suite: &Suite, listed: &Listed) -> bool {
     let Some(target) = suite.target(listed) else {
         return false;
@@ -72,6 +73,8 @@ pub(super) fn build(
     let mut order: Vec<usize> = indices.iter().copied().collect();
     order.sort_by_key(|index| suite.is_secret(&listings[*index]));
 
+    // The builder stores in `exhausted` the outcome of the first compiler call that reaches a time
+    // or resource limit.
     let exhausted = OnceLock::new();
     let builder = &Builder {
         exhausted: Some(&exhausted),
@@ -80,7 +83,8 @@ pub(super) fn build(
 
     let mut programs = BTreeMap::new();
     for index in order {
-        // Each further program could cost the whole limit again. Cargo would stop here too.
+        // After such a call, build no further program, since each could use up the whole limit
+        // again. Cargo would stop here too.
         if let Some(outcome) = exhausted.get() {
             let reason = format!(
                 "the compiler {} on an earlier test program",
@@ -93,9 +97,12 @@ pub(super) fn build(
         let listed = &listings[index];
         let program = match build_one(builder, admitted, crates, listed) {
             Ok(program) => {
+                // If the submission is the reference, a test that the listing lacks is an error.
                 check_listing_is_current(context, admitted, listed, &program)?;
                 Ok(program)
             }
+
+            // The tests do not compile even in part, which costs only this program's checks.
             Err(BuildError::Checks { text, errors, .. }) => match errors.into_iter().next() {
                 Some(first) => Err(NotCompiled::FirstError(first)),
                 None => Err(NotCompiled::Other { reason: text }),
@@ -129,7 +136,8 @@ fn check_listing_is_current(
     Ok(())
 }
 
-/// Builds one program of the listing, in the way that its kind of tests requires.
+/// Builds the test program that `listed` describes, against the submission `admitted` and its
+/// compiled `crates`. Unit tests, integration tests and doctests are each built in their own way.
 pub(super) fn build_one(
     builder: &Builder<'_>,
     admitted: &Admitted,
@@ -141,6 +149,7 @@ pub(super) fn build_one(
         return Err(builder.checks_error(&problem, Vec::new()));
     };
 
+    // Tests that may start programs get a script that stands in for `cargo run`.
     if admitted.exercise().starts_programs() {
         let path = crates.cargo().unwrap_or_default();
         crates
@@ -157,7 +166,8 @@ pub(super) fn build_one(
     }
 }
 
-/// Builds every test target with the reference, and returns the tests that the programs list.
+/// Builds every test target of an exercise with the reference, and returns the listing: the test
+/// programs, each with the tests that it reports.
 ///
 /// # Errors
 ///
@@ -171,6 +181,9 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
     let (solution, crates) = reference::crates(&builder, &package.exercise, sources)?;
 
     let solution_files = &solution.sources().files;
+
+    // A library or a program needs no test build if the word `test` occurs nowhere in the
+    // reference.
     let may_have_unit_tests = solution_files.values().any(|text| text.contains("test"));
     let mut programs = Vec::new();
     for target in suite.targets.iter().filter(|target| target.has_tests) {
@@ -202,7 +215,9 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
     })
 }
 
-/// Builds the tests of one `target` with the reference `solution`, and asks the program for them.
+/// Builds the tests of one Cargo `target` with the reference `solution`, and returns the target's
+/// record for the listing: the names of its tests, and the code of its unit tests. `crates` are the
+/// reference's compiled crates.
 fn list_target(
     builder: &Builder<'_>,
     solution: &Admitted,
@@ -217,6 +232,8 @@ fn list_target(
         target: target.name.clone(),
         ..Listed::default()
     };
+
+    // Copy the code of the unit tests out of the reference, to insert it into submissions later.
     if has_unit_tests {
         listing_entry.unit_tests = builder.extract_unit_tests(solution, target)?;
     }
@@ -247,9 +264,10 @@ fn list_target(
 }
 
 /// Fails if code of the reference's test `program` was disabled because it does not compile, and
-/// that code may define further tests or is a compile-time assertion.
+/// that code may define further tests or is a compile-time assertion. The listing would then be
+/// incomplete.
 ///
-/// A single test or helper that does not compile is no error here. The test is still listed, and
+/// A single test or function that does not compile is no error here. The test is still listed, and
 /// the instructor can skip it.
 fn check_no_test_is_lost(solution: &Admitted, program: &TestProgram) -> Result<(), BuildError> {
     let mut parts = program.lost.parts.iter();
@@ -266,6 +284,8 @@ fn check_no_test_is_lost(solution: &Admitted, program: &TestProgram) -> Result<(
         "{part} in `{}` does not compile: {}",
         disabled.file, disabled.loss
     );
+
+    // `clean` removes the grader's own edits, such as the harness's alias, from the message.
     let cleaned = units::clean(&problem, &harness::alias(solution.sources()));
     Err(reference::invalid(solution.exercise(), cleaned))
 }

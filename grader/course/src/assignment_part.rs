@@ -9,10 +9,10 @@ use moulinette_model::ids::CheckId;
 /// The checks of an exercise that one assignment counts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Part {
-    /// The entries of the assignment's `tests` for this exercise, as written in course.toml. Empty
-    /// if the assignment counts the whole exercise.
+    /// The strings that the assignment's `tests` lists for this exercise in course.toml, such as
+    /// `tests/week2.rs`. Empty if the assignment counts the whole exercise.
     pub tests: Vec<String>,
-    /// The checks that these entries select.
+    /// The checks that the assignment counts.
     pub checks: BTreeSet<CheckId>,
 }
 

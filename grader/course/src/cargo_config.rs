@@ -7,7 +7,7 @@ use toml::{Table, Value};
 
 use moulinette_model::cargo_config::{CargoConfig, Variable};
 
-/// The path of cargo's configuration in a package or a workspace.
+/// The path of cargo's configuration file in a Cargo package or a workspace.
 pub const FILE: &str = ".cargo/config.toml";
 
 /// The environment variables that an exercise cannot set, because the sandbox sets them or cargo
@@ -43,8 +43,8 @@ pub(crate) fn is_in_package(path: &str) -> bool {
 /// Returns the text of a `.cargo/config.toml` that makes cargo use the flags and variables of
 /// `config`.
 ///
-/// `package` is the path from the folder that holds `.cargo` to the exercise's package. The path is
-/// empty if both are the same folder.
+/// `package` is the path from the folder that holds `.cargo` to the exercise's Cargo package. The
+/// path is empty if both are the same folder.
 pub fn render(config: &CargoConfig, package: &str) -> String {
     let mut file = Table::new();
 
@@ -66,8 +66,9 @@ pub fn render(config: &CargoConfig, package: &str) -> String {
     file.to_string()
 }
 
-/// Returns the entry of cargo's `[env]` for `variable`. The entry overrides the user's own
-/// environment, so that tests see the same value as in grading.
+/// Returns the value for `variable` in the `[env]` table of cargo's configuration. The value
+/// overrides the user's own environment, so that tests see the same value as in grading. A path is
+/// made relative to `package`, the folder of the exercise's crate.
 fn env_entry(variable: &Variable, package: &str) -> Value {
     let mut entry = toml::toml! { force = true };
     let value = match variable {

@@ -133,14 +133,16 @@ impl Case {
         (self.is_secret, stem, self.name.len(), &self.name)
     }
 
-    /// Returns the description of the check `id`, which runs this case. If the exercise
-    /// `has_other_programs`, the command that is shown to students names the case's program.
+    /// Returns the description of the check `id`, which runs this case. The description includes a
+    /// command with which students can run the case. If the exercise `has_other_programs`, that
+    /// command names the case's program.
     pub(crate) fn describe(&self, id: CheckId, has_other_programs: bool) -> CheckInfo {
         let Header {
             requirements,
             mut summary,
         } = self.header.clone();
-        // A comment without a requirement was not written for students.
+        // The summary comes from the first comment of the case's TOML file. In a secret case, a
+        // comment that names no requirement was not written for students.
         if self.is_secret && requirements.is_empty() {
             summary.clear();
         }
@@ -195,6 +197,7 @@ pub(crate) fn read(
     let folder = folder(id);
     let mut cases = BTreeMap::new();
     for mut case in group_files(course, &folder)? {
+        // `label` is the path of the case's settings file, as messages show it.
         let label = course.label(&format!("{folder}/{}.toml", case.name));
         if programs.is_empty() {
             let message = format!("there are cases, but `reference/{id}` has no program");
@@ -202,6 +205,7 @@ pub(crate) fn read(
             return Err(Diagnostic::about(course.label(&folder), message, remedy));
         }
 
+        // Parse the settings file, such as the program and its arguments, into `case`.
         settings::apply(&mut case, &label, programs)?;
 
         // Different file names can give the same ID, such as `a.b` and `a_b`.
@@ -216,10 +220,11 @@ pub(crate) fn read(
     Ok(cases)
 }
 
-/// Groups the files in `folder` into cases by their name. The settings of the cases are not read
-/// yet.
+/// Groups the files in the course's `folder` into cases by their name: `a.stdin` and `a.stdout`
+/// form the case `a`. The settings of the cases are not read yet.
 ///
-/// Fails if a file belongs to no case, or if a case has two files with the same role.
+/// Fails if a file belongs to no case, or if a case has two files with the same role, such as the
+/// input or the expected output.
 fn group_files(course: &Course, folder: &str) -> Result<Vec<Case>, Diagnostic> {
     let mut cases: BTreeMap<&str, Case> = BTreeMap::new();
     for (location, bytes) in course.below(folder) {

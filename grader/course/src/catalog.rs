@@ -28,7 +28,7 @@ pub use release::NothingReleased;
 pub struct Catalog {
     /// The exercises by ID.
     pub packages: BTreeMap<ExerciseId, Package>,
-    /// The settings of course.toml, such as the pass mark, the letters and the late policy.
+    /// The settings of course.toml, such as the pass mark, the letter grades and the late policy.
     pub rules: CourseRules,
 }
 
@@ -81,6 +81,8 @@ impl Catalog {
             }
         }
 
+        // `crates` has the names of the dependencies of the course's workspace, which exercises may
+        // allow submissions to use.
         let crates = workspace_crates(course).map_err(Invalid)?;
         let results = read_packages(course, &ids, &crates, &rules);
         let mut packages = BTreeMap::new();
@@ -92,6 +94,8 @@ impl Catalog {
                 Err(diagnostics) => problems.extend(diagnostics),
             }
         }
+
+        // Two exercises must not expect their work in the same folder of a submission.
         problems.extend(report_shared_folders(course, &packages));
 
         if problems.is_empty() {

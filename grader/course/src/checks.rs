@@ -65,8 +65,8 @@ pub struct Expansion {
     pub(crate) checks: Vec<(String, Header)>,
     /// The settings of each budget, in the same form as a `[[budget]]` of exercise.toml.
     budgets: Vec<Budget>,
-    /// Each requirement that a check or a budget names, with the byte range of that function's
-    /// name.
+    /// The ID of each requirement that a check or a budget names, with the byte range of the name
+    /// of that check's or budget's function.
     requirements: Vec<(String, Range<usize>)>,
     /// The generated files, by their name in `exercises/ID/`.
     files: Vec<(&'static str, Code)>,
@@ -124,8 +124,9 @@ pub(crate) fn add_budgets(course: &Course, exercise: &mut Exercise) -> Result<()
 }
 
 impl Expansion {
-    /// Parses `text` and generates the files. The course's `files` supply the types of exercise
-    /// `id`.
+    /// Parses `text`, the `checks.rs` of the exercise `id`, and generates the protocol, the driver,
+    /// the judge and the workloads from it. `files` are the course's files, in which the starter
+    /// and the reference declare the types that the checks use.
     fn new(files: &Tree, id: &ExerciseId, text: &str) -> Result<Self, Mistake> {
         let items = parse::items(text)?;
         let declarations = Declarations::read(files, id, &items);
@@ -138,6 +139,8 @@ impl Expansion {
             files: Vec::new(),
         };
         for check in &file.checks {
+            // `first` is the function that has the attribute `#[check]`. `header` has the
+            // requirements and the summary from its doc comment.
             let name = &check.first.name;
             expansion.add_requirements(&check.header.requirements, name);
             expansion
@@ -168,7 +171,9 @@ impl Expansion {
         Ok(expansion)
     }
 
-    /// Fails if the exercise also declares its hidden checks or its budgets outside `checks.rs`.
+    /// Fails if the exercise declares hidden checks both in `checks.rs` and in hand-written files,
+    /// or declares budgets both in `checks.rs` and elsewhere. `self.files` has the names and the
+    /// code of the files that were generated from `checks.rs`.
     fn require_no_conflict(&self, course: &Course, exercise: &Exercise) -> Result<(), Diagnostic> {
         let id = &exercise.id;
         let conflict = |message: String, remedy: &str| {
@@ -176,7 +181,8 @@ impl Expansion {
         };
 
         for (name, code) in &self.files {
-            // The course has the generated text, unless the author wrote a file of the same name.
+            // Generated files are added to the course in memory. So the course has the generated
+            // text, unless the author wrote a file of the same name.
             let in_course = course.bytes(&format!("exercises/{id}/{name}"));
             let is_hand_written = in_course != Some(code.text.as_bytes());
             let is_workload = *name == workload::FILE;

@@ -1,6 +1,6 @@
-//! Supplies, in memory, the files that a course may leave out: the runtimes, the cargo manifests,
-//! the files generated from a `checks.rs`, and the judge of an exercise that has only budgets. The
-//! course's own files always win.
+//! Supplies, in memory, the files that a course may leave out: the runtimes (the library crates
+//! that checks are built with), the cargo manifests, the files generated from a `checks.rs`, and
+//! the judge of an exercise that has only budgets. The course's own files always take precedence.
 
 use toml::{Table, Value};
 
@@ -27,7 +27,8 @@ path = "main.rs"
 
 const MAIN: &str = "mod driver;\nmod judge;\nuse crate::judge::main;\n";
 
-/// A protocol needs at least one step.
+/// The default `protocol.rs`. It has one step that does nothing, because a protocol needs at least
+/// one step.
 const PROTOCOL: &str = "runner::protocol! { pub trait Steps { fn idle() => \"\"; } }\n";
 
 const DRIVER: &str = "#[derive(Default)]
@@ -64,7 +65,9 @@ impl Course {
     }
 }
 
-/// Adds the program's runtimes, workspace manifest and lockfile.
+/// Adds the files of `runtimes` that the course lacks: the library crates that checks are built
+/// with, the workspace manifest and the lockfile. If the course has its own workspace manifest,
+/// only the dependencies of that manifest are kept.
 pub(super) fn add_runtimes(files: &mut Tree, runtimes: Blob) {
     for (path, bytes) in runtimes.files() {
         if path == "Cargo.toml"
@@ -119,7 +122,8 @@ fn exercise_of(path: &str) -> Option<ExerciseId> {
     (id.as_str() == name).then_some(id)
 }
 
-/// Adds the missing files of the crate `exercises/ID`, which builds the judge.
+/// Adds to the course's `files` the missing files of the crate `exercises/ID`, which builds the
+/// judge. `settings` is the parsed exercise.toml.
 fn add_judge_files(files: &mut Tree, id: &ExerciseId, settings: &Table) {
     let folder = format!("exercises/{id}");
 
@@ -162,7 +166,8 @@ fn has_hidden_file(files: &Tree, id: &ExerciseId) -> bool {
         .any(|(name, _)| files.contains_key(&format!("exercises/{id}/{name}")))
 }
 
-/// Returns the lines of a manifest that depend on the crates that `settings` allow, and on `extra`.
+/// Returns the `[dependencies]` lines of a manifest, such as `serde.workspace = true`, for the
+/// crates that the exercise's `settings` allow and for the `extra` crates.
 fn dependencies(settings: &Table, extra: &[&str]) -> String {
     let mut names: Vec<&str> = match settings.get("crates") {
         Some(Value::Array(allowed)) => allowed.iter().filter_map(Value::as_str).collect(),
@@ -177,7 +182,7 @@ fn dependencies(settings: &Table, extra: &[&str]) -> String {
         .collect()
 }
 
-/// Returns the manifest of a reference that has none.
+/// Returns a default Cargo.toml for a reference solution that lacks the file.
 fn reference_manifest(id: &ExerciseId, settings: &Table) -> String {
     let library = match settings.get("entry") {
         Some(entry) if entry.as_str() != Some("src/main.rs") => format!("[lib]\npath = {entry}\n"),
@@ -189,7 +194,8 @@ fn reference_manifest(id: &ExerciseId, settings: &Table) -> String {
     )
 }
 
-/// Returns the manifest of the crate that builds the judge. `reference` is that of the reference.
+/// Returns the manifest of the crate that builds the judge. `reference` holds the Cargo.toml of the
+/// reference solution.
 fn checks_manifest(id: &ExerciseId, settings: &Table, reference: &[u8]) -> String {
     let reference = Manifest::parse_or_empty(reference);
     let package = reference.package_name().unwrap_or(id.as_str());

@@ -54,8 +54,8 @@ impl Diagnostic {
         self.render(Level::ERROR.no_name())
     }
 
-    /// Returns the problem as text, with its source line and its remedy. The name of `level` comes
-    /// first.
+    /// Returns the problem as text, with its source line and its remedy. The text starts with the
+    /// name of `level`, such as `error:`.
     fn render(&self, level: Level<'_>) -> String {
         let title = level.primary_title(&self.message);
         let report = match &self.location {

@@ -73,8 +73,10 @@ pub(crate) fn parse(file: &str, text: &str) -> Result<syn::File, Problem> {
         .map_err(|error| Problem::invalid_rust(file, error.span(), &error))
 }
 
-/// Empties the bodies of top-level functions: `fn f() { 1 }` becomes `fn f() {}`.
+/// Empties the bodies of top-level functions, so that parsing is faster: `fn f() { 1 }` becomes `fn
+/// f() {}`.
 fn without_bodies(tokens: TokenStream) -> TokenStream {
+    // True from the keyword `fn` until the function's body.
     let mut is_in_signature = false;
     // Braces after `<`, `,` or `=` enclose a const argument, as in `Buffer<{ SIZE }>`.
     let mut expects_argument = false;

@@ -36,7 +36,8 @@ const JUDGE_SOURCES: [&str; 9] = [
 /// a requirement.
 const PLACEHOLDER_HEADER: &str = "#[doc = \"R1: a draft.\"] ";
 
-/// A `checks.rs` that was separated into its accepted checks and its drafts.
+/// A `checks.rs` that was separated into its drafts and its accepted checks, which are the checks
+/// that count.
 #[derive(Debug, PartialEq, Eq)]
 struct Split {
     /// The text of the file without the drafts. `None` if no check or budget remains.
@@ -104,10 +105,14 @@ fn exercise_of(path: &str) -> Option<ExerciseId> {
     (id.as_str() == name).then_some(id)
 }
 
-/// Separates the `text` of a `checks.rs` into the accepted checks and the drafts. Returns `None` if
-/// there is no draft.
+/// Separates the `text` of a `checks.rs` into two versions of the file: one with the drafts, and
+/// one with the *accepted* checks and budgets, which count for points. Returns `None` if there is
+/// no draft.
+///
+/// Each version has empty lines in place of the removed items, so line numbers stay the same.
 fn split(text: &str) -> Option<Split> {
     let Ok(tokens) = text.parse::<TokenStream>() else {
+        // The file has a stray bracket or quote, so it must be split by its layout.
         return split_unbalanced(text);
     };
 
@@ -117,7 +122,8 @@ fn split(text: &str) -> Option<Split> {
         return None;
     }
 
-    // Each half loses the items that only the other half needs.
+    // Each version loses the items that only the other version needs. The sets hold indices into
+    // `items`: the checks themselves, and the other items that the checks use.
     let needed_by_drafts = needed_by(&items, Role::Draft);
     let needed_by_accepted = needed_by(&items, Role::Accepted);
     let only_for_drafts = &needed_by_drafts - &needed_by_accepted;
@@ -129,6 +135,8 @@ fn split(text: &str) -> Option<Split> {
         accepted = Some(without_trailing_lines(&source_edit::patch(text, patches)));
     }
 
+    // Build the version with the drafts. A judge only runs checks that name a requirement, so each
+    // draft gets a placeholder doc comment with a requirement.
     let mut patches = blank_out(text, &items, &only_for_accepted);
     for draft in &drafts {
         let start = draft.bytes.start;
@@ -142,7 +150,9 @@ fn split(text: &str) -> Option<Split> {
     Some(Split { accepted, drafts })
 }
 
-/// Like [`split`], for a file that cannot be read as tokens because of a stray bracket or quote.
+/// Like [`split`], separates the `text` of a `checks.rs` into its drafts and its *accepted* checks,
+/// which count for points. This variant handles a file that cannot be read as tokens because of a
+/// stray bracket or quote.
 ///
 /// The accepted checks are rescued if the mistake is in a draft. Otherwise this returns `None`, so
 /// that the mistake stays in the course and is reported as an error.
@@ -152,6 +162,9 @@ fn split_unbalanced(text: &str) -> Option<Split> {
         names: Vec::new(),
         text: text.to_owned(),
     };
+
+    // An accepted check names a requirement in its doc comment, so a file without any requirement
+    // has no accepted check.
     if !has_requirement(text) {
         return Some(Split {
             accepted: None,
@@ -217,8 +230,8 @@ fn blank_out(text: &str, items: &[Item], indices: &BTreeSet<usize>) -> Vec<Patch
     patches
 }
 
-/// Returns the indices of the items that have `role`, and of the helpers that these items mention,
-/// directly or through other helpers.
+/// Returns the indices of the items that have `role`, and of the supporting items, such as
+/// functions and types, that these items mention directly or indirectly.
 fn needed_by(items: &[Item], role: Role) -> BTreeSet<usize> {
     let mut needed = BTreeSet::new();
     let mut pending: Vec<usize> = (0..items.len()).collect();

@@ -1,12 +1,13 @@
 //! The files that are built into a program.
 //!
-//! The runtimes and the versions of third-party crates are in every build. The built-in course is
-//! there only with the cargo feature `course`. It is a blob of its own, so that a handout can erase
-//! it from a copy of the program without compiling anything.
+//! Every build contains the runtimes, which are the sources of the crates `judge` and `runner`, and
+//! the versions of third-party crates. The built-in course is included only with the cargo feature
+//! `course`. The course is a separate blob of bytes, so that a handout can erase the course from a
+//! copy of the program without compiling anything.
 
 use std::io;
 
-/// The two sets of files that a program is built with.
+/// The two sets of files that are embedded in the moulinette executable.
 #[derive(Debug, Clone, Copy)]
 pub struct Embedded {
     /// The judge and the runner, with the workspace's manifest and lockfile.
@@ -83,7 +84,8 @@ impl Blob {
     }
 }
 
-/// Removes the first field from `rest`, and returns it without its length.
+/// Removes the first length-prefixed field from the bytes `rest`, and returns the field without its
+/// prefix.
 fn take_field(rest: &mut &'static [u8]) -> Option<&'static [u8]> {
     let prefix = rest.split_off(..size_of::<u32>())?;
     let length = u32::from_le_bytes(prefix.try_into().ok()?);

@@ -3,14 +3,14 @@
 use crate::{Course, cases, hash_file};
 use moulinette_model::ids::ExerciseId;
 
-/// The length of a key, in hexadecimal digits.
+/// The number of hexadecimal digits of a digest that are kept as a cache key.
 const KEY_DIGITS: usize = 16;
 
 /// The endings of the files in `exercises/ID/` that no judge is built from.
 const UNUSED_FILES: [&str; 3] = [".md", "/mutants.toml", "/tests.lock"];
 
-/// The keys of exercise.toml that the digest leaves out. No verdict depends on them, except on
-/// `lint`, which the catalog adds to the key of the results.
+/// The settings of exercise.toml that the exercise's digest leaves out. No verdict depends on these
+/// settings, except on `lint`, which the catalog adds to the cache key of the results.
 const PROSE_KEYS: [&str; 7] = [
     "lint",
     "title",
@@ -25,11 +25,14 @@ const PROSE_KEYS: [&str; 7] = [
 ///
 /// Prose and mutants (deliberate mistakes that test the checks) are left out, so editing or
 /// translating them rebuilds nothing. The cases are left out too, because no judge is built from
-/// them. The catalog adds the cases to the key of the results.
+/// them. The catalog adds the cases to the cache key of the grading results.
 pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
     let mut hasher = blake3::Hasher::new();
 
     let cases_folder = format!("{}/", cases::folder(exercise));
+
+    // Hash the exercise's own folder. `hash_without_prose` hashes a whole file, except that it
+    // skips settings of exercise.toml such as the title.
     for (path, bytes) in course.below(&format!("exercises/{exercise}")) {
         let is_unused = UNUSED_FILES.iter().any(|ending| path.ends_with(ending));
         if !is_unused && !path.starts_with(&cases_folder) {
@@ -73,7 +76,7 @@ fn hash_without_prose(hasher: &mut blake3::Hasher, path: &str, bytes: &[u8]) {
     }
 }
 
-/// Returns the first digits of `digest`, which serve as a key.
+/// Returns the first hexadecimal digits of `digest`, for use as a cache key.
 pub(crate) fn shorten(digest: blake3::Hash) -> String {
     digest.to_hex()[..KEY_DIGITS].to_owned()
 }

@@ -11,15 +11,17 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct UnitTests {
-    /// The macros that the tests call and the solution defines. Students must define them too.
+    /// The names of the macros that the tests call and the solution defines. Students must define
+    /// these macros too.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub tested_macros: BTreeSet<String>,
-    /// The items that stand next to the solution's code, in source order.
+    /// The test-only Rust items in the solution's files, such as `mod tests`, in source order.
     pub items: Vec<TestItem>,
-    /// The files of the modules that `items` declare, directly or not.
+    /// The text of each module file that `items` declare, directly or indirectly, by path.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub modules: BTreeMap<String, String>,
-    /// The files that the tests name in `include!`, `include_str!` or `include_bytes!`.
+    /// The text of each file that the tests name in `include!`, `include_str!` or `include_bytes!`,
+    /// by path.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub included: BTreeMap<String, String>,
 }
@@ -52,22 +54,25 @@ pub struct TestItem {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Position {
-    /// Before the submission's items. For macros, which the tests of submodules may call.
+    /// The item goes before the submission's items. This is for macros, which the tests of
+    /// submodules may call.
     Start,
-    /// After the submission's items, so that their macros are in scope.
+    /// The item goes after the submission's items, so that the submission's macros are in scope.
     End,
-    /// At the end, without `include!`, which would limit the effect of `#[macro_use]`.
+    /// An `extern crate` item. It goes at the end, but without `include!`, which would limit the
+    /// effect of `#[macro_use]`.
     ExternCrate,
 }
 
-/// One example in the reference's documentation.
+/// One doctest: a code example in the reference's documentation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Example {
-    /// The name of its check: the documented item and an ordinal, as in `doc::List::push::1`.
+    /// The name of the doctest's check: the documented item and an ordinal, as in
+    /// `doc::List::push::1`.
     pub name: String,
-    /// The path of its test in the generated program.
+    /// The Rust path of the doctest's function in the generated test program.
     pub test: String,
-    /// rustdoc's name, as in `src/lib.rs - List::push (line 12)`.
+    /// The name that rustdoc gives the doctest, as in `src/lib.rs - List::push (line 12)`.
     pub rustdoc_name: String,
     /// The Rust edition.
     pub edition: String,
@@ -78,20 +83,20 @@ pub struct Example {
     /// example.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unresolved: BTreeSet<usize>,
-    /// A whole program, with `fn main`.
+    /// The doctest's source code as a whole program, with `fn main`.
     pub code: String,
 }
 
-/// The behaviour that an example must show.
+/// The behaviour that a doctest must show in order to pass.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Expectation {
-    /// It runs successfully.
+    /// The doctest runs successfully.
     Success,
-    /// It panics, or `main` returns an error.
+    /// The doctest panics, or its `main` returns an error.
     ShouldPanic,
-    /// It compiles.
+    /// The doctest compiles. It is not run.
     NoRun,
-    /// It does not compile.
+    /// The doctest does not compile.
     CompileFail,
 }

@@ -7,14 +7,14 @@ use serde::{Deserialize, Serialize};
 /// The files of a reference that its tests use, as seen by compiling and running the tests once.
 /// Paths are relative to the reference's folder.
 ///
-/// Only [undecided](crate::suite::Suite::undecided) files are listed. An undecided file that is not
-/// listed stays private.
+/// Only [undecided](crate::suite::Suite::undecided) files are listed, which are the files that
+/// students get only if a test uses them. An undecided file that is not listed stays private.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FileUse {
-    /// The exercise's key at the time of the observation, if a test failed then. The failed test
-    /// may read more files once a new setting lets it finish, so the observation is repeated when
-    /// the key changes.
+    /// The digest of the exercise's files at the time of the observation, if a test failed then.
+    /// The failed test may read more files once a new setting lets it finish, so the observation is
+    /// repeated when the digest changes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failed_with: Option<String>,
     /// The files that the compiler reads for the code of a public test.

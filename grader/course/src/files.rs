@@ -18,7 +18,8 @@ use moulinette_model::ids::ExerciseId;
 /// The folder of a checkout that holds the sample submissions.
 pub const SAMPLES: &str = "tests/submissions";
 
-/// A larger file is assumed to be in the course by mistake.
+/// The size limit for one file of a course, in bytes. A larger file is assumed to be in the course
+/// by mistake.
 pub const MAX_FILE_BYTES: u64 = 16 << 20;
 
 /// The files of a course by path relative to its root, with `/` between folders.
@@ -40,7 +41,8 @@ pub struct Course {
 pub(super) struct Drafts {
     /// The function name of each draft. Empty if a stray bracket or quote hides the names.
     pub(crate) names: Vec<String>,
-    /// The text of `checks.rs` without the accepted checks. Each line keeps its number.
+    /// The text of `checks.rs` without the checks that count for points. Each line keeps its
+    /// number.
     pub(crate) text: String,
 }
 
@@ -56,9 +58,9 @@ struct Replacement {
 /// The source of a course's files.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Origin {
-    /// The copy in the program.
+    /// The built-in course, which is embedded in the program.
     Embedded,
-    /// A directory.
+    /// The course was read from the directory at this path.
     Directory(PathBuf),
     /// A handout, which has only the public files.
     Handout(Arc<Handout>),
@@ -96,7 +98,8 @@ pub enum CourseError {
 }
 
 impl Course {
-    /// Wraps `files` as they are. The module `loading` has the constructors that complete them.
+    /// Creates a course from exactly these `files`. The constructors in the module `loading` also
+    /// supply the optional files that are missing.
     pub(super) fn new(files: Tree, origin: Origin) -> Self {
         Self {
             path_crates: path_crates::find(&files),
@@ -149,8 +152,8 @@ impl Course {
         self.manifest.get_or_init(parse).as_ref()
     }
 
-    /// Returns the Cargo.toml in `folder`, which is empty for the root of the course. A manifest
-    /// that is missing or is not valid TOML counts as empty.
+    /// Returns the Cargo.toml in `folder`. An empty `folder` means the root of the course. A
+    /// manifest that is missing or is not valid TOML counts as empty.
     pub fn manifest_in(&self, folder: &str) -> Manifest {
         let bytes = self.bytes(&join(folder, manifest::FILE));
         Manifest::parse_or_empty(bytes.unwrap_or_default())
@@ -296,7 +299,8 @@ impl Course {
     }
 }
 
-/// Adds one file to a digest so that no two different sets of files give the same input.
+/// Adds the path and the contents of one file to a digest. Each is preceded by its length, so that
+/// two different sets of files never give the hasher the same input.
 pub fn hash_file(hasher: &mut blake3::Hasher, path: &str, bytes: &[u8]) {
     hasher.update(&(path.len() as u64).to_le_bytes());
     hasher.update(path.as_bytes());
@@ -309,7 +313,8 @@ fn relative_to<'a>(folder: &str, path: &'a str) -> &'a str {
     &path[folder.trim_end_matches('/').len() + 1..]
 }
 
-/// Reads the files at or below `path`, keyed by their path relative to `root`.
+/// Reads the files at or below `path`, keyed by their path relative to `root`. Hidden files and
+/// `target` folders are skipped. Fails if a file exceeds the size limit.
 pub fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
     // Unlike a submission, a course is trusted, and is often assembled from links.
     let entries = WalkDir::new(path)

@@ -27,11 +27,12 @@ pub struct HandoutIndex {
     pub toolchain: String,
     /// The oldest glibc that loads the handout's programs and procedural macros.
     pub glibc: glibc::Version,
-    /// The key of the instructor's kit.
+    /// The cache key of the instructor's kit.
     pub kit_key: String,
-    /// The parts of the course that were published.
+    /// The instructor's choices of what the handout includes.
     pub options: Options,
-    /// The exercises of the whole course, which `course.toml` may mention.
+    /// The IDs of all exercises of the course, including those that the handout lacks, since
+    /// `course.toml` may mention any of them.
     pub course_exercises: Vec<String>,
     /// The exercises in the handout.
     pub exercises: BTreeMap<ExerciseId, PublishedExercise>,
@@ -42,16 +43,17 @@ pub struct HandoutIndex {
 /// The choices that an instructor makes about a handout.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Options {
-    /// Leaves out hidden checks and budgets, and with them everything compiled from a reference.
+    /// Whether the handout leaves out hidden checks and budgets, and with them everything compiled
+    /// from a reference.
     pub public_only: bool,
-    /// Keeps hidden criteria and the weights of hidden checks.
+    /// Whether the handout keeps hidden criteria and the weights of hidden checks.
     pub full_rubrics: bool,
-    /// Keeps the secret tests. Such a handout is not for students.
+    /// Whether the handout keeps the secret tests. Such a handout is not for students.
     pub secret_tests: bool,
 }
 
-/// The facts about an exercise that a handout must store, because it lacks the private files from
-/// which they are derived.
+/// The facts about an exercise that a handout must store, because the handout lacks the private
+/// files from which the facts are derived.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublishedExercise {
     /// The digest of everything that the exercise's verdicts depend on.
@@ -66,7 +68,7 @@ pub struct PublishedExercise {
     /// count the whole exercise.
     #[serde(default, skip_serializing_if = "Parts::is_empty")]
     pub parts: Parts,
-    /// The public items whose type differs between the starter and the reference.
+    /// The names of the public items whose type differs between the starter and the reference.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub changed_signatures: BTreeSet<String>,
 }
@@ -78,7 +80,7 @@ pub struct Handout {
     pub root: PathBuf,
     /// The parsed index.
     pub index: HandoutIndex,
-    /// The index's digest, which identifies the handout.
+    /// The digest of the index file `handout.json`, which identifies the handout.
     pub digest: String,
 }
 
@@ -156,11 +158,12 @@ impl Handout {
         notices
     }
 
-    /// Checks every file against the index.
+    /// Checks every file of the handout against its digest in the handout's index.
     ///
-    /// A whole course has hundreds of megabytes, so a success is recorded in `cache_dir` and holds
-    /// until the metadata of a file changes.
+    /// A whole course has hundreds of megabytes, so a success is recorded in `cache_dir`. The files
+    /// are not hashed again until the metadata of a file changes.
     pub fn verify(&self, cache_dir: &Path) -> Result<(), Damaged> {
+        // `state` is a text made of each file's inode, size and change time.
         let state = self.describe_metadata()?;
         let record = cache_dir.join("verified-handout");
         let is_unchanged = fs::read_to_string(&record).is_ok_and(|recorded| recorded == state);
@@ -181,7 +184,7 @@ impl Handout {
         Ok(())
     }
 
-    /// Returns a text that changes whenever a file is written or replaced.
+    /// Returns a text that changes whenever a file of the handout is written or replaced.
     fn describe_metadata(&self) -> Result<String, Damaged> {
         let mut state = self.digest.clone();
         for relative in self.paths() {

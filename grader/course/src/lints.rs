@@ -29,8 +29,8 @@ pub const DISALLOWING_LINTS: [&str; 3] = [
     "disallowed_macros",
 ];
 
-/// Returns all lints of an exercise: the lints `of_course`, followed by the exercise's `own` lints.
-/// An own lint replaces a lint of the course that has the same ID.
+/// Returns all lints of an exercise: the course-wide lints `of_course`, followed by the exercise's
+/// `own` lints. A lint of the exercise replaces a course-wide lint with the same ID.
 pub(crate) fn combine(of_course: &[Lint], own: &[Lint]) -> Vec<Lint> {
     let mut lints = of_course.to_vec();
     lints.retain(|lint| own.iter().all(|other| other.id != lint.id));
@@ -38,7 +38,7 @@ pub(crate) fn combine(of_course: &[Lint], own: &[Lint]) -> Vec<Lint> {
     lints
 }
 
-/// Returns the description of the check that runs `lint`. Its summary is in English.
+/// Returns the description of the check that runs `lint`. The check's summary is in English.
 pub(crate) fn to_check(lint: &Lint) -> CheckInfo {
     let summary = locale::with(Language::English, || lint.describe());
     let requirements = Vec::from_iter(lint.requirement.clone());

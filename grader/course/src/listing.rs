@@ -68,7 +68,8 @@ pub struct Listed {
     /// The code of doctests. An ignored example that does not compile is here, but not in `tests`.
     #[serde(default, rename = "example", skip_serializing_if = "Vec::is_empty")]
     pub examples: Vec<Example>,
-    /// Whether tests of other assignments were cut out of the program. Their helpers may remain.
+    /// Whether tests of other assignments were cut out of the program. Functions that only those
+    /// tests used may remain.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_partial: bool,
 }

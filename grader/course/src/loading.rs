@@ -10,7 +10,7 @@ use crate::files::{Course, CourseError, Origin, read_tree};
 use crate::parts::PARTS;
 use crate::{Tree, defaults, drafts, lints, path_crates};
 
-/// The parts that a directory must have to be a course.
+/// The folders that a directory must have to be a course.
 const REQUIRED_PARTS: [&str; 3] = ["exercises", "reference", "rubrics"];
 
 impl Course {
@@ -24,11 +24,14 @@ impl Course {
         Self::without_drafts(files, Origin::Embedded)
     }
 
-    /// Reads a course from a directory, and supplies the optional files that it leaves out.
-    /// `runtimes` has the sources of the judge and the runner, which are added unless the directory
-    /// has its own.
+    /// Reads a course from the directory `root`, and supplies the optional files that the course
+    /// leaves out. `runtimes` has the sources of the crates `judge` and `runner`, which are added
+    /// unless the directory has its own copies.
     pub fn read(root: &Path, runtimes: Blob) -> Result<Self, CourseError> {
         let mut files = Tree::new();
+
+        // `PARTS` lists the files and folders that make up a course, such as `exercises` and
+        // `rubrics`.
         for part in PARTS {
             let path = root.join(part);
             if path.exists() {
@@ -38,8 +41,8 @@ impl Course {
             }
         }
 
-        // The settings of clippy and rustfmt, and crates that are used by path, lie outside the
-        // parts.
+        // Also read the settings of clippy and rustfmt, and the crates that manifests depend on by
+        // path.
         for name in lints::ROOT_FILES {
             let path = root.join(name);
             if path.is_file() {
@@ -52,6 +55,8 @@ impl Course {
             defaults::add_runtimes(&mut files, runtimes);
         }
 
+        // Take the drafts out of the files, so that no mark depends on them, and generate the
+        // missing files.
         Ok(Self::without_drafts(
             files,
             Origin::Directory(root.to_owned()),
@@ -79,7 +84,9 @@ impl Course {
     }
 }
 
-/// Adds the crates that the manifests in `files` depend on by path, directly or not.
+/// Reads into `files` the crates that the manifests in `files` depend on by path, directly or
+/// indirectly. `root` is the course's directory. Fails if such a crate is missing or lies outside
+/// the course.
 fn read_path_crates(root: &Path, files: &mut Tree) -> Result<(), CourseError> {
     // The manifest of a crate that was just read may lead to further ones.
     loop {

@@ -23,7 +23,7 @@ pub use edit::table_at;
 /// The file name of a manifest.
 pub const FILE: &str = "Cargo.toml";
 
-/// The build script that cargo runs without being told.
+/// The name of the build script that cargo runs by default.
 pub const BUILD_SCRIPT: &str = "build.rs";
 
 /// The tables that only the root manifest of a workspace may have.
@@ -32,7 +32,7 @@ const ROOT_TABLES: [&str; 3] = ["workspace", "profile", "patch"];
 /// The contents of a `Cargo.toml`, as they are written. The default is an empty file.
 #[derive(Debug, Clone, Default)]
 pub struct Manifest {
-    /// The text that was parsed. Edits do not change it.
+    /// The text that was parsed. Editing the manifest does not change this text.
     original_text: String,
     /// The contents, with all edits so far.
     table: Table,
@@ -68,7 +68,7 @@ impl TargetList {
 pub struct DeclaredTarget<'m> {
     /// The name of the target.
     pub name: Option<&'m str>,
-    /// The root file, relative to the package.
+    /// The path of the target's root file, relative to the Cargo package.
     pub path: Option<&'m str>,
     /// Whether `cargo test` runs the target's tests.
     pub(crate) test: Option<bool>,
@@ -125,7 +125,7 @@ impl Manifest {
         self.table.contains_key("package")
     }
 
-    /// Returns the name of the package.
+    /// Returns the name of the Cargo package.
     pub fn package_name(&self) -> Option<&str> {
         self.get(&["package", "name"])?.as_str()
     }

@@ -45,7 +45,8 @@ pub struct Module {
 }
 
 impl Module {
-    /// Reads the root module of a crate from `file`. Returns `None` if `parse_file` does.
+    /// Reads the root module of a crate from `file`. Returns `None` if the file is missing or
+    /// invalid.
     pub fn root(file: &str, parse_file: ParseFile<'_>) -> Option<Self> {
         Some(Self {
             path: String::new(),
@@ -111,19 +112,25 @@ impl Module {
         }
     }
 
-    /// Reads the submodule `mod name;` from the first of its possible files that can be parsed.
+    /// Reads the submodule `mod name;` from the first of its possible files, such as `name.rs` and
+    /// `name/mod.rs`, that `parse_file` can parse. `path_attribute` is the value of the
+    /// declaration's `#[path]`, if any.
     fn open_file(
         &self,
         name: &str,
         path_attribute: Option<&str>,
         parse_file: ParseFile<'_>,
     ) -> Option<Self> {
+        // A path that starts with `$crate/` was written by the grader, and is relative to the
+        // folder of the Cargo package. Any other declaration is resolved from this module's
+        // folders, as in rustc.
         let candidates = match path_attribute.and_then(|path| path.strip_prefix(CRATE_PREFIX)) {
             Some(in_package) => ModuleFolders::beside("").files_of(name, Some(in_package)),
             None => self.folders.files_of(name, path_attribute),
         };
 
         for ModuleFile { path, folders } in candidates {
+            // A module in the file of one of its own ancestors would nest without end.
             if self.enclosing_files.contains(&path) {
                 continue;
             }
@@ -151,7 +158,7 @@ impl Module {
 fn possible_path_attributes(declaration: &ItemMod) -> Vec<Option<String>> {
     let mut paths = Vec::new();
     for attribute in &declaration.attrs {
-        // rustc uses only the first `#[path]`, so one without a condition ends the search.
+        // rustc uses only the first `#[path]`, so an unconditional `#[path]` ends the search.
         if let Some(path) = path_value(&attribute.meta) {
             paths.push(Some(path));
             return paths;

@@ -1,6 +1,7 @@
 //! The paths that make up a course.
 
-/// The folders and files of a course, relative to its root. Samples are test data, not part of it.
+/// The folders and files of a course, relative to its root. Sample submissions are test data, and
+/// are not listed.
 pub(crate) const PARTS: &[&str] = &[
     "Cargo.toml",
     "Cargo.lock",

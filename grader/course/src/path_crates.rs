@@ -42,8 +42,9 @@ fn is_exercise_crate(folder: &str) -> bool {
     }
 }
 
-/// Returns the folder of each dependency by path in the manifest in `folder`. That includes patches
-/// and the dependencies of a workspace. A missing or invalid manifest has none.
+/// Reads the manifest in `folder`, and returns the folder of each of its dependencies by path,
+/// including patches and the dependencies of a workspace. The result is empty if the manifest is
+/// missing or invalid.
 fn dependency_folders(files: &Tree, folder: &str) -> Vec<String> {
     let Some(bytes) = files.get(&join(folder, manifest::FILE)) else {
         return Vec::new();

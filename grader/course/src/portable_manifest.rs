@@ -12,7 +12,8 @@ use super::suite::Suite;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
-/// The manifest of a crate of the course, in a form that does not depend on the crate's place.
+/// The manifest of a crate of the course, rewritten so that the crate can be moved out of the
+/// course's workspace.
 #[derive(Debug, Clone)]
 pub struct PortableManifest {
     /// The crate's folder in the course.
@@ -73,8 +74,9 @@ impl PortableManifest {
         };
     }
 
-    /// Adds to `[dev-dependencies]` each crate that the public tests use, and that only the
-    /// `reference` declares.
+    /// Adds to this starter manifest's `[dev-dependencies]` each crate that the public tests use,
+    /// and that only the `reference` manifest declares. Students could not compile the tests
+    /// otherwise.
     fn add_crates_of_tests(&mut self, reference: &Manifest, suite: &Suite) {
         let mut public_code = String::new();
         let with_secrets = false;
@@ -103,10 +105,13 @@ impl PortableManifest {
         }
     }
 
-    /// Adds a `[[test]]` for each public integration test that cargo would not find by itself.
-    /// Removes the `[[test]]` tables of secret tests and of other assignments.
+    /// Makes the `[[test]]` tables of this starter manifest match the test files that students get.
+    /// Adds a table for each public integration test that cargo would not find by itself, and
+    /// removes the tables of secret tests and of tests of other assignments.
     fn declare_public_tests(&mut self, suite: &Suite) {
         let manifest = &mut self.contents;
+
+        // A test target is cut out if its file had only tests of other assignments.
         manifest.retain_targets(TargetList::Tests, |test| !is_cut_out(test, suite));
 
         for target in &suite.targets {
@@ -122,7 +127,8 @@ impl PortableManifest {
                 manifest.retain_targets(TargetList::Tests, |test| test.name != Some(name));
                 continue;
             }
-            // Nor do students get the reference's tests that are not graded.
+            // `suite.files` lacks the reference's tests that are not graded. Students do not get
+            // those either.
             if !suite.files.contains_key(path) {
                 continue;
             }
@@ -137,7 +143,8 @@ impl PortableManifest {
         }
     }
 
-    /// Returns the name of the package, which is empty if the manifest has no package.
+    /// Returns the name of the Cargo package, or an empty string if the manifest has no
+    /// `[package]`.
     pub fn name(&self) -> &str {
         self.contents.package_name().unwrap_or_default()
     }
@@ -177,8 +184,9 @@ impl PortableManifest {
         manifest
     }
 
-    /// Returns the bytes of this manifest and of the files of its path crates, by their new paths.
-    /// `locate` returns the new place of a folder of the course.
+    /// Returns the files to write when this crate is copied out of the course: this manifest and
+    /// all files of its path crates, as contents by new path. `locate` maps a folder of the course
+    /// to the folder's new path.
     ///
     /// # Errors
     ///
@@ -207,8 +215,8 @@ impl PortableManifest {
         Ok(files)
     }
 
-    /// Returns the text of the manifest, with the paths that hold once `locate` has moved each
-    /// folder.
+    /// Returns the text of the manifest, with the paths of its dependencies adjusted for a new
+    /// layout. `locate` maps a folder of the course to the folder's new path.
     fn render(mut self, locate: &dyn Fn(&str) -> String) -> String {
         let own_folder = locate(&self.folder);
         self.contents

@@ -1,4 +1,4 @@
-//! The files that `moulinette new` writes.
+//! The files that the command `new` writes.
 
 use moulinette_model::ids::ExerciseId;
 
@@ -8,7 +8,8 @@ pub const COURSE: (&str, &str) = (
     include_str!("skeleton/course.toml.in"),
 );
 
-/// Returns the paths and texts of a small, valid exercise that has only public tests.
+/// Returns the path and the text of each file of a small, valid exercise that has only public
+/// tests. The command `new` writes these files for an author to edit.
 pub fn exercise(id: &ExerciseId) -> [(String, String); 7] {
     [
         (
@@ -37,6 +38,7 @@ pub fn exercise(id: &ExerciseId) -> [(String, String); 7] {
         ),
         ("rubrics/{id}.toml", include_str!("skeleton/rubric.toml.in")),
     ]
+    // Replace the placeholders `{id}` and `{crate}` with the exercise's ID and crate name.
     .map(|(path, text)| (fill(path, id), fill(text, id)))
 }
 

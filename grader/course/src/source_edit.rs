@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use syn::spanned::Spanned;
 
-/// A byte range and its replacement.
+/// An edit of a source text: a byte range, and the text that replaces the range.
 pub type Patch = (Range<usize>, String);
 
 /// Returns the byte range of a syntax node, including attributes and doc comments.

@@ -46,8 +46,8 @@ pub struct Suite {
     pub crate_name: String,
     /// The features that are enabled by default.
     pub features: Vec<String>,
-    /// The crates that the reference depends on, but the starter does not. Students must add these
-    /// crates to their manifest themselves.
+    /// The names of the crates that the reference depends on, but the starter does not. Students
+    /// must add these crates to their manifest themselves.
     pub must_declare: Vec<String>,
     /// The library if there is one, then the programs, then the integration tests.
     pub targets: Vec<Target>,
@@ -57,8 +57,8 @@ pub struct Suite {
     pub files: BTreeMap<String, Vec<u8>>,
     /// The paths in `files` that students must not see.
     pub secret: BTreeSet<String>,
-    /// The files of the reference that students get only if the tests are observed to use them.
-    /// Until the tests are listed, `files` has all these files.
+    /// The paths of the reference's files that students get only if the tests are observed to use
+    /// them. Until the tests are listed, `files` has all these files.
     #[serde(skip)]
     pub undecided: BTreeSet<String>,
     /// The files, other than the code in `src/`, that differ between the starter and the solution
@@ -79,7 +79,7 @@ pub struct Suite {
     /// shortened version of such a file, or lacks the file if no test in it remains.
     #[serde(skip)]
     pub cut: BTreeSet<String>,
-    /// The setting `tests.optional_fields`.
+    /// The value of `tests.optional_fields` in exercise.toml.
     pub optional_fields: bool,
     /// The table `[cargo]` of the exercise.
     #[serde(default, skip_serializing_if = "CargoConfig::is_empty")]
@@ -87,15 +87,16 @@ pub struct Suite {
     /// The cases, by the ID of their check. A case is graded only if `tests` has its check.
     #[serde(skip)]
     pub cases: BTreeMap<CheckId, Arc<Case>>,
-    /// Whether the exercise has any case. This stays true in a handout that lacks all cases,
-    /// because they are secret.
+    /// Whether the exercise has any case. The flag stays true in a handout from which all cases
+    /// were left out as secret.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_cases: bool,
     /// The tests that the compiler found.
     pub listing: Listing,
     /// The tests that are graded, in the order of the checks.
     pub tests: Vec<Test>,
-    /// The tests that `tests.skip` names. A handout does not list them.
+    /// The tests that `tests.skip` in exercise.toml excludes from grading. The list is empty in a
+    /// handout.
     #[serde(skip)]
     pub skipped: Vec<Test>,
 }
@@ -160,7 +161,8 @@ impl Suite {
 
     /// Reads the tests of an exercise. Returns the suite, and the check of each graded test.
     ///
-    /// For a handout, the list of checks is empty, because the handout's index has them.
+    /// For a handout, the list of checks is empty, because the handout's index file lists the
+    /// checks.
     pub(super) fn read(
         course: &Course,
         exercise: &Exercise,
@@ -171,6 +173,8 @@ impl Suite {
         }
 
         // Reading a course compiles nothing, so the list of tests comes from `tests.lock`.
+        // `unlisted` reads everything else, and computes the digest that an up-to-date `tests.lock`
+        // must have.
         let mut suite = Self::unlisted(course, exercise)?;
         let Some(listing) = Listing::read(course, id, &suite.listing.digest) else {
             return Err(Diagnostic::about(
@@ -181,15 +185,20 @@ impl Suite {
         };
         suite.listing = listing;
 
+        // Load the files of the reference and the starter. Files that are part of the solution must
+        // not reach students, even if tests use them.
         let crates = files::Crates::read(course, exercise)?;
         suite.withhold_solution(&crates);
 
-        // Of the undecided files, keep those that the tests were seen to use.
+        // An undecided file is a file of the reference that students get only if a test uses it.
+        // Keep the undecided files that the tests were seen to use.
         let used = &suite.listing.files;
         let kept = &used.of_tests() & &suite.undecided;
         suite.files = crates.select_files(&suite.targets, &kept)?;
         suite.secret = crates.select_secrets(&suite.files, &used.secret)?;
 
+        // Fill in the outputs that cases leave out with the reference's recorded answers. Then fail
+        // if students would get a copy of a secret case's file.
         suite.complete_cases();
         suite.require_secret_cases_withheld(course, id)?;
 
@@ -224,8 +233,8 @@ impl Suite {
         !self.undecided.is_empty() || self.has_build_script
     }
 
-    /// Adds every test of `listing` to an unlisted suite, including ignored and skipped tests.
-    /// Returns the checks of these tests.
+    /// Adds every test of `listing`, including ignored and skipped tests, to a suite that was read
+    /// without its `tests.lock`. Returns the checks of these tests.
     pub(super) fn add_every_test(
         &mut self,
         course: &Course,
@@ -260,8 +269,9 @@ impl Suite {
         self.files.retain(|path, _| !self.secret.contains(path));
     }
 
-    /// Returns the files that a handout needs to run these tests: the contents of each file, with
-    /// its path in the handout's course.
+    /// Returns the files that a handout needs to run the tests of the exercise `id`, as pairs of a
+    /// path in the handout's course and the file's contents. These are the test files, the files of
+    /// the graded cases, and `suite.json`, which is this suite serialised.
     pub fn publish(&self, id: &ExerciseId) -> Vec<(String, Vec<u8>)> {
         let mut published = Vec::new();
         for (path, bytes) in &self.files {
@@ -273,7 +283,8 @@ impl Suite {
             published.push((format!("{folder}/{path}"), bytes.clone()));
         }
 
-        // An example that is not graded may be a piece of the solution from its documentation.
+        // Leave out the doctests that are not graded, since such an example may show a piece of the
+        // solution.
         let mut reduced = self.clone();
         for listed in &mut reduced.listing.programs {
             listed
@@ -324,8 +335,8 @@ impl Suite {
     }
 
     /// Returns a remark that names the test functions which are in the source of the starter or the
-    /// reference, but which the compiler did not list. Returns `None` if there are no such
-    /// functions.
+    /// reference of the exercise `id`, but which the compiler did not list and which are therefore
+    /// not graded. Returns `None` if there are no such functions.
     pub fn describe_unlisted(&self, course: &Course, id: &ExerciseId) -> Option<String> {
         let mut unlisted = BTreeSet::new();
         // The starter is in the folder `templates`.
@@ -366,7 +377,7 @@ impl Suite {
         tests.any(|test| format!("{test}::").starts_with(&prefix))
     }
 
-    /// Returns the library, unless the exercise consists of programs.
+    /// Returns the library target, or `None` if the exercise has only programs.
     pub fn library(&self) -> Option<&Target> {
         self.targets
             .iter()

@@ -24,11 +24,12 @@ pub mod comments;
 pub struct Translation {
     /// The text of the translation's TOML file.
     source: String,
-    /// The texts by path in the starter, then by key.
+    /// The translated comments, by the path of the starter's file, then by the comment's key, such
+    /// as `tick-3fa2c1`.
     files: BTreeMap<String, BTreeMap<String, Spanned<String>>>,
 }
 
-/// A translation that is not a TOML file with tables of strings.
+/// The error for a translation file that is not TOML with tables of strings.
 #[derive(Debug, thiserror::Error)]
 #[error("`{path}` is invalid: {error}")]
 pub struct TranslationError {
@@ -58,8 +59,8 @@ impl Translation {
         Ok(Self { source, files })
     }
 
-    /// Returns the translation of a comment in the starter's file `path`, unless it is missing or
-    /// blank.
+    /// Returns the translation of the comment with this `key` in the starter's file `path`, unless
+    /// the translation is missing or blank.
     pub fn get(&self, path: &str, key: &str) -> Option<&str> {
         let text = self.files.get(path)?.get(key)?.get_ref();
         (!text.trim().is_empty()).then_some(text)

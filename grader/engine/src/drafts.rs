@@ -12,8 +12,9 @@ use moulinette_model::scope::Scope;
 
 /// The wall time that a draft may take on the reference, as a multiple of one script's CPU limit.
 ///
-/// The judge calls the reference in its own process, whose limits are very generous. Nobody has
-/// verified that the reference returns on a draft's inputs, and a class must not wait that long.
+/// The judge calls the reference in the judge's own process, whose limits are very generous. Nobody
+/// has verified that the reference returns on a draft's inputs, and a class must not wait that
+/// long.
 const TIMEOUT_FACTOR: u32 = 60;
 
 /// The result of running one draft on the reference.
@@ -26,7 +27,8 @@ pub struct DraftOnReference {
 }
 
 impl Grader {
-    /// Runs each check of `package`, which comes from [`Package::drafts`], on the reference.
+    /// Runs each draft on the reference, and returns for each draft whether the reference passes.
+    /// `package` is the exercise with only its drafts as checks, from [`Package::drafts`].
     ///
     /// # Errors
     ///
@@ -53,7 +55,8 @@ impl Grader {
         Ok(results)
     }
 
-    /// Runs the draft `id` on the `reference`, and returns the reason if it does not pass.
+    /// Runs the draft `id` on `reference`, the compiled reference solution. Returns the reason if
+    /// the reference does not pass, and `None` otherwise.
     async fn find_problem_of_draft(
         &self,
         reference: &Build,
@@ -73,7 +76,8 @@ impl Grader {
         match outcome {
             Ok(results) => Ok(describe_failure(results)),
             Err(RunError::Check { reason, .. }) => Ok(Some(reason)),
-            // The judge ends with the reference, for example when an input overflows the stack.
+            // The reference runs inside the judge, so the judge dies if the reference crashes, for
+            // example when an input overflows the stack.
             Err(RunError::Judge(error @ JudgeError::Failed { .. })) => Ok(Some(error.to_string())),
             Err(error) => Err(error),
         }

@@ -42,11 +42,11 @@ use summary::{Graded, Summary};
 
 /// Grades any number of submissions, concurrently, on one scheduler.
 pub struct Grader {
-    /// The course and the host.
+    /// The course, and the host's toolchain, sandbox and scheduler.
     pub env: Arc<Environment>,
     /// The seed and other settings of checks.
     pub options: RunOptions,
-    /// Stores results for reuse, if present.
+    /// The cache of results. With `None`, no results are reused.
     pub cache: Option<ResultCache>,
 }
 
@@ -67,12 +67,14 @@ impl Grader {
         Ok(grading.score(catalog, &catalog.rules))
     }
 
-    /// Runs the stages before scoring.
+    /// Runs the four stages before scoring (load, policy, build and run) on the submission that
+    /// `request` names, and returns the raw results of the exercises of `catalog`.
     pub async fn run(
         &self,
         catalog: &Arc<Catalog>,
         request: &Request,
     ) -> Result<Grading, GradeError> {
+        // `summary` collects the facts about the whole grading, such as its timing and digests.
         let summary = Summary::start(&self.env, self.options.seed, request);
 
         // 1. Load: find the exercises and read their sources.
@@ -81,7 +83,8 @@ impl Grader {
             submission,
         } = load::in_job(catalog, request, &summary.queue).await?;
 
-        // 2 to 4, for all exercises at once.
+        // 2 to 4. Policy, build and run, for all exercises at once. `cached_or` calls `stages` only
+        // if the exercise was submitted and has no cached results.
         let mut exercises = Vec::new();
         for package in slowest_first(&catalog) {
             let outcome = submission.exercises.get(&package.exercise.id);
@@ -93,7 +96,9 @@ impl Grader {
         Ok(summary.finish(graded, &submission))
     }
 
-    /// Runs the stages that concern one exercise, with their jobs in `queue`.
+    /// Applies the policy to the `sources` of one exercise, builds them, and runs the checks
+    /// selected by `scope`. The jobs go through `queue`. A submission that is refused or does not
+    /// compile gives results, and not an error.
     async fn run_exercise(
         &self,
         package: &Package,
@@ -123,6 +128,8 @@ impl Grader {
         let lints = lints::run(&build.context, admitted, scope);
         let (mut results, mut lints) = tokio::try_join!(biased; checks, lints)?;
 
+        // Lints earn points only if the other checks show that the submission does more than the
+        // starter.
         if let RunResults::Graded { checks, .. } = &mut results {
             self.require_progress(package, &mut lints, checks).await?;
             checks.extend(lints);
@@ -141,8 +148,9 @@ impl Grader {
         self.run_exercise(package, sources, scope, queue).await
     }
 
-    /// Scores results that were obtained outside the pipeline. The scorecard lists only their
-    /// exercises, and has no overall mark, so that it cannot pass for an official one.
+    /// Scores `results` that were obtained outside the grading pipeline. The scorecard lists only
+    /// the exercises in `results`. It has no overall mark, so that it cannot be mistaken for an
+    /// official scorecard.
     pub fn preview(
         &self,
         catalog: &Catalog,
@@ -176,7 +184,9 @@ impl Grader {
     }
 }
 
-/// Orders exercises so that the short ones come last, when there is little left to overlap with.
+/// Returns the exercises of `catalog`, with the probably slowest first: exercises with a network,
+/// then exercises with many checks. The short exercises then come last, when there is little other
+/// work left to overlap with.
 fn slowest_first(catalog: &Catalog) -> Vec<&Package> {
     let mut packages: Vec<_> = catalog.packages.values().collect();
     packages.sort_by_key(|package| {

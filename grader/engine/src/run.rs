@@ -40,9 +40,9 @@ use job::{CheckJob, check_job};
 /// Settings that affect the results of checks.
 #[derive(Debug, Clone, Default)]
 pub struct RunOptions {
-    /// The seed for generated test cases.
+    /// The seed that determines the generated scripts and other random inputs.
     pub seed: u64,
-    /// Whether to shrink counterexamples. This is slow and changes no verdict.
+    /// Whether to shrink counterexamples. Shrinking is slow and changes no verdict.
     pub shrink: bool,
     /// Whether the submission is the reference. A test that hangs is then not run a second time to
     /// learn how long the reference takes.
@@ -51,8 +51,8 @@ pub struct RunOptions {
     pub env: Vec<(OsString, OsString)>,
 }
 
-/// Runs the checks in `scope`: public checks, then hidden checks, then budgets. Lints need no
-/// programs, and are left to [`lints`].
+/// Runs the checks selected by `scope` on a submission's compiled `programs`: public checks, then
+/// hidden checks, then budgets. Lints need no programs, and are left to [`lints`].
 ///
 /// Public checks are cargo's tests and the cases of programs. Hidden checks are decided by the
 /// exercise's judge. Both are called *functional* checks, in contrast to budgets, which limit
@@ -72,7 +72,7 @@ pub(crate) async fn run_checks(
     // After a confirmed hang, later checks get shorter time limits.
     let mut hangs = Hangs::default();
     if programs.tests.is_some() || programs.runner.is_some() {
-        // `FailFast` runs small chunks and stops after the first one with a failure. Any other
+        // `FailFast` runs small chunks and stops after the first chunk with a failure. Any other
         // scope puts all checks in one chunk, so they all run.
         let chunk_size = match scope {
             Scope::FailFast(_) => FAIL_FAST_BATCH,
@@ -114,10 +114,11 @@ async fn run_functional(
     Ok(records)
 }
 
-/// Runs public checks in rounds, each of which consists of batches that run concurrently.
+/// Runs the public checks `ids`, and returns their results. The checks are split into rounds that
+/// run one after the other, and each round into batches that run concurrently.
 ///
 /// `hangs` records whether the submission was seen to loop or block forever, which shortens later
-/// time limits. It is updated after each round.
+/// time limits. `hangs` is updated after each round.
 async fn run_public(
     context: &Context,
     programs: &Programs,
@@ -142,7 +143,8 @@ async fn run_public(
     Ok(records)
 }
 
-/// Runs hidden checks in concurrent batches. `hangs` comes from the public checks.
+/// Runs the hidden checks `ids` in concurrent batches. `hangs` tells whether the submission hung in
+/// the public checks, which shortens the time limits.
 async fn run_hidden(
     context: &Context,
     programs: &Programs,

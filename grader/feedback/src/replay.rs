@@ -44,14 +44,16 @@ pub struct WrittenTest {
     pub name: String,
     /// The text of the test's file.
     pub text: String,
-    /// The support module, by path relative to `tests/`.
+    /// The source files of the helper module that the test uses to call the student's library, by
+    /// path relative to `tests/`.
     pub support: BTreeMap<String, String>,
 }
 
 /// The reason why no test was written.
 #[derive(Debug, thiserror::Error)]
 pub enum NoTest {
-    /// The check is a public test.
+    /// The check is a public test. The string is the argument with which `cargo test` runs that
+    /// test.
     #[error("this check is already a test of the crate; run `cargo test {0}`")]
     Public(String),
     /// The check is a public case.
@@ -71,7 +73,8 @@ pub enum NoTest {
         "this failure depends on chance, time or resource limits, or is too long for a test; to check your fix, repeat this command without `--write-test`"
     )]
     Unreliable,
-    /// The manifest lacks these dependencies of the starter crate.
+    /// The student's manifest lacks dependencies of the starter crate. The string has the missing
+    /// lines of TOML.
     #[error("the test needs these lines under `[dev-dependencies]` in Cargo.toml:\n{0}")]
     Dependencies(String),
     /// The compiler rejected the test with this message.
@@ -107,6 +110,7 @@ impl Replay {
             Err(rejected) => return Ok(Err(rejected)),
         };
 
+        // Run the check, and record what each call to the student's code prints.
         let mut outcome = run::replay::with_output(
             &context,
             &programs,
@@ -115,6 +119,8 @@ impl Replay {
             &grader.options,
         )
         .await?;
+
+        // Reduce any backtrace to the frames in the student's own files.
         for call in &mut outcome.calls {
             call.output = backtrace::shorten(&call.output, &sources);
         }
@@ -136,8 +142,9 @@ impl Replay {
         let record = &self.outcome.record;
         let name = record.id.name();
 
-        // A test needs a body, which the judge writes for a counterexample. It also needs the
-        // runner, the program that was built from the submission, whose library it links.
+        // The judge writes the Rust code of the test's body with the counterexample. The test also
+        // needs the runner's build, because the test is linked with the student's library from
+        // there.
         let has_test_body = record
             .counterexample
             .as_ref()
@@ -169,6 +176,8 @@ impl Replay {
             return Ok(Err(NoTest::Unreliable));
         }
 
+        // `root` is the source of the test's own file. `support` has the helper module that the
+        // test uses: copies of the exercise's driver and protocol.
         Ok(Ok(WrittenTest {
             name: format!("replay_{name}"),
             text: self.test_file(&tests.root),

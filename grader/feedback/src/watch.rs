@@ -57,11 +57,11 @@ pub struct Watch<'a> {
     pub show: &'a dyn Fn(Update<'_>),
 }
 
-/// The state that lasts from one save to the next.
+/// The state of watch mode that lasts from one save to the next.
 struct Progress<'a> {
     /// The submission as it was when watching began.
     initial: Submission,
-    /// The version of the submission that is being graded.
+    /// The state of the submission's files that is being graded.
     current: Submission,
     /// The exercises that wait to be graded. The exercise that changed last comes first.
     due: VecDeque<ExerciseId>,
@@ -141,8 +141,9 @@ impl<'a> Watch<'a> {
         }
     }
 
-    /// Grades each version of the submission that arrives in `latest`, beginning with the exercise
-    /// that was edited last. Returns only with an error that no later save can fix.
+    /// Grades the submission again after each save, beginning with the exercise that was edited
+    /// last. `latest` receives the submission's files whenever they change. Returns only with an
+    /// error that no later save can fix.
     async fn grade_changes(&self, mut latest: Receiver<Submission>) -> RunError {
         let initial = latest.borrow_and_update().clone();
         let mut progress = Progress {
@@ -158,8 +159,9 @@ impl<'a> Watch<'a> {
                 return error;
             }
 
-            // `due` is the queue of exercises to grade. If it is empty, wait for the next save.
-            // Otherwise a save has already arrived and interrupted the first of them.
+            // `due` is the queue of exercises to grade. If the queue is empty, wait for the next
+            // save. Otherwise a save has already arrived, and has interrupted the first exercise in
+            // the queue.
             if progress.due.is_empty() {
                 (self.show)(Update::Waiting);
                 latest
@@ -172,17 +174,19 @@ impl<'a> Watch<'a> {
 
             let saved = latest.borrow_and_update().clone();
 
-            // Queue the exercises that differ in the new version.
+            // Queue the exercises that this save has changed.
             progress.switch_to(saved, self.catalog);
         }
     }
 
-    /// Grades the exercises in the queue `progress.due`, until it is empty or `latest` has a new
-    /// version of the submission. An exercise that is interrupted stays in the queue.
+    /// Grades the exercises in the queue `progress.due` and shows their results. Stops when the
+    /// queue is empty, or when `latest` receives a newer save of the submission. An exercise that
+    /// is interrupted stays in the queue.
     ///
     /// # Errors
     ///
-    /// Fails only if the course is broken. Other errors are shown, and grading goes on.
+    /// Fails only if the course is broken, because a reference is faulty. Other errors are shown,
+    /// and grading goes on.
     async fn grade_due(
         &self,
         progress: &mut Progress<'a>,
@@ -211,6 +215,8 @@ impl<'a> Watch<'a> {
             match outcome {
                 Ok(results) => {
                     progress.results.insert(id.clone(), results);
+
+                    // A preview is a scorecard of the results so far, without an overall mark.
                     let scorecard =
                         self.grader
                             .preview(self.catalog, &progress.current, &progress.results);
@@ -239,7 +245,8 @@ impl<'a> Watch<'a> {
 }
 
 impl Progress<'_> {
-    /// Makes `saved` the current version, and puts each changed exercise at the front of the queue.
+    /// Makes the newly `saved` submission the current one, and puts each exercise that has changed
+    /// at the front of the queue of exercises to grade.
     fn switch_to(&mut self, saved: Submission, catalog: &Catalog) {
         // In reverse, so that exercises which change together are graded in the catalog's order.
         for id in catalog.packages.keys().rev() {

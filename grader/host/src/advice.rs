@@ -29,8 +29,9 @@ const NOEXEC_SYMPTOMS: [&str; 3] = [
 /// The errors that a full disk causes.
 const FULL_DISK_SYMPTOMS: [&str; 2] = ["No space left on device", "quota exceeded"];
 
-/// Returns the cause and the remedy of an error `message`, if its symptoms are known. `cache` is
-/// the cache directory, if there is one.
+/// Returns advice for the user if the error `message` shows a known fault of the host: a missing
+/// linker or C library, too many open files, a `noexec` mount or a full disk. `cache` is the cache
+/// directory, if there is one.
 pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
     if message.contains("linker `cc` not found") {
         let advice =
@@ -49,6 +50,8 @@ pub fn remedy(message: &str, cache: Option<&Path>) -> Option<String> {
         return Some("raise the limit on open files, for example with `ulimit -n 1024`".to_owned());
     }
 
+    // A `noexec` mount forbids running the programs on it. Its symptoms, such as "Permission
+    // denied", have other causes too, so the mount itself is checked.
     if contains_any(message, &NOEXEC_SYMPTOMS)
         && let Some(cache) = cache
         && is_noexec(cache)
@@ -91,7 +94,8 @@ pub fn full_cache(cache: &Path) -> String {
     )
 }
 
-/// Returns whether programs below `directory` cannot be executed, because of how it is mounted.
+/// Returns whether `directory` is on a file system that is mounted `noexec`, so that programs below
+/// `directory` cannot be executed.
 pub fn is_noexec(directory: &Path) -> bool {
     statvfs(directory).is_ok_and(|disk| disk.flags().contains(FsFlags::ST_NOEXEC))
 }
@@ -121,7 +125,8 @@ fn missing_runtime_file(message: &str) -> Option<&str> {
         .find(|file| C_RUNTIME.iter().any(|name| file.ends_with(name)))
 }
 
-/// Returns `crti.o` for the line `ld: cannot find crti.o: No such file or directory`.
+/// Returns the file that one line of a linker's output reports as missing, such as `crti.o` for the
+/// line `ld: cannot find crti.o: No such file or directory`.
 fn missing_file(line: &str) -> Option<&str> {
     let (_, rest) = NOT_FOUND.iter().find_map(|words| line.split_once(words))?;
     rest.split([':', ' ']).next()

@@ -15,7 +15,8 @@ use tempfile::NamedTempFile;
 use super::{permissions, scheduler, waiting};
 use moulinette_model::locale::tr;
 
-/// The default cache for root. Jobs then run as other users, who cannot enter root's home.
+/// The default cache directory when the grader runs as root. Jobs then run as other users, who
+/// cannot enter root's home.
 const SYSTEM: &str = "/var/cache/moulinette";
 
 /// The reason why the cache directory cannot be used.
@@ -69,7 +70,8 @@ pub fn locate(given: Option<&Path>) -> Option<PathBuf> {
     )
 }
 
-/// Creates and returns the directory that [`locate`] chooses.
+/// Creates and returns the cache directory that [`locate`] chooses. `given` is the directory that
+/// the user has named, if any.
 pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
     let is_root = sandbox::is_root();
     let chosen = locate(given).ok_or(CacheError::Nowhere)?;
@@ -87,13 +89,16 @@ pub fn root(given: Option<&Path>) -> Result<PathBuf, CacheError> {
         }
     }
 
+    // When the grader is root, jobs run as other users, who must be able to enter every folder on
+    // the way to the cache.
     if is_root && let Some(blocked) = closed_to_others(&path) {
         return Err(CacheError::Unreachable { path, blocked });
     }
     Ok(path)
 }
 
-/// Creates the cache, and returns its canonical path.
+/// Creates the cache directory `path`, and returns its canonical path. `is_root` says whether the
+/// grader runs as root.
 fn create(path: &Path, is_root: bool) -> io::Result<PathBuf> {
     for ancestor in path.ancestors() {
         if ancestor.exists() && !ancestor.is_dir() {
@@ -114,8 +119,9 @@ fn create(path: &Path, is_root: bool) -> io::Result<PathBuf> {
     path.canonicalize()
 }
 
-/// Returns the cache directory: the `given` one, or else the system's for root, or else a folder
-/// below `xdg` (`XDG_CACHE_HOME`) or `home`.
+/// Returns the cache directory: `given` if the user has named one, or else the system-wide
+/// directory if the grader runs as root, or else a folder below `xdg` (`XDG_CACHE_HOME`) or `home`
+/// (`HOME`).
 ///
 /// Relative paths in the variables are ignored, as the XDG base directory specification requires.
 fn choose(
@@ -193,6 +199,8 @@ pub fn lock(path: &Path) -> io::Result<File> {
     loop {
         if last_check.elapsed() >= waiting::ANNOUNCE_AFTER {
             last_check = Instant::now();
+
+            // There is no description if the holder is another thread of this process.
             if let Some(message) = describe_wait(path)
                 && announced.as_ref() != Some(&message)
             {
@@ -211,7 +219,8 @@ pub fn lock(path: &Path) -> io::Result<File> {
     }
 }
 
-/// Says who holds the lock on `path`. Returns `None` if it is another thread of this process.
+/// Returns a message that says which process holds the lock on `path`. Returns `None` if the holder
+/// is another thread of this process.
 fn describe_wait(path: &Path) -> Option<String> {
     let holder = waiting::holder(path);
     let path = path.display();

@@ -3,7 +3,8 @@
 use std::cell::Cell;
 use std::sync::{PoisonError, RwLock};
 
-/// Held for reading while a sandboxed process runs, and for writing by a thread that runs alone.
+/// A lock that is held for reading while a sandboxed process runs, and for writing by a thread that
+/// must be the only one to run such processes.
 static PROCESSES: RwLock<()> = RwLock::new(());
 
 thread_local! {

@@ -35,7 +35,7 @@ pub enum ObjdumpError {
     /// `objdump` could not be started.
     #[error("cannot run `objdump`: {0}; install binutils")]
     Start(io::Error),
-    /// `objdump` could not read the file, and printed this.
+    /// `objdump` could not read the file. The string is its error output.
     #[error("{0}")]
     Failed(String),
 }

@@ -7,8 +7,8 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::result::{InactiveLayer, SandboxReport};
 
-/// Returns the reason and the remedy if `sandbox` cannot run `exercise`, or cannot confine it as
-/// `mode`, the value of `--sandbox`, demands.
+/// Returns the reason and the remedy if `sandbox` cannot run `exercise`, or cannot confine the
+/// exercise as strictly as `mode` demands. `mode` is the value of `--sandbox`.
 pub fn unsupported(sandbox: &dyn Sandbox, mode: &str, exercise: &Exercise) -> Option<Message> {
     if mode == "strict" {
         let starts_programs = exercise.starts_programs();
@@ -37,8 +37,8 @@ pub fn confines_signals(sandbox: &dyn Sandbox, children: bool) -> bool {
     is_separated || is_filtered
 }
 
-/// Returns whether a submission to `exercise` has a means to end its own process by a signal that
-/// could also come from outside.
+/// Returns whether a submission to `exercise` can get its own process killed by a signal such as
+/// `SIGKILL`. If so, such a signal is no proof of trouble on the host.
 pub fn may_signal_itself(sandbox: &dyn Sandbox, exercise: &Exercise) -> bool {
     /// Crates with which safe code can send a signal.
     const SIGNALLING: [&str; 4] = ["nix", "rustix", "signal-hook", "sysinfo"];
@@ -64,7 +64,7 @@ pub fn has_exact_cpu_clock(sandbox: &dyn Sandbox) -> bool {
     sandbox.layers().iter().all(|layer| layer.name != CPU_CLOCK)
 }
 
-/// Returns whether the layer `name` is active.
+/// Returns whether the sandbox layer called `name`, such as `seccomp`, is active.
 pub fn has(sandbox: &dyn Sandbox, name: &str) -> bool {
     let mut layers = sandbox.layers().iter();
     layers.any(|layer| layer.name == name && layer.state == LayerState::Active)
@@ -81,7 +81,7 @@ pub fn active_layers(sandbox: &dyn Sandbox) -> Vec<String> {
 
 /// Returns the scorecard's `sandbox` section. `mode` is the value of `--sandbox`.
 ///
-/// Its warning leaves out the layers that an ordinary user cannot expect to have.
+/// The section's warning leaves out the layers that need root, unless the grader runs as root.
 pub fn report(sandbox: &dyn Sandbox, mode: &str) -> SandboxReport {
     let described = inactive(sandbox.layers()).map(|layer| InactiveLayer {
         name: layer.name.clone(),
@@ -97,8 +97,8 @@ pub fn report(sandbox: &dyn Sandbox, mode: &str) -> SandboxReport {
 }
 
 /// Returns the scorecard's warning about inactive sandbox layers, or `None` if there is nothing to
-/// warn about. Unless `expects_all` is set, layers that usually need root are not mentioned when
-/// they are unavailable.
+/// warn about. `mode` is the value of `--sandbox`. Unless `expects_all` is set, layers that usually
+/// need root are not mentioned when they are unavailable.
 fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
     if mode == "off" {
         return Some(msg!("sandbox-off"));
@@ -114,6 +114,9 @@ fn warning(layers: &[Layer], mode: &str, expects_all: bool) -> Option<Message> {
     }
 
     let incomplete = msg!("sandbox-incomplete", layers = missing.join(", "));
+
+    // Jobs that may use the host's network get a warning of their own, which includes the list of
+    // inactive layers.
     if has_host_loopback(layers) {
         Some(msg!("sandbox-host-loopback", incomplete = incomplete))
     } else if missing.is_empty() {

@@ -11,7 +11,7 @@ use std::path::Path;
 use fs_err as fs;
 use walkdir::WalkDir;
 
-/// Creates a directory and its missing parents with mode 755. Existing ones are not changed.
+/// Creates a directory and its missing parents with mode 755. Existing directories are not changed.
 pub fn create_dir_all(directory: &Path) -> io::Result<()> {
     if directory.as_os_str().is_empty() || directory.is_dir() {
         return Ok(());

@@ -31,7 +31,7 @@ pub use history::{Discarded, Run, Settled};
 /// The maximum number of times that one step is repeated.
 const RETRIES: usize = 2;
 
-/// The signals that no bug in a program raises.
+/// The signals that a program does not raise by a bug of its own.
 ///
 /// A process gets one of these signals only from another process, or at a limit of the host. That
 /// includes `SIGXCPU`, because the sandbox ends a job before the job reaches its own CPU limit in
@@ -41,7 +41,8 @@ pub const SENT_SIGNALS: [i32; 6] = [SIGHUP, SIGINT, SIGQUIT, SIGKILL, SIGTERM, S
 /// Returns the trouble on the host that the sandbox observed while a job failed, or
 /// [`Cause::Unknown`] if the sandbox observed none.
 ///
-/// If the job `may_signal_itself`, a signal does not count as trouble.
+/// `may_signal_itself` says whether the job has a means to send itself a signal. If so, a signal
+/// does not count as trouble.
 pub fn cause_of_failure(outcome: &Outcome, may_signal_itself: bool) -> Cause {
     match outcome.termination {
         Termination::Suspended => Cause::Paused,
@@ -53,8 +54,9 @@ pub fn cause_of_failure(outcome: &Outcome, may_signal_itself: bool) -> Cause {
     }
 }
 
-/// Runs `count` steps, and repeats each step whose result is in doubt. Returns the runs of each
-/// step, in the order of the steps.
+/// Runs `count` steps, and repeats each step whose result is in doubt, which means that the host
+/// may have caused it. A step is one check or one compiler call. Returns the runs of each step, in
+/// the order of the steps.
 ///
 /// - `run` runs the steps at the given positions once, and returns a result for each.
 /// - `control` runs known-good code, and fails if the host cannot run it.
@@ -77,6 +79,8 @@ pub fn settle<R: Run, E>(
     control: impl Fn() -> Result<(), E>,
     is_crowded: impl Fn() -> bool,
 ) -> Result<Vec<Settled<R>>, E> {
+    // `run_pending` runs the steps that are not settled yet, and records their results in
+    // `history`. `last_run` holds only the error of the latest call of `run`, if it failed.
     let mut history = History::new(count);
     let mut last_run = history.run_pending(&mut run);
 
@@ -86,13 +90,17 @@ pub fn settle<R: Run, E>(
             break;
         }
 
-        // A submission can fail for an unknown cause at will, so that must not stop other jobs.
+        // "Trouble" is a fault of the host that the grader has observed, such as a pause. Without
+        // any, the cause of the failure is unknown. A submission can cause such failures at will,
+        // so their repetition must not stop the other jobs.
         if !history.has_seen_trouble() && !is_crowded() {
             if control().is_ok() {
                 tracing::debug!("retrying a failure of unknown cause, beside the other jobs");
                 last_run = history.run_pending(&mut run);
                 continue;
             }
+
+            // The control has failed too, so the host now counts as the cause of the failures.
             history.blame_host();
         }
 

@@ -52,9 +52,10 @@ pub fn block_on<T>(future: impl Future<Output = T>) -> T {
     RUNTIME.block_on(future)
 }
 
-/// Applies `work` to all items in parallel and returns the results in order.
+/// Applies `work` to all `items` in parallel, and returns the results in order.
 ///
-/// Takes no slots: this is for short start-up work, which must not wait for other graders.
+/// The work takes no job slots. This is for short start-up work, which must not wait for other
+/// graders.
 pub fn parallel_map<T: Send + 'static, R: Send + 'static>(
     items: Vec<T>,
     work: impl Fn(T) -> R + Send + Sync + 'static,
@@ -112,7 +113,7 @@ impl Stage {
     }
 }
 
-/// Limits how many jobs run at once. A process needs only one.
+/// The scheduler, which limits how many jobs run at once. A process needs only one scheduler.
 #[derive(Debug)]
 pub struct Scheduler {
     dispatcher: Arc<Dispatcher>,
@@ -134,7 +135,7 @@ impl Scheduler {
         self.dispatcher.jobs
     }
 
-    /// Creates a queue with lower priority than all earlier ones.
+    /// Creates a queue for jobs, with a lower priority than all queues that were created earlier.
     pub fn queue(&self) -> Queue {
         Queue {
             dispatcher: Arc::clone(&self.dispatcher),
@@ -145,7 +146,8 @@ impl Scheduler {
         }
     }
 
-    /// Waits until cancelled jobs have removed their processes and files. Call it before exiting.
+    /// Waits until cancelled jobs have removed their processes and files. Call this before the
+    /// process exits.
     pub async fn drain(&self) {
         let started = Instant::now();
         while self.dispatcher.has_running_jobs() && started.elapsed() < DRAIN_TIMEOUT {
@@ -166,7 +168,8 @@ pub struct Queue {
 }
 
 impl Queue {
-    /// Waits for a slot, then runs `work` on a blocking thread.
+    /// Waits for a job slot, then runs `work` on a blocking thread. The time that `work` takes is
+    /// added to the total of `stage`.
     pub async fn run<T: Send + 'static>(
         &self,
         stage: Stage,
@@ -216,7 +219,8 @@ impl Queue {
         lock(&self.build_repetitions).clone()
     }
 
-    /// Runs `work` on a blocking thread, and adds its time to `stage`.
+    /// Runs `work` as `job` on a blocking thread, and adds the time that it takes to the total of
+    /// `stage`. Dropping the future cancels `job`.
     async fn execute<T: Send + 'static>(
         &self,
         stage: Stage,

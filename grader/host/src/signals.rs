@@ -46,7 +46,7 @@ pub fn received() -> Option<&'static str> {
     RECEIVED.get().map(|signal| signal.as_str())
 }
 
-/// Sleeps, but fails soon after SIGINT or SIGTERM.
+/// Sleeps for `duration`. Returns an error early if the process receives SIGINT or SIGTERM.
 pub fn sleep(duration: Duration) -> io::Result<()> {
     let started = Instant::now();
     while received().is_none() {

@@ -23,14 +23,15 @@ pub const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
 /// A Rust toolchain.
 #[derive(Debug, Clone)]
 pub struct Toolchain {
-    /// The compiler where it is installed.
+    /// The path of the compiler where it is installed.
     trusted: PathBuf,
-    /// The same compiler, or its mirror if jobs cannot reach it.
+    /// The path by which jobs start the compiler. If jobs cannot reach the installed compiler, this
+    /// is in a copy of the toolchain (its *mirror*).
     rustc: PathBuf,
     version: String,
     host: String,
     linker: Option<PathBuf>,
-    /// The directory that holds the results of probes.
+    /// The cache directory, which holds earlier answers of the compiler, such as its version.
     cache: PathBuf,
 }
 
@@ -70,7 +71,7 @@ pub enum ToolchainError {
     /// The toolchain cannot be made available to jobs.
     #[error("cannot prepare the toolchain for jobs in `{}`: {source}", .path.display())]
     Mirror {
-        /// The directory for toolchain mirrors.
+        /// The directory that holds the copies of toolchains for jobs.
         path: PathBuf,
         /// The underlying error.
         source: io::Error,
@@ -78,15 +79,20 @@ pub enum ToolchainError {
 }
 
 impl Toolchain {
-    /// Finds the toolchain of `rustc`, which is a path or a name in `PATH`.
+    /// Finds the toolchain of `rustc`, which is a path or a name in `PATH`. The compiler is asked
+    /// for its sysroot and its version, and its answers are kept in the cache directory `cache`.
     ///
     /// Jobs call the real compiler, because rustup's proxy adds 8 ms per call and needs the user's
-    /// home. The probe runs in `/`, so that a submission's `rust-toolchain.toml` has no effect.
+    /// home. The compiler is asked in the folder `/`, so that a submission's `rust-toolchain.toml`
+    /// has no effect.
     pub fn locate(rustc: &OsStr, cache: &Path) -> Result<Self, ToolchainError> {
         let probes = ProbeCache::new(cache);
 
         let sysroot_key = Key::of_command("sysroot", rustc);
         let sysroot = probes.get(sysroot_key, || ask(rustc, &["--print", "sysroot"]))?;
+
+        // `trusted` is the installed compiler, for use outside the sandbox. The field `rustc` is
+        // the compiler for jobs, which `for_jobs` may later replace with a copy.
         let trusted = Path::new(sysroot.trim_end()).join("bin/rustc");
 
         let version_key = Key::of_compiler("version", &trusted);
@@ -110,8 +116,9 @@ impl Toolchain {
 
     /// Makes the toolchain usable by the jobs of `sandbox`.
     ///
-    /// If the jobs run as other users, who can neither reach the toolchain nor have it mounted, it
-    /// is mirrored in `cache` with hard links. Otherwise it is returned unchanged.
+    /// If the jobs run as other users, who can neither reach the toolchain nor have it mounted, the
+    /// toolchain is *mirrored*: copied with hard links into the cache directory `cache`. Otherwise
+    /// the toolchain is returned unchanged.
     pub fn for_jobs(mut self, sandbox: &dyn Sandbox, cache: &Path) -> Result<Self, ToolchainError> {
         // Without the sandbox's "user" layer, jobs run as the current user.
         if !isolation::has(sandbox, "user") {
@@ -175,8 +182,8 @@ impl Toolchain {
 
     /// Returns the folder that compile jobs need besides the system's programs and libraries.
     ///
-    /// A distribution's compiler needs none. Its sysroot also contains folders such as `/usr/src`,
-    /// where a course may be installed.
+    /// Returns `None` for a distribution's compiler, which is among the system's programs. Its
+    /// sysroot also contains folders such as `/usr/src`, where a course may be installed.
     pub fn readable(&self) -> Option<PathBuf> {
         let root = self.root();
         if root == Path::new("/usr") || root == Path::new("/usr/local") {
@@ -211,10 +218,14 @@ impl Toolchain {
     }
 }
 
-/// Runs `rustc` with `arguments`, and returns its output, which is not empty.
+/// Runs the program `rustc` with `arguments`, and returns its standard output. Fails if the program
+/// cannot be started, exits with an error or prints nothing.
 fn ask(rustc: &OsStr, arguments: &[&str]) -> Result<String, ToolchainError> {
     let command = format!("{} {}", rustc.display(), arguments.join(" "));
     tracing::debug!("running `{command}`");
+
+    // The command runs in `/`, so that no `rust-toolchain.toml` of the current folder can select
+    // another compiler.
     let output = Command::new(rustc)
         .args(arguments)
         .current_dir("/")

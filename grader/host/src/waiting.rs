@@ -23,20 +23,21 @@ pub struct Holder {
     pub(crate) is_suspended: bool,
 }
 
-/// Sets the function that shows announcements. Only the first call has an effect.
+/// Sets the function that tells the user about a long wait for another grader. Only the first call
+/// has an effect.
 pub fn listen(listener: fn(&str)) {
     LISTENER.get_or_init(|| listener);
 }
 
-/// Passes a message to the listener, if there is one.
+/// Shows `message` to the user through the function that `listen` has set, if there is one.
 pub(crate) fn announce(message: &str) {
     if let Some(listener) = LISTENER.get() {
         listener(message);
     }
 }
 
-/// Returns the holder of the lock on `path`, unless `/proc` hides it, as it does for the processes
-/// of other containers.
+/// Returns the process that holds the lock on `path`. Returns `None` if there is none or if `/proc`
+/// hides it, as happens for the processes of other containers.
 pub(crate) fn holder(path: &Path) -> Option<Holder> {
     let file = fs::metadata(path).ok()?;
     let major = nix::sys::stat::major(file.dev());

@@ -21,8 +21,8 @@ const STALE_AFTER: Duration = Duration::from_secs(3600);
 
 /// A directory that is removed on drop, whatever jobs left in it.
 ///
-/// It is private, because students may share a host. Root's jobs run as other users, so they can
-/// traverse root's directories, but not list them.
+/// The directory is private, because students may share a host. When the grader is root, its jobs
+/// run as other users, who may then traverse the directory but not list it.
 #[derive(Debug)]
 pub struct Workdir {
     path: PathBuf,
@@ -43,7 +43,8 @@ impl From<WorkdirError> for io::Error {
 }
 
 impl Workdir {
-    /// Creates a working directory in `parent`, and removes this user's abandoned ones there.
+    /// Creates a working directory in `parent`. Also removes the working directories that killed
+    /// graders of this user have left there.
     pub fn create(parent: &Path) -> Result<Self, WorkdirError> {
         Self::create_in(parent).map_err(|error| WorkdirError(parent.to_owned(), error))
     }
@@ -120,9 +121,10 @@ impl Drop for Workdir {
     }
 }
 
-/// Copies a program that a job built to a place where no job can modify it.
+/// Copies `program`, which a job has built, to the path `kept`, where no job can modify it.
 ///
-/// The job may have put a symlink or a FIFO there instead, so only a regular file is accepted.
+/// The job may have put a symlink or a FIFO in the program's place, so only a regular file is
+/// accepted.
 pub fn take_over(program: &Path, kept: &Path) -> io::Result<()> {
     let mut from = File::options()
         .read(true)

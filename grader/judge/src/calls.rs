@@ -19,7 +19,8 @@ pub mod prelude {
     pub use proptest::sample::{select, subsequence};
 }
 
-/// Describes the scripts of a check.
+/// Describes how to generate the scripts of a check: either one call, or a call of a constructor
+/// followed by random operations.
 pub struct Calls<L: Protocol> {
     /// Generates the first step of a script: the only call, or the call of the constructor.
     pub first: BoxedStrategy<L::Step>,
@@ -42,7 +43,8 @@ pub fn generate<S: Strategy + 'static, T: Debug + 'static>(
     strategy.prop_map(convert).boxed()
 }
 
-/// Converts a generated integer to the type of its argument, so that ranges need no suffix.
+/// Converts a generated integer to the type of the parameter that it is for, so that the ranges in
+/// a check need no type suffix.
 ///
 /// # Panics
 ///
@@ -57,7 +59,8 @@ pub fn integer<T: TryFrom<S>, S: Copy + Display>(value: &S) -> T {
     }
 }
 
-/// A type that a check's `accept` function may return: `bool` or `Result<(), E>`.
+/// A type that may be returned by an `accept` function, with which a check decides whether the
+/// submission's answer is right: `bool` or `Result<(), E>`.
 pub trait Acceptance {
     /// Returns `None` if the submission's answer was accepted. Otherwise returns a description of
     /// the answers that would have been accepted.
@@ -76,8 +79,9 @@ impl<E: Display> Acceptance for Result<(), E> {
     }
 }
 
-/// Turns the result of an `accept` function into the result of a property. `response` is the
-/// submission's answer to the script's only step, which the violation quotes.
+/// Turns the result of a check's `accept` function, which decides whether an answer is right, into
+/// the result of a property. `response` is the submission's answer to the script's only step, which
+/// the violation quotes.
 pub fn require_accepted<L: Protocol>(
     acceptance: impl Acceptance,
     response: &L::Response,

@@ -1,6 +1,6 @@
 //! Shortens an expected and an actual outcome without losing the place where they differ.
 
-/// Stands for text that was left out.
+/// The dots that replace the characters that are left out of a text.
 const OMISSION: [char; 3] = ['.'; 3];
 
 /// A passage that the expected and the actual text have in common.

@@ -20,7 +20,7 @@ mod shorten;
 /// The shortest failing script that was found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counterexample {
-    /// One line per step, or a loop for a run of like steps.
+    /// One line per step, or a loop for a sequence of similar steps.
     pub lines: Vec<Line>,
     /// A description of the failure.
     pub violation: String,
@@ -34,7 +34,7 @@ pub struct Counterexample {
     pub test: Option<String>,
 }
 
-/// One step.
+/// One line of a counterexample, which usually shows one step and its response.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Line {
     /// The step as Rust code.
@@ -64,7 +64,8 @@ impl Line {
     }
 }
 
-/// The reference's answers, and the first step at which differences are shown.
+/// The reference's answers to a script, and the index of the first step at which a counterexample
+/// shows how they differ from the submission's answers.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Expectation<'a, V> {
     pub answers: &'a [Answer<V>],
@@ -72,9 +73,10 @@ pub(crate) struct Expectation<'a, V> {
 }
 
 impl Counterexample {
-    /// Renders a script up to the step at which its run ended. Each line has a call and the
-    /// submission's response. From the step `expectation.from` on, it also has the reference's
-    /// response if that differs.
+    /// Creates the counterexample for `script`, up to the step at which the submission's run ended.
+    /// `transcript` holds the submission's answers, and `expectation` holds the reference's. Each
+    /// line shows a call and the submission's response. From the step `expectation.from` on, a line
+    /// also shows the reference's response if the two differ.
     ///
     /// `violation` describes the failure, and `found_after` is the number of scripts that were
     /// tried to find it.
@@ -92,6 +94,7 @@ impl Counterexample {
 
         let mut lines = Vec::new();
         for (index, step) in script.iter().enumerate().take(started_steps) {
+            // A step without an answer shows how the process ended, such as by a crash.
             let actual = match (transcript.answers.get(index), transcript.termination) {
                 (Some(answer), _) => show::<L>(answer),
                 (None, Some(termination)) => termination.to_string(),
@@ -114,6 +117,7 @@ impl Counterexample {
             lines.push(line);
         }
 
+        // `without_steps` supplies the message, and leaves the optional parts empty.
         Self {
             lines,
             found_after,
@@ -121,13 +125,16 @@ impl Counterexample {
         }
     }
 
-    /// Sets the message for a violation, and the expected value of its step if there is one.
+    /// Sets the counterexample's message from `violation`, which a property reported for `script`.
+    /// If the violation names an expected value, the line of the violating step shows that value
+    /// beside the submission's response from `transcript`.
     pub(crate) fn describe<L: Protocol>(
         &mut self,
         script: &[L::Step],
         transcript: &Transcript<L::Response>,
         violation: &Violation,
     ) {
+        // A violation that points past the end of the script is attributed to the last step.
         let last_step = script.len().saturating_sub(1);
         let step = violation.step.min(last_step);
         let call = script
@@ -140,7 +147,8 @@ impl Counterexample {
             && let Some(line) = self.lines.get_mut(step)
             && !line.actual.is_empty()
         {
-            // The line has only the start of a long response.
+            // `line.actual` may have been cut already, so take the full response from the
+            // transcript.
             let actual = match transcript.answers.get(step) {
                 Some(answer) => show::<L>(answer),
                 None => line.actual.clone(),
@@ -149,8 +157,9 @@ impl Counterexample {
         }
     }
 
-    /// Puts `setup` first, folds runs of like calls into loops, cuts long calls and omits the
-    /// middle of a long script.
+    /// Inserts the lines of set-up code `setup` before the steps, then shortens the counterexample:
+    /// similar consecutive calls become loops, the middle lines of a long script are omitted, and
+    /// long calls are cut.
     pub(crate) fn prepend_and_shorten(&mut self, setup: Vec<String>) {
         let mut lines: Vec<Line> = setup.into_iter().map(Line::without_response).collect();
         lines.append(&mut self.lines);

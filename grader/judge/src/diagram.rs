@@ -23,7 +23,8 @@ pub enum Diagram {
     History(Vec<Operation>),
 }
 
-/// The end of a run, up to the violating step.
+/// The data of a space-time diagram: the nodes of a distributed system, and their events in the
+/// last steps up to the violation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct SpaceTime {
@@ -31,9 +32,10 @@ pub struct SpaceTime {
     pub nodes: Vec<String>,
     /// Whether the start of the run was omitted.
     pub truncated: bool,
-    /// The omitted events that are still in effect.
+    /// The events from the omitted start that still matter, such as a crash or the sending of a
+    /// message that arrives later.
     pub earlier: Vec<Event>,
-    /// The steps. The last one violates the property.
+    /// The steps that are drawn. The last step violates the property.
     pub steps: Vec<Step>,
 }
 
@@ -127,11 +129,13 @@ pub struct Operation {
     pub called_at: u64,
     /// The logical time of the return, or `None` if the outcome is unknown.
     pub returned_at: Option<u64>,
-    /// The operation's place in the longest valid order.
+    /// The operation's place in the longest sequential order of operations that the specification
+    /// allows.
     pub placement: Placement,
 }
 
-/// The place of an operation in the longest valid sequential order.
+/// The place of an operation of a concurrent history in the longest sequential order of operations
+/// that the specification allows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]

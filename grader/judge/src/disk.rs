@@ -22,10 +22,10 @@ pub use removal::{remove_contents, remove_tree};
 pub use usage::usage;
 use usage::{BLOCK_BYTES, Locked, MAX_DEPTH, Tally};
 
-/// The shortest time between two samples.
+/// The shortest time between two measurements of a folder.
 const MIN_INTERVAL: Duration = Duration::from_millis(4);
-/// The pause after a sample is this many times the sample's duration, unless the disk's free space
-/// falls quickly.
+/// The pause after a measurement is this many times the measurement's duration, unless the disk's
+/// free space falls quickly.
 const PAUSE_FACTOR: u32 = 10;
 
 /// The folder that a program may write to, and the number of bytes that the program may add there.
@@ -67,11 +67,11 @@ pub struct Meter {
     used: u64,
     /// The disk's free space before the program started.
     initial_free_space: u64,
-    /// The disk's free space at the last sample.
+    /// The disk's free space at the last measurement, in bytes.
     sampled_free_space: u64,
-    /// The last time that a sample was considered.
+    /// The last time that `poll` considered measuring the folder.
     polled: Instant,
-    /// The time of the next sample, unless the disk fills up sooner.
+    /// The time of the next measurement, unless the disk fills up sooner.
     next_sample: Instant,
 }
 
@@ -98,6 +98,8 @@ impl Meter {
     ///
     /// Fails if the program has reached the disk limit, now or earlier.
     pub fn poll(&mut self, pids: &[u32]) -> Result<(), OutOfDisk> {
+        // `result` fails if the bytes last measured (`used`) have reached the `ceiling`, which is
+        // the limit plus the size of the files that the folder had at the start.
         self.result()?;
         if self.polled.elapsed() < MIN_INTERVAL {
             return Ok(());
@@ -113,8 +115,9 @@ impl Meter {
             return Ok(());
         }
 
-        // A test may remove a folder's permissions to provoke an error. Reading that folder would
-        // restore them for a moment, so it is read only if the disk has lost enough space.
+        // A test may remove a folder's permissions to provoke an error. Reading such a locked
+        // folder would restore the permissions for a moment, so the folder is read only if the disk
+        // has lost as much space as the limit allows.
         let has_filled_disk =
             self.initial_free_space.saturating_sub(free_space) >= self.limit.bytes;
         let locked = if has_filled_disk {
@@ -130,6 +133,7 @@ impl Meter {
             self.used = self.measure(pids, locked);
         }
 
+        // Pause in proportion to the time that measuring took, to bound the cost of measuring.
         self.sampled_free_space = free_space;
         self.next_sample = Instant::now() + self.polled.elapsed() * PAUSE_FACTOR;
         self.result()
@@ -154,8 +158,8 @@ impl Meter {
     }
 
     /// Returns the error for a program that the kernel ended because one file grew too large.
-    /// Returns `None` if the host's own limit on file sizes is lower than ours, because the program
-    /// is then not at fault.
+    /// Returns `None` if the host's own limit on file sizes is below the disk limit, because the
+    /// program is then not at fault.
     pub(crate) fn oversized_file(&self) -> Option<OutOfDisk> {
         let (_, host_limit) = getrlimit(Resource::RLIMIT_FSIZE).ok()?;
         let limit = self.limit.bytes;

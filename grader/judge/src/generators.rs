@@ -1,4 +1,4 @@
-//! Inputs that uniform sampling rarely produces: boundary values, related names, long cases and
+//! Inputs that uniform sampling rarely produces: boundary values, related names, long scripts, and
 //! scripts that omit some operations.
 //!
 //! The lists are meant for [`crate::PropertyRunner::every`], so that no seed misses them.
@@ -27,8 +27,9 @@ pub fn related_names(name: &str) -> Vec<String> {
     ]
 }
 
-/// Returns, in ascending order, the values in `range` that are within one of its ends, of the limit
-/// of an integer type or of `f64`'s precision, or of a second or a minute in milliseconds.
+/// Returns, in ascending order, the values in `range` that differ by at most 1 from a boundary. The
+/// boundaries are the ends of `range`, the limits of the integer types and of `f64`'s precision,
+/// and a second and a minute in milliseconds.
 pub fn boundary_values(range: RangeInclusive<u64>) -> Vec<u64> {
     let mut boundaries = vec![*range.start(), *range.end(), 1000, 60_000];
     for bits in [8, 16, 31, 32, 53, 63] {
@@ -57,9 +58,10 @@ pub fn long_lengths(max: usize) -> impl Iterator<Item = usize> {
         .take_while(move |length| *length <= max)
 }
 
-/// Generates sequences that each draw from a random, non-empty subset of the weighted `operations`
-/// (Groce et al., *Swarm Testing*, 2012). Omitting an operation such as `flush` lets state build up
-/// that it would otherwise reset.
+/// Generates sequences of operations, each of which uses only a random, non-empty subset of
+/// `operations` (Groce et al., *Swarm Testing*, 2012). Each element of `operations` is a weight and
+/// a strategy. Omitting an operation such as `flush` lets state build up that the operation would
+/// otherwise reset.
 ///
 /// # Panics
 ///

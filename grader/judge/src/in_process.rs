@@ -15,12 +15,13 @@ pub struct InProcess<L: Protocol> {
 }
 
 impl<L: Protocol> InProcess<L> {
-    /// Creates a subject that calls `make` for a new driver per script.
+    /// Creates a subject that calls `make` to get a new driver for each script.
     pub fn new(make: Driver<L>) -> Self {
         Self { make }
     }
 
-    /// Runs `script` up to the step with index `step`, and returns the cost of that step.
+    /// Runs `script` up to the step with index `step`, and returns the CPU time and elapsed time of
+    /// that step.
     pub(crate) fn time_step(&self, script: &[L::Step], step: usize) -> Cost {
         let prefix = script.iter().take(step + 1).cloned().collect();
 

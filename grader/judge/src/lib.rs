@@ -105,9 +105,9 @@ pub use judge_macros::list_checks;
 
 /// Makes the `main` of the judge program, and under `cargo test` a test that judges the reference.
 ///
-/// Invoke it in the package's `judge.rs`, with the protocol's `Script` in scope:
-/// `judge::main!(crate::driver::Driver);`. It finds the hidden checks by their doc comments, there
-/// and in each `judge/NAME.rs` that the file declares with `mod NAME;`.
+/// Invoke the macro in the exercise's `judge.rs`, with the protocol's `Script` in scope:
+/// `judge::main!(crate::driver::Driver);`. The macro finds the hidden checks by their doc comments,
+/// in `judge.rs` and in each `judge/NAME.rs` that `judge.rs` declares with `mod NAME;`.
 #[macro_export]
 macro_rules! main {
     ($driver:path) => {

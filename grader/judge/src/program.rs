@@ -35,7 +35,8 @@ pub struct Check<L: Protocol> {
     pub run: fn(&mut PropertyRunner<'_, L>) -> Verdict,
 }
 
-/// The `main` of a judge program: reads a request, answers in events.
+/// The `main` of a judge program. Reads the grader's request from standard input, and prints the
+/// results as events, one line of JSON each. `reference` creates a driver that calls the reference.
 pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode {
     // Panics in checks are caught and reported as errors.
     panic::set_hook(Box::new(runner::os_error::report_panic));
@@ -84,10 +85,12 @@ fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeErro
             seed,
             shrinks,
             timeouts,
+            // The kinds of hang that the public checks have already confirmed in the submission.
             hangs,
         } => {
-            // The submission runs in a sandboxed process, and the reference in this one. Timing the
-            // reference calibrates the shorter timeouts that apply after a hang.
+            // The submission runs in a sandboxed process (`Remote`), and the reference in the
+            // judge's own process. After a hang, shorter timeouts apply, which are derived by
+            // timing the reference (`calibration`).
             let calibration = Some(InProcess::new(reference));
             let mut submission = Remote::new(launcher, timeouts, hangs, calibration);
 
@@ -113,6 +116,8 @@ fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeErro
             timeouts,
             hangs,
         } => {
+            // `candidate` and `baseline` are the commands that start the workloads, built with the
+            // submission and with the reference respectively.
             let bench = Bench::for_grading(&candidate, &baseline, timeouts, hangs);
             measure_budgets(bench, &budgets, &mut judge.events)?;
         }
@@ -129,7 +134,8 @@ fn measure_budgets(
 ) -> Result<(), JudgeError> {
     for budget in budgets {
         let event = bench.grade(budget).map_err(|error| match error {
-            // This status means a panic. The others may come from the host.
+            // The status `Failed` means that the workload panicked on the reference, so the budget
+            // is faulty. The host may have caused any other status.
             InternalError::BaselineFailed(Status::Failed, detail) => JudgeError::FaultyCheck {
                 name: budget.id.clone(),
                 message: format!("on the reference, it {detail}"),
@@ -166,13 +172,14 @@ impl<'a, L: Protocol> Judge<'a, L> {
         check.ok_or_else(|| JudgeError::UnknownCheck(name.to_owned()))
     }
 
-    /// Runs each stored script in `cases` under the check that it names, and emits the results.
+    /// Replays stored counterexamples, and sends the results to the grader. Each element of `cases`
+    /// is the name of a check and the script to run under that check.
     ///
     /// `launcher` is the command that starts the submission in the sandbox. If `detailed` is set,
     /// every call is reported with its output.
     ///
-    /// With a `reference_launcher`, the scripts are not trusted, so the reference solution runs
-    /// them in a sandbox of its own and never in this process.
+    /// With a `reference_launcher`, the scripts are not trusted. That command then starts the
+    /// reference in a sandbox of its own, and the scripts never run in the judge's process.
     fn replay(
         &mut self,
         launcher: Launcher,
@@ -184,8 +191,8 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let mut confined_reference = reference_launcher
             .map(|launcher| Remote::new(launcher, timeouts, Hangs::default(), None));
 
-        // Timeouts are calibrated by timing the reference on the script in this process, so that is
-        // turned off for untrusted scripts.
+        // The shorter timeouts that apply after a hang are derived by timing the reference on the
+        // script in the judge's process (`calibration`). That is turned off for untrusted scripts.
         let calibration = match confined_reference {
             Some(_) => None,
             None => Some(InProcess::new(self.reference)),
@@ -199,6 +206,8 @@ impl<'a, L: Protocol> Judge<'a, L> {
             let task = Task::Replay { script, detailed };
             if let Some(reference) = &mut confined_reference {
                 self.run_check(&name, task, &mut submission, reference)?;
+
+                // `fault` returns the error if the host could not start the reference's runner.
                 if let Some(error) = reference.fault() {
                     return Err(error.into());
                 }
@@ -210,8 +219,9 @@ impl<'a, L: Protocol> Judge<'a, L> {
         self.emit_results(&mut submission)
     }
 
-    /// Emits the results of all checks. First reruns the counterexamples from which tests were
-    /// derived, and drops each test that does not fail reliably.
+    /// Sends the results of all checks to the grader. A counterexample may come with a Rust test
+    /// that reproduces it. Such counterexamples are first run again, and a test is dropped unless
+    /// its failure recurs reliably.
     fn emit_results(&mut self, submission: &mut Remote<L>) -> Result<(), JudgeError> {
         let events = self.pending.confirm(submission);
         if let Some(error) = submission.fault() {
@@ -224,9 +234,10 @@ impl<'a, L: Protocol> Judge<'a, L> {
         Ok(())
     }
 
-    /// Runs the check `name` on `submission` and adds its result to the pending ones. `task` says
-    /// whether to search for a failing script or to replay a stored one. A detailed replay adds its
-    /// calls before the result.
+    /// Runs the hidden check `name` on `submission`, and queues its result in `self.pending`, from
+    /// where it is later sent to the grader. `task` says whether to search for a failing script or
+    /// to replay a stored script. A detailed replay also queues the list of its calls, before the
+    /// result.
     ///
     /// # Errors
     ///
@@ -245,12 +256,15 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let cpu_before = submission.cpu();
         let starts_before = submission.starts();
 
+        // `runner` is the property runner, which runs the check's scripts. In a replay,
+        // `finish_replay` replaces the verdict if the stored script no longer fits the check.
         let mut runner = task.into_runner(name, &mut *submission, reference);
         let raw_verdict = runner.run_check(check.run);
         let (verdict, calls) = runner.finish_replay(raw_verdict);
         let runs = runner.runs();
 
-        // A test that was derived from the counterexample is confirmed after the last check.
+        // A counterexample may come with a Rust test that reproduces it. The `confirmation` reruns
+        // the test's script after the last check, to make sure that the failure recurs.
         let result = CheckResult::new(name, verdict);
         let test = result.as_ref().ok().and_then(CheckResult::test);
         let confirmation = test.and_then(|test| runner.take_confirmation(test));
@@ -262,8 +276,10 @@ impl<'a, L: Protocol> Judge<'a, L> {
 
         let wall_ms = started.elapsed().as_secs_f64() * 1e3;
         let cpu_ms = (submission.cpu() - cpu_before).as_secs_f64() * 1e3;
-        // The very first start is not a restart.
+        // Count the restarts of the submission's process. Its very first start is not a restart.
         let restarts = submission.starts().saturating_sub(starts_before.max(1));
+
+        // These are the crashes and hangs that did not recur when their script was repeated.
         let unreproduced = submission.take_unreproduced();
 
         let result = result?;
@@ -310,14 +326,18 @@ impl Task {
     }
 }
 
-/// Runs the checks on the reference, for `cargo test`. That build is not instrumented, so races
-/// run only in their sequential orders.
+/// Runs the hidden checks on the reference, for `cargo test`. `reference` creates a driver that
+/// calls the reference.
+///
+/// A test build cannot preempt threads, so a check of two racing operations only runs them one
+/// after the other. Such a check is then inconclusive, which is accepted here.
 ///
 /// # Panics
 ///
 /// Panics with the counterexample if a check fails.
 pub fn test<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) {
     for check in checks {
+        // The reference is both the implementation under test and the source of expected values.
         let mut subject = InProcess::<L>::new(reference);
         let mut oracle = InProcess::<L>::new(reference);
         let mut runner = PropertyRunner::new(&mut subject, &mut oracle, 0, check.name);

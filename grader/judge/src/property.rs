@@ -50,7 +50,7 @@ type Property<'l, L> = &'l dyn Fn(&Case<'_, L>) -> Result<(), Violation>;
 
 /// Runs the scripts of one check on a subject and on the reference.
 ///
-/// Use [`Self::forall`] for generated scripts and [`Self::every`] for listed ones.
+/// Use [`Self::forall`] for generated scripts and [`Self::every`] for listed scripts.
 pub struct PropertyRunner<'a, L: Protocol> {
     subject: &'a mut dyn Subject<L>,
     reference: &'a mut dyn Subject<L>,
@@ -63,22 +63,24 @@ pub struct PropertyRunner<'a, L: Protocol> {
     runs: u32,
     /// Whether failing scripts are shrunk.
     shrinks: bool,
-    /// The number of searches that the check has started. A stored script names the one that found
-    /// it, so that a replay applies the same property.
+    /// The number of searches, such as calls of `forall`, that the check has started. A stored
+    /// script names the search that found it, so that a replay applies the same property.
     parts: u32,
-    /// The reason for the first script on which a property was undecided.
+    /// The reason why a property could not be decided, for the first script on which that happened.
     undecided: Option<String>,
     /// Whether a race could not be checked, because the runner is not instrumented.
     has_skipped_race: bool,
     /// The faults for which a script is skipped.
     tolerance: tolerance::Tolerance,
     replaying: Option<replaying::Replaying>,
-    /// The confirmation of each derived test.
+    /// For the body of each Rust test derived from a counterexample, the script and symptom with
+    /// which the failure is confirmed later.
     confirmations: HashMap<String, Confirmation<L>>,
 }
 
 impl<'a, L: Protocol> PropertyRunner<'a, L> {
-    /// Creates a runner whose scripts depend only on `seed` and the name of the check.
+    /// Creates a property runner for the hidden check named `check`. The generated scripts depend
+    /// only on `seed` and that name.
     pub(crate) fn new(
         subject: &'a mut dyn Subject<L>,
         reference: &'a mut dyn Subject<L>,
@@ -108,8 +110,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         self.shrinks = shrinks;
     }
 
-    /// Runs a check. A panic gives [`Verdict::Error`], and a pass with an undecided script gives
-    /// [`Verdict::Inconclusive`].
+    /// Runs a hidden check and returns its verdict. A panic of the check gives [`Verdict::Error`].
+    /// A pass becomes [`Verdict::Inconclusive`] if a property could not be decided on some script.
     pub(crate) fn run_check(&mut self, check: impl FnOnce(&mut Self) -> Verdict) -> Verdict {
         let verdict = match catch_unwind(AssertUnwindSafe(|| check(self))) {
             Ok(verdict) => verdict,
@@ -143,7 +145,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         self.runs
     }
 
-    /// Returns a new random generator, seeded for this check. Each one gives the same sequence.
+    /// Returns a new random generator, seeded for this check. Every generator that this method
+    /// returns gives the same sequence.
     fn random(&self) -> TestRunner {
         let config = Config {
             failure_persistence: None,
@@ -152,7 +155,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &self.seed))
     }
 
-    /// Returns whether a race could not be checked, because the runner is not instrumented.
+    /// Returns whether a race between two threads could not be checked, because the runner was
+    /// built without the instrumentation that preempts threads.
     pub(crate) fn has_skipped_race(&self) -> bool {
         self.has_skipped_race
     }
@@ -165,7 +169,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     }
 }
 
-/// Returns the 8 bytes of `seed`, followed by the name of the check folded into 24 bytes.
+/// Returns the seed of a check's random generator: the 8 bytes of `seed`, followed by the name
+/// `check` folded into 24 bytes.
 fn seed_for_check(seed: u64, check: &str) -> [u8; 32] {
     let mut bytes = [0_u8; 32];
     let (seed_bytes, name_bytes) = bytes.split_at_mut(size_of::<u64>());

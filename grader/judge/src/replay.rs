@@ -5,7 +5,7 @@ use runner::wire::STEP_DELIMITER;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// Larger scripts are not stored.
+/// The largest size of a stored script, in bytes of JSON. A larger script is not stored.
 const MAX_BYTES: usize = 64 << 10;
 
 /// A failing script. It can be run again without the seed that generated it.
@@ -65,8 +65,8 @@ pub struct ReplayedCall {
     pub output: String,
 }
 
-/// Adds to each of the `calls` the text that the submission printed during it. `output` is the end
-/// of all that its process printed; the beginning may have been cut off.
+/// Adds to each of the `calls` the text that the submission printed during that call. `output` is
+/// the end of everything that the runner printed; the beginning may have been cut off.
 ///
 /// Before each step, the runner prints a line with [`STEP_DELIMITER`] and the step's index.
 pub(crate) fn attach_output(calls: &mut [ReplayedCall], output: &[u8]) {
@@ -79,8 +79,8 @@ pub(crate) fn attach_output(calls: &mut [ReplayedCall], output: &[u8]) {
     let leading = sections.next().unwrap_or_default();
     let delimited: Vec<(usize, &str)> = sections.filter_map(parse_section).collect();
 
-    // Text before the first delimiter belongs to a step whose own delimiter was cut off: the step before
-    // that first delimiter, or the last step if no delimiter is left.
+    // Text before the first delimiter belongs to a step whose own delimiter was cut off: the step
+    // before that first delimiter, or the last step if no delimiter is left.
     if !leading.is_empty() {
         let step = match delimited.first() {
             Some((next_step, _)) => next_step.saturating_sub(1),

@@ -1,6 +1,6 @@
 //! Makes text from a submission safe to show in a report.
 
-/// Longer texts are truncated.
+/// The most characters of a submission's text that a report shows. A longer text is truncated.
 pub(crate) const MAX_CHARS: usize = 400;
 
 /// Truncates untrusted text and escapes its control and invisible characters.

@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use crate::disk::OutOfDisk;
 use crate::timeouts::Hang;
 
-/// The events that a driver recorded, one list per step. Untrusted.
+/// The events that a driver recorded during a script, with one list per step. The events come from
+/// the runner, so they are untrusted.
 pub type Trace = Vec<Vec<runner::trace::Event>>;
 
 /// The answers to a script, and the events that its driver recorded.
@@ -34,7 +35,8 @@ pub trait Subject<L: Protocol> {
         Vec::new()
     }
 
-    /// Resets the cumulative time limit. Called before each check and before shrinking.
+    /// Gives the subject a new allowance of time, by resetting the limit on the total time of its
+    /// scripts. Called before each check and before shrinking.
     fn begin(&mut self) {}
 
     /// Returns whether the scripts since [`Self::begin`] have each taken most of their time limit.
@@ -50,7 +52,8 @@ pub struct Transcript<V> {
     pub answers: Vec<Answer<V>>,
     /// How the process ended during the step after the last answer, if it did.
     pub termination: Option<Termination>,
-    /// Whether the driver gave up polling, which makes the script slow to repeat.
+    /// Whether the driver gave up waiting for a result of the submission, which makes the script
+    /// slow to repeat.
     pub gave_up: bool,
 }
 

@@ -9,7 +9,8 @@ use crate::sanitize::sanitize;
 
 mod literal;
 
-/// Longer tests are not offered.
+/// The largest size in bytes of a Rust test that reproduces a counterexample. A longer test is not
+/// offered to the student.
 const MAX_BYTES: usize = 48 << 10;
 
 /// The condition under which a test fails, besides a panic, crash or hang.
@@ -18,8 +19,8 @@ pub(crate) enum Assertion<'a> {
     Returns,
     /// The last call must return the value of this expression.
     Equals(String),
-    /// The calls must not all have these results. A property depends only on the results, so no
-    /// correct implementation has them.
+    /// The calls must not all have these results, which the submission gave. A property depends
+    /// only on the results, so no correct implementation gives all of them.
     Differs(&'a [String]),
 }
 
@@ -30,7 +31,7 @@ pub(crate) fn expression<L: Protocol>(response: &L::Response) -> Option<String> 
     fields.pop()
 }
 
-/// Two ways to write a step.
+/// One step of a script, written as Rust code in two ways.
 struct Call {
     /// The call of the student's API, as counterexamples show it.
     api: String,
@@ -38,7 +39,9 @@ struct Call {
     driver: String,
 }
 
-/// Returns the statements of the test, or `None` if it is too long or an argument has no literal.
+/// Returns the body of a Rust test that runs `script` and checks `assertion`. `message` describes
+/// the failure. Returns `None` if the test is too long, or if an argument cannot be written as a
+/// Rust expression.
 pub(crate) fn write<L: Protocol>(
     script: &[L::Step],
     assertion: &Assertion<'_>,

@@ -10,17 +10,19 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// A reduced CPU limit is at least this multiple of the reference's CPU time.
+/// After a confirmed hang, the reduced CPU limit is at least this multiple of the reference's CPU
+/// time.
 const CPU_FACTOR: u32 = 100;
-/// A reduced CPU limit is at least the full limit divided by this.
+/// After a confirmed hang, the reduced CPU limit is at least the full limit divided by this number.
 const CPU_DIVISOR: u64 = 40;
-/// Shorter limits would be sensitive to page faults and similar noise.
+/// The shortest reduced CPU limit, in milliseconds. A shorter limit would be sensitive to page
+/// faults and similar noise.
 const MIN_CPU_MS: u64 = 50;
 /// A reduced waiting limit is [`MIN_IDLE_MS`] plus this multiple of the reference's elapsed time.
 const IDLE_FACTOR: u32 = 4;
 const MIN_IDLE_MS: u64 = 1000;
 
-/// The limits of one script, public check or workload request.
+/// The time limits of one script, one public check or one request to run a workload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Timeouts {
     /// CPU time of all threads, in milliseconds.
@@ -70,7 +72,8 @@ pub struct Cost {
     pub wall: Duration,
 }
 
-/// The kinds of hang confirmed in a submission. Deadlocks are detected directly and need no entry.
+/// The kinds of hang that have been confirmed in a submission. A confirmed hang reduces later time
+/// limits. Deadlocks are not recorded, because they are detected without waiting for a limit.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hangs {
     busy: bool,
@@ -83,7 +86,7 @@ impl Hangs {
         self.busy || self.idle
     }
 
-    /// Returns the hangs that either value has.
+    /// Returns the kinds of hang that are confirmed in `self` or in `other`.
     #[must_use]
     pub fn union(self, other: Self) -> Self {
         Self {
@@ -105,7 +108,8 @@ impl Hangs {
         }
     }
 
-    /// Returns the limits for work of the given cost. They never exceed `full`.
+    /// Returns the time limits for an operation that takes the reference the time `reference`. The
+    /// limits are `full` unless a hang is confirmed, and never exceed `full`.
     pub fn timeouts(self, full: Timeouts, reference: Cost) -> Timeouts {
         let mut limits = full;
         if self.busy {

@@ -47,7 +47,8 @@ pub use settings::Settings;
 const COARSE_CLOCK: &str =
     "not measured: this host's CPU clock is too coarse; grade on another host";
 
-/// The submission's and the baseline's workload processes.
+/// The two processes whose workloads a budget compares: the candidate, built with the submission,
+/// and the baseline, built with the reference.
 pub struct Bench {
     candidate: BenchProcess,
     baseline: BenchProcess,
@@ -56,7 +57,8 @@ pub struct Bench {
     prepared: String,
 }
 
-/// The same measurement of both processes.
+/// One measurement of the baseline (the reference), and the same measurement of the candidate (the
+/// submission).
 #[derive(Clone, Copy)]
 struct Pair<T> {
     baseline: T,
@@ -71,12 +73,14 @@ enum Order {
 }
 
 impl Order {
-    /// Two pairs in these orders run the processes as A B B A.
+    /// The two orders, which alternate so that the baseline (A) and the submission (B) run as A B B
+    /// A. A steady drift in the host's speed then cancels out.
     const ALTERNATING: [Self; 2] = [Self::BaselineFirst, Self::CandidateFirst];
 }
 
 impl Bench {
-    /// Creates a bench from two command lines. The processes start on first use.
+    /// Creates a bench from the commands that start the workloads of the submission (`candidate`)
+    /// and of the reference (`baseline`). The processes start on first use.
     pub fn new(
         candidate: &Launcher,
         baseline: &Launcher,
@@ -106,12 +110,15 @@ impl Bench {
         bench
     }
 
-    /// Measures one budget and returns its event, in which a failure of the submission is a
-    /// verdict.
+    /// Measures one budget on the submission (the candidate), and returns the event that reports
+    /// the result to the grader. A failure of the submission becomes the event's verdict. Only a
+    /// failure of the grader or the baseline is an error.
     pub(crate) fn grade(&mut self, budget: &Budget) -> Result<Event, InternalError> {
         let started = Instant::now();
         let cpu_before = self.candidate.cpu();
 
+        // `detail` explains the verdict, and `figures` holds the measured numbers, if there are
+        // any.
         let mut crash = None;
         let (verdict, detail, figures) = match self.measure(budget) {
             Ok(outcome) => outcome,
@@ -163,8 +170,9 @@ impl Bench {
         Ok((Status::Inconclusive, COARSE_CLOCK.to_owned(), None))
     }
 
-    /// Sets up the workload and compares its first result. Later iteration counts depend on the
-    /// host, so only this result can be quoted in a reproducible message.
+    /// Sets up the workload in both processes, and fails if their first results differ. Later
+    /// iteration counts depend on the host, so only the first result can be quoted in a
+    /// reproducible message.
     fn prepare_and_compare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
         let results = self.prepare_and_run_once(workload, size)?;
         if results.baseline == results.candidate {
@@ -202,7 +210,9 @@ impl Bench {
             Order::BaselineFirst => {
                 let baseline = self.run_baseline(iterations)?;
 
-                // If the submission has hung before, its timeouts depend on the baseline's cost.
+                // If the submission has hung before, its timeouts are derived from the time of the
+                // baseline's slowest request (`peak`). `run_warm` runs some untimed iterations
+                // before the timed batch.
                 self.candidate.reference = self.baseline.peak;
                 let candidate = self.candidate.run_warm(iterations, warm_up)?;
                 Pair {

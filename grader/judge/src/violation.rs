@@ -6,7 +6,8 @@ use crate::contrast::contrast;
 use crate::diagram::Diagram;
 use crate::sanitize::{MAX_CHARS, sanitize};
 
-/// Two values up to this many characters are shown in full.
+/// The most characters that the message of a violation shows of the expected value and of the
+/// actual value.
 const MAX_VALUE_CHARS: usize = 160;
 
 /// A violation of a property.
@@ -27,9 +28,9 @@ pub struct Violation {
 /// The meaning of the texts `expected` and `actual` of a violation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kind {
-    /// They describe the outcomes in words.
+    /// The texts describe the outcomes in words.
     Phrases,
-    /// They are the `Debug` forms of return values.
+    /// The texts are the `Debug` forms of return values.
     Values,
     /// `actual` is the reason why the property could not be evaluated.
     Undecided,
@@ -88,7 +89,8 @@ impl Violation {
         self
     }
 
-    /// Attaches a picture. A trace from the driver takes precedence over a space-time diagram.
+    /// Attaches a diagram to the violation. If it is a space-time diagram and the driver also
+    /// records a trace, the report shows the diagram of the trace instead.
     #[must_use]
     pub fn diagram(mut self, diagram: Option<Diagram>) -> Self {
         self.diagram = diagram.map(Box::new);
@@ -103,7 +105,8 @@ impl Violation {
         }
     }
 
-    /// Returns the labelled lines of the message. Untrusted text is escaped and truncated.
+    /// Returns the message of the violation, with labelled lines for the rule, the `call`, and the
+    /// expected and the actual outcome. Untrusted text is escaped and truncated.
     pub(crate) fn message(&self, call: &str) -> String {
         let mut lines = Vec::new();
         if let Some(rule) = &self.rule {

@@ -15,7 +15,7 @@ use crate::timeouts::{Hangs, Timeouts};
 pub enum Request {
     /// Run hidden checks.
     Check {
-        /// Starts a runner.
+        /// The command that starts the submission's runner.
         launcher: Launcher,
         /// The checks, by name, in the order to run them.
         checks: Vec<String>,
@@ -30,12 +30,12 @@ pub enum Request {
     },
     /// Run stored scripts. Each is answered by an [`Event::Check`].
     Replay {
-        /// Starts a runner.
+        /// The command that starts the submission's runner.
         launcher: Launcher,
-        /// Starts the reference's runner, for scripts that are not trusted.
-        /// Without it, the reference runs in the judge's process.
+        /// The command that starts the reference's runner, for scripts that are not trusted. If
+        /// this is `None`, the reference runs in the judge's process.
         reference: Option<Launcher>,
-        /// The name of a check, and a script that failed it.
+        /// The scripts to replay, each with the name of the check that it failed.
         cases: Vec<(String, StoredScript)>,
         /// The limits of one script.
         timeouts: Timeouts,
@@ -44,9 +44,9 @@ pub enum Request {
     },
     /// Measure budgets.
     Measure {
-        /// Starts the submission's bench.
+        /// The command that starts the submission's bench.
         candidate: Launcher,
-        /// Starts the reference's bench, compiled with the same flags.
+        /// The command that starts the reference's bench, compiled with the same flags.
         baseline: Launcher,
         /// The budgets.
         budgets: Vec<Budget>,
@@ -162,7 +162,7 @@ pub enum Event {
     },
 }
 
-/// An estimate with a confidence interval.
+/// The measured value of a budget, with its confidence interval.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Figures {
     /// The estimate.
@@ -177,7 +177,8 @@ pub struct Figures {
     pub points: Vec<Point>,
 }
 
-/// The cost of one operation: CPU nanoseconds, or a count.
+/// The cost of one operation of a workload at one size, for the submission and the reference. A
+/// cost is CPU time in nanoseconds, or a count.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct Point {
     /// The workload size.

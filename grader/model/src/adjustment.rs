@@ -16,7 +16,7 @@ use super::scale::Scale;
 pub struct Decisions {
     /// The changes to marks, in the file's order.
     pub adjustments: BTreeMap<String, Vec<Adjustment>>,
-    /// The exceptions to the course's rule for attempts.
+    /// The instructor's selections of the attempt that counts, which override the course's rule.
     pub choices: BTreeMap<String, Choice>,
     /// The reasons why students are excused from the assignment.
     pub excused: BTreeMap<String, String>,
@@ -25,7 +25,7 @@ pub struct Decisions {
 /// A student's marks for the criteria with `manual = true`.
 pub type HandMarks = BTreeMap<ExerciseId, BTreeMap<CriterionId, HandMark>>;
 
-/// The instructor's judgement of one criterion.
+/// The points and the comment that were given by hand for one criterion.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HandMark {
     /// The points earned, at most the criterion's maximum.
@@ -37,7 +37,7 @@ pub struct HandMark {
 /// Selects the attempt of a student that counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Choice {
-    /// The one with this number, from 1.
+    /// The attempt with this number, counted from 1.
     Attempt(usize),
     /// The attempt that this rule selects.
     Rule(AttemptRule),
@@ -48,7 +48,8 @@ pub enum Choice {
 pub struct Adjustment {
     /// The exercise, or `None` for the overall mark.
     pub exercise: Option<ExerciseId>,
-    /// The number of the only attempt that it is for, from 1, if the instructor gave one.
+    /// The number of the only attempt that the adjustment applies to, counted from 1, if the
+    /// instructor gave one.
     pub attempt: Option<usize>,
     /// The effect on the mark.
     pub change: Change,
@@ -57,7 +58,8 @@ pub struct Adjustment {
 }
 
 impl Adjustment {
-    /// Returns whether this sets the mark of `exercise`, or the overall mark.
+    /// Returns whether this adjustment replaces the mark of `exercise`, or the overall mark, with a
+    /// fixed value.
     pub fn replaces(&self, exercise: &ExerciseId) -> bool {
         matches!(self.change, Change::Set(_)) && self.exercise.iter().all(|id| id == exercise)
     }
@@ -75,7 +77,8 @@ pub enum Change {
 }
 
 impl Change {
-    /// Returns the changed percentage.
+    /// Applies the change to `percent`, a mark as a percentage, and returns the new percentage.
+    /// `scale` is the course's scale, on which the change's own number is given.
     pub fn apply(self, percent: Exact, scale: Scale) -> Exact {
         match self {
             Self::Add(points) => {

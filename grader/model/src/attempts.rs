@@ -13,6 +13,6 @@ pub enum AttemptRule {
     /// The attempt that was handed in last.
     #[default]
     Latest,
-    /// The one with the highest mark, after the late policy and adjustments.
+    /// The attempt with the highest mark, after the late policy and adjustments.
     Best,
 }

@@ -26,9 +26,9 @@ pub struct CargoConfig {
 pub enum Variable {
     /// A literal value.
     Text(String),
-    /// The absolute path of a file or folder of the package.
+    /// The absolute path of a file or folder of the Cargo package.
     Path {
-        /// The path relative to the package. Empty for the package itself.
+        /// The path relative to the Cargo package. Empty for the package's own folder.
         path: String,
     },
 }
@@ -45,7 +45,8 @@ impl CargoConfig {
         options.map(|option| format!("--cfg={option}")).collect()
     }
 
-    /// Returns the environment variables for a copy of the package in the folder `root`.
+    /// Returns the names and values of the environment variables, for a copy of the Cargo package
+    /// in the folder `root`.
     pub fn variables(&self, root: &Path) -> Vec<(OsString, OsString)> {
         let mut variables = Vec::new();
         for (name, variable) in &self.env {

@@ -9,12 +9,13 @@ use super::ids::{CheckId, CheckKind};
 pub struct CheckInfo {
     /// The check ID.
     pub id: CheckId,
-    /// The requirements the check checks.
+    /// The IDs of the requirements that the check belongs to, such as `R1`.
     pub requirements: Vec<String>,
-    /// Those of `requirements` that it does not test, since they only list items that it calls.
+    /// The IDs among `requirements` that the check does not test, since these requirements only
+    /// list functions that the check calls.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub api_requirements: Vec<String>,
-    /// The invariants that list this check as a critical check.
+    /// The IDs of the invariants that list this check as a critical check, such as `I1`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub invariants: Vec<String>,
     /// A one-sentence description; may be empty.
@@ -22,7 +23,7 @@ pub struct CheckInfo {
     /// Whether the check is a test that students do not get.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_secret: bool,
-    /// The cargo command that runs it in the student's crate, if there is one.
+    /// The cargo command that runs the check in the student's crate, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
 }

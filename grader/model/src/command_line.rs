@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 /// The commands that work on a class. A class stores its course and its rubrics, so these commands
 /// may not need `--course` and `--rubrics`.
 const ON_A_CLASS: [&str; 4] = ["cohort", "rescore", "history", "similarity"];
-/// The commands that read no course, or take it as an argument.
+/// The commands that read no course, or take the course as a positional argument.
 const WITHOUT_COURSE: [&str; 6] = [
     "explain",
     "report",
@@ -72,18 +72,21 @@ pub struct Context {
     pub allow_host_loopback: bool,
     /// The submission that is being graded.
     pub submission: Option<PathBuf>,
-    /// Whether the class that the run works on has stored `course` and `rubrics`.
+    /// Whether the current run works on a class that has stored the paths `course` and `rubrics`,
+    /// so that later commands on the class do not need these options.
     pub is_stored_in_class: bool,
 }
 
-/// A call of this program. It displays as a line for a POSIX shell, completed from the [`context`].
+/// A command line of this program that a message advises. It displays as a line for a POSIX shell,
+/// completed with the options of the current run from the [`context`].
 #[derive(Debug, Clone)]
 pub struct CommandLine {
     words: Vec<String>,
 }
 
 impl CommandLine {
-    /// Implements [`advise!`](crate::advise).
+    /// Builds a command line from `template`, in which each word `{}` is replaced by the next of
+    /// `values`. This implements [`advise!`](crate::advise).
     pub fn new(template: &str, values: &[&dyn Display]) -> Self {
         debug_assert_eq!(template.matches("{}").count(), values.len(), "{template}");
         let mut values = values.iter();
@@ -117,9 +120,12 @@ impl CommandLine {
         self.value(value)
     }
 
-    /// Returns the command's arguments without shell quotes. The options of the current run in
-    /// `context` are appended if the command needs them and does not have them yet.
+    /// Returns the arguments of this command, which a message advises the user to run, without
+    /// shell quotes. The options of the current run in `context` are appended if the command needs
+    /// them and does not have them yet.
     pub fn arguments(&self, context: &Context) -> Vec<String> {
+        // Each constant lists names of commands. A class directory can store the paths of its
+        // course and rubrics, so a command that works on such a class needs neither option.
         let is_stored = context.is_stored_in_class && self.is_one_of(&ON_A_CLASS);
         let needs_course = !is_stored && !self.is_one_of(&WITHOUT_COURSE);
         let needs_rubrics = !is_stored && self.is_one_of(&WITH_RUBRICS);
@@ -182,7 +188,8 @@ pub fn quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 
-/// Returns the context of advised commands, which is empty within [`for_other_machine`].
+/// Returns the options of the current run that advised commands repeat. There are none within
+/// [`for_other_machine`].
 pub fn context() -> Context {
     if IS_FOR_OTHER_MACHINE.get() {
         return Context::default();
@@ -193,7 +200,7 @@ pub fn context() -> Context {
         .clone()
 }
 
-/// Changes the context of the whole process.
+/// Changes the options that advised commands repeat, for the whole process.
 pub fn update_context(change: impl FnOnce(&mut Context)) {
     change(&mut CONTEXT.write().unwrap_or_else(PoisonError::into_inner));
 }

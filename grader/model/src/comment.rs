@@ -26,8 +26,8 @@ pub struct Comment {
 /// A range of lines in a student's file.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct Place {
-    /// The file, relative to the exercise's folder. One from elsewhere in the upload has `../`
-    /// before its path there.
+    /// The file, relative to the exercise's folder. A file from elsewhere in the upload is written
+    /// as `../` followed by its path in the upload.
     pub file: String,
     /// The first line, from 1.
     pub line: u32,

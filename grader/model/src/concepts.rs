@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::language::Text;
 
-/// All concepts by code, `5.4.4.k`.
+/// All concepts of the course by their codes, such as `5.4.4.k`.
 pub type Concepts = BTreeMap<String, Concept>;
 
 /// One concept that the course teaches.

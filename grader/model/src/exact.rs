@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::points::{Points, Weight};
 
-/// A fraction, never negative. In files it is a text such as `60` or `200/3`.
+/// A fraction, never negative. Files store it as text, such as `60` or `200/3`.
 #[derive(
     Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]
@@ -27,8 +27,8 @@ impl Exact {
         Self::from(100)
     }
 
-    /// Converts the shortest decimal that reads as `number`, so that `0.1` is one tenth. Negative
-    /// and non-finite numbers become zero.
+    /// Converts `number` by way of its shortest decimal form, so that `0.1` is exactly one tenth.
+    /// Negative and non-finite numbers become zero.
     pub fn decimal(number: f64) -> Self {
         let text = number.to_string();
         let (whole, decimals) = text.split_once('.').unwrap_or((&text, ""));
@@ -65,7 +65,7 @@ impl Exact {
         Self(&self.0 * &other.0)
     }
 
-    /// Divides by `other`. Returns zero if that is zero.
+    /// Divides by `other`. Returns zero if `other` is zero.
     pub fn over(&self, other: &Self) -> Self {
         if other.0.is_zero() {
             Self::ZERO
@@ -74,7 +74,7 @@ impl Exact {
         }
     }
 
-    /// Rounds to the nearest hundredth, and a half upwards.
+    /// Rounds to the nearest hundredth. A tie is rounded up.
     pub fn round(&self) -> Points {
         let hundredths = self.times(&Self::full()).0.round();
         Points::from_hundredths(hundredths.try_into().unwrap_or(u64::MAX))

@@ -24,7 +24,8 @@ pub struct Exercise {
     pub title: Text,
     /// A one-line description.
     pub summary: Text,
-    /// The root file of the submitted library, such as `src/lib.rs`, or else of its first program.
+    /// The root file of the submitted library, such as `src/lib.rs`. Without a library, the root
+    /// file of the first program.
     pub entry: String,
     /// The exercise's folder in a submission, if it is not named after the ID. The end of its path
     /// is enough, as in `week-2/lab`.
@@ -38,18 +39,19 @@ pub struct Exercise {
     #[serde(default)]
     pub network: Network,
     /// Whether the exercise uses generated code. The reference's build script runs when the kit is
-    /// built, and submissions include its output from `OUT_DIR`. Their own build scripts are
-    /// ignored.
+    /// built, and submissions include its output from `OUT_DIR`. The build scripts of submissions
+    /// are ignored.
     #[serde(default)]
     pub generated: bool,
-    /// Files or folders that students may get although they hold passages of the solution, as
-    /// `verify` names them.
+    /// Files or folders that students may get although they hold passages of the solution. Write
+    /// each path as the command `verify` reports it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub may_publish: Vec<String>,
     /// Whether the library of a submission, and of the reference, is compiled with `opt-level = 1`.
     #[serde(default)]
     pub optimised: bool,
-    /// Modules exempt from the policy. `network = "loopback"` implies `std::net` and `tokio::net`.
+    /// The modules, such as `std::fs`, that a submission may use although the policy refuses them
+    /// by default. `network = "loopback"` implies `std::net` and `tokio::net`.
     #[serde(default)]
     pub allows: Vec<Module>,
     /// Compiler lints without a penalty, because the required API triggers them.
@@ -76,7 +78,7 @@ pub struct Exercise {
     /// The performance checks.
     #[serde(default, rename = "budget")]
     pub budgets: Vec<Budget>,
-    /// The checks of the code's style. Those of course.toml are added to them.
+    /// The checks of the code's style. The lints of course.toml are added to this list.
     #[serde(default, rename = "lint", skip_serializing_if = "Vec::is_empty")]
     pub lints: Vec<Lint>,
     /// The contents of shims.rs, if the exercise has one.
@@ -104,7 +106,7 @@ pub struct Program {
 #[serde(default)]
 #[schemars(deny_unknown_fields)]
 pub struct TestSettings {
-    /// The kinds of tests that are graded. The others only test the reference.
+    /// The kinds of tests that are graded. Tests of other kinds only test the reference.
     pub kinds: Vec<TestKind>,
     /// Whether tests with `#[ignore]` are graded too.
     pub ignored: bool,
@@ -112,8 +114,8 @@ pub struct TestSettings {
     pub secret: Vec<String>,
     /// Files that students get, besides those that tests are seen to include or read.
     pub data: Vec<String>,
-    /// The files that the solution opens of its own accord, and those that are the student's work.
-    /// Tests see a submission's own copies.
+    /// The paths of the files that the solution itself opens at run time, and of the files that are
+    /// the student's work. Tests see the submission's own copies of these files.
     #[serde(skip)]
     pub own_files: Vec<String>,
     /// Whether the exercise has a folder of cases. Its programs may then call `std::process::exit`.
@@ -122,7 +124,8 @@ pub struct TestSettings {
     /// Whether a test can pass although it gives an empty value, such as `None`, to a field that the
     /// submission lacks. Code that no test reaches then need not compile either.
     pub optional_fields: bool,
-    /// Tests that are neither run nor graded: the reason, which students see, by check ID.
+    /// The tests that are neither run nor graded. Each key is a check ID, and its value is the
+    /// reason, which students see.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub skip: BTreeMap<CheckId, Text>,
 }
@@ -187,7 +190,7 @@ pub enum Module {
 }
 
 impl Module {
-    /// All modules with their paths.
+    /// All modules with their paths. `Unsafe` is not listed, since it has no path.
     pub const NAMED: [(&str, Self); 8] = [
         ("std::process", Self::StdProcess),
         ("std::fs", Self::StdFs),
@@ -261,8 +264,8 @@ impl Default for ProcessLimits {
 }
 
 impl ProcessLimits {
-    /// Returns whether there may be more than 256 threads. Only the used part of their stacks then
-    /// counts as memory.
+    /// Returns whether a process may have more than 256 threads. Only the used part of each
+    /// thread's stack then counts as memory.
     pub fn has_many_threads(&self) -> bool {
         self.threads > 256
     }
@@ -291,7 +294,8 @@ impl ProcessLimits {
     }
 
     /// Returns the sandbox limits for a compiler run. The wall-clock limit is three times the CPU
-    /// limit. The disk limit is twice that of a check, if that is more than the usual one.
+    /// limit. The disk limit is twice that of a check, but at least the default limit for
+    /// compilers.
     pub fn compiling(&self) -> Limits {
         let cpu = Duration::from_millis(self.compile_cpu_ms);
         let usual = Limits::compile();
@@ -337,8 +341,8 @@ impl Requirement {
         unwrap_lines(self.text.get(language))
     }
 
-    /// Returns the short form for reports: the title and as many whole sentences as fit in about
-    /// two lines, but at least one. `[…]` marks a cut.
+    /// Returns a short form of the requirement for reports: the title, and as many whole sentences
+    /// as fit in about two lines, but at least one sentence. `[…]` marks a cut.
     pub fn summary(&self, language: Language) -> String {
         const MAX_BYTES: usize = 200;
 
@@ -374,9 +378,9 @@ pub struct Invariant {
 pub struct Budget {
     /// The budget's name.
     pub id: String,
-    /// The requirement that the budget belongs to.
+    /// The ID of the requirement that the budget belongs to.
     pub requirement: String,
-    /// The function of workload.rs.
+    /// The name of the function in workload.rs that the budget measures.
     pub workload: String,
     /// The measured quantity.
     pub kind: BudgetUnit,
@@ -391,7 +395,7 @@ pub struct Budget {
     #[serde(default)]
     #[schemars(inner(range(min = 1, max = u32::MAX)))]
     pub sizes: Vec<u64>,
-    /// The bound.
+    /// The highest value of the measured quantity that passes.
     #[schemars(range(min = 0, max = 1e9))]
     pub limit: f64,
 }
@@ -400,18 +404,19 @@ pub struct Budget {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum BudgetUnit {
-    /// Cpu time as a multiple of the reference's.
+    /// CPU time, as a multiple of the reference's CPU time.
     Time,
     /// The exponent by which the cost grows with the size.
     Growth,
-    /// Allocations of one operation.
+    /// The number of memory allocations of one operation.
     Allocations,
     /// A number that the workload returns, such as messages or rounds.
     Count,
 }
 
-/// Returns the end of the last sentence within `max_bytes`, or else of the first sentence. The end
-/// of `text` does not count.
+/// Returns the byte offset at which to cut `text`: the end of the last sentence that ends within
+/// `max_bytes`, or else the end of the first sentence. The last sentence of `text` is never chosen,
+/// so the result is `None` if `text` has only one.
 fn end_of_sentences(text: &str, max_bytes: usize) -> Option<usize> {
     let mut best = None;
     for (full_stop, _) in text.match_indices(". ") {

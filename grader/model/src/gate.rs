@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use super::ids::{CheckId, ExerciseId};
 
-/// A condition. It displays as the option that sets it.
+/// A condition on a scorecard that decides the exit status of `grade`. A gate displays as the
+/// option that sets it.
 #[derive(
     Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema, derive_more::Display,
 )]
@@ -48,7 +49,8 @@ pub struct GateResult {
     pub gate: Gate,
     /// Whether the gate holds.
     pub outcome: GateOutcome,
-    /// The exercises that failed the gate or, if it is undecided, that left it open.
+    /// The exercises that failed the gate or, if the gate is undecided, the exercises whose
+    /// inconclusive checks left it open.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub causes: Vec<GateCause>,
 }
@@ -58,7 +60,7 @@ pub struct GateResult {
 pub struct GateCause {
     /// The exercise.
     pub exercise: ExerciseId,
-    /// The checks concerned. Empty if the gate is a threshold.
+    /// The checks that kept the gate from being met. Empty if the gate is a threshold on the mark.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub checks: Vec<CheckId>,
 }

@@ -9,8 +9,9 @@ use serde::{Deserialize, Serialize};
 /// The maximum length of an exercise ID, which is part of many file names.
 pub const MAX_EXERCISE_CHARS: usize = 40;
 
-/// An exercise ID names a crate, folders and a rubric, so it cannot be a keyword of Rust or a name
-/// that the grader uses for one of those.
+/// The words that cannot be exercise IDs, separated by spaces. An ID names a crate, folders and a
+/// rubric, so it cannot be a keyword of Rust, or a name that the grader uses for its own crates,
+/// folders and files.
 const RESERVED: &str = "abstract as async await become box break const continue crate do dyn else enum extern false \
     final fn for gen if impl in let loop macro match mod move mut override priv pub ref return self static struct \
     super trait true try type typeof unsafe unsized use virtual where while yield \
@@ -59,7 +60,7 @@ pub enum IdError {
 }
 
 impl ExerciseId {
-    /// The id as text.
+    /// Returns the ID as text.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -69,7 +70,7 @@ impl ExerciseId {
         self.0.replace('-', "_")
     }
 
-    /// Returns the number of an ID of the form `ex07`.
+    /// Returns the number in an ID that consists of `ex` and two digits, such as 7 for `ex07`.
     pub fn number(&self) -> Option<u8> {
         let digits = self.0.strip_prefix("ex")?;
         if digits.len() != 2 {
@@ -143,7 +144,7 @@ impl CheckKind {
         matches!(self, Self::Spec | Self::Case)
     }
 
-    /// The part of a check id before the slash.
+    /// Returns the part of a check ID before the slash, such as `spec`.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Spec => "spec",

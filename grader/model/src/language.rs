@@ -61,7 +61,7 @@ impl fmt::Display for Language {
     }
 }
 
-/// The versions of one text, by language.
+/// The wordings of one text, by language.
 pub type Translations = BTreeMap<Language, String>;
 
 /// Text for students: a string, or a table of strings by language code.
@@ -70,12 +70,12 @@ pub type Translations = BTreeMap<Language, String>;
 pub enum Text {
     /// The same text in all languages.
     Plain(String),
-    /// One version per language.
+    /// One wording for each language.
     Translated(Translations),
 }
 
 impl Text {
-    /// Returns the version in `language`, else the English one, else any.
+    /// Returns the text in `language`. Falls back to English, and then to any language.
     pub fn get(&self, language: Language) -> &str {
         match self {
             Self::Plain(text) => text,
@@ -88,12 +88,13 @@ impl Text {
         }
     }
 
-    /// Returns the version for scorecard fields and instructors: the English one if it exists.
+    /// Returns the wording for scorecard fields and instructors, which is the English wording if
+    /// there is one.
     pub fn base(&self) -> &str {
         self.get(Language::English)
     }
 
-    /// Returns the versions that differ from [`Text::base`].
+    /// Returns the wordings that differ from [`Text::base`], by language.
     pub fn translations(&self) -> Translations {
         let mut translations = Translations::new();
         for language in Language::ALL {
@@ -105,7 +106,7 @@ impl Text {
         translations
     }
 
-    /// Returns whether [`Text::get`] needs no fallback for `language`.
+    /// Returns whether the text exists in `language`, so that [`Text::get`] needs no fallback.
     pub fn has(&self, language: Language) -> bool {
         match self {
             Self::Plain(_) => true,
@@ -113,12 +114,12 @@ impl Text {
         }
     }
 
-    /// Applies [`unwrap_lines`] to each version.
+    /// Returns the text on one line in each language, as [`unwrap_lines`] does.
     pub fn unwrapped(&self) -> Self {
         Self::from_fn(|language| unwrap_lines(self.get(language)))
     }
 
-    /// Builds a text from its version in each language.
+    /// Builds a text by calling `version` to get its wording in each language.
     pub fn from_fn(version: impl Fn(Language) -> String) -> Self {
         Self::Translated(
             Language::ALL

@@ -34,8 +34,8 @@ pub struct Lint {
     /// macros, or the keywords `for`, `while` and `loop`.
     #[serde(default)]
     pub forbid: Vec<String>,
-    /// Limits the lint to these functions and the helpers that they call. Each is written as
-    /// `function` or `Type::method`.
+    /// Limits the lint to these functions and the student's other functions that they call. Each is
+    /// written as `function` or `Type::method`.
     #[serde(default)]
     pub functions: Vec<String>,
     /// Whether students may switch the lint off, as with `#[allow]` or `#[rustfmt::skip]`.
@@ -88,7 +88,7 @@ impl Lint {
         CheckId::new(CheckKind::Lint, &self.id)
     }
 
-    /// Returns the entries of `forbid` that are not keywords.
+    /// Returns the items of `forbid` that are paths, such as those of functions, and not keywords.
     pub fn forbidden_paths(&self) -> impl Iterator<Item = &str> {
         let entries = self.forbid.iter().map(String::as_str);
         entries.filter(|entry| !LOOP_KEYWORDS.contains(entry))

@@ -69,7 +69,8 @@ pub fn set_default(language: Language) {
     DEFAULT.get_or_init(|| language);
 }
 
-/// Returns the language given to [`with`], else the one given to [`set_default`], else English.
+/// Returns the language for messages on this thread: the language given to [`with`], else the
+/// language given to [`set_default`], else English.
 pub fn current() -> Language {
     SCOPED.get().or(DEFAULT.get().copied()).unwrap_or_default()
 }
@@ -87,7 +88,8 @@ pub fn decimal(number: f64) -> String {
     tr!("number", value = format!("{number:.2}"))
 }
 
-/// Implements `tr!`. An unknown ID, which the tests rule out, is returned as it is.
+/// Formats the message `id` in the current language. `arguments` holds the name and value of each
+/// variable. This implements `tr!`. An unknown ID, which the tests rule out, is returned as it is.
 pub fn format(id: &str, arguments: &[(&str, String)]) -> String {
     let bundle = bundle(current());
     let Some(pattern) = bundle.get_message(id).and_then(|message| message.value()) else {
@@ -109,7 +111,8 @@ pub fn format(id: &str, arguments: &[(&str, String)]) -> String {
     text.into_owned()
 }
 
-/// Returns the attributes of the message `id` in `language`, in file order.
+/// Returns the texts of the Fluent attributes (the `.name = text` lines) of the message `id` in
+/// `language`, in file order.
 pub fn attributes(id: &str, language: Language) -> Vec<String> {
     let bundle = bundle(language);
     let Some(message) = bundle.get_message(id) else {

@@ -31,7 +31,8 @@ const MAX_WEIGHT: f64 = 1000.0;
 #[schemars(with = "f64", inline, extend("minimum" = 0, "maximum" = 10_000))]
 pub struct Points(u64);
 
-/// How much a check counts within its criterion: finite, above zero, bounded.
+/// The weight of something in a mean or a sum, such as that of a check within its criterion. A
+/// weight is above 0 and at most 1000.
 #[derive(Debug, Clone, Copy, PartialEq, PartialOrd, Serialize, Deserialize, JsonSchema)]
 #[serde(try_from = "f64", into = "f64")]
 #[schemars(with = "f64", inline, extend("exclusiveMinimum" = 0, "maximum" = 1000))]
@@ -80,27 +81,27 @@ impl Points {
         Self((number * 100.0).round() as u64)
     }
 
-    /// Points counted in hundredths.
+    /// Creates points from a number of hundredths, so that 725 gives 7.25 points.
     pub fn from_hundredths(hundredths: u64) -> Self {
         Self(hundredths)
     }
 
-    /// The hundredths.
+    /// Returns the points in hundredths, such as 725 for 7.25 points.
     pub fn hundredths(self) -> u64 {
         self.0
     }
 
-    /// As a number.
+    /// Returns the points as a float.
     pub fn number(self) -> f64 {
         self.0 as f64 / 100.0
     }
 
-    /// The sum.
+    /// Adds `other`, saturating at the maximum.
     pub fn plus(self, other: Self) -> Self {
         Self(self.0.saturating_add(other.0))
     }
 
-    /// Subtracts, saturating at zero.
+    /// Subtracts `other`, saturating at zero.
     pub fn less(self, other: Self) -> Self {
         Self(self.0.saturating_sub(other.0))
     }
@@ -123,7 +124,7 @@ impl Weight {
         }
     }
 
-    /// As a number.
+    /// Returns the weight as a float.
     pub fn number(self) -> f64 {
         self.0
     }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use crate::ids::ExerciseId;
 
-/// A step of grading or verification.
+/// An event that shows the progress of grading or of the command `verify`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Event {
     /// The kit of an exercise with hidden checks is missing, and is built when its turn comes.
@@ -16,14 +16,14 @@ pub enum Event {
     KitStarted {
         /// The exercise.
         exercise: ExerciseId,
-        /// The number of packages to build, dependencies included.
+        /// The number of Cargo packages to build, dependencies included.
         packages: usize,
     },
-    /// One package of the kit is compiled (or was already).
+    /// One Cargo package of the kit has been compiled, or was up to date.
     KitCompiled {
         /// The exercise.
         exercise: ExerciseId,
-        /// The package's name.
+        /// The name of the Cargo package.
         package: String,
     },
     /// A file of the kit is damaged and will be rebuilt.
@@ -45,13 +45,14 @@ pub enum Event {
         /// The stage's name: `build`, `checks`, `budgets`.
         stage: &'static str,
     },
-    /// One more case of `verify` has finished.
+    /// The command `verify` has finished one more of its tasks for an exercise, such as checking a
+    /// mutant.
     Verified {
         /// The exercise.
         exercise: ExerciseId,
-        /// The number of finished cases.
+        /// The number of finished tasks.
         done: usize,
-        /// The number of cases.
+        /// The number of all tasks.
         total: usize,
     },
     /// An exercise is graded.

@@ -5,17 +5,18 @@ use serde::{Deserialize, Serialize};
 
 use super::verdict::Verdict;
 
-/// A run after which its step was run again.
+/// A run of a check or of the compiler whose result was discarded, so that the check or compiler
+/// was run again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Repetition {
-    /// Why the run did not settle the step.
+    /// The reason why the run was repeated.
     pub cause: RepetitionCause,
     /// The verdict of the run, if it gave one. A compiler call gives none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verdict: Option<Verdict>,
 }
 
-/// The reason for a repetition. The grader observed each of them itself, except for `unknown`.
+/// The reason for a repetition. The grader has itself observed each cause except `unknown`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum RepetitionCause {

@@ -25,7 +25,8 @@ pub struct ExerciseResult<'a> {
     pub rubric: &'a Rubric,
     /// All of the exercise's checks, in the order in which they are shown.
     pub checks: &'a [CheckInfo],
-    /// The name of the exercise's folder in the submission, if it has one of its own.
+    /// The name of the exercise's folder in the submission. Empty if the exercise has no folder of
+    /// its own.
     pub folder: String,
     /// The run results.
     pub results: RunResults,
@@ -42,24 +43,25 @@ pub struct ExerciseResult<'a> {
 pub struct Session {
     /// Digests of the submission and the course.
     pub digests: Digests,
-    /// The compiler, one line.
+    /// The compiler's version, on one line.
     pub toolchain: String,
     /// The versions of the tools that lints need.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub tools: BTreeMap<Tool, String>,
     /// The seed of generated scripts.
     pub seed: u64,
-    /// The isolation in effect.
+    /// The sandbox layers that were in effect.
     pub sandbox: SandboxReport,
     /// The submission time, if known.
     pub submitted_at: Option<Timestamp>,
-    /// The hand marks, in which an omitted criterion earns nothing. With `None` they are awaited, and
-    /// only the automatic part counts.
+    /// The points that markers gave by hand. A manual criterion that is omitted earns nothing.
+    /// `None` means that hand marks are still awaited, and that only the automatic part counts.
     #[serde(skip)]
     pub hand_marks: Option<HandMarks>,
     /// Folders of the submission that belong to no exercise.
     pub ignored: Vec<String>,
-    /// Messages about the upload: folders that were chosen, archives that could not be extracted.
+    /// Messages about the upload, which say for example which folder was chosen for an exercise, or
+    /// that an archive could not be extracted.
     pub notes: Vec<Message>,
     /// When grading started.
     pub started_at: Timestamp,
@@ -117,6 +119,6 @@ pub struct SandboxReport {
 pub struct InactiveLayer {
     /// The layer's name.
     pub name: String,
-    /// `off`, or what the host lacks.
+    /// The reason why the layer is inactive: `off`, or a description of what the host lacks.
     pub reason: String,
 }

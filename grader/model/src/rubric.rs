@@ -25,7 +25,8 @@ pub struct Rubric {
 pub struct Critical {
     /// The critical checks; may be empty.
     pub checks: BTreeSet<CheckId>,
-    /// The most that the criteria earn together, bonuses included, if one of the checks fails.
+    /// The most points that all criteria earn together, bonuses included, if a critical check
+    /// fails.
     pub cap: Points,
 }
 
@@ -45,12 +46,14 @@ pub struct Criterion {
     pub id: CriterionId,
     /// The heading in statements and reports.
     pub title: Text,
-    /// The points of all the criterion's checks together, as the file has them. Hand marks are out
-    /// of these.
+    /// The points of all the criterion's checks together, as written in the rubric's file. The hand
+    /// mark of a manual criterion is out of these points.
     pub points: Points,
-    /// The most that counts, if less than `points`: a few checks may then fail without loss.
+    /// The most points that the criterion can earn, if that is less than `points`. A few checks may
+    /// then fail without loss.
     pub cap: Option<Points>,
-    /// Multiplies `points`, `cap` and `per_finding`. It scales the rubric's points to 100.
+    /// The factor by which `points`, `cap` and `per_finding` are multiplied, so that the rubric's
+    /// points add up to 100.
     pub factor: Exact,
     /// Whether the criterion's points come on top of the 100.
     pub bonus: bool,
@@ -60,7 +63,8 @@ pub struct Criterion {
     pub visibility: Visibility,
     /// How passed checks become points.
     pub rule: Rule,
-    /// The points that each finding costs. Without it, a lint with any finding earns nothing.
+    /// The points that each finding of a lint costs. If this is `None`, a lint with any finding
+    /// earns nothing.
     pub per_finding: Option<Points>,
     /// The criterion's checks and their weights.
     pub checks: Vec<(CheckId, Weight)>,
@@ -70,7 +74,7 @@ pub struct Criterion {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Rule {
-    /// Each check earns its part, by weight.
+    /// Each passed check earns a share of the points, in proportion to its weight.
     #[default]
     Proportional,
     /// All points if every check passes, otherwise none.
@@ -137,7 +141,7 @@ pub enum RubricError {
         /// The index of the criterion.
         criterion: usize,
     },
-    /// A cap of 0, or above the criterion's points.
+    /// A criterion's cap is 0, or is above the criterion's points.
     #[error("invalid cap of {cap} for {points} points")]
     Cap {
         /// The index of the criterion.
@@ -150,29 +154,31 @@ pub enum RubricError {
     /// A check is assigned twice.
     #[error("`{check}` already belongs to criterion `{owner}`")]
     OwnedTwice {
-        /// The second criterion.
+        /// The index of the second criterion that has the check.
         criterion: usize,
         /// The index of the check in that criterion.
         at: usize,
         /// The check.
         check: CheckId,
-        /// The first criterion.
+        /// The ID of the first criterion that has the check.
         owner: CriterionId,
     },
 }
 
 impl Criterion {
-    /// The most that the criterion can earn.
+    /// Returns the most points that the criterion can earn, out of the exercise's 100.
     pub fn value(&self) -> Exact {
         self.factor.times(&self.cap.unwrap_or(self.points).into())
     }
 
-    /// Returns [`Criterion::value`], rounded for display.
+    /// Returns the most points that the criterion can earn ([`Criterion::value`]), rounded for
+    /// display.
     pub fn possible(&self) -> Points {
         self.value().round()
     }
 
-    /// Returns the points that each finding costs, rounded for display, if it deducts per finding.
+    /// Returns the points that each finding of a lint costs, rounded for display. Returns `None` if
+    /// the criterion does not deduct points per finding.
     pub fn deduction(&self) -> Option<Points> {
         let each = self.per_finding?;
         Some(self.factor.times(&each.into()).round())
@@ -192,8 +198,8 @@ impl Criterion {
 }
 
 impl Rubric {
-    /// Creates a rubric from `criteria`, each a group of checks that share some points. It has no
-    /// critical checks yet, which would cap the points unless they pass.
+    /// Creates the rubric of `exercise` from its `criteria` and `penalties`. The rubric has no
+    /// critical checks yet.
     ///
     /// The criteria without `bonus` are scaled to 100 points, and the bonuses by the same factor.
     ///
@@ -213,6 +219,8 @@ impl Rubric {
             return Err(errors);
         }
 
+        // `value` is the most that a criterion can earn, and `factor` multiplies its points.
+        // Dividing every factor by `sum` and multiplying it by 100 (`full`) does the scaling.
         let regular = criteria.iter().filter(|criterion| !criterion.bonus);
         let sum: Exact = regular.map(Criterion::value).sum();
         for criterion in &mut criteria {
@@ -288,10 +296,11 @@ impl Rubric {
         })
     }
 
-    /// Voids checks, each for a reason. Returns `None` if only bonus points would remain.
+    /// Takes checks out of the rubric, so that they count for nobody. `voided` has the instructor's
+    /// reason for each check. Returns `None` if only bonus points would remain.
     ///
-    /// A criterion keeps its points, which its other checks share. If it has no other check, the
-    /// remaining criteria are scaled to 100.
+    /// A criterion keeps its points, which its other checks share. If a criterion has no other
+    /// check, the remaining criteria are scaled to 100.
     pub fn void(mut self, voided: BTreeMap<CheckId, Text>) -> Option<Self> {
         if voided.is_empty() {
             return Some(self);
@@ -306,12 +315,13 @@ impl Rubric {
         Some(Self { voided, ..rubric })
     }
 
-    /// Returns the voided checks and the reasons. They belong to no criterion.
+    /// Returns the checks that were taken out of the rubric, each with the reason. These checks
+    /// belong to no criterion.
     pub fn voided(&self) -> &BTreeMap<CheckId, Text> {
         &self.voided
     }
 
-    /// The exercise the rubric marks.
+    /// Returns the ID of the exercise that the rubric is for.
     pub fn exercise(&self) -> &ExerciseId {
         &self.exercise
     }
@@ -378,7 +388,8 @@ fn validate_criteria(criteria: &[Criterion]) -> Vec<RubricError> {
     errors
 }
 
-/// Validates a criterion independently of the others.
+/// Returns the errors that `criterion` has by itself, regardless of other criteria. `index` is its
+/// position in the rubric.
 fn validate_criterion(index: usize, criterion: &Criterion) -> Vec<RubricError> {
     let mut errors = Vec::new();
     if criterion.points == Points::ZERO || criterion.factor == Exact::ZERO {

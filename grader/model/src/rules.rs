@@ -17,12 +17,13 @@ use super::rubric::{Critical, Penalties};
 use super::scale::Scale;
 use super::term::TermRules;
 
-/// How marks of exercises become the mark of a submission.
+/// The settings of a whole course, most of which say how the marks of exercises become the mark of
+/// a submission.
 #[derive(Debug, Clone, PartialEq)]
 pub struct CourseRules {
     /// The scale on which marks are shown.
     pub scale: Scale,
-    /// The marks that bonus points cannot raise above the maximum.
+    /// The setting that says whether bonus points can raise a mark above the maximum.
     pub bonus_limit: BonusLimit,
     /// The lowest passing percentage.
     pub pass_mark: Points,
@@ -30,7 +31,7 @@ pub struct CourseRules {
     pub letters: Letters,
     /// The late policy.
     pub late: LatePolicy,
-    /// The attempt that counts when a student of a class has several.
+    /// The rule that selects the attempt that counts when a student of a class has several.
     pub attempts: AttemptRule,
     /// The time from which students see the results of hidden checks.
     pub hidden_results: HiddenResults,
@@ -43,7 +44,8 @@ pub struct CourseRules {
     pub unpublished: Vec<ExerciseId>,
     /// The concepts by code.
     pub concepts: Concepts,
-    /// The languages of the course; never empty. `statement.md` is in the first.
+    /// The languages of the course; never empty. The file `statement.md` is written in the first
+    /// language.
     pub languages: Vec<Language>,
     /// The time zone in which late days are counted.
     pub time_zone: TimeZone,
@@ -72,9 +74,11 @@ pub enum BonusLimit {
     /// Any mark can exceed the maximum.
     #[default]
     None,
-    /// The mark of each exercise, before the late policy, and hence the overall mark.
+    /// The mark of each exercise is limited to the maximum, before the late policy. So is therefore
+    /// the overall mark.
     Exercise,
-    /// The overall mark. A bonus in one exercise makes up for losses in others.
+    /// Only the overall mark is limited to the maximum. A bonus in one exercise makes up for losses
+    /// in others.
     Mark,
 }
 
@@ -96,7 +100,8 @@ pub struct Assignment {
     pub name: String,
     /// The assignment's exercises; never empty.
     pub exercises: Vec<ExerciseId>,
-    /// The files, modules or selectors that count, for those exercises that do not count whole.
+    /// The files, modules or selectors whose tests count, for each exercise of which the assignment
+    /// counts only a part.
     pub tests: BTreeMap<ExerciseId, Vec<String>>,
     /// The time from which the assignment's exercises are graded by default.
     pub release: Option<Timestamp>,
@@ -108,7 +113,8 @@ pub struct Assignment {
     pub weight: Weight,
     /// The category of the term in which the assignment counts.
     pub category: Option<String>,
-    /// The most free late days that it takes, if that differs from the term's limit.
+    /// The most free late days that a student can spend on this assignment, if that differs from
+    /// the term's limit.
     pub max_free_late_days: Option<u32>,
 }
 
@@ -161,13 +167,14 @@ pub struct LatePolicy {
     pub percent_per_day: f64,
     /// Work that is more days late than this scores 0.
     pub max_days: u32,
-    /// The smallest percentage kept until `max_days`.
+    /// The smallest percentage of the mark that is kept by work that is at most `max_days` late.
     pub floor: f64,
-    /// The due date of exercises that have no other.
+    /// The due date of the exercises that have no date of their own or from an assignment.
     pub due: Option<Timestamp>,
     /// Due dates of single exercises.
     pub exercises: BTreeMap<ExerciseId, Timestamp>,
-    /// Days late that cost nothing. Only `term` sets them, for one student at a time.
+    /// The number of late days that cost nothing. Only the command `term` sets this, for one
+    /// student at a time.
     pub free_days: u32,
 }
 
@@ -186,7 +193,8 @@ impl CourseRules {
             .find(|assignment| assignment.name == name)
     }
 
-    /// Returns the weight of an assignment in the total of a term. An unknown one weighs 1.
+    /// Returns the weight of the assignment `name` in the total of a term. An unknown assignment
+    /// weighs 1.
     pub fn assignment_weight(&self, name: &str) -> Weight {
         self.assignment(name)
             .map_or(Weight::ONE, |assignment| assignment.weight)
@@ -211,7 +219,8 @@ impl CourseRules {
 }
 
 impl Default for CourseRules {
-    /// Plain rules: pass at 50, two letters, nothing is late.
+    /// Returns the default rules: the pass mark is 50, the letters are `P` and `F`, and there is no
+    /// due date.
     fn default() -> Self {
         let letter = |letter: &str, from| Letter {
             letter: letter.to_owned(),
@@ -257,8 +266,9 @@ impl LatePolicy {
         }
     }
 
-    /// Returns the last instant that is not after the `due` date. A time in the last second of a
-    /// minute, such as the end of a day, includes that whole second.
+    /// Returns the last instant that still meets the `due` date, without any grace period. This is
+    /// `due` itself, except that a due time such as 23:59:59, in the last second of a minute,
+    /// includes that whole second.
     pub fn last_instant(&self, due: Timestamp) -> Timestamp {
         let is_last_second = due.as_second().rem_euclid(60) == 59 && due.subsec_nanosecond() == 0;
         if !is_last_second {

@@ -62,9 +62,9 @@ pub struct CompileError {
     pub file: String,
     /// The line, from 1.
     pub line: u32,
-    /// `E0599`, or empty.
+    /// The compiler's error code, such as `E0599`, or empty.
     pub code: String,
-    /// The compiler's first line.
+    /// The first line of the compiler's message.
     pub message: String,
     /// The rendered excerpt, bounded and free of control characters.
     pub rendered: String,
@@ -79,14 +79,15 @@ pub struct CheckRecord {
     pub verdict: Verdict,
     /// One line for the student: the panic message, the violation, the compiler's message.
     pub detail: String,
-    /// The end of the output of a failed public test. Empty for a secret one.
+    /// The end of the output of a failed public test. Empty for a secret test.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub printed: String,
     /// The input and the output of a public case that did not pass. `printed` has its standard error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transcript: Option<Box<Transcript>>,
-    /// Whether the test passed, and has its verdict only on behalf of code that no test runs and
-    /// that does not compile. Scoring moves that verdict to the test that costs least.
+    /// Whether this test is a *stand-in*: it passed, but was given a failing verdict because code
+    /// that no test runs does not compile. Scoring moves that verdict to the test whose failure
+    /// costs least.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_stand_in: bool,
     /// The counterexample of a failed hidden check.
@@ -106,12 +107,13 @@ pub struct CheckRecord {
     /// block.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measurement: Option<Measurement>,
-    /// The earlier runs, if the check was repeated; kept in the timing block.
+    /// The earlier runs, if the check was repeated. A scorecard keeps them in its timing block.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repetitions: Vec<Repetition>,
-    /// Wall time spent, milliseconds; kept in the timing block.
+    /// The wall time of the check, in milliseconds. A scorecard keeps it in its timing block.
     pub wall_ms: f64,
-    /// Cpu time spent by the submission's process, milliseconds; kept in the timing block.
+    /// The CPU time of the submission's process, in milliseconds. A scorecard keeps it in its
+    /// timing block.
     pub cpu_ms: f64,
 }
 
@@ -122,9 +124,10 @@ pub struct Transcript {
     pub arguments: String,
     /// The start of standard input.
     pub input: String,
-    /// The expected output, from just before the first difference. Empty if there is none.
+    /// The expected output, from just before the first difference. Empty if the outputs do not
+    /// differ.
     pub expected: String,
-    /// The program's output, from the same line.
+    /// The program's actual output, starting at the same line as `expected`.
     pub actual: String,
 }
 
@@ -140,7 +143,7 @@ pub struct Counterexample {
     /// The events to draw, if the failure involves several nodes or clients.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub diagram: Option<Diagram>,
-    /// The script for `moulinette replay`. Absent if it exceeds 64 KiB.
+    /// The script that the command `replay` runs. Absent if the script exceeds 64 KiB.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub script: Option<StoredScript>,
     /// The body of the test that `replay --write-test` writes, if there is a reliable one.
@@ -174,22 +177,23 @@ pub struct CounterexampleStep {
 pub struct Measurement {
     /// The unit: `ratio`, `exponent`, `allocations`, or that of a count, such as `messages`.
     pub unit: String,
-    /// The estimate.
+    /// The best estimate of the measured quantity.
     pub value: f64,
     /// The lower end of the measurement's confidence interval.
     pub low: f64,
-    /// The upper end.
+    /// The upper end of the measurement's confidence interval.
     pub high: f64,
-    /// The limit.
+    /// The highest value that the budget allows.
     pub limit: f64,
-    /// How many samples.
+    /// The number of samples that were taken.
     pub samples: u32,
     /// The cost at each input size. Present only if the budget failed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub points: Vec<MeasuredPoint>,
 }
 
-/// The cost of one operation: CPU nanoseconds for the units `ratio` and `exponent`, else a count.
+/// The cost of one operation at one input size. The cost is in CPU nanoseconds for the units
+/// `ratio` and `exponent`, and is otherwise a count.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct MeasuredPoint {
     /// The input size.

@@ -30,18 +30,22 @@ impl Scale {
         Exact::from(mark).times(&Exact::full()).over(&self.0.into())
     }
 
-    /// Returns the lowest mark that reaches `percent`. Comparing marks as they are shown keeps a
-    /// verdict from contradicting them.
+    /// Converts a threshold in percent, such as the pass mark, to the lowest mark that reaches it.
+    /// The threshold is rounded like a mark, so that a pass or a letter never contradicts the mark
+    /// that is shown.
     pub fn threshold(self, percent: Points) -> Points {
         self.mark(&percent.into())
     }
 
-    /// Like [`Scale::threshold`], for a percentage from the command line.
+    /// Converts a percentage from the command line to the lowest mark that reaches it, as
+    /// [`Scale::threshold`] does. The percentage is first rounded up to a hundredth.
     pub fn gate_threshold(self, percent: f64) -> Points {
         self.threshold(Exact::decimal(percent).round_up())
     }
 
-    /// Converts `mark` to the nearest grade out of `maximum` on the same side of `pass_mark`.
+    /// Converts `mark` from this scale to a grade out of `maximum`. The grade is rounded to the
+    /// nearest hundredth, except that rounding never turns a pass into a failure or the reverse.
+    /// `pass_mark` is on this scale.
     pub fn convert(self, mark: Points, pass_mark: Points, maximum: &Exact) -> Points {
         let converted = |mark: Points| Exact::from(mark).times(maximum).over(&self.0.into());
         let grade = converted(mark).round();

@@ -2,7 +2,8 @@
 
 use super::ids::{CheckId, CheckKind};
 
-/// A selection of checks. Grading runs all; a mutant needs only those that should catch it.
+/// A selection of checks to run. Grading runs all checks, while a mutant needs only the checks that
+/// should catch it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Scope {
     /// All checks.

@@ -1,6 +1,6 @@
 //! Additions that let checks reach fields which the course text declares private.
 
-/// One addition to a submission's API.
+/// One addition to a submission's API, which lets checks read a private field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Shim {
     /// Makes a field public.

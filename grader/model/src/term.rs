@@ -105,9 +105,10 @@ impl TermRules {
 /// A student's marks for the term. All marks are on the course's scale.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Statement {
-    /// One entry per assignment, in the order of the term's assignments.
+    /// The student's mark or status in each assignment, in the order of the term's assignments.
     pub entries: Vec<TermEntry>,
-    /// The rounded mean of each category that has a mark, by its name. Empty without a total.
+    /// The rounded mean of each category that has a mark, by the category's name. Empty if there is
+    /// no total.
     pub means: BTreeMap<String, Points>,
     /// The total. `None` if a mark is pending, or if all work is excused.
     pub total: Option<Points>,
@@ -118,15 +119,15 @@ pub struct Statement {
 pub struct TermEntry {
     /// The name of the assignment.
     pub assignment: String,
-    /// The name of the entry's category; empty if the term has no categories.
+    /// The name of the category in which the mark counts; empty if the term has no categories.
     pub category: String,
-    /// The entry's weight in its category.
+    /// The weight of the mark in its category.
     pub weight: Weight,
     /// The student's own due date: the latest among the exercises.
     pub due: Option<Timestamp>,
     /// The work and its mark.
     pub work: Work,
-    /// Whether the mark is among the lowest ones, which do not count.
+    /// Whether the mark is one of the student's lowest marks, which the term's rules leave out.
     pub is_dropped: bool,
 }
 
@@ -135,7 +136,7 @@ pub struct TermEntry {
 pub enum Work {
     /// The work has a final mark.
     Marked {
-        /// The mark in the class, with the whole late deduction.
+        /// The mark that the class recorded, with the whole late deduction and no free late days.
         before: Points,
         /// The mark after spending `free_days`.
         mark: Points,
@@ -168,7 +169,8 @@ pub enum Work {
 }
 
 impl Work {
-    /// Returns the mark that enters the total unless it is dropped.
+    /// Returns the mark that enters the term's total unless it is dropped. Returns `None` for
+    /// excused or pending work.
     pub fn mark(&self) -> Option<Points> {
         match self {
             Self::Marked { mark, .. } | Self::External { mark, .. } => Some(*mark),
@@ -202,8 +204,8 @@ impl Statement {
 }
 
 impl TermEntry {
-    /// Returns the entry's mark and weight. Returns `None` if the mark is dropped, excused or
-    /// pending.
+    /// Returns the mark and the weight with which this assignment counts in the term. Returns
+    /// `None` if the mark is dropped, excused or pending.
     pub fn counted(&self) -> Option<(Points, Weight)> {
         if self.is_dropped {
             return None;

@@ -19,7 +19,8 @@ pub fn plain(text: &str, limit: usize) -> String {
     out
 }
 
-/// Joins the first `limit` items, and counts the others in a form that needs no translation.
+/// Joins the first `limit` items with commas. Further items are only counted, as in `a, b, ...
+/// (+3)`, which needs no translation.
 pub fn list_first(mut items: Vec<String>, limit: usize) -> String {
     if items.len() > limit {
         let more = items.split_off(limit).len();

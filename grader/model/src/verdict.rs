@@ -8,13 +8,15 @@ use serde::{Deserialize, Serialize};
 
 use super::message::Message;
 
-/// The rule of the finding about a file that was not graded, because another version of it was.
+/// The `rule` of a finding which says that a file was not graded, because another copy of the file
+/// was graded instead.
 pub const MISPLACED_ENTRY: &str = "entry-misplaced";
 
-/// The rule of a finding about a file of a partial upload that has no place in the crate.
+/// The `rule` of a finding which says that a file of a partial upload has no place in the crate.
 pub const UNPLACED_FILE: &str = "file-unplaced";
 
-/// The rule of the finding about a public item whose type can decide the tests' comparisons.
+/// The `rule` of a finding about a changed signature, by which a public item of the submission
+/// could decide the outcome of the tests' comparisons.
 pub const CHANGED_SIGNATURE: &str = "signature";
 
 /// The outcome of one check.
@@ -27,11 +29,11 @@ pub enum Verdict {
     Passed,
     /// The check ran and failed.
     Failed,
-    /// Used up its cpu or wall time.
+    /// The check used up its CPU time or wall time.
     TimedOut,
     /// The runner was killed by a signal, exited early or broke the protocol.
     Crashed,
-    /// Used up memory, output, processes or disk.
+    /// The check reached its limit on memory, output, processes or disk space.
     Exhausted,
     /// The part of the submission that the check needs is missing or does not compile.
     NotCompiled,
@@ -47,7 +49,7 @@ impl Verdict {
         self == Self::Passed
     }
 
-    /// The name used in files.
+    /// Returns the name of the verdict as files store it, such as `timed_out`.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Passed => "passed",
@@ -89,13 +91,13 @@ pub enum FindingKind {
 pub struct Finding {
     /// The category.
     pub kind: FindingKind,
-    /// A short stable name, `unsafe-code`.
+    /// A short, stable name for the kind of problem, such as `unsafe-code`.
     pub rule: String,
     /// The file, relative to the exercise's folder; empty if no single file is concerned.
     pub file: String,
-    /// The line, from 1; 0 when it is about the whole file.
+    /// The line, from 1; 0 if the finding is about the whole file.
     pub line: u32,
-    /// The column in characters, from 1; 0 when it is about the whole line.
+    /// The column in characters, from 1; 0 if the finding is about the whole line.
     #[serde(default)]
     pub column: u32,
     /// The problem and its remedy.

@@ -53,10 +53,10 @@ pub struct Attempt {
     pub time: String,
 }
 
-/// An entry of the list of what needs attention.
+/// An item in the list of things that the instructor should look at.
 #[derive(Debug, Clone)]
 pub struct Attention {
-    /// One word, such as `unmatched`.
+    /// The kind of problem in one word, such as `unmatched`.
     pub kind: String,
     /// The problem and its remedy.
     pub text: String,
@@ -86,7 +86,7 @@ pub struct ClassPage {
 struct Row {
     student: Student,
     has_report: bool,
-    /// Whether the cells show only the automatic part.
+    /// Whether hand marks are awaited, so that the student's results show only the automatic part.
     is_awaiting: bool,
     mark: Option<Points>,
     /// The mark from the checks alone, while hand marks are awaited.
@@ -96,7 +96,7 @@ struct Row {
     is_undecided: bool,
     adjustments: Vec<AppliedAdjustment>,
     cells: BTreeMap<ExerciseId, Cell>,
-    /// Passed checks, out of the decided checks of all submitted exercises.
+    /// The number of passed checks, out of all checks of the submitted exercises that were decided.
     checks: Ratio,
 }
 
@@ -126,7 +126,8 @@ struct Cell {
 #[derive(Debug, Default)]
 struct Concept {
     title: String,
-    /// Students who pass all of its checks, out of those who submitted an exercise that covers it.
+    /// The number of students who pass all checks of the concept, out of the students who submitted
+    /// an exercise that covers the concept.
     students: Ratio,
     checks: Ratio,
 }
@@ -170,8 +171,8 @@ impl ClassPage {
         self.rows.push(row);
     }
 
-    /// Fills the cells of `row`, which is about to be added, and updates each exercise's
-    /// statistics.
+    /// Stores the student's result in each exercise of `card` in `row`, which is about to be added
+    /// to the page. Also updates each exercise's statistics.
     fn add_exercises(&mut self, row: &mut Row, card: &Scorecard) {
         let row_index = self.rows.len();
         for exercise in &card.exercises {

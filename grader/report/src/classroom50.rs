@@ -16,7 +16,8 @@ use moulinette_score::scorecard::Scorecard;
 
 use super::{gates, json, markdown, overall, view};
 
-/// The fields that identify a submission. The service refuses a result in which they are wrong.
+/// The fields that identify a submission to the grading service Classroom 50. The service refuses a
+/// result in which these fields are wrong.
 #[derive(Debug, Clone, Serialize)]
 pub struct Submission {
     classroom: String,
@@ -40,8 +41,8 @@ struct Test {
 }
 
 impl Submission {
-    /// Takes the fields from the variables that the service's runner sets. Those that `variable`
-    /// does not return get placeholders.
+    /// Takes the fields from the environment variables that Classroom 50 sets. `variable` looks up
+    /// a variable by its name. A field whose variable is not set gets a placeholder.
     pub fn new(mut variable: impl FnMut(&'static str) -> Option<String>) -> Self {
         let mut field =
             |name, placeholder: &str| variable(name).unwrap_or_else(|| placeholder.to_owned());
@@ -59,9 +60,10 @@ impl Submission {
     }
 }
 
-/// Renders `result.json`. The maximum is `max_score` rounded up to a whole number, and the mark is
-/// converted to a whole score out of that. Each exercise is listed as a test, and a last test
-/// without points shows the overall result.
+/// Renders the `result.json` for the grading service Classroom 50, which accepts only whole scores.
+/// The maximum is `max_score` rounded up to a whole number, and the mark is converted to a whole
+/// score out of that maximum. Each exercise is listed as a test, and a last test without points
+/// shows the overall result.
 ///
 /// A scorecard without a mark scores 0 of 0, as the service does for its own errors.
 pub(crate) fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> String {
@@ -83,6 +85,7 @@ pub(crate) fn render(card: &Scorecard, max_score: Points, submission: &Submissio
         .unwrap_or(&card.timing.started_at);
     let time: Timestamp = time_text.parse().unwrap_or_default();
 
+    // `submission` has the fields by which the service identifies the submission.
     let mut result = json!(submission);
     result["schema"] = json!("classroom50/result/v1");
     result["datetime"] = json!(format!("{time:.0}"));
@@ -92,8 +95,8 @@ pub(crate) fn render(card: &Scorecard, max_score: Points, submission: &Submissio
     json::render(&result)
 }
 
-/// Returns one test per exercise, with whole points. Their maxima add up to `maximum`, and their
-/// scores to `score`.
+/// Returns each exercise as a "test" of the grading service Classroom 50, which accepts only whole
+/// points. The tests' maxima add up to `maximum`, and their scores add up to `score`.
 fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
     // Divide `maximum` among the exercises by weight. A `Share` has an exercise's unrounded points
     // and the most that it may get. `apportion` turns them into whole numbers with the given sum.
@@ -128,7 +131,7 @@ fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
     tests
 }
 
-/// Returns the test without points that states the overall result.
+/// Returns a "test" without points for Classroom 50, which states the overall result.
 fn result_test(card: &Scorecard) -> Test {
     let mut lines = vec![overall::headline(card)];
     lines.extend(gates::texts(card));
@@ -144,7 +147,8 @@ fn result_test(card: &Scorecard) -> Test {
     }
 }
 
-/// Converts `mark` to the nearest whole number up to `maximum` on the same side of the pass mark.
+/// Converts `mark` to a whole score out of `maximum`. The score is rounded to the nearest number,
+/// except that rounding never turns a pass into a failure or the reverse.
 fn whole_score(card: &Scorecard, mark: Points, maximum: u32) -> u32 {
     // Hundredths of a hundredth of the maximum are its whole points.
     let maximum_points = Exact::from(Points::from_hundredths(maximum.into()));
@@ -152,7 +156,8 @@ fn whole_score(card: &Scorecard, mark: Points, maximum: u32) -> u32 {
     score.hundredths().min(maximum.into()) as u32
 }
 
-/// One exercise's claim on a whole number of points.
+/// The number of points that an exercise would ideally get when a whole number of points is divided
+/// among the exercises.
 struct Share {
     ideal_hundredths: i64,
     /// The most points that the exercise may get.
@@ -168,7 +173,8 @@ impl Share {
     }
 }
 
-/// Splits `total` into whole parts, each as close to its ideal value as its limit allows.
+/// Splits `total` into one whole number for each of `shares`. Each number is as close to the
+/// share's ideal value as the share's limit allows.
 fn apportion(total: u32, shares: &[Share]) -> Vec<u32> {
     let mut parts = vec![0; shares.len()];
 

@@ -13,10 +13,11 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 /// Maximum number of exercises that are named on a student's line.
 const MAX_EXERCISES: usize = 5;
 
-/// The marks of a scorecard: small enough to keep in memory for a whole class.
+/// The overall mark and the exercises' marks of a scorecard. These are small enough to keep in
+/// memory for a whole class.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Marks {
-    /// The mark, or the lower bound of a provisional one.
+    /// The overall mark, or its lower bound if the mark is provisional.
     pub overall: Option<Points>,
     /// The upper bound, if the mark is provisional.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -54,15 +55,17 @@ impl From<&Scorecard> for Marks {
     }
 }
 
-/// Lists the students whose marks differ, largest loss first, followed by totals.
+/// Compares the marks of two classes, which are keyed by student ID. Lists the students whose marks
+/// differ, largest loss first, followed by counts of the changes.
 pub fn classes(old: &BTreeMap<String, Marks>, new: &BTreeMap<String, Marks>) -> String {
     explained_classes(old, new, &BTreeMap::new())
 }
 
 /// Compares the marks of two classes, which are keyed by student ID.
 ///
-/// Lists the students who are in only one class, then those whose marks differ, largest loss first,
-/// and then the totals and the mean. A student's entry in `reasons` is appended to their line.
+/// Returns a text that lists the students who are in only one class, then the students whose marks
+/// differ, largest loss first, and then counts of the changes and the mean. `reasons` may have the
+/// cause of a student's change, by student ID, which is appended to that student's line.
 pub fn explained_classes(
     old: &BTreeMap<String, Marks>,
     new: &BTreeMap<String, Marks>,
@@ -104,16 +107,18 @@ pub fn explained_classes(
 
     lines.push(totals(&changes, new.len()));
     lines.push(format!("Mean: {}", transition(mean(old), mean(new))));
+
+    // `sanitize` makes the text safe to print to a terminal or a CI log.
     sanitize(&lines.join("\n"))
 }
 
 /// A student who is in both classes, with different marks.
 struct MarkChange<'a> {
-    /// Escaped.
+    /// The student's ID, escaped for display.
     id: String,
     before: &'a Marks,
     after: &'a Marks,
-    /// The change of the overall mark; 0 if either one is missing.
+    /// The change of the overall mark; 0 if the old or the new mark is missing.
     gain: f64,
 }
 
@@ -140,10 +145,14 @@ fn totals(changes: &[MarkChange<'_>], class_size: usize) -> String {
     )
 }
 
-/// Lists the marks, verdicts, deductions and adjustments that differ. Timings are ignored.
+/// Returns a text that lists the marks, verdicts, deductions and adjustments that differ between
+/// two scorecards. Timings are ignored.
 pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
     let old_marks = Marks::from(old);
     let new_marks = Marks::from(new);
+
+    // `line_changes` lists the removed lines after `-` and the added lines after `+`. Here, each
+    // line describes one adjustment.
     let mut lines = line_changes(&overall::adjustments(old), &overall::adjustments(new));
 
     let all_exercises = old.exercises.iter().chain(&new.exercises);
@@ -156,6 +165,8 @@ pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
             (Some(_), None) => vec!["  only in the old scorecard".to_owned()],
             (None, _) => vec!["  only in the new scorecard".to_owned()],
         };
+
+        // `transition` formats a change of mark, as in `48.00 -> 52.00 (+4.00)`.
         if old_mark != new_mark || !details.is_empty() {
             lines.push(format!("{id}: {}", transition(old_mark, new_mark)));
             lines.extend(details);
@@ -165,6 +176,8 @@ pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
     if lines.is_empty() && old_marks == new_marks {
         return "No differences in marks or verdicts.".to_owned();
     }
+
+    // Another seed generates other scripts, which may explain different verdicts.
     if old.seed != new.seed {
         lines.push("The seeds differ.".to_owned());
     }
@@ -174,8 +187,9 @@ pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
     sanitize(&text)
 }
 
-/// Lists the verdicts, weight and lost points that differ in one exercise. If its state differs,
-/// for example graded in one scorecard and missing in the other, only that is listed.
+/// Returns lines for the verdicts, the weight and the lost points that differ between two scores of
+/// one exercise. If grading reached different stages, for example graded in one scorecard and
+/// missing in the other, only that difference is listed.
 fn details(old: &ExerciseScore, new: &ExerciseScore) -> Vec<String> {
     if old.state != new.state {
         let line = format!("  {} -> {}", view::summary(old), view::summary(new));
@@ -202,7 +216,8 @@ fn details(old: &ExerciseScore, new: &ExerciseScore) -> Vec<String> {
     lines
 }
 
-/// Returns the name of each check's verdict, or `voided`.
+/// Returns the name of each check's verdict, such as `passed`, by check ID. A voided check has the
+/// name `voided`.
 fn verdicts(exercise: &ExerciseScore) -> BTreeMap<&CheckId, &'static str> {
     let mut verdicts = BTreeMap::new();
     for check in &exercise.checks {
@@ -214,7 +229,8 @@ fn verdicts(exercise: &ExerciseScore) -> BTreeMap<&CheckId, &'static str> {
     verdicts
 }
 
-/// Returns the removed lines after a `-`, then the added ones after a `+`.
+/// Returns the lines that only `old` has, each after a `-`, and then the lines that only `new` has,
+/// each after a `+`.
 fn line_changes(old: &[String], new: &[String]) -> Vec<String> {
     let mut changes = Vec::new();
     for line in old {
@@ -230,7 +246,7 @@ fn line_changes(old: &[String], new: &[String]) -> Vec<String> {
     changes
 }
 
-/// A key with its value in each of two maps.
+/// A key whose value differs between two maps, with its old and its new value.
 struct Difference<'a, K, V> {
     key: &'a K,
     old: Option<&'a V>,
@@ -289,7 +305,8 @@ enum Crossing {
     NowFails,
 }
 
-/// Returns how the outcome changed, if it did. A missing mark or a lower bound is not a failure.
+/// Returns whether a student now passes or now fails, or `None` if that has not changed. A missing
+/// mark does not count as a failure, and neither does the lower bound of a provisional mark.
 fn crossing(old: &Marks, new: &Marks) -> Option<Crossing> {
     let has_both_marks = old.overall.is_some() && new.overall.is_some();
     if !has_both_marks || old.passed == new.passed {

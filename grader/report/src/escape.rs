@@ -132,14 +132,14 @@ fn longest_run(line: &str) -> usize {
         .unwrap_or_default()
 }
 
-/// Escapes the message of a workflow command.
+/// Escapes the message of a workflow command of GitHub Actions, such as `::error::message`.
 pub(crate) fn command(text: &str) -> String {
     text.replace('%', "%25")
         .replace('\r', "%0D")
         .replace('\n', "%0A")
 }
 
-/// Escapes a property value of a workflow command.
+/// Escapes the value of a property, such as `file=`, in a workflow command of GitHub Actions.
 pub(crate) fn property(text: &str) -> String {
     command(text).replace(':', "%3A").replace(',', "%2C")
 }

@@ -5,10 +5,10 @@ use moulinette_model::locale::tr;
 use moulinette_model::run_results::Transcript;
 use moulinette_score::scorecard::CheckScore;
 
-/// Stands for lines that were left out.
+/// The line that is shown in place of lines that were left out.
 const OMISSION: &str = "[...]";
 
-/// A block of quoted text.
+/// A block of text that is quoted below a failure, such as the output of a test.
 pub(crate) struct Excerpt {
     /// The heading of the block, in the current language.
     pub(crate) heading: String,
@@ -27,8 +27,8 @@ impl Excerpt {
         }
     }
 
-    /// Returns at most `count` lines: the last lines of a log, or the first lines of any other
-    /// block. A line `[...]` stands for the lines that were left out.
+    /// Returns at most `count` lines of the block: the last lines of a log, or the first lines of
+    /// any other block. One more line, `[...]`, stands for the lines that were left out.
     pub(crate) fn shorten(&self, count: usize) -> Vec<&str> {
         let lines: Vec<&str> = self.lines.iter().map(String::as_str).collect();
         if lines.len() <= count {
@@ -41,7 +41,8 @@ impl Excerpt {
     }
 }
 
-/// Returns the excerpts for `check`. There may be none.
+/// Returns the blocks of text to quote below the failure of `check`: the output of a test, or the
+/// arguments, input, output difference and standard error of a case. Empty blocks are left out.
 pub(crate) fn of(check: &CheckScore) -> Vec<Excerpt> {
     let mut excerpts = match &check.transcript {
         None => vec![Excerpt::new(tr!("test-printed"), &check.printed, true)],

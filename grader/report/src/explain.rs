@@ -1,4 +1,4 @@
-//! The detailed terminal report of `moulinette explain`.
+//! The detailed terminal report of the command `explain`.
 
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
@@ -11,7 +11,7 @@ use super::failures::{self, Failure, Section};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::{Options, gates, hand_marks, lints, overall, replay, view};
 
-/// Lines shown of each counterexample when a whole exercise is explained.
+/// The most lines that are shown of each counterexample when a whole exercise is explained.
 const MAX_STEP_LINES: usize = 20;
 /// The number of lines that are kept from the start of a shortened counterexample.
 const SETUP_LINES: usize = 5;
@@ -20,7 +20,7 @@ const MAX_UNDOCUMENTED: usize = 3;
 /// The similarity, from 0 to 1, from which a check is suggested for a mistyped name.
 const MIN_SIMILARITY: f32 = 0.6;
 
-/// The scorecard does not contain the requested item.
+/// The error that the scorecard does not contain the requested exercise or check.
 #[derive(Debug, thiserror::Error)]
 pub enum ExplainError {
     /// The exercise was not part of the grading.
@@ -38,9 +38,11 @@ pub enum ExplainError {
     },
 }
 
-/// Renders the details of one exercise, or of all submitted ones, optionally for one check only.
+/// Renders the details of `exercise` for a terminal or, if that is `None`, the details of all
+/// submitted exercises and the overall result.
 ///
-/// `check` is a check ID, with or without its prefix, such as `spec/`.
+/// If `check` is given, only that check is shown, in full. `check` is a check ID, with or without
+/// its prefix, such as `spec/`.
 ///
 /// # Errors
 ///
@@ -99,7 +101,8 @@ fn write_overall_result(page: &mut Page, card: &Scorecard) {
     page.text(0, BOLD, &overall::headline(card));
 }
 
-/// Returns the checks called `name`, with or without their prefix. Fails if there are none.
+/// Returns the checks of `exercises` whose ID is `name`, with or without a prefix such as `spec/`.
+/// Each check comes with its exercise. Fails if there is no such check.
 pub fn find_checks<'c>(
     exercises: &[&'c ExerciseScore],
     name: &str,
@@ -126,7 +129,8 @@ pub fn find_checks<'c>(
     Ok(matches)
 }
 
-/// Suggests the ID that is most similar to `name`, or else the first one that contains it.
+/// Returns advice for a mistyped check `name`. The advice suggests the most similar of `ids`, or
+/// else the first ID that contains `name`.
 fn suggest_check(name: &str, ids: &[String]) -> String {
     let candidates: Vec<&str> = ids.iter().map(String::as_str).collect();
     let closest = similar::get_close_matches(name, &candidates, 1, MIN_SIMILARITY);
@@ -138,7 +142,8 @@ fn suggest_check(name: &str, ids: &[String]) -> String {
     }
 }
 
-/// Writes an exercise's mark, compiler errors, failures by requirement, lost points and findings.
+/// Writes an exercise's mark, compiler errors, failures by requirement, lost points and findings to
+/// the terminal report `page`. The first argument of `page.text` is the indentation.
 fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, options: &Options) {
     page.text(0, BOLD, &view::exercise_headline(card, exercise));
     // If a critical check did not pass, the points are capped. This sentence says so.
@@ -148,6 +153,8 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     }
     write_errors(page, exercise);
 
+    // A section groups the failures that are about the same requirement. `headed` has the
+    // requirements with a section of their own, whose hints other sections must not repeat.
     let sections = failures::sections(exercise);
     let headed: Vec<&RequirementScore> = sections.iter().filter_map(|it| it.requirement).collect();
     for section in &sections {
@@ -163,6 +170,8 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     }
     write_findings(page, exercise);
 
+    // End with the command that shows one check in full, using the first failed check as the
+    // example.
     if let Some(section) = sections.first() {
         let example = section.failures[0].first();
         let command = view::explain_command(exercise, options).value(&example.id);
@@ -171,11 +180,12 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     }
 }
 
-/// Writes the subject of a section, its failures with their counterexamples, and its hints. The
-/// requirements in `headed` have a section, and their hints are shown only there.
+/// Writes a *section*, which is a group of failures about the same requirement or invariant: its
+/// heading, its failures with their counterexamples, and its hints. `headed` lists the requirements
+/// that have a section of their own. Their hints are shown only there.
 ///
 /// A failure is a group of checks with the same cause. Its first check is shown in detail, and the
-/// others are only named.
+/// other checks are only named.
 fn write_section(
     page: &mut Page,
     card: &Scorecard,
@@ -190,6 +200,7 @@ fn write_section(
     }
 
     for failure in &section.failures {
+        // State the invariant that the failure breaks, unless the heading already does.
         let invariant = view::invariant(exercise, failure).filter(|it| !heading.contains(it));
         write_failure(page, card, exercise, failure, invariant);
         write_steps(page, failure.first());
@@ -201,6 +212,8 @@ fn write_section(
         }
     }
 
+    // If the section is not about one known requirement, show the hints of the requirements that
+    // are likely to be broken.
     let hints = match section.requirement {
         Some(requirement) => view::hint(card, exercise, requirement),
         None => view::likely_hints(exercise, &section.failures[0], headed),
@@ -212,8 +225,8 @@ fn write_section(
 
 /// Writes the steps of the counterexample of `check`, if it has one.
 ///
-/// If they take too many lines, the comparisons with expected values are left out. If they are
-/// still too long, a note replaces the lines in the middle.
+/// If the steps take too many lines, the comparisons with expected values are left out. If the
+/// steps are still too long, a note replaces the lines in the middle.
 fn write_steps(page: &mut Page, check: &CheckScore) {
     let Some(example) = &check.counterexample else {
         return;
@@ -258,6 +271,9 @@ fn write_check(
     options: &Options,
 ) {
     page.text(0, BOLD, &view::name(exercise));
+
+    // A `Failure` is a group of checks with the same cause. Here it holds only this check, which
+    // may have passed.
     let failure = Failure::of(check);
     let invariant = view::invariant(exercise, &failure);
     write_failure(page, card, exercise, &failure, invariant);
@@ -275,6 +291,8 @@ fn write_check(
         return;
     }
 
+    // Suggest the command `replay` for a failed check, and the cargo command for a public test.
+    // `card_file` is the scorecard file that the suggested command must name, if any.
     let card_file = options.card_file.as_deref();
     if let Some((label, command)) = replay::suggestion(exercise, check, card_file) {
         page.text(4, DIM, &label);
@@ -284,6 +302,7 @@ fn write_check(
         page.text(4, DIM, &tr!("run-public-test", command = command.as_str()));
     }
 
+    // The candidates are the requirements that the check's outcome can be about.
     for requirement in failures::candidates(exercise, check) {
         page.blank();
         page.text(0, BOLD, &view::requirement(requirement));
@@ -332,6 +351,7 @@ fn write_findings(page: &mut Page, exercise: &ExerciseScore) {
             }
         }
 
+        // A finding that costs no points is labelled as a note.
         let mut text = view::finding(finding);
         if !view::costs_points(exercise, finding) {
             text = tr!("finding-note", text = text);
@@ -341,9 +361,9 @@ fn write_findings(page: &mut Page, exercise: &ExerciseScore) {
     page.blank();
 }
 
-/// Writes the verdict of `failure`, the points that its checks are worth, `invariant`, the reason
-/// and any measurement. A failure is a group of checks with the same cause, or a single check that
-/// may even have passed.
+/// Writes the verdict of `failure`, the points that its checks are worth, the failure message and
+/// any measurement. A failure is a group of checks with the same cause, or a single check that may
+/// even have passed. `invariant` is a line that states the broken invariant, if there is one.
 fn write_failure(
     page: &mut Page,
     card: &Scorecard,
@@ -381,8 +401,11 @@ fn write_failure(
     for line in failure.reason_lines() {
         page.text(4, style, &line);
     }
+
+    // If the check is a lint, list all its findings.
     lints::write(page, 4, &check.findings, usize::MAX);
 
+    // An excerpt is quoted text, such as the output of a test.
     for excerpt in failure.excerpts() {
         page.text(4, PLAIN, &excerpt.heading);
         for line in &excerpt.lines {

@@ -15,7 +15,8 @@ mod requirements;
 pub(crate) use order::{Section, by_priority, sections};
 pub(crate) use requirements::{candidates, suspects};
 
-/// The labels with which a judge begins the lines of a violation, and their messages.
+/// The labels with which a judge begins the lines that describe a violated property. Each label is
+/// paired with the ID of the message that translates it.
 const LABELS: [(&str, &str); 4] = [
     ("rule:", "label-rule"),
     ("call:", "label-call"),
@@ -25,11 +26,12 @@ const LABELS: [(&str, &str); 4] = [
 
 /// Checks that did not pass for the same reason.
 pub struct Failure<'c> {
-    /// The checks; never empty. Those of a single requirement come first.
+    /// The checks; never empty. The checks that can be about only one requirement come first.
     pub(crate) checks: Vec<&'c CheckScore>,
 }
 
-/// Groups the checks that did not pass by cause. An exercise that was not graded has no failures.
+/// Groups the checks of `exercise` that did not pass by their apparent cause. Each group is a
+/// `Failure`. An exercise that was not graded has no failures.
 fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     if exercise.state != State::Graded {
         return Vec::new();
@@ -50,6 +52,8 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
         }
     }
 
+    // The first check represents its group in reports. Prefer a check that can be about only one
+    // requirement, which then tells the student what is broken.
     for failure in &mut failures {
         let has_several_requirements = |check: &&CheckScore| candidates(exercise, check).len() > 1;
         failure.checks.sort_by_cached_key(has_several_requirements);
@@ -57,8 +61,10 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     failures
 }
 
-/// Returns whether two checks seem to fail because of the same mistake.
+/// Returns whether two checks seem to fail because of the same mistake, so that a report can show
+/// them together.
 fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
+    // `resource` is the limit that was exhausted, if any, and `findings` are those of a lint.
     if left.verdict != right.verdict || left.resource != right.resource {
         return false;
     }
@@ -77,6 +83,7 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
         return first == second;
     }
 
+    // `reason` is the failure message.
     let same_reason = !reason(left).is_empty() && reason(left) == reason(right);
     if !same_reason {
         return false;
@@ -98,7 +105,8 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     }
 }
 
-/// Returns the failure message: the counterexample's if there is one, or else the check's.
+/// Returns the failure message of `check`: the violated property if the check has a counterexample,
+/// and otherwise the check's `detail`.
 fn reason(check: &CheckScore) -> &str {
     match &check.counterexample {
         Some(example) => &example.violation,
@@ -106,7 +114,8 @@ fn reason(check: &CheckScore) -> &str {
     }
 }
 
-/// Returns the escaped lines of a failure message, with translated labels.
+/// Splits the failure message `reason` into escaped lines. Labels such as `expected:` are
+/// translated into the current language.
 pub(crate) fn reason_lines(reason: &str) -> Vec<String> {
     // A judge escapes the line breaks of an `assert_eq!` in the submission.
     let mut text = reason
@@ -137,7 +146,8 @@ fn is_todo(check: &CheckScore) -> bool {
     reason(check).contains("not yet implemented")
 }
 
-/// Returns the file and line of a panic in the submission, from `message (src/lib.rs:7)`.
+/// Returns the file and line at which the submission panicked, if the failure message of `check`
+/// ends like `message (src/lib.rs:7)`.
 fn location(check: &CheckScore) -> Option<(&str, u32)> {
     let (_, location) = reason(check).strip_suffix(')')?.rsplit_once(" (")?;
     let (file, line) = location.split_once(':')?;
@@ -147,8 +157,8 @@ fn location(check: &CheckScore) -> Option<(&str, u32)> {
     Some((file, line.parse().ok()?))
 }
 
-/// Returns the message of a panic in the submission, which public and hidden checks word
-/// differently.
+/// Returns the message of a panic in the submission, without its location and without the prefix
+/// `panicked: `. This lets public and hidden checks be compared, which word a panic differently.
 fn panic_message(check: &CheckScore) -> Option<&str> {
     if location(check).is_none() {
         return reason(check).strip_prefix("panicked: ");
@@ -159,14 +169,14 @@ fn panic_message(check: &CheckScore) -> Option<&str> {
 }
 
 impl<'c> Failure<'c> {
-    /// Returns a group of only `check`.
+    /// Returns a `Failure`, a group of checks with the same cause, that holds only `check`.
     pub(crate) fn of(check: &'c CheckScore) -> Self {
         Self {
             checks: vec![check],
         }
     }
 
-    /// Returns the check that represents the group.
+    /// Returns the first check of the group, which represents the group in reports.
     pub(crate) fn first(&self) -> &'c CheckScore {
         self.checks[0]
     }
@@ -176,8 +186,8 @@ impl<'c> Failure<'c> {
         requirements::only_candidate(exercise, self.first())
     }
 
-    /// Returns the invariant that the representative check shows to be broken. Code that is
-    /// missing, or gives no answer, breaks none.
+    /// Returns the invariant that the group's first check shows to be broken. Code that is missing,
+    /// or gives no answer, breaks no invariant.
     pub(crate) fn invariant(&self, exercise: &'c ExerciseScore) -> Option<&'c InvariantScore> {
         let check = self.first();
         if check.verdict != Verdict::Failed || self.is_todo() {
@@ -194,7 +204,8 @@ impl<'c> Failure<'c> {
 
     /// Returns the escaped lines of the failure message, with its labels in the current language.
     pub(crate) fn reason_lines(&self) -> Vec<String> {
-        // The caller shows the findings themselves.
+        // A lint's message only counts its findings, because the caller shows the findings
+        // themselves.
         match (self.first().findings.len(), self.first().verdict) {
             (0, _) => {}
             (count, Verdict::Failed) => return vec![tr!("lint-findings", count = count)],
@@ -203,17 +214,20 @@ impl<'c> Failure<'c> {
         reason_lines(self.labelled().as_deref().unwrap_or(self.reason()))
     }
 
-    /// Returns the text to quote below the reason.
+    /// Returns the blocks of text to quote below the failure message, such as the output of a test.
     pub(crate) fn excerpts(&self) -> Vec<Excerpt> {
         excerpts::of(self.first())
     }
 
-    /// Returns whether [`Self::reason_lines`] names the rule, the call and both outcomes.
+    /// Returns whether [`Self::reason_lines`] consists of labelled lines, such as `rule:`, `call:`,
+    /// `expected:` and `actual:`.
     pub(crate) fn is_labelled(&self) -> bool {
         self.labelled().is_some()
     }
 
-    /// Completes a judge's message with the rule and, for a panic, crash or hang, with the call.
+    /// Returns the failure message as lines with the labels `rule:`, `call:`, `expected:` and
+    /// `actual:`. The check's summary supplies a missing rule. For a panic, crash or hang, the
+    /// counterexample supplies the call. Returns `None` if the message cannot be put in this form.
     fn labelled(&self) -> Option<String> {
         let reason = self.reason();
         let has_labels = reason.contains("\nexpected: ");
@@ -230,7 +244,9 @@ impl<'c> Failure<'c> {
         Some(format!("rule: {rule}\n{message}"))
     }
 
-    /// Words the reason as the outcome of the counterexample's last call that has one.
+    /// Returns the lines `call:`, `expected:` and `actual:` for the last call of the counterexample
+    /// that has a response. The failure message serves as the actual outcome. Returns `None` if
+    /// there is no such call, or if the check reached a `todo!()`.
     fn label_last_call(&self) -> Option<String> {
         if self.is_todo() {
             return None;
@@ -283,7 +299,7 @@ impl<'c> Failure<'c> {
         }
     }
 
-    /// Returns the verdict as a phrase that can follow the names of the checks.
+    /// Returns the verdict as a phrase that can follow the names of the checks, such as "failed".
     pub(crate) fn outcome(&self) -> String {
         let check = self.first();
         match (check.verdict, check.resource) {

@@ -9,7 +9,8 @@ use super::view;
 /// Maximum number of exercises that are named for one gate.
 const MAX_CAUSES: usize = 5;
 
-/// Names the gates that decided an unsuccessful exit status, as the end of the headline.
+/// Returns a phrase for the end of the report's headline that names the gates which failed or, if
+/// none failed, the gates which are undecided. Returns `None` if there is no such gate.
 pub(super) fn verdict(card: &Scorecard) -> Option<String> {
     let outcome = card.unmet_gates()?;
     let gates = names(card, outcome);
@@ -20,7 +21,8 @@ pub(super) fn verdict(card: &Scorecard) -> Option<String> {
     Some(tr!(message, count = gates.len(), gates = gates.join(", ")))
 }
 
-/// Returns one line for the gates that were met, then one for each other gate.
+/// Returns one line for all gates that were met, then one line for each other gate. Each line comes
+/// with the outcome that it describes.
 pub(super) fn lines(card: &Scorecard) -> Vec<(GateOutcome, String)> {
     let mut lines = Vec::new();
 
@@ -38,7 +40,7 @@ pub(super) fn lines(card: &Scorecard) -> Vec<(GateOutcome, String)> {
     lines
 }
 
-/// Returns the text of [`lines`].
+/// Returns the report's lines about the gates, as [`lines`] does, but without their outcomes.
 pub(super) fn texts(card: &Scorecard) -> Vec<String> {
     lines(card).into_iter().map(|(_, text)| text).collect()
 }
@@ -52,6 +54,8 @@ fn names(card: &Scorecard, outcome: GateOutcome) -> Vec<String> {
 ///
 /// A gate is a condition on the scorecard, such as `--fail-under`, that sets the exit status.
 fn reason(card: &Scorecard, result: &GateResult) -> String {
+    // Each cause is an exercise that kept the gate from being met, formatted with its checks or its
+    // mark.
     let mut causes = Vec::new();
     for gate_cause in result.causes.iter().take(MAX_CAUSES) {
         causes.push(cause(card, gate_cause));
@@ -82,7 +86,8 @@ fn reason(card: &Scorecard, result: &GateResult) -> String {
     }
 }
 
-/// Names an exercise with its checks, its mark, or the reason why no check ran.
+/// Formats an exercise that kept a gate from being met. In brackets follow the checks at fault, or
+/// the exercise's mark, or the reason why no check ran.
 fn cause(card: &Scorecard, cause: &GateCause) -> String {
     let detail = match card.exercise(&cause.exercise) {
         Some(exercise) if exercise.state != State::Graded => view::state(exercise),

@@ -13,15 +13,17 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::{escape, failures, gates, lints, overall, view};
 
-/// Annotations that the runner keeps per level.
+/// The most annotations of one level (error, warning or notice) that GitHub keeps per workflow
+/// step.
 const MAX_PER_LEVEL: usize = 10;
-/// The runner cuts messages off at 4,096 characters.
+/// The most characters of an annotation's message. GitHub cuts messages off at 4,096 characters.
 const MAX_MESSAGE_CHARS: usize = 4_000;
 
 /// The length at which the summary cuts off the message of an omitted annotation.
 const MAX_EXCERPT_CHARS: usize = 90;
 
-/// The place in an exercise that an annotation points to. The default is the entry file.
+/// The place in an exercise that an annotation points to. The default is the exercise's root file,
+/// such as `src/lib.rs`.
 #[derive(Default)]
 struct Location<'a> {
     file: &'a str,
@@ -37,20 +39,25 @@ struct Annotation {
     /// The exercise ID, or `moulinette` for the whole submission.
     subject: String,
     title: String,
-    /// Relative to the repository root; may be empty.
+    /// The path of the file, relative to the repository root; may be empty.
     file: String,
-    /// Starts at 1; 0 if unknown.
+    /// The line, from 1; 0 if unknown.
     line: u32,
-    /// Starts at 1; 0 if unknown.
+    /// The column, from 1; 0 if unknown.
     column: u32,
     end: Option<(u32, u32)>,
     message: Vec<String>,
 }
 
-/// Renders one workflow command per line. `directory` is the submission's path in the repository.
+/// Renders the scorecard as annotations for GitHub Actions, with one workflow command per line.
+/// `directory` is the submission's path in the repository.
+///
+/// GitHub keeps only `MAX_PER_LEVEL` annotations of each level, so the exercises take turns, and
+/// one annotation summarises the rest.
 pub(crate) fn render(card: &Scorecard, directory: &str) -> String {
-    // Three groups are about the whole submission, and one follows for each exercise. An annotation
-    // whose message is empty is dropped by `take_turns`.
+    // Collect the annotations in groups. Three groups are about the whole submission (`general`),
+    // and one group follows for each exercise. An annotation whose message is empty is dropped by
+    // `take_turns`.
     let missing_exercises = Vec::from_iter(overall::missing(card));
     let mut groups = vec![
         vec![overall_result(card)],
@@ -70,7 +77,7 @@ pub(crate) fn render(card: &Scorecard, directory: &str) -> String {
         // The queue has the first annotation of each group, then the second of each, and so on.
         let queue = take_turns(&groups, level);
 
-        // If they do not all fit, the summary takes the last place.
+        // If the annotations do not all fit, the summary takes the last place.
         let shown_count = if queue.len() > MAX_PER_LEVEL {
             MAX_PER_LEVEL - 1
         } else {
@@ -103,8 +110,8 @@ fn overall_result(card: &Scorecard) -> Annotation {
     general(level, &tr!("github-result"), lines)
 }
 
-/// Returns the annotations of `level` that have a message: the first of each group, then the
-/// second of each, and so on.
+/// Returns the annotations of `level` that have a message: the first of each group, then the second
+/// of each, and so on. Each group thus gets a share of the few annotations that GitHub keeps.
 fn take_turns<'a>(groups: &'a [Vec<Annotation>], level: &str) -> Vec<&'a Annotation> {
     let mut by_turn = Vec::new();
     for group in groups {
@@ -132,7 +139,8 @@ fn general(level: &'static str, title: &str, message: Vec<String>) -> Annotation
     }
 }
 
-/// Returns an annotation that counts the `omitted` ones by subject, and quotes the first of each.
+/// Returns an annotation that stands for the `omitted` annotations, which exceed GitHub's limit. It
+/// counts them by exercise, and quotes the first of each exercise.
 fn summarize(level: &'static str, omitted: &[&Annotation]) -> Annotation {
     let mut by_subject: BTreeMap<&str, Vec<&Annotation>> = BTreeMap::new();
     for annotation in omitted {
@@ -155,11 +163,12 @@ fn summarize(level: &'static str, omitted: &[&Annotation]) -> Annotation {
     general(level, &tr!("github-summary"), message)
 }
 
-/// Returns the annotations of an exercise, most important first: a cap on its points, its lateness,
-/// compiler errors, failed checks, and findings, which are remarks about the submitted files.
+/// Returns the GitHub annotations of an exercise, most important first: a cap on its points, its
+/// lateness, compiler errors, failed checks, and findings, which are remarks about the submitted
+/// files.
 ///
 /// `directory` is the submission's path in the repository. The default `Location` stands for the
-/// exercise's entry file, such as `src/lib.rs`.
+/// exercise's root file, such as `src/lib.rs`.
 fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<Annotation> {
     let mut annotations = Vec::new();
     let mut add = |level, title: &str, location: Location<'_>, message| {
@@ -193,6 +202,8 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
         add("error", &error.code, location, view::compile_error(error));
     }
 
+    // A failure is a group of checks with the same cause, which its first check represents. A
+    // failed lint gets one annotation for each finding. Any other failure gets a single annotation.
     for failure in failures::by_priority(exercise) {
         let check = failure.first();
         for finding in &check.findings {
@@ -219,6 +230,8 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
             Some(requirement) => requirement.id.as_str(),
             None => "",
         };
+
+        // Point to the line at which the submission panicked, if that is known.
         let (file, line) = failure.location().unwrap_or_default();
         let location = Location {
             file,
@@ -248,7 +261,8 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
 }
 
 impl Annotation {
-    /// Formats the workflow command, with its newline.
+    /// Formats the annotation as a workflow command of GitHub Actions, such as `::error
+    /// file=src/lib.rs,line=3,title=ex01::message`, with a final newline.
     fn command(&self) -> String {
         let mut properties = String::new();
         if !self.file.is_empty() {

@@ -18,9 +18,9 @@ use super::{gates, json, markdown, overall, view};
 
 #[derive(Serialize)]
 struct Results {
-    /// The sum of the tests' scores, unless the overall mark was adjusted.
+    /// The overall score. It is the sum of the tests' scores, unless the overall mark was adjusted.
     score: Points,
-    /// In seconds.
+    /// The duration of the grading, in seconds.
     execution_time: u64,
     output: String,
     output_format: &'static str,
@@ -39,7 +39,8 @@ struct Test {
     visibility: Option<&'static str>,
 }
 
-/// Renders the results, scaled so that the tests' maximum scores add up to `max_score`.
+/// Renders the `results.json` for the grading platform Gradescope. Each exercise becomes one
+/// Gradescope "test", scaled so that the tests' maximum scores add up to `max_score`.
 pub(crate) fn render(card: &Scorecard, max_score: Points) -> String {
     let maximum = Exact::from(max_score);
     // An incomplete grading has no mark. Its score is then the sum of the tests.
@@ -66,8 +67,8 @@ pub(crate) fn render(card: &Scorecard, max_score: Points) -> String {
         withhold_until_due(&mut tests, card, before_due);
     }
 
-    // Alert the staff if the grading is incomplete or provisional, or if `card` itself omits the
-    // hidden checks.
+    // Add a failed test that only the staff sees, to alert them, if the grading is incomplete or
+    // provisional, or if `card` itself omits the hidden checks.
     if !is_final(card) {
         let name = tr!("gradescope-regrade");
         let status = "failed";
@@ -84,8 +85,8 @@ pub(crate) fn render(card: &Scorecard, max_score: Points) -> String {
     })
 }
 
-/// Hides `tests` and the mark until the due date, and adds visible tests without points for the
-/// results in `before_due`.
+/// Tells Gradescope to hide `tests` and the mark until the due date. Also adds a visible test
+/// without points for each exercise of `before_due`, the scorecard without hidden checks.
 fn withhold_until_due(tests: &mut Vec<Test>, card: &Scorecard, before_due: &Scorecard) {
     for test in tests.iter_mut() {
         test.visibility = Some("after_due_date");
@@ -107,7 +108,8 @@ fn withhold_until_due(tests: &mut Vec<Test>, card: &Scorecard, before_due: &Scor
     }
 }
 
-/// Returns a test without points whose output is the [`summary`].
+/// Returns a Gradescope test without points, whose output is the [`summary`] of the overall result.
+/// `status` and `visibility` are the values of Gradescope's fields of these names.
 fn summary_test(
     card: &Scorecard,
     name: String,
@@ -140,8 +142,8 @@ fn summary(card: &Scorecard) -> String {
     markdown::summary(card, &lines)
 }
 
-/// Returns one test per exercise, worth its weighted share of `maximum`. Their scores add up to
-/// `total`, if that is given.
+/// Returns one Gradescope "test" per exercise, worth the exercise's weighted share of `maximum`.
+/// The tests' scores add up to `total`, if that is given.
 ///
 /// Rounding each test by itself would make the sums drift. The running totals are rounded instead,
 /// and each test gets the difference from the previous total: three thirds of 100 become 33.33,
@@ -176,8 +178,9 @@ fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> V
         earned = earned.plus(&worth.times(&exercise.exact).over(&Exact::full()));
         possible = possible.plus(&worth);
 
-        // The running total must not exceed `total`, and must equal it from the last exercise with
-        // points on. The exercises without points come after that one, and so score zero.
+        // The running total must not exceed `total`, and must equal `total` from the last exercise
+        // with points on. The exercises without points are sorted after that exercise, and so score
+        // zero.
         let no_points_follow = index + 1 >= count_with_points;
         let earned_rounded = match total {
             Some(total) if no_points_follow => total,

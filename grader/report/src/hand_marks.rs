@@ -10,7 +10,8 @@ use super::{escape, markup, view};
 
 /// One hand mark or one comment, ready to be rendered.
 struct Item<'a> {
-    /// One line with the points of the criterion, or with the place of the comment. Not escaped.
+    /// One line with the points of the criterion, or with the file and line of the comment. Not
+    /// escaped.
     heading: String,
     /// The marker's text in Markdown, which may be empty.
     text: &'a str,
@@ -34,7 +35,8 @@ fn items(exercise: &ExerciseScore) -> Vec<Item<'_>> {
     items
 }
 
-/// Returns the hand marks of `card` as lines, which the caller escapes.
+/// Returns the hand marks and the markers' comments of `card` as lines of text, which the caller
+/// escapes.
 pub(super) fn lines(card: &Scorecard) -> Vec<String> {
     let mut lines = Vec::new();
     for item in card.exercises.iter().flat_map(items) {
@@ -44,7 +46,7 @@ pub(super) fn lines(card: &Scorecard) -> Vec<String> {
     lines
 }
 
-/// Writes the hand marks of `exercise` as a paragraph, if it has any.
+/// Writes the hand marks and the markers' comments of `exercise` as a paragraph, if there are any.
 pub(super) fn write(page: &mut Page, exercise: &ExerciseScore) {
     let items = items(exercise);
     for item in &items {
@@ -87,8 +89,8 @@ fn describe(id: &ExerciseId, criterion: &CriterionScore) -> String {
     tr!("hand-marked", exercise = id, title = title, points = points)
 }
 
-/// Returns a line with the place of a comment. For a deduction, the line also has the points that
-/// were lost.
+/// Returns the heading of a marker's comment: the file and lines that the comment is about, or else
+/// the exercise. For a deduction, the heading also has the points that were lost.
 fn describe_comment(exercise: &ExerciseScore, comment: &Comment) -> String {
     let place = match &comment.place {
         Some(place) => location(&exercise.id, place),
@@ -108,7 +110,8 @@ pub(super) fn cost(exercise: &ExerciseScore, comment: &Comment) -> Option<String
     Some(tr!("hand-cost", title = criterion.title, points = points))
 }
 
-/// Returns `ex00/src/lib.rs:3`, or `ex00/src/lib.rs:3-5` for several lines.
+/// Formats the lines that a comment on the exercise `id` is about, as `ex00/src/lib.rs:3`, or as
+/// `ex00/src/lib.rs:3-5` for several lines.
 pub(super) fn location(id: &ExerciseId, place: &Place) -> String {
     let file = file_name(id, &place.file);
     if place.end_line > place.line {

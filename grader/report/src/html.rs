@@ -27,12 +27,13 @@ mod tests;
 
 const STYLE: &str = concat!(include_str!("page.css"), include_str!("html/report.css"));
 const SCRIPT: &str = include_str!("html/report.js");
-/// The space-time diagrams of a page share this many rows, which bounds its size.
+/// The number of rows that all space-time diagrams of a report share, which bounds the report's
+/// size. Such a diagram shows the messages between nodes, with one row per event.
 const PAGE_ROWS: usize = 1200;
 /// The number of rows that each diagram may have, however many diagrams the report has.
 const MIN_ROWS: usize = 20;
 
-/// A submitted exercise with its failures, by priority.
+/// A submitted exercise with its failures, in the order in which to fix them.
 type Section<'c> = (&'c ExerciseScore, Vec<Failure<'c>>);
 
 /// Renders the scorecard as an HTML document: the mark, gates and notices, a table of the
@@ -105,7 +106,8 @@ fn subject(heading: &Heading) -> Markup {
     }
 }
 
-/// Returns the largest limit on the rows of one diagram with which all fit in [`PAGE_ROWS`].
+/// Returns the most rows that one space-time diagram may have, so that all diagrams of the report
+/// together fit in [`PAGE_ROWS`] rows. The result is at least `MIN_ROWS`.
 fn max_rows(sections: &[Section<'_>]) -> usize {
     let mut lengths = Vec::new();
     for (_, failures) in sections {
@@ -145,7 +147,8 @@ fn mark_class(card: &Scorecard, exercise: &ExerciseScore) -> &'static str {
     }
 }
 
-/// Renders the table of exercises, each with its mark and the first thing to fix.
+/// Renders the table of exercises, each with its mark and the first thing to fix. `sections` has
+/// each submitted exercise with its failures, in the order in which to fix them.
 fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
     html! {
         table.overview {
@@ -171,13 +174,14 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
                 }
             }
         }
-        // Below the table come the missing exercises and, for instructors, the points by where they
-        // were measured.
+        // Below the table come the missing exercises and, for instructors, the totals of the points
+        // that were decided inside and outside the submission's process.
         @for line in overall::missing(card).iter().chain(&overall::trust(card)) { p.faint { (line) } }
     }
 }
 
-/// Names the first compiler error, or else the first failure, or else a finding that costs points.
+/// Renders the first thing to fix in `exercise`: its first compiler error, or else the first of
+/// `failures`, or else a finding that costs points.
 fn first_fix(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Markup {
     let mut findings = exercise.findings.iter();
     html! {
@@ -192,7 +196,8 @@ fn first_fix(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Markup {
     }
 }
 
-/// Renders the foldable section of an exercise, with only its first failure unfolded.
+/// Renders the foldable section of an exercise, with only its first failure unfolded. `max_rows`
+/// limits the rows of each space-time diagram.
 fn details(card: &Scorecard, (exercise, failures): &Section<'_>, max_rows: usize) -> Markup {
     let findings: Vec<String> = view::findings(exercise)
         .into_iter()

@@ -21,7 +21,7 @@ const PASSED: Option<NonSuccessKind> = None;
 const FAILED: Option<NonSuccessKind> = Some(NonSuccessKind::Failure);
 const ERROR: Option<NonSuccessKind> = Some(NonSuccessKind::Error);
 
-/// Renders the XML document. `directory` is the submission's path in the repository.
+/// Renders the scorecard as JUnit XML. `directory` is the submission's path in the repository.
 pub(crate) fn render(card: &Scorecard, directory: &str) -> String {
     let mut report = Report::new("moulinette");
     report.set_time(duration(card.timing.wall_ms));
@@ -34,8 +34,8 @@ pub(crate) fn render(card: &Scorecard, directory: &str) -> String {
     report.to_string().expect("the report is valid UTF-8")
 }
 
-/// Returns the suite about the grading as a whole. Its `result` case passes if the grading is
-/// complete and no gate is unmet, whatever the mark.
+/// Returns the JUnit test suite about the grading as a whole. Its test case `result` passes if the
+/// grading is complete and no gate is unmet, whatever the mark.
 fn overall_suite(card: &Scorecard) -> TestSuite {
     let mut lines = vec![overall::headline(card)];
     let result = match card.unmet_gates() {
@@ -54,7 +54,8 @@ fn overall_suite(card: &Scorecard) -> TestSuite {
     suite
 }
 
-/// Returns the suite of an exercise, with its mark, cap and lateness as properties.
+/// Returns the JUnit test suite of an exercise, with the exercise's percentage, cap and lateness as
+/// properties. `directory` is the submission's path in the repository.
 fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSuite {
     let mut suite = TestSuite::new(exercise.id.as_str());
     if exercise.state != State::Unfinished {
@@ -75,7 +76,7 @@ fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSui
     let timing = card.timing.exercises.get(&exercise.id);
     suite.set_time(duration(timing.map_or(0.0, |timing| timing.wall_ms)));
 
-    // An empty file name stands for the exercise's entry file, such as `src/lib.rs`.
+    // An empty file name stands for the exercise's root file, such as `src/lib.rs`.
     let entry_file = escape::line(&view::repository_path(directory, exercise, ""));
     for mut case in cases(card, exercise) {
         case.set_classname(exercise.id.as_str());
@@ -87,7 +88,8 @@ fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSui
     suite
 }
 
-/// Returns one case per check, then `submission` and `notes`.
+/// Returns the JUnit test cases of an exercise: one per check, then `submission`, which fails if
+/// the exercise is capped or was not graded, and `notes`, which only carries text.
 fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
     let mut cases = Vec::new();
     for check in &exercise.checks {
@@ -110,7 +112,8 @@ fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
     cases
 }
 
-/// Returns the `submission` case of a graded exercise, which passes unless the mark is capped.
+/// Returns the JUnit test case `submission` of a graded exercise, which passes unless the mark is
+/// capped.
 fn graded_submission(exercise: &ExerciseScore) -> TestCase {
     match view::cap(exercise) {
         None => case("submission", PASSED, &[]),
@@ -119,7 +122,7 @@ fn graded_submission(exercise: &ExerciseScore) -> TestCase {
     }
 }
 
-/// Returns the `submission` case that says why an exercise was not graded.
+/// Returns the JUnit test case `submission` for an exercise that was not graded, with the reason.
 fn ungraded_submission(card: &Scorecard, exercise: &ExerciseScore) -> TestCase {
     let mut lines = vec![view::summary(exercise)];
     for error in &exercise.errors {
@@ -142,7 +145,8 @@ fn ungraded_submission(card: &Scorecard, exercise: &ExerciseScore) -> TestCase {
     case("submission", kind, &lines)
 }
 
-/// Returns the case of a check, with its verdict as the type and its failure as the text.
+/// Returns the JUnit test case of a check, with the verdict as its type and the description of the
+/// failure as its text.
 fn check_case(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> TestCase {
     let kind = match check.verdict {
         Verdict::Passed => PASSED,
@@ -168,12 +172,13 @@ fn check_case(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) ->
     case
 }
 
-/// Returns a skipped case, whose text is shown without counting as a failure.
+/// Returns the JUnit test case `notes`. It is marked as skipped, so that `lines` are shown without
+/// counting as a failure.
 fn notes(lines: &[String]) -> TestCase {
     with_text("notes", TestCaseStatus::skipped(), lines)
 }
 
-/// Creates a case. One that passed has no text and ignores `lines`.
+/// Creates a JUnit test case whose text is `lines`. `kind` is `None` for a pass, which has no text.
 fn case(name: &str, kind: Option<NonSuccessKind>, lines: &[String]) -> TestCase {
     let status = match kind {
         Some(kind) => TestCaseStatus::non_success(kind),

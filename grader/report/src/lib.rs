@@ -85,15 +85,17 @@ pub struct Options {
     pub width: usize,
     /// The path of the submission relative to the repository root, for file links in CI.
     pub directory: String,
-    /// The score of an autograder for full marks. `None` keeps the course's scale.
+    /// The score that a platform such as Gradescope gives for full marks. `None` keeps the course's
+    /// scale.
     pub max_score: Option<Points>,
-    /// The submission as Classroom 50 knows it.
+    /// The fields that identify the submission to the grading service Classroom 50.
     pub submission: classroom50::Submission,
     /// The scorecard file to name in suggested `explain` commands; `None` for the last grading.
     pub card_file: Option<String>,
     /// The student and the assignment of an HTML report, if the report is written for a class.
     pub heading: Option<Heading>,
-    /// The student's files that an HTML report lists: text by path, for each exercise.
+    /// The student's files that an HTML report shows. For each exercise, the text of each file by
+    /// its path.
     pub sources: BTreeMap<ExerciseId, BTreeMap<String, String>>,
 }
 
@@ -156,7 +158,8 @@ fn render_format(card: &Scorecard, format: Format, options: &Options) -> String 
     }
 }
 
-/// Returns the reasons why gates were not met, then the headline that names them.
+/// Returns a line with the reason for each gate that failed or is undecided, followed by the
+/// report's headline, which names these gates. Empty if there is no such gate.
 pub fn unmet_gates(card: &Scorecard) -> Vec<String> {
     let mut lines = Vec::new();
     for (outcome, line) in gates::lines(card) {

@@ -6,7 +6,7 @@ use moulinette_model::locale::{tr, translate_stored};
 use super::escape;
 use super::page::{DIM, FAILED, PASSED, PLAIN, Page};
 
-/// Returns `file:line:column`.
+/// Formats the position of a lint's finding as `file:line:column`.
 pub(crate) fn location(finding: &LintFinding) -> String {
     format!("{}:{}:{}", finding.file, finding.line, finding.column)
 }
@@ -27,7 +27,7 @@ pub(crate) fn help(finding: &LintFinding) -> Option<String> {
     has_help.then(|| tr!("lint-help", text = finding.help))
 }
 
-/// Returns the lines of the advice and of the suggested change.
+/// Returns the lines of the tool's advice on `finding`, and of the change that the tool suggests.
 pub(crate) fn advice(finding: &LintFinding) -> impl Iterator<Item = String> {
     help(finding).into_iter().chain(finding.suggestion.clone())
 }

@@ -8,7 +8,8 @@ use super::escape::{fenced, markdown, markdown_prose};
 use super::failures::{self, Failure, Section};
 use super::{gates, hand_marks, lints, overall, view};
 
-/// Bytes shared by the details of all exercises. GitHub rejects a job summary above 1 MiB.
+/// The number of bytes that the details of all exercises may take together. GitHub rejects a job
+/// summary above 1 MiB.
 const MAX_DETAIL_BYTES: usize = 600 << 10;
 
 /// Renders the scorecard as a Markdown document.
@@ -25,6 +26,9 @@ pub(crate) fn render(card: &Scorecard) -> String {
     if let Some(missing) = overall::missing(card) {
         text += &format!("\n{missing}\n");
     }
+
+    // For instructors, total the points that were decided inside and outside the submission's
+    // process.
     if let Some(trust) = overall::trust(card) {
         text += &format!("\n{trust}\n");
     }
@@ -83,29 +87,36 @@ fn concept_section(card: &Scorecard) -> String {
     text
 }
 
-/// Renders each line as an escaped paragraph, and then the hand marks of `card`.
+/// Renders each of `lines` as an escaped Markdown paragraph, followed by the hand marks of `card`.
 pub(crate) fn summary(card: &Scorecard, lines: &[String]) -> String {
     let escaped: Vec<String> = lines.iter().map(|line| markdown_prose(line)).collect();
     let text = escaped.join("\n\n") + "\n" + &hand_marks::markdown(card);
     text.trim_end().to_owned()
 }
 
-/// Renders the headline and the details of an exercise, as the output of a platform's test.
+/// Renders the headline and the details of an exercise as Markdown, for a platform such as
+/// Gradescope that shows each exercise as a test.
 pub(crate) fn exercise_output(card: &Scorecard, exercise: &ExerciseScore) -> String {
     let headline = markdown_prose(&view::exercise_headline(card, exercise));
     let text = format!("{headline}\n\n{}", details(card, exercise));
     text.trim_end().to_owned()
 }
 
-/// Renders the lost points, errors, failures and findings of an exercise, within its size limit.
+/// Renders the lost points, compiler errors, failures and findings of an exercise as Markdown,
+/// within the exercise's size limit.
 ///
 /// The submitted exercises share `MAX_DETAIL_BYTES` equally.
 fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
+    // A block is a piece of Markdown, such as a list or a code fence. `item` renders one line as a
+    // list item.
     let mut blocks: Vec<String> = Vec::new();
     blocks.push(view::lost_points(exercise).into_iter().map(item).collect());
     for error in &exercise.errors {
         blocks.push(fenced("text", &view::compile_error(error)));
     }
+
+    // A section groups the failures that are about the same requirement. `headed` has the
+    // requirements with a section of their own, whose hints other sections must not repeat.
     let sections = failures::sections(exercise);
     let headed: Vec<&RequirementScore> = sections.iter().filter_map(|it| it.requirement).collect();
     for section in &sections {
@@ -139,8 +150,12 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
     shown.join("\n")
 }
 
-/// Returns the blocks for the subject of a section, its failures with their counterexamples, and
-/// its hints. The requirements in `headed` have a section, and their hints are shown only there.
+/// Returns the Markdown blocks of a *section*, which is a group of failures about the same
+/// requirement or invariant: its heading, its failures with their counterexamples, and its hints. A
+/// *failure* is a group of checks with the same cause.
+///
+/// `headed` lists the requirements that have a section of their own. Their hints are shown only
+/// there.
 fn section_blocks(
     card: &Scorecard,
     exercise: &ExerciseScore,
@@ -166,8 +181,9 @@ fn section_blocks(
             blocks.push(markdown_prose(&invariant) + "\n");
         }
 
-        // The item above includes a reason of one line. A longer one, such as one with expected and
-        // actual values, gets a code block that keeps its line breaks.
+        // The list item above includes the failure message if that has one line. A longer message,
+        // such as one with expected and actual values, gets a code block that keeps its line
+        // breaks.
         let reason = failure.reason_lines();
         if reason.len() > 1 {
             blocks.push(fenced("text", &reason));
@@ -176,6 +192,8 @@ fn section_blocks(
         if !findings.is_empty() {
             blocks.push(fenced("diff", &findings));
         }
+
+        // An excerpt is quoted text, such as the output of a test.
         for excerpt in failure.excerpts() {
             blocks.push(markdown_prose(&excerpt.heading) + "\n");
             blocks.push(fenced("text", &excerpt.lines));
@@ -186,6 +204,8 @@ fn section_blocks(
         }
     }
 
+    // If the section is not about one known requirement, show the hints of the requirements that
+    // are likely to be broken.
     let hints = match section.requirement {
         Some(requirement) if requirement.hint.is_empty() => Vec::new(),
         Some(requirement) => vec![view::hint(card, exercise, requirement).join(" ")],
@@ -197,12 +217,13 @@ fn section_blocks(
     blocks
 }
 
-/// Renders a list item.
+/// Renders `line` as an escaped item of a Markdown list.
 fn item(line: String) -> String {
     format!("- {}\n", markdown_prose(&line))
 }
 
-/// Names the checks of a failure and their outcome, with a one-line reason and any measurement.
+/// Returns a line that names the checks of a failure and their outcome. The line also has any
+/// measurement, and the failure message if that has only one line.
 fn describe(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) -> String {
     let ids: Vec<String> = failure
         .checks

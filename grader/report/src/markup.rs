@@ -22,7 +22,7 @@ pub fn comment(markdown: &str) -> Markup {
     let markdown = Vec::from_iter(escape::lines(markdown)).join("\n");
 
     let mut events = Vec::new();
-    // One entry for each link that has started and not ended: whether the link is kept.
+    // For each link that has started and not ended, whether the link is kept.
     let mut open_links = Vec::new();
     for event in Parser::new_ext(&markdown, OPTIONS) {
         match event {
@@ -77,7 +77,7 @@ fn is_safe_address(address: &str) -> bool {
     SAFE_SCHEMES.iter().any(|it| address.starts_with(it))
 }
 
-/// Renders text in which paired backticks mark code.
+/// Renders untrusted `text` as HTML, with the parts between paired backticks as code.
 pub fn prose(text: &str) -> Markup {
     let text = escape::line(text);
     let parts: Vec<&str> = text.split('`').collect();
@@ -91,8 +91,9 @@ pub fn prose(text: &str) -> Markup {
     }
 }
 
-/// Renders each line of the file `path`. In a Rust file, tokens are in `span` elements with the
-/// classes `keyword`, `type`, `string`, `numeral`, `lifetime` and `remark`.
+/// Renders `source`, the text of the file `path`, as one piece of HTML per line. In a Rust file,
+/// tokens are in `span` elements with the CSS classes `keyword`, `type`, `string`, `numeral`,
+/// `lifetime` and `remark`.
 pub fn highlight(path: &str, source: &str) -> Vec<Markup> {
     let source = Vec::from_iter(escape::lines(source)).join("\n");
     if !path.ends_with(".rs") {
@@ -106,6 +107,7 @@ pub fn highlight(path: &str, source: &str) -> Vec<Markup> {
         let (text, after) = rest.split_at(token.len as usize);
         rest = after;
 
+        // A token, such as a block comment, may span several lines. Each line gets its own `span`.
         let class = classify(token.kind, text);
         for (index, part) in text.split('\n').enumerate() {
             if index > 0 {

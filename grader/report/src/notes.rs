@@ -13,7 +13,8 @@ use moulinette_score::scorecard::{CheckScore, ExerciseScore};
 
 use super::{escape, lints};
 
-/// An automatic result that belongs to one line.
+/// An automatic result that belongs to one line of a student's file: a compiler error, a finding or
+/// a panic.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Note {
     /// The line, from 1.
@@ -40,7 +41,8 @@ pub enum NoteKind {
     Warning,
 }
 
-/// Returns the notes on the graded file `path` of `exercise`, sorted by line. Their text is in the
+/// Returns the *notes* on the graded file `path` of `exercise`: the compiler errors, findings and
+/// panics that belong to one of its lines. The notes are sorted by line, and their text is in the
 /// current language.
 pub fn find(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
     let mut notes = Vec::new();
@@ -59,6 +61,7 @@ pub fn find(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
         }
     }
 
+    // `open` yields the checks that did not pass. Only lints have findings.
     for finding in exercise.open().flat_map(|check| &check.findings) {
         if finding.file == path {
             let text = lints::problem(finding);
@@ -85,7 +88,8 @@ impl Note {
     }
 }
 
-/// Returns one note for each line of the file `path` at which a check panicked.
+/// Returns a note for each line of the file `path` at which a check panicked. The note names the
+/// first such check and counts the others.
 fn find_panics(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
     // A `todo!()` makes many checks panic at the same line, which needs only one note.
     let mut checks_by_line: BTreeMap<u32, Vec<&CheckScore>> = BTreeMap::new();
@@ -110,7 +114,8 @@ fn find_panics(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
     notes
 }
 
-/// Returns the annotated code of `error`, without its heading, its location and any suggestions.
+/// Returns the source lines and annotations in the compiler's message for `error`, without the
+/// message's heading, its location and any suggestions.
 fn excerpt(error: &CompileError) -> String {
     let is_margin = |line: &String| line.trim() == "|" || line.trim_start().starts_with("-->");
     let lines = escape::lines(&error.rendered)

@@ -12,15 +12,17 @@ use super::{escape, gates, hand_marks, view};
 
 /// Maximum number of ignored folders that are named.
 const MAX_IGNORED: usize = 10;
-/// Longer notes are truncated.
+/// The most characters that are shown of a note about the upload. Longer notes are truncated.
 const MAX_NOTE_CHARS: usize = 400;
 
-/// States the overall mark, its letter and whether it passes, or else that there is no mark.
+/// Returns the headline of a report, which states the overall mark, its letter and whether it
+/// passes, or else that there is no mark.
 ///
 /// A gate is a condition such as `--fail-under`. If one is not met, the headline names it instead
 /// of saying whether the mark passes.
 pub(crate) fn headline(card: &Scorecard) -> String {
     let Some(mark) = card.mark else {
+        // A complete scorecard without a mark is a preview from the command `watch`.
         return if card.incomplete {
             tr!("no-mark")
         } else {
@@ -42,7 +44,7 @@ pub(crate) fn headline(card: &Scorecard) -> String {
         parts.push(tr!("mark-letter", letter = letter));
     }
 
-    // Say whether the mark passes, unless a gate is unmet or the mark is only partial. It is
+    // Say whether the mark passes, unless a gate is unmet or the mark is only partial. The mark is
     // partial while hidden checks are withheld or hand marks are awaited.
     let unmet_gates_text = gates::verdict(card);
     let has_unmet_gates = unmet_gates_text.is_some();
@@ -68,7 +70,8 @@ pub(crate) fn headline(card: &Scorecard) -> String {
     parts.join(", ")
 }
 
-/// Lists the exercises that were not submitted, with long runs written as ranges.
+/// Returns a sentence that lists the exercises that were not submitted, if there are any. Four or
+/// more consecutively numbered exercises are written as a range.
 pub(crate) fn missing(card: &Scorecard) -> Option<String> {
     let runs = card.exercises.chunk_by(|previous, next| {
         let is_consecutive = previous
@@ -116,11 +119,16 @@ pub(crate) fn notices(card: &Scorecard) -> Vec<String> {
     list_notices(card, hand_marks::lines(card))
 }
 
-/// Returns the [`notices`] without the hand marks, for a format that has a section for those.
+/// Returns the messages about the grading as a whole ([`notices`]) without the hand marks, for a
+/// format that shows hand marks in a section of their own.
 pub(crate) fn general_notices(card: &Scorecard) -> Vec<String> {
     list_notices(card, Vec::new())
 }
 
+/// Returns the messages about the grading as a whole: ungraded exercises, warnings about the
+/// sandbox and the upload, voided checks, adjustments, and remarks on how to read the mark.
+/// `hand_marks` has the lines about hand marks to include, and is empty if the report shows them
+/// elsewhere.
 fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
     let mut lines = ungraded(card);
     if let Some(warning) = &card.sandbox.warning {
@@ -201,8 +209,9 @@ pub(crate) fn adjustments(card: &Scorecard) -> Vec<String> {
     lines
 }
 
-/// Returns a line with two totals: the points that were measured inside the submission's process,
-/// and the points that were measured outside it. Only scorecards for instructors have this data.
+/// Returns a line with two totals: the points that were decided inside the submission's process,
+/// where malicious code could forge them, and the points that were decided outside. Only scorecards
+/// for instructors have this data.
 pub(crate) fn trust(card: &Scorecard) -> Option<String> {
     let mut inside = Vec::new();
     let mut outside = Vec::new();

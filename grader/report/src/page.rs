@@ -11,7 +11,8 @@ pub(crate) const PASSED: Style = AnsiColor::Green.on_default();
 pub(crate) const FAILED: Style = AnsiColor::Red.on_default();
 pub(crate) const WARNING: Style = AnsiColor::Yellow.on_default();
 
-/// Narrower terminals are treated as having this many columns.
+/// The smallest width of a terminal report, in columns. Narrower terminals are treated as having
+/// this width.
 const MIN_WIDTH: usize = 40;
 
 /// A terminal report under construction. All text is escaped as it is added.
@@ -62,9 +63,9 @@ impl Page {
         );
     }
 
-    /// Adds wrapped text with a hanging indent. Empty text adds nothing.
+    /// Adds `text`, wrapped with a hanging indent. Empty text adds nothing.
     ///
-    /// An advised command is never wrapped, since it could not be pasted then.
+    /// A command that the text advises is never wrapped, since it could not be pasted then.
     pub(crate) fn text(&mut self, indent: usize, style: Style, text: &str) {
         let is_too_long = text.chars().count() > self.width - indent;
         if is_too_long && let Some(start) = find_command(text) {
@@ -76,7 +77,7 @@ impl Page {
         self.excerpt(indent, style, text, usize::MAX);
     }
 
-    /// Like [`Page::text`], but cuts the text off after `max_lines`.
+    /// Adds wrapped text like [`Page::text`], but cuts the text off after `max_lines`.
     pub(crate) fn excerpt(&mut self, indent: usize, style: Style, text: &str, max_lines: usize) {
         let text = escape::line(text);
         let options = textwrap::Options::new(self.width - indent)
@@ -101,7 +102,8 @@ impl Page {
     }
 }
 
-/// Returns the start of a command of ours that follows a backtick or a colon.
+/// Returns the byte offset in `text` at which an advised command of this program starts. Only a
+/// command after a backtick or a colon is found.
 fn find_command(text: &str) -> Option<usize> {
     let after_colon = text.find(": moulinette ").map(|colon| colon + ": ".len());
     text.find("`moulinette ").or(after_colon)

@@ -1,4 +1,4 @@
-//! The output of `moulinette replay`, and the command that other reports suggest.
+//! The output of the command `replay`, and the way in which other reports suggest that command.
 
 use std::path::Path;
 
@@ -13,12 +13,14 @@ use moulinette_model::verdict::Verdict;
 use moulinette_model::{advise, command_line};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, Trust};
 
-/// Lines shown of the output of one call. The last ones are kept, since they hold the backtrace.
+/// The most lines that are shown of the output of one call. The last lines are kept, since they
+/// hold the backtrace.
 const MAX_OUTPUT_LINES: usize = 200;
-/// Longer lines of output are truncated.
+/// The most characters that are shown of one line of a call's output.
 const MAX_OUTPUT_CHARS: usize = 2000;
 
-/// Returns a label and the command that replays a check, if the check ran and failed.
+/// Returns an introductory phrase and the command line that runs `check` again, if the check ran
+/// and failed.
 ///
 /// `card_file` is the scorecard file to name in the command, if any.
 pub(super) fn suggestion(
@@ -31,11 +33,12 @@ pub(super) fn suggestion(
         Verdict::NotRun | Verdict::NotCompiled | Verdict::Inconclusive
     );
     let has_passed = check.verdict.earns();
-    // The findings of a lint are in the scorecard, and it runs no code.
+    // A lint runs no code, and its findings are already in the scorecard.
     if has_passed || has_no_result || check.id.kind() == CheckKind::Lint {
         return None;
     }
 
+    // If the counterexample can be written as a test, the phrase offers that too.
     let label = match &check.counterexample {
         Some(example) if example.test.is_some() => tr!("replay-offer-test"),
         _ => tr!("replay-offer"),
@@ -45,6 +48,9 @@ pub(super) fn suggestion(
         Some(file) => advise!("replay {} -e {} --check {}", file, exercise.id, check.id),
         None => advise!("replay -e {} --check {}", exercise.id, check.id),
     };
+
+    // Append the path of the submission that is being graded, unless it is the current directory,
+    // which is the default.
     if let Some(submission) = command_line::context().submission
         && submission != Path::new(".")
     {
@@ -53,7 +59,8 @@ pub(super) fn suggestion(
     Some((label, command.to_string()))
 }
 
-/// The facts about a check that a replay takes from a scorecard. They include no text.
+/// The facts about a check's earlier result that the command `replay` takes from a scorecard. They
+/// include no text of the scorecard.
 #[derive(Debug, Clone, Copy)]
 pub struct Before {
     /// Whether the check passed.
@@ -62,10 +69,11 @@ pub struct Before {
     pub has_script: bool,
 }
 
-/// Renders each call with its output and result, then the new verdict of `check`.
+/// Renders the output of the command `replay`: each call with what it printed and returned, then
+/// the new verdict of `check`.
 ///
 /// `before` describes the check in the earlier grading. A replay runs the counterexample that was
-/// stored then, or the whole check if there is none.
+/// stored then, or the whole check if there is none. `replayed` has the new result and the calls.
 pub fn render(
     exercise: &ExerciseId,
     check: &CheckInfo,
@@ -117,10 +125,11 @@ fn write_output(page: &mut Page, output: &str) {
     }
 }
 
-/// Writes how the verdict in `record` compares with the one `before`, and the reason for it.
+/// Writes the outcome of a replay: how the new verdict in `record` compares with the verdict
+/// `before`, in the earlier grading, and the failure message if there is one.
 fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &CheckRecord) {
     let (style, verdict) = match record.verdict {
-        // Only the stored counterexample was run, so other cases of the check may still fail.
+        // Only the stored counterexample was run, so other scripts of the check may still fail.
         Verdict::Passed if before.has_script => (
             PASSED,
             tr!("replay-case-passes", command = command_line::grade_again()),
@@ -155,6 +164,8 @@ fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &Ch
     for line in failure.reason_lines() {
         page.text(2, style, &line);
     }
+
+    // An excerpt is quoted text, such as the input and output of a case.
     for excerpt in failure.excerpts() {
         page.text(2, PLAIN, &excerpt.heading);
         for line in &excerpt.lines {
@@ -163,7 +174,8 @@ fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &Ch
     }
 }
 
-/// Renders the reason why the sources could not be run.
+/// Renders the reason why a replay could not run the submission: its compiler errors, or the
+/// findings for which it was refused.
 pub fn rejected(results: &RunResults, options: &Options) -> String {
     let mut page = Page::new(options);
     page.text(0, FAILED, &tr!("replay-rejected"));

@@ -7,7 +7,8 @@ use super::markup::prose;
 use super::{escape, view};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
-/// Renders the exercise's outcome, its lost points and each failure.
+/// Renders the automatic results of an exercise for the marking page: its outcome, lost points,
+/// compiler errors, failed checks and findings.
 ///
 /// The HTML has no inline style, which the marking page forbids. A link to a line of code is a
 /// button with the attributes `data-file` and `data-line`.

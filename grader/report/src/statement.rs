@@ -19,6 +19,7 @@ const STYLE: &str = concat!(
 /// Renders the statement of `student` in the current language: the total, a table of the
 /// assignments by due date, and the calculation with the rules that it follows.
 pub fn render(student: &str, statement: &Statement, rules: &CourseRules) -> String {
+    // Each item of `entries` is the student's mark in one assignment or exam.
     let mut entries = Vec::from_iter(&statement.entries);
     entries.sort_by_key(|entry| entry.due_order());
     // Free late days are days of lateness that a student may use in a term without a deduction.
@@ -84,7 +85,7 @@ fn headline(statement: &Statement, rules: &CourseRules) -> String {
     parts.join(", ")
 }
 
-/// Renders the table row of one assignment.
+/// Renders the table row of one assignment in a student's statement for the term.
 fn row(entry: &TermEntry, rules: &CourseRules) -> Markup {
     let days_late = match entry.work {
         Work::Marked { days_late, .. } => days_late,
@@ -109,12 +110,13 @@ fn row(entry: &TermEntry, rules: &CourseRules) -> Markup {
     }
 }
 
-/// Renders a number of days, or an empty cell for none.
+/// Renders a table cell with a number of days, or an empty cell for 0 days.
 fn days_cell(days: u32) -> Markup {
     html! { td.number { @if days > 0 { (days) } } }
 }
 
-/// Returns the phrases that explain an assignment's mark, or why it has none or does not count.
+/// Returns the phrases that explain a student's mark in one assignment of a term, or say why there
+/// is no mark or why the mark does not count.
 fn remarks(entry: &TermEntry, rules: &CourseRules) -> Vec<String> {
     let mut remarks = Vec::new();
     match &entry.work {
@@ -136,12 +138,16 @@ fn remarks(entry: &TermEntry, rules: &CourseRules) -> Vec<String> {
                 remarks.push(tr!("term-without-free-days", mark = decimal(*before)));
             }
 
+            // Mention the limit on free late days per assignment if the work was later than that,
+            // and if the limit is below the allowance for the whole term.
             let limit = rules.free_day_limit(&entry.assignment);
             if *days_late > limit && limit < rules.term.free_late_days {
                 remarks.push(tr!("term-free-limit", count = limit));
             }
             remarks.extend(adjustments.iter().map(describe));
         }
+
+        // A mark from outside moulinette, such as an exam's, is shown as it was given.
         Work::External { given, out_of, .. } => {
             remarks.push(tr!("part-of", part = *given, total = *out_of));
         }
@@ -169,13 +175,17 @@ fn describe(adjustment: &Adjustment) -> String {
     }
 }
 
-/// Returns the formula of each category that has a mean, and then that of the total.
+/// Returns the lines that show how a student's `total` for the term is calculated: the formula for
+/// the mean of each category, and then the formula for the total. `entries` has the student's mark
+/// in each assignment, and `statement` has the means of the categories.
 fn calculation(
     entries: &[&TermEntry],
     statement: &Statement,
     total: Points,
     rules: &TermRules,
 ) -> Vec<String> {
+    // `counted` gives an assignment's mark and weight, unless the mark is dropped, excused or
+    // pending. In a term without categories, every assignment has the empty category name.
     let marks_in = |category: &str| -> Vec<(Points, Weight)> {
         let members = entries.iter().filter(|entry| entry.category == category);
         members.filter_map(|entry| entry.counted()).collect()
@@ -202,7 +212,7 @@ fn calculation(
     lines
 }
 
-/// Returns a sentence for each rule that the calculation follows.
+/// Returns a sentence for each rule that the calculation of a student's total for the term follows.
 fn explain_rules(statement: &Statement, rules: &TermRules) -> Vec<String> {
     let mut sentences = Vec::new();
     if rules.free_late_days > 0 {
@@ -234,7 +244,8 @@ fn explain_rules(statement: &Statement, rules: &TermRules) -> Vec<String> {
     sentences
 }
 
-/// Returns a line such as `(2 × 15.00 + 1 × 12.00) ÷ (2 + 1) = 14.00`.
+/// Returns the formula for the weighted mean of `marks`, which is `total`, such as `(2 × 15.00 + 1
+/// × 12.00) ÷ (2 + 1) = 14.00`.
 fn formula(marks: &[(Points, Weight)], total: Points) -> String {
     let mut products = Vec::new();
     let mut weights = Vec::new();

@@ -14,20 +14,22 @@ mod first_fix;
 
 pub(super) use first_fix::{heading, write_first_fix};
 
-/// Width of a progress bar.
+/// The width of the bar that shows an exercise's mark, in characters.
 const BAR_CELLS: usize = 20;
 /// Columns that the table needs for a bar and the gap before it.
 const BAR_COLUMNS: usize = BAR_CELLS + 2;
 /// Columns that the table needs for a mark that is not a range.
 const MARK_COLUMNS: usize = 8;
-/// Columns that the table needs for the state.
+/// The columns that the table needs for an exercise's outcome, such as its number of passed checks.
 const STATE_COLUMNS: usize = 19;
-/// With more exercises to fix than this, each gets only a heading.
+/// The most exercises whose first problem is shown in detail. With more exercises to fix, each gets
+/// only a heading.
 const MAX_DETAILED: usize = 6;
-/// Lines shown of an invariant.
+/// The most lines that are shown of an invariant's wording.
 const MAX_INVARIANT_LINES: usize = 3;
 
-/// Renders the table of submitted exercises, the things to fix, the notices and the overall result.
+/// Renders the default report for a terminal: the table of submitted exercises, the first thing to
+/// fix in each, the notices and the overall result.
 pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     let mut page = Page::new(options);
     let submitted: Vec<&ExerciseScore> = view::submitted(card).collect();
@@ -38,6 +40,7 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     }
     page.blank();
 
+    // An exercise has details if it has a check that did not pass, a finding or a late deduction.
     let to_fix: Vec<_> = submitted
         .into_iter()
         .filter(|exercise| view::has_details(exercise))
@@ -51,7 +54,7 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     for notice in overall::general_notices(card) {
         page.text(0, WARNING, &notice);
     }
-    // A scorecard for instructors also totals the points by where they were measured: inside the
+    // A scorecard for instructors also totals the points by where they were decided: inside the
     // submission's process, or outside it.
     if let Some(trust) = overall::trust(card) {
         page.text(0, DIM, &trust);
@@ -84,7 +87,8 @@ fn write_fixes(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
     }
 }
 
-/// Says what the cap is for: the invariant of the first failure that breaks one.
+/// If the exercise is capped, explains the cap by writing the invariant of the first failure that
+/// breaks an invariant.
 fn write_broken_invariant(page: &mut Page, exercise: &ExerciseScore, failures: &[Failure<'_>]) {
     if exercise.cap.is_none() {
         return;
@@ -109,6 +113,7 @@ fn write_result(page: &mut Page, card: &Scorecard) {
         page.text(0, style, &line);
     }
 
+    // A passing mark gets the colour of a warning if a critical check did not pass.
     let style = match card.unmet_gates() {
         Some(GateOutcome::Failed) => FAILED,
         Some(_) => WARNING,
@@ -124,7 +129,9 @@ fn write_result(page: &mut Page, card: &Scorecard) {
     }
 }
 
-/// Writes one row per exercise: its name, a bar if there is room, its mark and its state.
+/// Writes the table of the terminal report, with one row per exercise: its name, a bar that shows
+/// its mark if there is room, its mark, and its *state*. The state is the number of passed checks,
+/// or the reason why no check ran.
 fn write_table(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) {
     if exercises.is_empty() {
         return;

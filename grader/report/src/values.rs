@@ -4,8 +4,9 @@
 use moulinette_model::locale::tr;
 use moulinette_model::text::contrast;
 
-/// Shortens each line with an expected value, and the next with the actual one, to `width`
-/// characters. Returns the indices of those lines. Other lines are left as they are.
+/// Shortens each pair of `lines` that has an expected and an actual value to `width` characters,
+/// keeping the place where the values differ. Returns the indices of the lines in such pairs. Other
+/// lines are left as they are.
 pub(crate) fn fit(lines: &mut [String], width: usize) -> Vec<usize> {
     let labels = [
         [tr!("label-expected"), tr!("label-actual")],

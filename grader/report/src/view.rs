@@ -26,7 +26,8 @@ pub use deductions::{
 
 /// Maximum number of checks that are named in a sentence.
 const MAX_NAMED: usize = 3;
-/// Longer values are shown as a diff, and longer names are truncated.
+/// The most characters of a value or name that is shown inline. Longer values are shown as a diff,
+/// and longer names are truncated.
 pub(crate) const MAX_INLINE_CHARS: usize = 60;
 
 /// Returns the exercises that were submitted, whether graded or not.
@@ -36,7 +37,7 @@ pub(crate) fn submitted(card: &Scorecard) -> impl Iterator<Item = &ExerciseScore
         .filter(|exercise| exercise.state != State::Missing)
 }
 
-/// Formats a mark, as a range if it has a higher upper bound.
+/// Formats a mark. If the mark has a higher upper bound, `at_most`, the result is a range.
 pub(crate) fn range((mark, at_most): (Points, Option<Points>)) -> String {
     let first = decimal(mark.number());
     match at_most.filter(|at_most| *at_most > mark) {
@@ -59,8 +60,8 @@ pub(crate) fn name(exercise: &ExerciseScore) -> String {
     id_and_title(&exercise.id, &exercise.title)
 }
 
-/// Joins an ID and an escaped title. An adopted exercise may have its ID as a title, which is then
-/// not repeated.
+/// Joins an exercise's ID and its escaped title. An adopted exercise may have its ID as its title,
+/// which is then not repeated.
 pub fn id_and_title(id: &ExerciseId, title: &str) -> String {
     if title == id.as_str() {
         return id.to_string();
@@ -68,7 +69,8 @@ pub fn id_and_title(id: &ExerciseId, title: &str) -> String {
     format!("{id} {}", escape::line(title))
 }
 
-/// Returns the "Checks passed" cell of an exercise.
+/// Returns the text for an exercise in the column "Checks passed": a count such as "3 of 5", or the
+/// reason why no check ran.
 pub(crate) fn state(exercise: &ExerciseScore) -> String {
     match exercise.state {
         State::Missing => tr!("state-missing"),
@@ -131,7 +133,8 @@ pub(crate) fn explain_command(exercise: &ExerciseScore, options: &Options) -> Co
     }
 }
 
-/// Returns the path of an exercise's `file` in the repository. Empty means the entry file.
+/// Returns the path of an exercise's `file` in the repository. `directory` is the submission's path
+/// in the repository. An empty `file` stands for the exercise's root file, such as `src/lib.rs`.
 pub(crate) fn repository_path(directory: &str, exercise: &ExerciseScore, file: &str) -> String {
     let file = if file.is_empty() {
         &exercise.entry
@@ -146,7 +149,7 @@ pub(crate) fn repository_path(directory: &str, exercise: &ExerciseScore, file: &
         .join("/")
 }
 
-/// Names the first few checks, and counts the others.
+/// Returns a phrase that names the first few of the checks `ids`, and counts the others.
 pub(crate) fn first_checks<'c>(mut ids: impl Iterator<Item = &'c CheckId>) -> String {
     let names: Vec<String> = ids
         .by_ref()
@@ -171,7 +174,8 @@ fn concept(card: &Scorecard, code: &str) -> String {
     }
 }
 
-/// Returns the concepts of failed requirements in submitted exercises, lowest pass rate first.
+/// Returns the concepts that a student should review: those of the requirements that failed checks
+/// point to. The concept with the lowest share of passed checks comes first.
 ///
 /// A concept is a syllabus item that requirements refer to. Each is returned as its text for
 /// display, with its counts of checks.
@@ -181,6 +185,9 @@ pub(crate) fn weak_concepts(card: &Scorecard) -> Vec<(String, &ConceptScore)> {
         if exercise.state == State::Unfinished {
             continue;
         }
+
+        // `open` yields the checks that did not pass, and `suspects` returns the requirements that
+        // such a check is most likely about.
         for check in exercise.open() {
             for requirement in failures::suspects(exercise, check) {
                 codes.extend(&requirement.concepts);
@@ -202,7 +209,8 @@ pub(crate) fn weak_concepts(card: &Scorecard) -> Vec<(String, &ConceptScore)> {
     weak
 }
 
-/// Formats a number with an English noun that has a regular plural, for instructors.
+/// Formats a number with an English noun that has a regular plural, as in `3 students`. This is for
+/// instructors' text, which is not translated.
 pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
@@ -215,7 +223,8 @@ pub(crate) fn mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
     }
 }
 
-/// Like [`mark`], but writes a range with a dash, to fit a narrow column.
+/// Formats the mark of an exercise like [`mark`], but writes a range with a dash, to fit a narrow
+/// column.
 pub(crate) fn short_mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
     match card.marks_of(exercise) {
         (low, Some(high)) if high > low => {
@@ -230,7 +239,7 @@ pub(crate) fn points(points: Points) -> String {
     tr!("points", count = points)
 }
 
-/// Returns whether an exercise was graded and has no open checks.
+/// Returns whether an exercise was graded and passed all its checks.
 pub(crate) fn is_solved(exercise: &ExerciseScore) -> bool {
     exercise.state == State::Graded && exercise.open().next().is_none()
 }

@@ -14,24 +14,28 @@ mod update;
 
 pub use update::{Change, Update};
 
-/// Checks listed for each kind of change, before and again after the first results.
+/// The most checks that are listed for each kind of change, such as "fixed". The limit applies
+/// until the public checks and stored counterexamples have run, and again afterwards.
 const MAX_LISTED: usize = 4;
 const MAX_REASON_LINES: usize = 4;
 const MAX_ERRORS: usize = 3;
 
-/// Renders the updates of successive runs.
+/// Renders the events of the command `watch` as lines of output, and tracks the current grading of
+/// an exercise.
 #[derive(Debug, Default)]
 pub struct Log {
-    /// The number of checks in the current run, if there is one.
+    /// The number of checks in the current grading, or `None` if no grading is in progress.
     total: Option<usize>,
-    /// The checks that have a result.
+    /// The ID of each check that has a result, and how that result has changed.
     checked: Vec<(String, Change)>,
-    /// The index in `checked` from which [`MAX_LISTED`] counts.
+    /// The index in `checked` at which the current phase of the grading starts. [`MAX_LISTED`]
+    /// applies to each phase.
     phase_start: usize,
 }
 
 impl Log {
-    /// Returns the lines to print for `update`, which may be none. They are safe for a terminal.
+    /// Returns the lines that the command `watch` prints for the event `update`, which may be none.
+    /// The lines are safe for a terminal.
     pub fn render(&mut self, update: Update<'_>, options: &Options) -> String {
         let mut page = Page::new(options);
         match update {
@@ -43,14 +47,17 @@ impl Log {
                 write_title(&mut page, &tr!("watch-started", exercise = id));
             }
             Update::Errors(errors) => write_errors(&mut page, errors),
+            // `change` says whether the check was fixed, broke or still fails since its last
+            // result.
             Update::Checked(record, change) => self.write_check(&mut page, record, change),
             Update::FirstResults {
                 public,
                 replayed,
                 elapsed,
             } => {
-                // At most `MAX_LISTED` checks are listed for each kind of change, such as "fixed".
-                // The checks after the first results are counted from zero again.
+                // The first results are those of the public checks and the stored counterexamples.
+                // They end the first phase. At most `MAX_LISTED` checks are listed per phase for
+                // each kind of change, such as "fixed", so the count starts again.
                 self.phase_start = self.checked.len();
                 write_first_results(&mut page, public, replayed, elapsed);
             }
@@ -82,17 +89,18 @@ impl Log {
         }
     }
 
-    /// Describes the progress of the current run, if there is one.
+    /// Describes the progress of the current grading, if one is in progress.
     pub fn status(&self) -> Option<String> {
         self.total
             .map(|total| tr!("watch-progress", done = self.checked.len(), total = total))
     }
 
-    /// Records a result, and lists it if the check was fixed, broke or still fails. After a few of
-    /// one kind, an ellipsis stands for the rest.
+    /// Records the result of a check in watch mode, and lists the check if it was fixed, broke or
+    /// still fails. After a few checks with the same kind of `change`, an ellipsis stands for the
+    /// rest.
     fn write_check(&mut self, page: &mut Page, record: &CheckRecord, change: Change) {
-        // A run has two phases, before and after the line with the first results. Count the results
-        // of the current phase that have the same kind of change.
+        // A grading has two phases: the public checks and stored counterexamples, and then the
+        // other checks. Count the results of the current phase that have the same kind of change.
         let phase = &self.checked[self.phase_start..];
         let earlier_with_same_change = phase.iter().filter(|(_, other)| *other == change).count();
         self.checked.push((record.id.to_string(), change));
@@ -120,7 +128,8 @@ impl Log {
         }
     }
 
-    /// Writes the end of a run: the first thing to fix, the checks that changed, and the mark.
+    /// Writes the summary at the end of a grading in watch mode: the first thing to fix, the checks
+    /// that were fixed or broke, and the mark.
     fn write_summary(
         &self,
         page: &mut Page,
@@ -152,7 +161,8 @@ impl Log {
         page.text(0, style(all_pass).bold(), &headline);
     }
 
-    /// Names the checks with the `wanted` change in `message`, if there are any.
+    /// Writes a line that names the checks with the `wanted` change, if there are any. `message` is
+    /// the ID of the line's translated text.
     fn write_changed(&self, page: &mut Page, wanted: Change, style: Style, message: &'static str) {
         let mut ids = Vec::new();
         for (id, change) in &self.checked {
@@ -188,7 +198,7 @@ fn style(passed: bool) -> Style {
     if passed { PASSED } else { FAILED }
 }
 
-/// Writes `title`, the time of day, and a rule up to the right margin.
+/// Writes `title`, the time of day, and a horizontal line up to the right margin.
 fn write_title(page: &mut Page, title: &str) {
     let time = jiff::Zoned::now().strftime(" %T ").to_string();
     let used_columns = title.chars().count() + time.len() + 1;
@@ -196,9 +206,11 @@ fn write_title(page: &mut Page, title: &str) {
     page.row(&[(BOLD, title), (DIM, &(time + &rule))]);
 }
 
-/// Writes one line that counts the public checks and the replayed ones that pass.
+/// Writes one line that says how many of the `public` checks and of the `replayed` checks pass.
+/// Watch mode runs these first, and `elapsed` is the time that they took.
 ///
-/// A replayed check is one whose stored counterexample was run again on the current sources.
+/// A replayed check is a hidden check whose stored counterexample was run again on the current
+/// sources.
 fn write_first_results(
     page: &mut Page,
     public: &[CheckRecord],

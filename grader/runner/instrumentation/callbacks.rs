@@ -29,7 +29,8 @@ unsafe fn hooks() -> Option<&'static Hooks> {
     MOULINETTE_HOOKS.load(Acquire).as_ref()
 }
 
-/// Runs a hook without changing `errno`. Returns `None` outside a race.
+/// Calls `hook` with the scheduler's hooks, without changing `errno`. Returns `None` if no race
+/// between two threads is running.
 #[inline(always)]
 unsafe fn call<T>(hook: impl FnOnce(&Hooks) -> T) -> Option<T> {
     let hooks = hooks()?;
@@ -167,9 +168,10 @@ unsafe fn timeout(operation: usize, time: *const Timespec) -> u64 {
 
 /// Replaces `syscall(2)`, through which the standard library waits on futexes and wakes them.
 ///
-/// During a race, the scheduler performs the waits of its threads, and a wake reaches both the
-/// scheduler's waiters and the kernel's. All other calls go to the kernel unchanged. The arguments
-/// are named after those of `futex(2)`.
+/// During a race, two threads of the submission run under the runner's scheduler. The scheduler
+/// then performs the futex waits of those threads, and a wake reaches both the scheduler's waiters
+/// and the kernel's. All other calls go to the kernel unchanged. The arguments are named after
+/// those of `futex(2)`.
 ///
 /// On the supported platforms, variadic integers are passed like fixed ones.
 #[unsafe(no_mangle)]
@@ -185,6 +187,9 @@ unsafe extern "C" fn __wrap_syscall(
     let mut woken_by_scheduler = 0;
     match (number, operation & FUTEX_COMMAND) {
         (SYS_FUTEX, FUTEX_WAIT | FUTEX_WAIT_BITSET) => {
+            // `call` runs a hook of the scheduler, and returns `None` outside a race.
+            // `NOT_EMULATED` means that the scheduler does not control this thread. In both cases
+            // the kernel performs the wait below.
             let result = call(|hooks| (hooks.wait)(word as _, value as u32, timeout(operation, time as _)));
             match result {
                 None | Some(NOT_EMULATED) => {}

@@ -60,7 +60,8 @@ impl Runtime {
         self.output(pin!(future))
     }
 
-    /// Compiled once for all futures with the same output.
+    /// Runs `future` to its end and returns its output. The future's type is erased, so that this
+    /// function is compiled only once for each type of output.
     fn output<T>(&self, future: Pin<&mut dyn Future<Output = T>>) -> T {
         let mut output = None;
         self.drive(pin!(async { output = Some(future.await) }));
@@ -169,8 +170,9 @@ fn finish<F: Future>(executor: &Executor<'_>, start: impl FnOnce() -> F) -> F::O
     output.expect("a future that ended has an output")
 }
 
-/// Waits at `barrier`, then performs the `operations` of one program in order. Each call and each
-/// return takes a tick of `clock`.
+/// Waits at `barrier`, then performs `operations` in order, and returns each result with its
+/// logical times. `program` is the number of this sequence among the concurrent sequences. Each
+/// call and each return takes one tick of `clock`.
 async fn record_calls<T>(
     program: usize,
     operations: Vec<Operation<T>>,
@@ -219,8 +221,8 @@ impl fmt::Debug for Runtime {
     }
 }
 
-/// Enters a fallback runtime. Drivers create and drop values between steps, and a constructor or
-/// `Drop` that spawns a task must work there too.
+/// Enters a fallback tokio runtime. Drivers create and drop values between steps, outside their own
+/// runtime, and a constructor or `Drop` that spawns a task must work there too.
 pub(crate) fn enter_fallback() -> tokio::runtime::EnterGuard<'static> {
     static FALLBACK: OnceLock<tokio::runtime::Runtime> = OnceLock::new();
     FALLBACK
@@ -234,7 +236,7 @@ pub type Operation<T> = Box<dyn FnOnce() -> BoxedSend<T> + Send>;
 /// An operation recorded by [`Runtime::together`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Call<T> {
-    /// The number of the operation's program.
+    /// The index of the sequence of operations to which the call belongs.
     pub program: usize,
     /// The operation's result.
     pub value: T,

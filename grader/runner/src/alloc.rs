@@ -8,7 +8,7 @@ static BYTES: AtomicU64 = AtomicU64::new(0);
 
 /// The system allocator with counters, used as the global allocator of a bench.
 ///
-/// The counters live in the submission's process, so scorecards mark them with trust `inside`.
+/// The counters live in the submission's process, so scorecards give them the trust level `inside`.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Counting;
 

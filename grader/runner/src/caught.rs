@@ -7,7 +7,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use crate::{debugging, os_error};
 
-/// Panic messages are truncated to this length.
+/// The length in bytes to which panic messages are truncated.
 const MAX_MESSAGE_BYTES: usize = 4096;
 
 /// The reason why a call did not return.
@@ -38,7 +38,8 @@ thread_local! {
     static PANIC_LOCATION: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
-/// Installs a panic hook that records the location and prints only while debugging.
+/// Installs a panic hook that records the location of each panic. The hook prints the panic only in
+/// debugging mode, which a replay turns on.
 pub(crate) fn install_panic_hook() {
     let default_hook = panic::take_hook();
     panic::set_hook(Box::new(move |info: &PanicHookInfo<'_>| {

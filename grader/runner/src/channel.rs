@@ -8,15 +8,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::wire::{self, Hello, MAX_FRAME_BYTES};
 
-/// Requests come in here.
+/// The file descriptor on which the judge's requests arrive.
 const REQUESTS: RawFd = 3;
-/// Answers go out here.
+/// The file descriptor on which the runner sends its replies to the judge.
 const ANSWERS: RawFd = 4;
 
-/// Set once the descriptors have an owner.
+/// Whether the two file descriptors of the channel already have an owner.
 static TAKEN: AtomicBool = AtomicBool::new(false);
 
-/// The channel after the handshake.
+/// The runner's channel to the judge, after the handshake.
 pub(crate) struct Channel {
     pub requests: File,
     pub replies: File,

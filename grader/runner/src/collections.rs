@@ -25,7 +25,8 @@ mod tests;
 pub use map::{Entry, Pairs, VecMap};
 pub use set::VecSet;
 
-/// Collects a map for a response. Unlike `collect`, this instantiates no sorting algorithm.
+/// Collects `pairs` into a `BTreeMap`, for the response of a step. Unlike `collect`, this function
+/// instantiates no sorting algorithm, so it compiles faster.
 pub fn to_btree_map<K: Ord, V>(pairs: impl IntoIterator<Item = (K, V)>) -> BTreeMap<K, V> {
     let mut map = BTreeMap::new();
     for (key, value) in pairs {
@@ -34,7 +35,8 @@ pub fn to_btree_map<K: Ord, V>(pairs: impl IntoIterator<Item = (K, V)>) -> BTree
     map
 }
 
-/// Like `slice::binary_search`, which is larger and slower when it is not optimised.
+/// Searches the sorted `keys` for `key`, with the same result as `slice::binary_search`. That
+/// method is larger and slower when it is not optimised.
 fn search<K: Borrow<Q>, Q: Ord + ?Sized>(keys: &[K], key: &Q) -> Result<usize, usize> {
     let (mut low, mut high) = (0, keys.len());
     while low < high {

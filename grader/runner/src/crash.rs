@@ -6,7 +6,8 @@ use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::task::{Wake, Waker};
 use std::thread;
 
-/// Crashes an async operation between a send and its next statement.
+/// Simulates a crash of an async operation between a send on a channel and the operation's next
+/// statement.
 ///
 /// A channel calls its receiver's waker inside `send`. [`Self::waker`] unwinds from there, at most
 /// once, which releases the sender's locks so that the driver can inspect its state. Dropping the
@@ -29,7 +30,8 @@ impl Wake for Unwinder {
 }
 
 impl Crash {
-    /// Creates a crash that also wakes `driver`, because it may happen in another task.
+    /// Creates a simulated crash. The crash also wakes the waker `driver`, because the crash may
+    /// happen in another task.
     pub fn new(driver: Waker) -> Self {
         let spent = AtomicBool::new(false);
         Self(Arc::new(Unwinder { spent, driver }))
@@ -40,7 +42,8 @@ impl Crash {
         Arc::clone(&self.0).into()
     }
 
-    /// Runs `operation`. Returns `None` if it unwinds once the crash has happened.
+    /// Runs `operation` and returns its result, or `None` if the simulated crash unwinds the
+    /// operation.
     ///
     /// # Panics
     ///

@@ -1,4 +1,4 @@
-//! Makes a submission's output and panics visible, for `moulinette replay`.
+//! Makes a submission's output and panics visible, for the command `replay`.
 
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -8,7 +8,8 @@ use crate::wire::{DEBUG_VARIABLE, STEP_DELIMITER};
 
 static ON: AtomicBool = AtomicBool::new(false);
 
-/// Turns debugging on if the environment asks for it.
+/// Turns on debugging mode if `DEBUG_VARIABLE` is set. The mode makes the submission's output and
+/// panics visible.
 pub(crate) fn init() {
     if std::env::var_os(DEBUG_VARIABLE).is_some() {
         ON.store(true, Relaxed);
@@ -27,7 +28,8 @@ pub(crate) fn flush() {
     }
 }
 
-/// Marks the output that follows as that of the step with this index.
+/// In debugging mode, prints a delimiter which tells the judge that the following output belongs to
+/// the step `index`.
 pub(crate) fn mark_step(index: usize) {
     if is_on() {
         flush();

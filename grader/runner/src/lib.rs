@@ -121,14 +121,15 @@ pub mod macros {
 
     use crate::schedule::{Log, Schedule};
 
-    /// Returns the argument of a step that is a schedule.
+    /// Returns the thread schedule among the `arguments` of a step, if there is one.
     pub fn find_schedule(arguments: Vec<&mut dyn Any>) -> Option<&mut Schedule> {
         arguments
             .into_iter()
             .find_map(|argument| argument.downcast_mut())
     }
 
-    /// The fallback for responses other than `Raced`, whose inherent method takes precedence.
+    /// Gives every response a method `race_log` that returns `None`. The response `Raced` has an
+    /// inherent method of that name, which takes precedence.
     pub trait NotRaced {
         /// Returns `None`.
         fn race_log(&self) -> Option<&Log> {

@@ -53,7 +53,8 @@ pub struct Network<N, M> {
     name: fn(N) -> String,
     label: fn(&M) -> String,
     sent: usize,
-    /// Sorted by ID, as is `history`.
+    /// The messages that have been sent but not yet delivered or lost. They are sorted by ID, as is
+    /// `history`.
     in_flight: VecDeque<Envelope<N, M>>,
     history: Vec<Envelope<N, M>>,
     crashed: Vec<N>,
@@ -89,7 +90,8 @@ impl<N: Copy + Ord, M> Network<N, M> {
         Some(self.arrive(envelope)?.message)
     }
 
-    /// Returns the messages in flight on a link that satisfy `filter`, oldest first.
+    /// Returns the IDs of the messages in flight from `from` to `to` that satisfy `filter`, oldest
+    /// first.
     pub fn in_flight(&self, from: N, to: N, filter: fn(&M) -> bool) -> Vec<Id> {
         let mut ids = Vec::new();
         for envelope in &self.in_flight {
@@ -100,7 +102,7 @@ impl<N: Copy + Ord, M> Network<N, M> {
         ids
     }
 
-    /// Returns the oldest message in flight that is not held.
+    /// Returns the oldest message in flight, apart from the messages that `hold` has held back.
     pub fn peek(&self) -> Option<&Envelope<N, M>> {
         self.in_flight.iter().find(|envelope| !envelope.held)
     }
@@ -111,7 +113,8 @@ impl<N: Copy + Ord, M> Network<N, M> {
         self.arrive(envelope)
     }
 
-    /// Delivers the oldest message that is not held, losing those that cannot arrive.
+    /// Delivers the oldest message that is not held back. Messages that cannot arrive because of a
+    /// crash or a partition are lost and skipped.
     pub fn deliver_next(&mut self) -> Option<Envelope<N, M>> {
         loop {
             if let Some(envelope) = self.deliver(self.peek()?.id) {
@@ -143,7 +146,7 @@ impl<N: Copy + Ord, M> Network<N, M> {
         }
     }
 
-    /// Releases the held messages of a link.
+    /// Releases the messages from `from` to `to` that `hold` has held back.
     pub fn release(&mut self, from: N, to: N) {
         for envelope in &mut self.in_flight {
             if envelope.is_on_link(from, to) {
@@ -227,7 +230,8 @@ impl<N: Copy + Ord, M> Network<N, M> {
         }
     }
 
-    /// Returns the index of a message in flight, or else of the first later one.
+    /// Returns `Ok` with the index of the message `id` among the messages in flight. If that
+    /// message is not in flight, returns `Err` with the index of the first later message.
     fn position(&self, id: Id) -> Result<usize, usize> {
         // The oldest and the newest message are found without a search.
         match (self.in_flight.front(), self.in_flight.back()) {
@@ -243,7 +247,8 @@ impl<N: Copy + Ord, M> Network<N, M> {
         self.in_flight.remove(self.position(id).ok()?)
     }
 
-    /// Returns `envelope` unless a crash or the partition loses it, and traces which it was.
+    /// Returns `envelope` unless a crash or the partition loses the message. Records the delivery
+    /// or the loss in the trace.
     fn arrive(&self, envelope: Envelope<N, M>) -> Option<Envelope<N, M>> {
         let arrives = self.is_up(envelope.to) && self.are_connected(envelope.from, envelope.to);
         match envelope.traced {
@@ -274,7 +279,8 @@ impl<N: Copy + Ord, M: Clone> Network<N, M> {
         id
     }
 
-    /// Returns all recorded messages of a link, oldest first.
+    /// Returns the IDs of all messages from `from` to `to` that were sent with `send_recorded`,
+    /// oldest first.
     pub fn recorded(&self, from: N, to: N) -> Vec<Id> {
         let mut ids = Vec::new();
         for envelope in &self.history {
@@ -285,7 +291,8 @@ impl<N: Copy + Ord, M: Clone> Network<N, M> {
         ids
     }
 
-    /// Delivers a message that is in flight, or else a duplicate of a recorded one.
+    /// Delivers the message `id` if it is in flight. Otherwise delivers a duplicate, provided that
+    /// the message was sent with `send_recorded`.
     pub fn redeliver(&mut self, id: Id) -> Option<Envelope<N, M>> {
         if let Some(envelope) = self.remove(id) {
             return self.arrive(envelope);
@@ -300,7 +307,9 @@ impl<N: Copy + Ord, M: Clone> Network<N, M> {
     }
 }
 
-/// A seeded delivery order for one network. Links take turns at random, and each link is FIFO.
+/// A seeded random order in which to deliver the messages of one network. Links, which are pairs of
+/// a sender and a receiver, take turns at random. Each link delivers its messages in the order of
+/// sending.
 pub struct RandomOrder<N> {
     state: u64,
     /// The first message that has not been added to `links`.
@@ -318,7 +327,8 @@ impl<N: Copy + Ord> RandomOrder<N> {
         }
     }
 
-    /// Delivers the oldest message of a random link, held or not. Returns `None` if none is left.
+    /// Delivers the oldest message of a random link, even if the message is held back. Returns
+    /// `None` if no message is left.
     pub fn deliver<M>(&mut self, network: &mut Network<N, M>) -> Option<Envelope<N, M>> {
         self.queue_new_messages(network);
 

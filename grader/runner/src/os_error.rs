@@ -45,7 +45,8 @@ pub fn report_panic(info: &PanicHookInfo<'_>) {
     }
 }
 
-/// Marks this process's standard error, once.
+/// Prints the notice that the operating system refused a request on standard error. Only the first
+/// call in a process prints.
 pub fn report() {
     static REPORTED: Once = Once::new();
     REPORTED.call_once(|| drop(io::stderr().write_all(NOTICE.as_bytes())));

@@ -31,8 +31,8 @@ static GAVE_UP_IN_PROCESS: AtomicBool = AtomicBool::new(false);
 /// Whether polling has given up in the current script.
 static GAVE_UP_IN_SCRIPT: AtomicBool = AtomicBool::new(false);
 
-/// Returns how often to poll: for about 4 s at first, 1 s after an earlier script gave up, and once
-/// after the current script gave up.
+/// Returns the number of times to poll for background work. The number lasts about 4 s at first,
+/// and 1 s after an earlier script gave up polling. It is 1 after the current script gave up.
 pub fn max_polls() -> u32 {
     if GAVE_UP_IN_SCRIPT.load(Ordering::Relaxed) {
         1
@@ -49,12 +49,12 @@ pub fn give_up() {
     GAVE_UP_IN_SCRIPT.store(true, Ordering::Relaxed);
 }
 
-/// Resets the state of the current script.
+/// Starts a new script, in which polling has not given up yet.
 pub(crate) fn begin() {
     GAVE_UP_IN_SCRIPT.store(false, Ordering::Relaxed);
 }
 
-/// Returns whether the current script gave up.
+/// Returns whether the current script gave up polling for background work.
 pub(crate) fn ran_out() -> bool {
     GAVE_UP_IN_SCRIPT.load(Ordering::Relaxed)
 }

@@ -102,7 +102,8 @@ macro_rules! protocol {
     (@text $text:block) => { $text };
 }
 
-/// Returns those of `lines` that `script` relies on.
+/// Returns the lines of set-up code, out of `lines`, that `script` relies on. A counterexample
+/// shows these lines before its steps.
 ///
 /// A line `let NAME = ...` or `let mut NAME = ...` is needed if the first step that mentions `NAME`
 /// does not declare it. Other lines, such as comments, are always needed.

@@ -1,4 +1,5 @@
-//! Possible executions of Raft, from which a protocol makes requests that agree with each other.
+//! Generates possible executions of Raft, from which an exercise's protocol makes requests that are
+//! consistent with each other.
 
 // Each choice of a term adds its own offset to the term, so that the draws differ.
 const KEPT_SALT: u64 = 10;
@@ -7,14 +8,16 @@ const COMMITS_SALT: u64 = 30;
 const COMMITTED_SALT: u64 = 40;
 const KEPT_AGAIN_SALT: u64 = 50;
 
-/// The logs of the leaders of one execution, which a seed selects. Each leader has all entries
-/// committed before its term, and may lack others.
+/// One possible execution of Raft, which the seed in the field selects. The execution determines
+/// the leader and the log of each term. Each leader has all log entries committed before its term,
+/// and may lack other entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Execution(pub u8);
 
 impl Execution {
-    /// Returns the log of the leader of `term` at the end of that term, and the number of entries
-    /// committed by then. `entry` makes an entry from its index, which starts at 1, and its term.
+    /// Returns the log of the Raft leader of `term` at the end of that term, and the number of log
+    /// entries committed by then. `entry` makes a log entry from its index, which starts at 1, and
+    /// its term.
     ///
     /// The terms are simulated from the first on. `draw(salt, n)` is a pseudo-random number below
     /// `n` that depends only on the seed and the salt, so all calls describe the same execution.
@@ -31,7 +34,7 @@ impl Execution {
             let kept = committed + first_draw.min(second_draw);
             log.truncate(kept as usize);
 
-            // It appends one to three entries of its own.
+            // The leader appends one to three entries of its own.
             let added = 1 + self.draw(current_term + ADDED_SALT, 3);
             for index in kept + 1..=kept + added {
                 log.push(entry(index, current_term));
@@ -52,7 +55,8 @@ impl Execution {
         2 + self.draw(term, 2)
     }
 
-    /// Returns a deterministic pseudo-random number less than `below`.
+    /// Returns a pseudo-random number less than `below`, which depends only on the execution's seed
+    /// and on `salt`.
     fn draw(self, salt: u64, below: u64) -> u64 {
         let input = (u64::from(self.0) << 32) | salt;
         let mut bits = input.wrapping_add(1).wrapping_mul(0x9E37_79B9_7F4A_7C15);

@@ -9,13 +9,13 @@ use crate::{debugging, work};
 
 /// The exit status for a command line that names no available mode.
 const USAGE_ERROR: u8 = 2;
-/// The exit status after a failure of the channel.
+/// The exit status after reading from or writing to the judge has failed.
 const CHANNEL_ERROR: u8 = 3;
 
 /// The scripts and workloads that a runner can execute. Each is optional.
 #[derive(Debug, Clone, Copy)]
 pub struct Runner {
-    /// Answers scripts: calls the protocol's `serve`.
+    /// The function that executes the judge's scripts, by calling the protocol's `serve`.
     pub scripts: Option<fn() -> io::Result<()>>,
     /// The workloads by name.
     pub works: Table,

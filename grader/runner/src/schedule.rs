@@ -35,17 +35,20 @@ pub(crate) use instrumented as engine;
 #[cfg(not(instrumented))]
 pub(crate) use sequential as engine;
 
-/// The order in which two threads run. Scripts contain the default, and the judge replaces it.
+/// The order in which the two threads of a race run. A check writes the default schedule in its
+/// scripts, and the judge replaces it with each schedule that it tries.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Schedule {
-    /// Whether the second operation starts.
+    /// Whether the second operation runs first.
     pub is_reversed: bool,
-    /// The index of the atomic operation before which each thread is preempted. With none, one
-    /// operation starts after the other has returned.
+    /// For each thread, the index of the atomic operation before which the thread is preempted. If
+    /// both are `None`, one operation starts after the other has returned.
     pub pauses: [Option<u32>; 2],
-    /// Whether to find the submission's line at each switch, which is slow.
+    /// Whether to find the line of the submission's source at each switch between the threads,
+    /// which is slow.
     pub locates: bool,
-    /// Whether the last preemption is only recorded. This locates it even if it causes a hang.
+    /// Whether the last preemption is recorded but not carried out. Its source line can then be
+    /// found even if the preemption would cause a hang.
     pub is_dry: bool,
 }
 
@@ -57,7 +60,7 @@ pub struct Raced<T> {
     log: Log,
 }
 
-/// The course of a race.
+/// The record of how the two threads of a race ran.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Log {
     /// Whether the program is instrumented. Otherwise the schedule's preemptions are ignored.
@@ -79,7 +82,7 @@ pub struct Turn {
     pub thread: u8,
     /// The reason why the turn ended.
     pub end: End,
-    /// The submission's file and line at which it ended, if known.
+    /// The submission's file and line at which the turn ended, if known.
     pub place: Option<String>,
 }
 
@@ -114,7 +117,8 @@ impl<T> Raced<T> {
         Some(&self.log)
     }
 
-    /// Passes both operations to `run` without their types, so that it is compiled only once.
+    /// Runs the operations `a` and `b` through `run`, and collects their results with the log that
+    /// `run` returns. The types of the operations are erased, so that `run` is compiled only once.
     pub(crate) fn collect(
         a: impl FnOnce() -> T + Send,
         b: impl FnOnce() -> T + Send,
@@ -179,7 +183,8 @@ pub fn race<T: Send>(
     Raced::collect(a, b, |operations| run(schedule, operations))
 }
 
-/// Runs both operations in the caller's runtime, if any, with their atomic operations counted.
+/// Runs two racing operations under `schedule`, inside the caller's tokio runtime if there is one.
+/// The threads can be preempted at each atomic operation that the two operations perform.
 fn run(schedule: Schedule, [a, b]: Operations<'_>) -> Log {
     // Like any other step, an operation may spawn tasks.
     #[cfg(feature = "tokio")]

@@ -33,7 +33,8 @@ pub trait Protocol: 'static {
     /// The trait object that executes steps.
     type Driver: ?Sized;
 
-    /// Returns the Rust code of the defaults that `script` relies on, for counterexamples.
+    /// Returns the lines of Rust code that a counterexample shows before the steps of `script`: the
+    /// objects and settings that the driver provides by default.
     fn setup(_script: &[Self::Step]) -> Vec<String> {
         Vec::new()
     }
@@ -44,22 +45,24 @@ pub trait Protocol: 'static {
     /// Formats a response for reports. Returns an empty string for `()`.
     fn show(response: &Self::Response) -> String;
 
-    /// Returns the schedule of a race step.
+    /// Returns the thread schedule among the arguments of a step in which two threads race, or
+    /// `None` for any other step.
     fn schedule(_step: &mut Self::Step) -> Option<&mut Schedule> {
         None
     }
 
-    /// Returns the log in the response to a race step.
+    /// Returns the log of how two racing threads ran, or `None` if the response does not come from
+    /// such a race.
     fn race_log(_response: &Self::Response) -> Option<&Log> {
         None
     }
 }
 
-/// Creates a driver. Called once per script.
+/// A function that creates a driver. It is called once per script.
 pub type Driver<L> = fn() -> Box<<L as Protocol>::Driver>;
 
-/// Runs a script until a step fails to return, passing each answer to `emit`. Returns whether
-/// [`polling`] gave up.
+/// Runs a script on a new driver until a step fails to return, and passes each answer to `emit`.
+/// Returns whether the driver gave up [`polling`] for background work of the submission.
 ///
 /// A panic while creating or dropping the driver is attributed to the first or last step.
 pub fn perform<L: Protocol>(
@@ -72,8 +75,9 @@ pub fn perform<L: Protocol>(
     polling::ran_out()
 }
 
-/// Creates a driver, performs the steps of `script` on it, and drops it. Passes the answer of each
-/// step to `emit`, and stops at the first step that does not return.
+/// Creates a driver with `make`, performs the steps of `script` on the driver, and drops the
+/// driver. Passes the answer of each step to `emit`, and stops at the first step that does not
+/// return.
 ///
 /// The driver is the exercise's code that executes a step by calling the submission. `caught` turns
 /// a panic into a failure, which becomes the answer of the step.
@@ -82,8 +86,8 @@ fn take_steps<L: Protocol>(
     script: Vec<L::Step>,
     mut emit: impl FnMut(Answer<L::Response>),
 ) {
-    // Mark the start of step 0 already here, so that anything printed while the driver is created
-    // belongs to that step.
+    // In a replay, `mark_step` prints a delimiter that assigns the following output to a step. Step
+    // 0 is marked here already, so that it gets anything printed while the driver is created.
     debugging::mark_step(0);
     let mut driver = match caught(make) {
         Ok(driver) => driver,
@@ -103,7 +107,8 @@ fn take_steps<L: Protocol>(
         }
         let result = caught(|| L::perform(&mut driver, step));
 
-        // The last answer waits until the driver is dropped, so that it can report a panic there.
+        // The last answer is sent only after the driver is dropped, so that the answer can report a
+        // panic in `drop`.
         let is_last = index + 1 == step_count;
         if is_last {
             let dropped = caught(move || drop(driver));

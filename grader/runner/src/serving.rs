@@ -11,15 +11,17 @@ use crate::trace::Event;
 use crate::wire::{self, Batch, MAX_FRAME_BYTES, Reply};
 use crate::{channel, trace};
 
-/// Replies are buffered for this long to save context switches.
+/// The time for which replies are buffered, to save context switches.
 const FLUSH_INTERVAL: Duration = Duration::from_millis(1);
 /// Buffer size above which replies are flushed.
 const FLUSH_BYTES: usize = 32 << 10;
 
-/// Keeps the frames of a trace below the judge's size limit.
+/// The most traced events in one message to the judge. This keeps each message below the judge's
+/// size limit.
 const EVENTS_PER_FRAME: usize = 256;
 
-/// Executes batches of scripts until the judge closes the channel.
+/// Executes the judge's batches of scripts and sends the answers, until the judge closes the
+/// channel. `make` creates a new driver for each script.
 pub fn serve<L: Protocol>(make: Driver<L>) -> io::Result<()> {
     let Some(mut channel) = channel::accept()? else {
         return Ok(());
@@ -33,9 +35,13 @@ pub fn serve<L: Protocol>(make: Driver<L>) -> io::Result<()> {
 
     while let Some(batch) = wire::receive::<Batch<L::Step>>(&mut channel.requests, MAX_FRAME_BYTES)?
     {
+        // The time for which replies are buffered counts from the start of the batch.
         replies.flushed = Instant::now();
         for (script, number) in batch.scripts.into_iter().zip(batch.first..) {
             let gave_up = answer_script::<L>(make, script, number, batch.stepwise, &mut replies)?;
+
+            // The driver has waited in vain for background work of the submission, so the rest of
+            // the batch is skipped.
             if gave_up {
                 break;
             }
@@ -45,8 +51,9 @@ pub fn serve<L: Protocol>(make: Driver<L>) -> io::Result<()> {
     Ok(())
 }
 
-/// Runs the script with the sequence number `number` and replies with its answers: after each step
-/// if `stepwise`, and otherwise all at the end.
+/// Runs `script` on a new driver from `make`, and sends its answers to the judge: after each step
+/// if `stepwise`, and otherwise all at the end. `number` is the script's sequence number, which
+/// each reply carries.
 ///
 /// Returns whether the script gave up waiting for background work of the submission, after polling
 /// for it the maximum number of times.
@@ -70,6 +77,7 @@ fn answer_script<L: Protocol>(
         return Err(error);
     }
 
+    // Every reply repeats the nonce, a random number from the judge that identifies this process.
     replies.add(&Reply {
         nonce: replies.nonce,
         script: number,
@@ -77,7 +85,8 @@ fn answer_script<L: Protocol>(
         done: true,
         gave_up,
     })?;
-    // Other replies stay in the buffer until it is large or old enough.
+    // In a batch that is not stepwise, replies stay in the buffer until the buffer is large or old
+    // enough.
     if stepwise || replies.are_due() {
         replies.flush()?;
     }
@@ -111,7 +120,8 @@ impl Replies {
         self.flush()
     }
 
-    /// In `trace` mode, adds the events of the last step. An empty frame ends them.
+    /// In `trace` mode, adds the events of the last step to the buffer, followed by an empty list
+    /// that marks their end.
     fn add_trace(&mut self) -> io::Result<()> {
         if !trace::is_on() {
             return Ok(());

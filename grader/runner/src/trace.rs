@@ -25,7 +25,7 @@ use serde::{Deserialize, Serialize};
 
 /// Recording stops after this many events in one script.
 pub const MAX_EVENTS: usize = 50_000;
-/// Longer texts are truncated.
+/// The most characters of a name or label in a trace. A longer text is truncated.
 pub const MAX_CHARS: usize = 160;
 
 /// Identifies a sent message. The default value identifies none, and events about it are ignored.
@@ -34,7 +34,8 @@ pub const MAX_CHARS: usize = 160;
 )]
 pub struct MessageId(pub u32);
 
-/// A recorded call to the function of the same name, with its arguments.
+/// An event of a trace. Each variant records a call of this module's function of the same name,
+/// with its arguments.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Event {
     /// The message's ID, sender, receiver and label.
@@ -167,19 +168,21 @@ pub fn note(label: impl Display) {
     }
 }
 
-/// Starts a new recording for all threads. Called by the runtimes, not by drivers.
+/// Starts a new recording for all threads. The judge and the runner call this function; drivers do
+/// not.
 pub fn start() {
     *recording() = EMPTY;
     SENT.store(0, Relaxed);
     ON.store(true, Relaxed);
 }
 
-/// Stops recording. Called by the runtimes, not by drivers.
+/// Stops recording. The judge calls this function; drivers do not.
 pub fn stop() {
     ON.store(false, Relaxed);
 }
 
-/// Removes and returns the events recorded so far. Called by the runtimes, not by drivers.
+/// Removes and returns the events recorded so far. The judge and the runner call this function;
+/// drivers do not.
 pub fn take() -> Vec<Event> {
     std::mem::take(&mut recording().pending)
 }

@@ -6,17 +6,18 @@ use std::io::{self, Read, Write};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// The size limit of a frame body.
+/// The size limit of the body of a frame (one length-prefixed message), in bytes.
 pub const MAX_FRAME_BYTES: u32 = 16 << 20;
 
 /// With this environment variable, a runner writes all prints and panics to standard error.
 pub const DEBUG_VARIABLE: &str = "MOULINETTE_REPLAY";
 
-/// With [`DEBUG_VARIABLE`], this text, a step's index and a newline precede the step's output.
+/// The start of the line that precedes each step's output if [`DEBUG_VARIABLE`] is set. The step's
+/// index completes the line.
 pub const STEP_DELIMITER: &str = "\u{1e}step ";
 
-/// The handshake. In `scripts` and `work` mode the runner echoes it before calling the submission,
-/// which distinguishes startup failures from crashes.
+/// The judge's first message to a runner. The runner echoes the message before it calls the
+/// submission, so that the judge can tell a startup failure from a crash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hello {
     /// A random token for this process, which every reply must carry.
@@ -45,7 +46,8 @@ pub struct Reply<A> {
     pub answers: Vec<A>,
     /// Whether the script has finished and its driver was dropped.
     pub done: bool,
-    /// Whether polling gave up, in which case the rest of the batch is skipped.
+    /// Whether the driver gave up polling for background work of the submission. The rest of the
+    /// batch is then skipped.
     pub gave_up: bool,
 }
 
@@ -82,7 +84,7 @@ pub enum WorkRequest {
     },
 }
 
-/// The answer to a request for work.
+/// A runner's reply to a request about a workload.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkReply {
     /// The token from [`Hello`].
@@ -98,7 +100,7 @@ pub enum WorkOutcome {
     Ready,
     /// The iterations completed.
     Done {
-        /// All returned numbers, folded.
+        /// An order-sensitive checksum of the numbers that the iterations returned.
         checksum: u64,
         /// The value that the last iteration returned.
         last: u64,
@@ -125,7 +127,8 @@ pub fn fold(checksum: u64, value: u64) -> u64 {
     (checksum.rotate_left(5) ^ value).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }
 
-/// Writes one frame.
+/// Writes `message` as one frame: its length as a little-endian `u32`, followed by its postcard
+/// encoding.
 pub fn send(writer: &mut (impl Write + ?Sized), message: &impl Serialize) -> io::Result<()> {
     let body = postcard::to_stdvec(message).map_err(io::Error::other)?;
     let length = u32::try_from(body.len()).map_err(io::Error::other)?;
@@ -136,8 +139,9 @@ pub fn send(writer: &mut (impl Write + ?Sized), message: &impl Serialize) -> io:
     writer.flush()
 }
 
-/// Reads one frame; `None` at the end of the stream. A length over `max_bytes` is an error before
-/// anything is allocated.
+/// Reads and decodes one frame: a little-endian `u32` length, followed by a message in postcard
+/// encoding. Returns `None` at the end of the stream. A length over `max_bytes` is an error, which
+/// is returned before anything is allocated.
 pub fn receive<T: DeserializeOwned>(
     reader: &mut (impl Read + ?Sized),
     max_bytes: u32,

@@ -13,16 +13,18 @@ use inputs::MakeInputs;
 pub use inputs::work_on;
 pub use slowdown::SLOWDOWN;
 
-/// A repeatable operation. Its results must be the same for every correct implementation, except
-/// in a `count` budget, where it returns the count and asserts that the work was done.
+/// The operation of a workload, which is called repeatedly and returns a number. The numbers must
+/// be the same for every correct implementation. The exception is a `count` budget, where the
+/// operation returns the count and asserts that its task was done.
 pub type Work = Box<dyn FnMut() -> u64>;
 
-/// Boxes an operation.
+/// Boxes `operation` as the operation of a workload.
 pub fn work(operation: impl FnMut() -> u64 + 'static) -> Work {
     Box::new(operation)
 }
 
-/// Workloads by name, each a function from a size to its operation.
+/// The workloads of an exercise. Each has a name, and a function that sets up the workload's
+/// operation for a given size.
 pub type Table = &'static [(&'static str, fn(usize) -> Work)];
 
 /// Lists the workloads of an exercise: `runner::workloads! { compare, merge }`, each a

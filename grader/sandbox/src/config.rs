@@ -5,13 +5,13 @@ use std::time::Duration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The resources of one child process and its descendants.
+/// The resource limits of one child process and its descendants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Limits {
     /// CPU time. Unlike wall-clock time, it does not depend on the host's load.
     pub cpu: Duration,
-    /// Elapsed time, for processes that sleep. Usually three to five times the CPU time. Time spent
-    /// stopped, or waiting for a CPU or a disk, does not count.
+    /// The limit on elapsed time, which stops processes that sleep. It is usually three to five
+    /// times the CPU time. Time spent stopped, or waiting for a CPU or a disk, does not count.
     pub wall: Duration,
     /// Memory, in bytes.
     pub memory: u64,
@@ -21,7 +21,8 @@ pub struct Limits {
     /// [`Profile::Run`] job is dropped; any other job is killed. A job that writes more than this
     /// to its channel is also killed.
     pub output: u64,
-    /// Bytes on disk. The sandbox applies this to each file, and the caller to their sum.
+    /// The limit on disk usage, in bytes. The sandbox applies the limit to each file, and the
+    /// caller applies it to the sum of the files.
     pub disk: u64,
     /// The number of processes and threads that may exist at once.
     pub tasks: u64,

@@ -26,7 +26,7 @@ pub enum SandboxError {
         /// The part of the path whose permissions deny access.
         blocked: PathBuf,
     },
-    /// Every slot for jobs is in use.
+    /// Every sandbox slot is in use. A slot reserves a user ID and a control group for one job.
     #[error("all {count} sandbox slots are in use; wait for the other graders, which hold the locks in `{}`", .directory.display())]
     NoSlot {
         /// The number of slots.

@@ -40,7 +40,8 @@ pub trait Sandbox: Send + Sync {
     fn has_loopback(&self) -> bool;
 }
 
-/// A command line that starts a runner. It reserves the runner's user ID until it is dropped.
+/// A command line that starts a runner in the sandbox. The runner's user ID stays reserved until
+/// this value is dropped.
 #[derive(Debug)]
 #[must_use = "dropping it ends the processes that it started"]
 pub struct Launcher {
@@ -50,7 +51,7 @@ pub struct Launcher {
 }
 
 impl Launcher {
-    /// Wraps a command line that reserves nothing.
+    /// Creates a launcher for the command line `argv`, without reserving a user ID.
     pub(crate) fn new(argv: Vec<OsString>) -> Self {
         Self::guarded(argv, None, ())
     }

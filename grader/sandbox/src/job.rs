@@ -18,11 +18,12 @@ pub struct Job {
     pub program: PathBuf,
     /// The program's arguments.
     pub args: Vec<OsString>,
-    /// The working, home and temporary directory, and the only writable one. It must exist. Jobs
-    /// may reuse a directory, but must not share one at the same time.
+    /// The job's working, home and temporary directory, which is the only directory that the job
+    /// may write to. The directory must exist. Jobs may reuse a directory, but must not share one
+    /// at the same time.
     pub dir: PathBuf,
-    /// The whole environment. `HOME` and `TMPDIR` default to `dir`, and with `children`, `PATH` to
-    /// the system's programs.
+    /// All environment variables of the program. `HOME` and `TMPDIR` default to `dir`. If
+    /// `children` is set, `PATH` defaults to the directories of the system's programs.
     pub env: Vec<(OsString, OsString)>,
     /// The resource limits.
     pub limits: Limits,
@@ -34,15 +35,16 @@ pub struct Job {
     pub reads: Vec<PathBuf>,
     /// The network access.
     pub network: Network,
-    /// Whether a [`Profile::Run`] job may start, wait for and signal programs: those in `reads` and
-    /// the system's. They share its limits.
+    /// Whether a [`Profile::Run`] job may start, wait for and signal other programs, namely the
+    /// programs in `reads` and the system's programs. Those programs share the job's limits.
     pub children: bool,
     /// The contents of standard input.
     pub stdin: Vec<u8>,
     /// The input on descriptor 3. Output on descriptor 4 is returned in the outcome. With `None`,
     /// both descriptors are closed.
     pub channel: Option<Vec<u8>>,
-    /// Cancelling this token kills the job, and running it fails as interrupted.
+    /// The token that cancels the job. Cancelling kills the job's processes, and `Sandbox::run`
+    /// then fails as interrupted.
     pub cancel: CancellationToken,
     /// Receives the process ID of the supervisor, which is the ancestor of all the job's processes.
     pub supervisor_pid: Arc<AtomicU32>,

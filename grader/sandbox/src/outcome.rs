@@ -20,10 +20,10 @@ pub struct Outcome {
     pub cpu: Duration,
     /// The wall-clock time.
     pub wall: Duration,
-    /// The largest resident size of one of its processes, bytes.
+    /// The largest resident size of a process of the job, in bytes.
     pub max_rss: u64,
-    /// Whether one of its processes was seen stopped, or the host stood still for over a second.
-    /// This time did not count towards the limits, but the program's own clocks have seen it.
+    /// Whether a process of the job was seen stopped, or the host was paused for over a second.
+    /// Such time did not count towards the limits, but the program's own clocks include it.
     pub paused: bool,
     /// Whether the kernel killed a process meanwhile because the host, and not the job, had reached
     /// its memory limit. For a job that can fork and has no control group, that may have been any

@@ -9,7 +9,7 @@ use crate::{Job, Launcher, Layer, Outcome, Sandbox, SandboxError, Termination};
 /// Computes the result of a job.
 type Script = dyn Fn(&Job) -> Result<Outcome, SandboxError> + Send + Sync;
 
-/// Answers every job from a closure, for tests of the stages.
+/// A sandbox for tests that runs nothing, and gets the result of each job from a closure.
 pub struct ScriptedSandbox {
     script: Box<Script>,
 }

@@ -7,7 +7,8 @@ use moulinette_model::exact::Exact;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scale::Scale;
 
-/// Changes the marks of a freshly computed `card`, and records each change on it.
+/// Applies the instructor's `adjustments` to the marks of a freshly computed `card`, and records
+/// each change on the scorecard.
 ///
 /// Exercises are adjusted first, then the mean. Work that was not graded has no mark to adjust.
 pub fn adjust(card: &mut Scorecard, adjustments: &[Adjustment], rules: &CourseRules) {
@@ -43,8 +44,8 @@ fn adjust_exercises(card: &mut Scorecard, adjustments: &[Adjustment], scale: Sca
     }
 }
 
-/// Takes the mean of the exercises again, applies the adjustments that name no exercise, and
-/// updates the letter and the pass.
+/// Computes the overall mark again from the adjusted exercises, and applies the adjustments that
+/// name no exercise. Also updates the letter, and whether the submission passes.
 fn adjust_overall_mark(card: &mut Scorecard, adjustments: &[Adjustment], rules: &CourseRules) {
     let scale = rules.scale;
     let mean = overall::mean(&card.exercises, rules);
@@ -69,15 +70,16 @@ fn adjust_overall_mark(card: &mut Scorecard, adjustments: &[Adjustment], rules: 
     };
 }
 
-/// A percentage that is being adjusted.
+/// A mark in percent that is being adjusted, with both bounds if the mark is provisional.
 struct Percentage {
     lower: Exact,
-    /// Present if the percentage is provisional.
+    /// The upper bound, if the mark is provisional.
     upper: Option<Exact>,
 }
 
 impl Percentage {
-    /// Changes both bounds, and returns the record of the change to the lower one.
+    /// Applies `adjustment` to both bounds. Returns the lower bound before and after the change, as
+    /// marks on `scale`, for the scorecard.
     fn apply(&mut self, adjustment: &Adjustment, scale: Scale) -> AppliedAdjustment {
         let before = scale.mark(&self.lower);
         self.lower = adjustment.change.apply(self.lower.clone(), scale);

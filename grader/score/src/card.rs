@@ -11,7 +11,9 @@ use moulinette_model::exact::Exact;
 use moulinette_model::result::{ExerciseResult, Session};
 use moulinette_model::rules::{BonusLimit, CourseRules};
 
-/// Returns the unredacted scorecard. The order of `results` does not matter.
+/// Scores the `results` of all exercises of a submission, and returns the scorecard for
+/// instructors, from which nothing is redacted. The order of `results` does not matter. `session`
+/// has the circumstances of the grading, such as the submission time and the hand marks.
 ///
 /// If the grading of an exercise is unfinished, the scorecard is incomplete and has no overall
 /// mark. It is provisional if a check was inconclusive, and "automatic only" while points that an
@@ -128,8 +130,9 @@ fn score_in_course(
     score
 }
 
-/// Reduces a missing exercise to the IDs of its checks and the criteria that have hand marks. It
-/// has no results, and omitting its lists saves tens of kilobytes.
+/// Reduces the score of an exercise that was not submitted to the IDs of its checks and the
+/// criteria that have hand marks in `hand`. Such an exercise has no results, and omitting its lists
+/// saves tens of kilobytes.
 fn drop_details_of_missing(score: &mut ExerciseScore, hand: Hand<'_>) {
     score.missing_checks = score.checks.drain(..).map(|check| check.id).collect();
     match hand {

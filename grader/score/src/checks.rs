@@ -11,9 +11,11 @@ use moulinette_model::result::ExerciseResult;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::verdict::Verdict;
 
-/// Returns each check of the exercise with its verdict, in the exercise's order. They have no
+/// Returns each check of the exercise with its verdict, in the exercise's order. If the exercise
+/// was not built and run, all checks get the same verdict with the reason. The checks have no
 /// points yet.
 pub(crate) fn list(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
+    // `infos` describes the checks as the course declares them.
     let infos = result.checks;
     let mut checks = match &result.results {
         RunResults::Missing => {
@@ -37,8 +39,9 @@ pub(crate) fn list(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
         } => all_from_records(infos, records),
     };
 
-    // The trust level says where the verdict is decided. A critical check caps the points of the
-    // exercise unless it passes.
+    // The trust level says whether the verdict is decided inside the submission's process, where it
+    // could be forged, or outside. A critical check caps the points of the exercise unless it
+    // passes.
     for check in &mut checks {
         check.trust = trust::level(&check.id, result.exercise);
         check.critical = result.rubric.critical().checks.contains(&check.id);
@@ -70,8 +73,11 @@ fn all_with_verdict(infos: &[CheckInfo], verdict: Verdict, detail: &str) -> Vec<
         .collect()
 }
 
-/// Gives each check the verdict of its record, or `not_run` if it has none.
+/// Gives each check the verdict and the details of its run. `infos` describes the checks as the
+/// course declares them, and `records` has the results of the checks that ran. A check without a
+/// result gets the verdict `not_run`.
 fn all_from_records(infos: &[CheckInfo], records: &[CheckRecord]) -> Vec<CheckScore> {
+    // If a check has several results, the worst counts.
     let records_by_check = index_worst(records);
 
     let mut checks = Vec::new();
@@ -91,6 +97,8 @@ fn all_from_records(infos: &[CheckInfo], records: &[CheckRecord]) -> Vec<CheckSc
         check.counterexample = record.counterexample.clone();
         check.findings = record.findings.clone();
         check.resource = record.resource;
+
+        // `command` is the cargo command by which the student can reproduce the failure.
         if record.verdict != Verdict::Passed {
             check.command = info.command.clone();
         }
@@ -119,7 +127,7 @@ fn with_verdict(info: &CheckInfo, verdict: Verdict, detail: &str) -> CheckScore 
     }
 }
 
-/// Indexes the records by check, keeping the worst of any duplicates.
+/// Returns the result of each check by its ID. If a check has several results, the worst is kept.
 fn index_worst(records: &[CheckRecord]) -> BTreeMap<&CheckId, &CheckRecord> {
     let mut worst = BTreeMap::new();
     for record in records {

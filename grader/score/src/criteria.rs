@@ -13,9 +13,10 @@ use moulinette_model::verdict::Verdict;
 
 /// The points of a criterion and of each of its checks.
 pub(crate) struct Marked {
-    /// By check, in the criterion's order. These are rounded, and only shown.
+    /// The earned and possible points of each check, in the criterion's order. These points are
+    /// rounded, and only used for display.
     pub(crate) checks: Vec<(CheckId, Score)>,
-    /// The total, after applying the cap.
+    /// The points that the criterion earned, limited to the criterion's cap.
     pub(crate) earned: Exact,
 }
 
@@ -38,8 +39,9 @@ pub(crate) fn count_findings(checks: &[CheckScore]) -> FindingCounts {
     counts
 }
 
-/// Sums the points that each criterion `earned`. While hand marks are awaited, those of the checks
-/// are rescaled to 100, apart from bonuses.
+/// Returns the sum of `earned`, which holds the points of each criterion of `rubric`, in order.
+/// While hand marks are awaited (`hand` is `None`), the automatic points are rescaled to 100, apart
+/// from bonuses.
 pub(crate) fn total(rubric: &Rubric, hand: Hand<'_>, earned: Vec<Exact>) -> Exact {
     let factor = match hand {
         Some(_) => Exact::ONE,
@@ -58,25 +60,35 @@ pub(crate) fn total(rubric: &Rubric, hand: Hand<'_>, earned: Vec<Exact>) -> Exac
     total
 }
 
-/// Marks one criterion: by hand if it is manual and has a hand mark, and otherwise by its checks.
+/// Returns the points that `criterion` earns, and the points of each of its checks. A manual
+/// criterion earns its hand mark, and any other criterion earns the points of its passed checks.
+///
+/// `hand` has the exercise's hand marks, or is `None` while they are awaited. `findings` has the
+/// number of findings of each failed lint.
 pub(crate) fn mark(
     criterion: &Criterion,
     hand: Hand<'_>,
     verdict_of: impl Fn(&CheckId) -> Verdict,
     findings: &FindingCounts,
 ) -> Marked {
+    // A criterion of lints can set a price for each finding.
     if let Some(each) = criterion.per_finding {
         return deduct_findings(criterion, each, verdict_of, findings);
     }
 
+    // `earns(id)` says whether a check gets its points. Under the rule "all or nothing", no check
+    // does unless all have passed.
     let earns = earns(criterion, verdict_of);
 
+    // `shares` gives the rounded points that each check is worth.
     let mut checks = Vec::new();
     for ((id, _), possible) in criterion.checks.iter().zip(shares(criterion)) {
         let earned = if earns(id) { possible } else { Points::ZERO };
         checks.push((id.clone(), Score { earned, possible }));
     }
 
+    // `factor` scales the points as the rubric writes them to the exercise's 100. `share` sums the
+    // exact points of the checks that earn, and `value` is the most that the criterion can earn.
     let uncapped = match hand_mark(criterion, hand) {
         Some(mark) if criterion.manual => criterion.factor.times(&mark.points.into()),
         _ => share(criterion, earns),
@@ -87,25 +99,32 @@ pub(crate) fn mark(
     }
 }
 
-/// Marks a criterion whose lints lose `each` points per finding. A lint that could not check the
-/// code loses its whole share.
+/// Returns the points of a criterion of lints in which every finding costs `each` points, and the
+/// points of each lint. `findings` has the number of findings of each failed lint. A lint that
+/// could not examine the code loses its whole share of the criterion's points.
 fn deduct_findings(
     criterion: &Criterion,
     each: Points,
     verdict_of: impl Fn(&CheckId) -> Verdict,
     findings: &FindingCounts,
 ) -> Marked {
+    // A lint has examined the code if it passed (`earns`), or if it failed with findings.
     let was_checked = |id: &CheckId| match verdict_of(id) {
         Verdict::Failed => findings.contains_key(id),
         verdict => verdict.earns(),
     };
+
+    // `factor` scales the points as the rubric writes them to the exercise's 100.
     let price = criterion.factor.times(&each.into());
     let cost_of = |id: &CheckId| price.times(&findings.get(id).copied().unwrap_or(0).into());
 
+    // `share` sums the points of the lints that have examined the code. `less` subtracts, and stops
+    // at zero.
     let lost: Exact = criterion.checks.iter().map(|(id, _)| cost_of(id)).sum();
     let uncapped = share(criterion, was_checked).less(&lost);
 
-    // Many findings of one lint also use up the shares of the others.
+    // Work out the rounded points to show for each lint. Many findings of one lint also use up the
+    // shares of the other lints, so together they show no more than `uncapped`.
     let mut remaining = uncapped.round();
     let mut checks = Vec::new();
     for ((id, _), possible) in criterion.checks.iter().zip(shares(criterion)) {
@@ -128,7 +147,8 @@ pub(crate) fn hand_mark<'a>(criterion: &Criterion, hand: Hand<'a>) -> Option<&'a
     hand?.get(&criterion.id)
 }
 
-/// Returns a function that tells whether a check earns its share under the criterion's rule.
+/// Returns a function that tells whether a check of `criterion` earns its points. The check must
+/// have passed, and under the rule "all or nothing" so must all other checks of the criterion.
 pub(crate) fn earns(
     criterion: &Criterion,
     verdict_of: impl Fn(&CheckId) -> Verdict,
@@ -148,7 +168,7 @@ pub(crate) fn share(criterion: &Criterion, selected: impl Fn(&CheckId) -> bool) 
         .times(&points_per_weight(criterion))
 }
 
-/// Returns the rounded points of each check, in the criterion's order.
+/// Returns the rounded points that each check of `criterion` is worth, in the criterion's order.
 pub fn shares(criterion: &Criterion) -> impl Iterator<Item = Points> {
     let unit = points_per_weight(criterion);
 
@@ -176,6 +196,7 @@ fn points_per_weight(criterion: &Criterion) -> Exact {
 /// are limited to the rubric's cap if a critical check has not passed.
 ///
 /// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
+/// `findings` has the number of findings of each failed lint.
 pub(crate) fn points_before_penalties(
     rubric: &Rubric,
     hand: Hand<'_>,

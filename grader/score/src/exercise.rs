@@ -24,6 +24,9 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
     let state = state(&result.results);
 
     let mut checks = checks::list(result);
+
+    // A compile error in code that no test runs costs one test, the *stand-in*. Move that failure
+    // to the test that costs the fewest points.
     stand_in::move_to_cheapest(result, hand, &mut checks);
     // The rubric can void a check, which then does not count at all.
     let voided = checks::remove_voided(&mut checks, rubric.voided());
@@ -32,6 +35,8 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         .map(|check| (check.id.clone(), check.verdict))
         .collect();
     let verdict_of = |id: &CheckId| verdicts.get(id).copied().unwrap_or(Verdict::NotRun);
+
+    // The number of findings of each failed lint, for criteria that deduct points per finding.
     let counts = criteria::count_findings(&checks);
 
     // A criterion is a group of checks that share a number of points. This call also writes the
@@ -46,6 +51,8 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         None => earned,
     };
 
+    // Findings such as compiler warnings cost penalties. A warning that a lint also reports is
+    // removed, so that it is not counted twice.
     let mut findings = penalties::list_findings(&result.results, rubric.penalties());
     penalties::remove_linted(&mut findings, &checks);
     let penalties = if state == State::Graded {
@@ -63,12 +70,15 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
     let provisional = checks
         .iter()
         .any(|check| check.verdict == Verdict::Inconclusive);
+
+    // The upper bound of a provisional percentage, in which every inconclusive check passes.
     let exact_at_most = if provisional {
         Some(best_case(rubric, hand, verdict_of, &counts).less(&lost))
     } else {
         None
     };
 
+    // The caller fills in the exercise's weight and lateness, which depend on the course's rules.
     ExerciseScore {
         id: result.exercise.id.clone(),
         title: result.exercise.title.base().to_owned(),
@@ -126,8 +136,8 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
 /// Returns the score of each criterion, and their total before the cap and the penalties. Also
 /// gives each of `checks` its criterion and its points.
 ///
-/// A criterion is a group of checks that share a number of points. `hand` has the points that an
-/// instructor gave by hand, or is `None` while they are awaited.
+/// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
+/// `findings` has the number of findings of each failed lint.
 fn score_criteria(
     rubric: &Rubric,
     hand: Hand<'_>,
@@ -139,6 +149,8 @@ fn score_criteria(
     let mut earned = Vec::new();
     let mut points_by_check = BTreeMap::new();
     for criterion in rubric.criteria() {
+        // `marked` has the exact points that the criterion earned, and the rounded points of each
+        // of its checks.
         let marked = criteria::mark(criterion, hand, &verdict_of, findings);
         scores.push(describe_criterion(
             criterion,
@@ -163,7 +175,7 @@ fn score_criteria(
     (scores, criteria::total(rubric, hand, earned))
 }
 
-/// Returns the scorecard's entry for a criterion that `earned` these points.
+/// Returns the description of `criterion` for the scorecard, given the points that it `earned`.
 ///
 /// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited. A
 /// manual criterion gets its points in that way.
@@ -177,11 +189,15 @@ fn describe_criterion(
         Some(mark) => mark.comment.clone(),
         None => String::new(),
     };
+
+    // `earns` is true only for the verdict `passed`.
     let passed_checks = criterion
         .checks
         .iter()
         .filter(|(id, _)| verdict_of(id).earns());
 
+    // `base` is the title in English, if it exists in English. `deduction` is the number of points
+    // that each finding costs, if the criterion has such a price.
     CriterionScore {
         id: criterion.id.clone(),
         title: criterion.title.base().to_owned(),
@@ -216,8 +232,9 @@ fn best_case(
     criteria::points_before_penalties(rubric, hand, best_verdict_of, findings)
 }
 
-/// Returns the cap for critical checks that did not pass, if it lowers the points. A check that did
-/// not compile or run triggers it too, so removing faulty code does not help.
+/// Returns the cap on the exercise, if a critical check did not pass and the `uncapped` points
+/// exceed `limit`. A check that did not compile or run triggers the cap too, so removing faulty
+/// code does not help.
 fn critical_cap(checks: &[CheckScore], uncapped: &Exact, limit: Points) -> Option<CapScore> {
     let mut failed = Vec::new();
     for check in checks {

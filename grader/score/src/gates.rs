@@ -1,7 +1,7 @@
 //! Applies gates to a complete scorecard.
 //!
-//! A gate fails only if it would fail however the inconclusive checks turn out, and is met only if
-//! it would be met. Otherwise it is undecided.
+//! A gate fails only if it would fail however the inconclusive checks turn out. It is met only if
+//! it would be met however they turn out. Otherwise it is undecided.
 
 use crate::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
@@ -34,8 +34,9 @@ pub fn fail_under(card: &Scorecard, threshold: f64) -> GateResult {
     }
 }
 
-/// Requires every critical check to pass, whether or not the cap lowers the mark. A missing
-/// exercise fails those of its rubric, so that removing faulty work does not help.
+/// Requires every critical check to pass, whether or not the cap lowers the mark. An exercise that
+/// was not submitted fails all critical checks of its rubric, so that removing faulty work does not
+/// help.
 pub fn fail_on_critical<'r>(
     card: &Scorecard,
     rubric_of: impl Fn(&ExerciseId) -> &'r Rubric,
@@ -52,8 +53,9 @@ pub fn fail_on_critical<'r>(
     combine(Gate::FailOnCritical, parts)
 }
 
-/// Requires every check that passed in `baseline` to pass again. An exercise that is no longer
-/// submitted fails all of them. Checks and exercises that were not graded this time are left out.
+/// Requires every check that passed in `baseline`, an earlier scorecard, to pass again in `card`.
+/// An exercise that is no longer submitted fails all of its checks. Checks and exercises that were
+/// not graded this time are left out.
 pub fn baseline(card: &Scorecard, baseline: &Scorecard) -> GateResult {
     let mut parts = Vec::new();
     for before in &baseline.exercises {
@@ -98,13 +100,16 @@ fn require_pass<'a>(exercise: &'a ExerciseScore, id: &'a CheckId) -> Part<'a> {
     }
 }
 
-/// Gives `gate` the worst outcome of its `parts`. If it is failed or undecided, the parts with that
-/// outcome are its causes. The parts of an exercise must be adjacent.
+/// Returns the result of `gate`: the worst outcome among `parts`, each of which is the outcome for
+/// one check. If the gate is failed or undecided, the checks with that outcome are listed as its
+/// causes. The parts of one exercise must be adjacent.
 fn combine(gate: Gate, mut parts: Vec<Part<'_>>) -> GateResult {
     let worst = parts.iter().map(|part| part.outcome).max();
     let outcome = worst.unwrap_or(GateOutcome::NotApplicable);
 
     let mut causes = Vec::new();
+
+    // Outcomes are ordered from best to worst, so this means undecided or failed.
     if outcome > GateOutcome::Met {
         parts.retain(|part| part.outcome == outcome);
         for of_exercise in parts.chunk_by(|a, b| a.exercise == b.exercise) {

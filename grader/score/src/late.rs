@@ -8,7 +8,9 @@ use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::{CourseRules, LatePolicy};
 
-/// Returns the deduction from `percent`, or `None` if the exercise is on time or has no due date.
+/// Returns how late `exercise` was submitted, and how many points that costs. `percent` is the
+/// exercise's mark in percent before the deduction. Returns `None` if the exercise is on time or
+/// has no due date.
 ///
 /// Work that arrives within the grace period is on time. After that, every started day since the
 /// due date counts.
@@ -20,6 +22,9 @@ pub(crate) fn assess(
 ) -> Option<Lateness> {
     let due = rules.due(exercise)?;
     let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
+
+    // `last_instant` is `due`, except that a due time such as 23:59:59 includes that whole second.
+    // It does not include the grace period.
     let last_instant = rules.late.last_instant(due);
     if submitted_at.duration_since(last_instant) <= grace {
         return None;
@@ -30,6 +35,8 @@ pub(crate) fn assess(
     let kept = kept_share(&rules.late, days);
     let before = percent.round();
     let after = percent.times(&kept).round();
+
+    // The scorecard names the time zone in which the days were counted, unless that is UTC.
     let time_zone = match rules.time_zone.iana_name() {
         None | Some("UTC") => None,
         Some(name) => Some(name.to_owned()),
@@ -57,8 +64,8 @@ pub fn kept_share(policy: &LatePolicy, days: u32) -> Exact {
     kept_percent.over(&Exact::full())
 }
 
-/// Counts calendar days, rounded up. A day ends at the wall-clock time of `due`, so it lasts 23 or
-/// 25 hours when the clocks change.
+/// Returns the number of calendar days in `zone` from `due` to `submitted_at`, rounded up. A day
+/// ends at the wall-clock time of `due`, so a day lasts 23 or 25 hours when the clocks change.
 fn started_days(due: Timestamp, submitted_at: Timestamp, zone: &TimeZone) -> u32 {
     let local_due = due.to_zoned(zone.clone());
     let local_submission = submitted_at.to_zoned(zone.clone());

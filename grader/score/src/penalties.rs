@@ -8,7 +8,8 @@ use moulinette_model::rubric::Penalties;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::{Finding, FindingKind, MISPLACED_ENTRY};
 
-/// Returns the findings to show, in the order of the files, each once.
+/// Returns the findings of one exercise that the scorecard shows, sorted by file and line, without
+/// duplicates. `prices` has the rubric's penalty for each kind of finding.
 pub(crate) fn list_findings(results: &RunResults, prices: &Penalties) -> Vec<Finding> {
     let mut findings = match results {
         RunResults::Missing | RunResults::Unfinished { .. } => Vec::new(),
@@ -19,14 +20,15 @@ pub(crate) fn list_findings(results: &RunResults, prices: &Penalties) -> Vec<Fin
     findings.sort_by(|a, b| (&a.file, a.line, a).cmp(&(&b.file, b.line, b)));
     findings.dedup();
 
-    // Work that passes every check is evidently in the files that were graded.
+    // `MISPLACED_ENTRY` warns that another copy of a file was not graded. If every check passes,
+    // the right copy was evidently graded, so the warning is dropped.
     if let RunResults::Graded { checks, .. } = results
         && checks.iter().all(|check| check.verdict.earns())
     {
         findings.retain(|finding| finding.rule != MISPLACED_ENTRY);
     }
 
-    // A course that does not price documentation does not ask for it.
+    // If missing documentation costs no points, the course does not ask for documentation.
     let docs_price = prices.missing_docs;
     let asks_for_docs = docs_price.each > Points::ZERO && docs_price.cap > Points::ZERO;
     if !asks_for_docs {
@@ -35,7 +37,8 @@ pub(crate) fn list_findings(results: &RunResults, prices: &Penalties) -> Vec<Fin
     findings
 }
 
-/// Removes the warnings about code for which one of `checks` has a finding already.
+/// Removes from `findings` each compiler warning for which a lint among `checks` has a finding at
+/// the same place, so that one mistake does not cost points twice.
 pub(crate) fn remove_linted(findings: &mut Vec<Finding>, checks: &[CheckScore]) {
     for linted in checks.iter().flat_map(|check| &check.findings) {
         // The layout of a line has nothing to do with a warning about it.
@@ -51,7 +54,8 @@ pub(crate) fn remove_linted(findings: &mut Vec<Finding>, checks: &[CheckScore]) 
     }
 }
 
-/// Returns a deduction for each kind of finding that costs points.
+/// Returns the points lost for each kind of finding that costs points. `prices` has, for each kind,
+/// the cost of one finding and the most that all such findings can cost.
 pub(crate) fn charge(prices: &Penalties, findings: &[Finding]) -> Vec<PenaltyScore> {
     let price_by_kind = [
         (FindingKind::Policy, prices.policy),

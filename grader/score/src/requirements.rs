@@ -12,8 +12,9 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::language::Text;
 use moulinette_model::verdict::Verdict;
 
-/// Counts the passed `checks` of each requirement of `exercise`. `declared` has the course's
-/// description of the same checks.
+/// Counts the passed `checks` of each requirement of `exercise`, and returns the counts with the
+/// requirement's wording, for the scorecard. `declared` has the course's description of the same
+/// checks.
 ///
 /// A requirement without checks is left out. A requirement's hint is included only if the
 /// requirement is not met.
@@ -48,8 +49,8 @@ pub(crate) fn count_by_requirement(
             passed == total
         };
 
-        // A `Text` has one version for each language. `base` is the main version, and `unwrapped`
-        // joins lines that were wrapped in the source file.
+        // A `Text` has one wording for each language. `base` is the English wording if there is
+        // one, and `unwrapped` joins lines that were wrapped in the source file.
         let text = Text::from_fn(|language| requirement.summary(language));
         let hint = match &requirement.hint {
             Some(hint) if !is_met => hint.unwrapped(),
@@ -70,7 +71,8 @@ pub(crate) fn count_by_requirement(
     scores
 }
 
-/// Lists the invariants of `exercise` with a critical check that did not pass.
+/// Lists each invariant of `exercise` that has a critical check which did not pass, together with
+/// those checks.
 pub(crate) fn list_invariants(exercise: &Exercise, checks: &[CheckScore]) -> Vec<InvariantScore> {
     let mut scores = Vec::new();
     for invariant in &exercise.invariants {
@@ -95,8 +97,8 @@ pub(crate) fn list_invariants(exercise: &Exercise, checks: &[CheckScore]) -> Vec
     scores
 }
 
-/// Counts the passed checks of each concept, skipping unfinished exercises. `known` gives the
-/// titles.
+/// Returns the number of passed checks and of all checks for each concept, by the concept's code.
+/// Unfinished exercises are skipped. `known` has the course's concepts, which give the titles.
 pub(crate) fn count_by_concept(
     exercises: &[ExerciseScore],
     known: &Concepts,
@@ -130,7 +132,8 @@ fn concepts_of<'a>(check: &CheckScore, exercise: &'a ExerciseScore) -> BTreeSet<
     concepts
 }
 
-/// Returns a score of 0 out of 0, with the concept's title if it is `known`.
+/// Returns a score of 0 out of 0 checks for the concept `id`, with the concept's title if `known`
+/// has the concept.
 fn empty_score(id: &str, known: &Concepts) -> ConceptScore {
     let Some(concept) = known.get(id) else {
         return ConceptScore::default();

@@ -31,7 +31,7 @@ mod translation;
 
 pub use timing::{CheckTiming, ExerciseTiming, Timing};
 
-/// The version of this format. A reader refuses any other.
+/// The version of the scorecard's format. A reader refuses any other version.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Schema {
     /// Version 2.
@@ -89,19 +89,20 @@ pub struct Scorecard {
     pub late: Vec<ExerciseId>,
     /// Folders of the submission that belong to no exercise and were ignored.
     pub ignored: Vec<String>,
-    /// Messages about the upload: folders that were chosen, archives that could not be extracted.
+    /// Messages about the upload, which say for example which folder was chosen for an exercise, or
+    /// that an archive could not be extracted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<Message>,
     /// Manual adjustments. The mark and the percentages include them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub adjustments: Vec<AppliedAdjustment>,
-    /// The exercises, by id.
+    /// The scores of the exercises, sorted by ID.
     pub exercises: Vec<ExerciseScore>,
     /// Results of the submitted exercises by concept code, such as `5.4.4.k`.
     pub concepts: BTreeMap<String, ConceptScore>,
     /// Digests of the submission and the course.
     pub digests: Digests,
-    /// The compiler.
+    /// The compiler's version, on one line.
     pub toolchain: String,
     /// The versions of the tools that lints need.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -110,7 +111,7 @@ pub struct Scorecard {
     pub grader: String,
     /// The seed of generated scripts.
     pub seed: u64,
-    /// The isolation in effect.
+    /// The sandbox layers that were in effect.
     pub sandbox: SandboxReport,
     /// Durations and measurements, which vary between runs.
     pub timing: Timing,
@@ -149,7 +150,8 @@ pub struct ExerciseScore {
     /// The `title` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub title_translations: Translations,
-    /// The exercise's folder in the submission. Empty if it is missing or is the submission's root.
+    /// The exercise's folder in the submission. Empty if the exercise is missing, or is at the
+    /// submission's root.
     pub folder: String,
     /// The root file of the library.
     pub entry: String,
@@ -158,8 +160,9 @@ pub struct ExerciseScore {
     /// Why the exercise was not graded, and the remedy. Present in the state `unfinished`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Message>,
-    /// Criterion points up to `cap`, minus penalties and lateness: 0 to 100, plus any bonus.
-    /// Inconclusive checks count as failed.
+    /// The exercise's result in percent: the points of the criteria, limited to `cap`, minus
+    /// penalties and the late deduction. It is from 0 to 100, plus any bonus. Inconclusive checks
+    /// count as failed.
     pub percentage: Points,
     /// The percentage if every inconclusive check passed. Present if `provisional` is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -175,10 +178,11 @@ pub struct ExerciseScore {
     pub provisional: bool,
     /// The criteria, in the rubric's order.
     pub criteria: Vec<CriterionScore>,
-    /// Points by trust level. Instructors only.
+    /// The points, split by whether their checks are decided inside or outside the submission's
+    /// process. Only instructors get this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trust: Option<TrustScore>,
-    /// Present if critical checks that did not pass lowered the points.
+    /// The cap on the points. Present only if critical checks that did not pass lowered the points.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cap: Option<CapScore>,
     /// Deductions for findings.
@@ -192,7 +196,7 @@ pub struct ExerciseScore {
     pub invariants: Vec<InvariantScore>,
     /// The checks: public, hidden, budgets, lints.
     pub checks: Vec<CheckScore>,
-    /// The checks of a missing exercise.
+    /// The IDs of the checks, if the exercise was not submitted. `checks` is then empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing_checks: Vec<CheckId>,
     /// The checks that the rubric voids. They are not in `checks` and affect no mark.
@@ -202,7 +206,8 @@ pub struct ExerciseScore {
     pub errors: Vec<CompileError>,
     /// Warnings and notes, sorted by file and line.
     pub findings: Vec<Finding>,
-    /// The markers' comments and deductions: the general ones, then the others by file and line.
+    /// The markers' comments and deductions. General comments come first, then comments on lines,
+    /// sorted by file and line.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub comments: Vec<Comment>,
     /// The resource limits per process.
@@ -242,7 +247,7 @@ pub enum State {
     Graded,
 }
 
-/// One criterion.
+/// The points that an exercise earned for one criterion of its rubric.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct CriterionScore {
     /// The criterion's name.
@@ -254,7 +259,8 @@ pub struct CriterionScore {
     pub(crate) title_translations: Translations,
     /// How passed checks become points.
     pub(crate) rule: Rule,
-    /// The points that each finding of its lints costs, if it deducts per finding.
+    /// The points that each finding of the criterion's lints costs, if the criterion deducts per
+    /// finding.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_finding: Option<Points>,
     /// Whether the criterion's points come on top of the 100.
@@ -292,7 +298,8 @@ pub enum Trust {
     Outside,
 }
 
-/// The points of an exercise by trust level, before caps and penalties.
+/// The points of an exercise before caps and penalties, split by whether their checks are decided
+/// inside or outside the submission's process.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TrustScore {
     /// Points decided in the submission's process.
@@ -301,12 +308,12 @@ pub struct TrustScore {
     pub outside: Score,
 }
 
-/// One check.
+/// The verdict of one check, with its details and points.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckScore {
     /// The check ID.
     pub id: CheckId,
-    /// The requirements the check checks.
+    /// The IDs of the requirements that the check belongs to, such as `R1`.
     pub requirements: Vec<String>,
     /// A one-sentence description; may be empty.
     pub summary: String,
@@ -318,9 +325,9 @@ pub struct CheckScore {
     pub trust: Trust,
     /// The check's outcome.
     pub verdict: Verdict,
-    /// One line for the student.
+    /// One line that explains the verdict to the student.
     pub detail: String,
-    /// The end of the output of a failed public test. Empty for a secret one.
+    /// The end of the output of a failed public test. Empty for a secret test.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub printed: String,
     /// The input and the output of a public case that did not pass. `printed` has its standard error.
@@ -346,7 +353,7 @@ pub struct CheckScore {
     pub points: Option<Score>,
 }
 
-/// A check that counts for nobody.
+/// A check that the instructor has taken out of the rubric, so that it counts for nobody.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct VoidedCheck {
     /// The instructor's explanation.
@@ -368,11 +375,11 @@ pub struct RequirementScore {
     /// The `text` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) text_translations: Translations,
-    /// Whether the requirement only lists items that the checks of other requirements call. It is
-    /// then at fault only if a check does not compile.
+    /// Whether the requirement only lists items that the checks of other requirements call. Such a
+    /// requirement is unmet only if one of its checks does not compile.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_lists_api: bool,
-    /// The concept and reading to review. Absent if no check puts the requirement in doubt.
+    /// The course's hint on the usual mistakes behind a failure. Absent if the requirement is met.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub hint: String,
     /// The `hint` in other languages, where it differs.
@@ -400,7 +407,7 @@ pub struct InvariantScore {
     pub checks: Vec<CheckId>,
 }
 
-/// One concept of the course.
+/// The results of the checks that cover one concept of the course.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ConceptScore {
     /// The name of the concept.
@@ -462,14 +469,15 @@ impl Scorecard {
         worst.filter(|outcome| *outcome > GateOutcome::Met)
     }
 
-    /// Returns the mark of `exercise` on the scale, and its upper bound if it is provisional.
+    /// Returns the mark of `exercise` on the course's scale, and the mark's upper bound if the mark
+    /// is provisional.
     pub fn marks_of(&self, exercise: &ExerciseScore) -> (Points, Option<Points>) {
         let mark = self.scale.mark(&exercise.exact);
         let at_most = exercise.exact_at_most.as_ref();
         (mark, at_most.map(|exact| self.scale.mark(exact)))
     }
 
-    /// The score of one exercise.
+    /// Returns the score of the exercise `id`.
     pub fn exercise(&self, id: &ExerciseId) -> Option<&ExerciseScore> {
         self.exercises.iter().find(|exercise| exercise.id == *id)
     }
@@ -484,7 +492,7 @@ impl ExerciseScore {
         self.exact_at_most = at_most;
     }
 
-    /// Returns the highest percentage that the verdicts allow.
+    /// Returns the exercise's percentage if every inconclusive check passed.
     pub fn upper_bound(&self) -> Points {
         self.percentage_at_most.unwrap_or(self.percentage)
     }

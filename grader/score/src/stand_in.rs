@@ -13,8 +13,13 @@ use moulinette_model::result::ExerciseResult;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::Verdict;
 
-/// Moves the failure of the stand-in test, if `checks` has one, to the public test whose failure
-/// costs the fewest points. If several tests cost the same, the stand-in keeps the failure.
+/// Moves the failure of the *stand-in*, if `checks` has one, to the public test whose failure costs
+/// the fewest points. If several tests cost the same, the stand-in keeps the failure.
+///
+/// The stand-in is a test that passed, but was given a failing verdict because code that no test
+/// runs does not compile. If that cost more than a real failure, a student could gain points by
+/// breaking a cheaper test. `hand` has the exercise's hand marks, or is `None` while they are
+/// awaited.
 pub(crate) fn move_to_cheapest(
     result: &ExerciseResult<'_>,
     hand: Hand<'_>,
@@ -32,6 +37,8 @@ pub(crate) fn move_to_cheapest(
         }
     }
     let findings = criteria::count_findings(checks);
+
+    // Returns the exercise's points if the compile error is counted against the test `charged`.
     let points_if_failed = |charged: &CheckId| {
         let verdict_of = |id: &CheckId| {
             if id == charged || failed.contains(&id) {
@@ -62,11 +69,13 @@ pub(crate) fn move_to_cheapest(
     checks[cheapest].verdict = verdict;
     checks[cheapest].detail = detail;
 
-    // The command for one test may not build the program that has the error.
+    // `command` is the cargo command by which a student reproduces a failure. It is removed,
+    // because the command for one test may not build the program that has the error.
     checks[stand_in].command = None;
 }
 
-/// Returns the index in `checks` of the test that the run stage has charged.
+/// Returns the index in `checks` of the *stand-in*: the test that passed, but was given a failing
+/// verdict because code that no test runs does not compile.
 fn find_stand_in(results: &RunResults, checks: &[CheckScore]) -> Option<usize> {
     let RunResults::Graded {
         checks: records, ..

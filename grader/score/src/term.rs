@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use moulinette_model::exact::Exact;
 use moulinette_model::term::{Category, Statement, TermEntry, TermRules};
 
-/// Drops the lowest marks of each category, takes the weighted mean of its other marks, and then
-/// the weighted mean of the categories.
+/// Computes a student's total for the term from `entries`, which hold the student's mark in each
+/// assignment. The lowest marks of each category are dropped. The total is the weighted mean of the
+/// categories, each of which is the weighted mean of its remaining marks.
 ///
-/// Excused work uses no drop, and one mark of a category always stays. Of equal marks the heavier
-/// goes first, which is never worse for the student, and then the earlier. A category without a
-/// mark is left out. Nothing is dropped while a mark is pending.
+/// Excused work does not count as a dropped mark, and one mark of a category always stays. Of equal
+/// marks, the mark with more weight is dropped first, which is never worse for the student, and
+/// then the earlier mark. A category without a mark is left out. While a mark is pending, nothing
+/// is dropped and there is no total.
 pub fn total(entries: Vec<TermEntry>, rules: &TermRules) -> Statement {
     let mut statement = Statement {
         entries,
@@ -49,7 +51,8 @@ fn mean_of(entries: &[TermEntry], category: &Category) -> Option<Exact> {
     (!marks.is_empty()).then(|| Exact::mean(marks))
 }
 
-/// Sets `is_dropped` on as many entries with a mark as `category` drops, from the lowest.
+/// Sets `is_dropped` on the lowest marks of `category` among `entries`. The category's
+/// `drop_lowest` says how many marks are dropped.
 fn drop_lowest_marks(entries: &mut [TermEntry], category: &Category) {
     let mut candidates: Vec<_> = entries
         .iter_mut()

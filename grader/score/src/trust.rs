@@ -25,7 +25,9 @@ fn is_counted_by_submission(id: &CheckId, exercise: &Exercise) -> bool {
     })
 }
 
-/// Sums the earned and the possible points of the checks at each level of trust.
+/// Sums the earned and the possible points separately for the checks that are decided inside the
+/// submission's process, and for the checks that are decided outside. `findings` has the number of
+/// findings of each failed lint.
 pub(crate) fn sum_by_level(
     rubric: &Rubric,
     exercise: &Exercise,
@@ -38,6 +40,9 @@ pub(crate) fn sum_by_level(
     }
 }
 
+/// Sums the earned and the possible points of the checks whose verdict is decided where `trust`
+/// says: inside the submission's process, which could forge the verdict, or outside. `findings` has
+/// the number of findings of each failed lint.
 fn sum_at_level(
     trust: Trust,
     rubric: &Rubric,
@@ -50,6 +55,8 @@ fn sum_at_level(
     let mut earned = Exact::ZERO;
     let mut possible = Exact::ZERO;
     for criterion in rubric.criteria() {
+        // `earns(id)` says whether a check gets its points, and `share` sums the points of the
+        // checks that a closure selects.
         let earns = criteria::earns(criterion, &verdict_of);
         // A criterion that deducts per finding has only lints, which are all decided outside.
         let points = if criterion.per_finding.is_some() && trust == Trust::Outside {

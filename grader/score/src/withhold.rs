@@ -16,13 +16,15 @@ use moulinette_model::run_results::RunResults;
 
 /// The part of an exercise that students see until it is due.
 struct PublicPart {
-    /// `None` if the checks carry no points.
+    /// The rubric without the hidden checks and secret tests. `None` if the other checks carry no
+    /// points.
     rubric: Option<Rubric>,
     checks: Vec<CheckInfo>,
 }
 
-/// Returns the scorecard for students, or `None` if no result is withheld. `withheld_until` gives
-/// the time until which the hidden checks of an exercise are withheld, if they are.
+/// Returns the scorecard that students see while the results of hidden checks and secret tests are
+/// withheld, or `None` if no result is withheld. `withheld_until` gives the time until which an
+/// exercise's results are withheld, if they are.
 ///
 /// The public results are scored again, because the mark, the cap and the counts of the full
 /// scorecard would reveal the hidden results.
@@ -32,6 +34,8 @@ pub fn before_due(
     session: &Session,
     withheld_until: impl Fn(&ExerciseId) -> Option<Timestamp>,
 ) -> Option<Scorecard> {
+    // For each exercise with withheld results, collect the checks and the rubric that remain
+    // without the hidden checks and secret tests. The key is the index in `results`.
     let mut public_parts = BTreeMap::new();
     let mut release_times = Vec::new();
     for (index, result) in results.iter().enumerate() {
@@ -58,8 +62,8 @@ pub fn before_due(
     Some(card.for_audience(Audience::Student))
 }
 
-/// Removes everything but its public `part` from `result`. If that part carries no points, the
-/// exercise counts as unfinished, and so gets no mark.
+/// Removes from `result` all checks except those of `part`, which students see before the due date.
+/// If these checks carry no points, the exercise counts as unfinished, and so gets no mark.
 fn restrict<'a>(result: &mut ExerciseResult<'a>, part: &'a PublicPart) {
     result.checks = &part.checks;
     if let RunResults::Graded {
@@ -78,7 +82,8 @@ fn restrict<'a>(result: &mut ExerciseResult<'a>, part: &'a PublicPart) {
     }
 }
 
-/// Returns the checks that are not hidden, and their rubric, unless they carry no points.
+/// Returns `rubric` and `checks` without the hidden checks and secret tests. The rubric is `None`
+/// if the remaining checks would earn only bonus points, or none.
 pub fn without_hidden(rubric: &Rubric, checks: &[CheckInfo]) -> (Option<Rubric>, Vec<CheckInfo>) {
     let mut public = Vec::new();
     let mut hidden_ids = Vec::new();

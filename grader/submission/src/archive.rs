@@ -13,7 +13,7 @@ use fs_err::{self as fs, File};
 
 use super::is_host_fault;
 
-/// Maximum number of components in the path of an entry.
+/// The maximum number of components in the path of an archive entry.
 const MAX_PATH_DEPTH: usize = 32;
 /// Maximum size of the headers of one tar entry, which are held in memory.
 const MAX_HEADER_BYTES: u64 = 1 << 20;
@@ -26,21 +26,24 @@ const EXTENSIONS: [&str; 10] = [
     ".zip", ".tar.gz", ".tgz", ".tar", ".gz", ".rar", ".7z", ".tar.xz", ".tar.bz2", ".tar.zst",
 ];
 
-/// The remaining allowance for extraction. Archives of one upload, nested or not, share a budget.
+/// The remaining size limits for extracting archives. All archives of one upload, nested or not,
+/// share these limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Budget {
-    /// Files and directories to create.
+    /// The number of files and directories that may still be created.
     pub files: u64,
-    /// Bytes to write.
+    /// The number of bytes that may still be written.
     pub written_bytes: u64,
-    /// Entries to look at, including skipped ones such as the contents of `target/`.
+    /// The number of archive entries that may still be examined, including skipped entries such as
+    /// the contents of `target/`.
     pub entries: u64,
-    /// Bytes to read: the archives themselves, plus the decompressed stream of a tar archive.
+    /// The number of bytes that may still be read. The archive files count, and so does the
+    /// decompressed stream of a tar archive.
     pub read_bytes: u64,
 }
 
 impl Default for Budget {
-    /// Returns the budget for one student's upload.
+    /// Returns the size limits for one student's upload.
     fn default() -> Self {
         Self {
             files: 20_000,
@@ -60,7 +63,7 @@ pub enum ArchiveError {
     /// The archive is truncated, corrupt or encrypted.
     #[error("it is damaged or encrypted ({0}); create it again, without a password")]
     Damaged(String),
-    /// The [`Budget`] ran out.
+    /// The archive exceeds a size limit of the [`Budget`].
     #[error(
         "it is too large or has too many files; submit the source code only, without `target/`"
     )]
@@ -72,7 +75,8 @@ pub enum ArchiveError {
 
 /// Returns `name` without its archive extension, or `None` if it has none.
 ///
-/// Common unsupported formats are included, so that they are reported instead of overlooked.
+/// Common unsupported formats, such as `.rar`, count too, so that such archives are reported
+/// instead of overlooked.
 pub fn stem(name: &str) -> Option<&str> {
     let lowercase = name.to_ascii_lowercase();
     let extension = EXTENSIONS
@@ -82,6 +86,7 @@ pub fn stem(name: &str) -> Option<&str> {
 }
 
 /// Extracts `archive` into the empty directory `destination`, detecting the format by content.
+/// `budget` holds the upload's remaining size limits, and is reduced by what the archive uses.
 ///
 /// Build output, `.git` and `__MACOSX` are skipped silently. Returns the number of entries that
 /// were rejected: links, special files, and paths that are invalid or leave the destination.
@@ -94,7 +99,8 @@ pub fn extract(
     destination: &Path,
     budget: &mut Budget,
 ) -> Result<usize, ArchiveError> {
-    // A plain file keeps the error codes that `damaged` needs.
+    // Use a plain `std` file, whose errors keep their OS error codes. These codes tell a fault of
+    // the host from a damaged archive.
     let (file, _) = File::open(archive)?.into_parts();
     spend(&mut budget.read_bytes, file.metadata()?.len())?;
 
@@ -110,9 +116,9 @@ pub fn extract(
     Ok(extractor.rejected)
 }
 
-/// Extracts some entries of an open zip archive into `destination`, with the same rules and the
-/// same result as [`extract`]. `entries` has the index of each entry in the archive, and the path
-/// to give it.
+/// Extracts some files of an open zip archive into `destination`, with the same rules as
+/// [`extract`], and returns the number of rejected files. `entries` has the index of each file in
+/// the archive, and the path to extract the file to.
 pub fn extract_entries(
     archive: &mut zip::ZipArchive<impl Read + Seek>,
     entries: impl Iterator<Item = (usize, PathBuf)>,
@@ -149,11 +155,11 @@ impl Format {
     }
 }
 
-/// Writes the entries of one archive, and charges them to the budget.
+/// Writes the files of one archive, and counts them against the upload's size limits.
 struct Extractor<'a> {
     destination: &'a Path,
     budget: &'a mut Budget,
-    /// The number of entries that were not written because of their type or their path.
+    /// The number of archive entries that were not written because of their type or their path.
     rejected: usize,
 }
 
@@ -181,7 +187,8 @@ impl<'a> Extractor<'a> {
         Ok(())
     }
 
-    /// Extracts an uncompressed tar stream.
+    /// Extracts an uncompressed tar stream into the destination, within the upload's size limits,
+    /// which `self.budget` holds.
     ///
     /// The tar reader may take only as many bytes as `allowance` holds: [`MAX_HEADER_BYTES`] while
     /// it reads the headers of an entry, then the declared size while it reads the content.
@@ -202,6 +209,8 @@ impl<'a> Extractor<'a> {
 
             allowance.set(entry.size());
             let kind = entry.header().entry_type();
+
+            // A pax global header holds only metadata. `write` rejects links and special files.
             if !kind.is_dir() && !kind.is_pax_global_extensions() {
                 let name = entry.path().map_err(damaged)?.into_owned();
                 self.write(&name, kind.is_file(), &mut entry)?;
@@ -210,6 +219,8 @@ impl<'a> Extractor<'a> {
             // Skip any content that was not written now. The tar reader would otherwise skip it
             // with the allowance for the headers of the next entry.
             io::copy(&mut entry, &mut io::sink()).map_err(damaged)?;
+
+            // If some of the allowance is left, the stream ended before the declared size.
             let is_truncated = kind.is_file() && allowance.get() > 0;
             if is_truncated {
                 return Err(damaged("unexpected end of file"));
@@ -226,8 +237,11 @@ impl<'a> Extractor<'a> {
         }
     }
 
-    /// Writes the entry `name` below the destination. Skips it if a tool generated it, and counts
-    /// it as rejected unless it is a regular file with a usable path.
+    /// Writes the `content` of the archive entry `name` below the destination. `is_file` says
+    /// whether the entry is a regular file.
+    ///
+    /// An entry that a tool generated, such as a file in `target/`, is skipped. Any other entry
+    /// counts as rejected unless it is a regular file with a usable path.
     fn write(
         &mut self,
         name: &Path,
@@ -247,7 +261,8 @@ impl<'a> Extractor<'a> {
             }
         };
 
-        // The folders that must be created count as well as the file.
+        // Subtract the file, and each folder that must be created for it, from the upload's limit
+        // on files.
         let created = path.ancestors().take_while(|path| !path.exists()).count();
         spend(&mut self.budget.files, created as u64)?;
 
@@ -267,8 +282,8 @@ impl<'a> Extractor<'a> {
         File::create(path)
     }
 
-    /// Writes the `content` of an entry to `file`, within the budget. `io::copy` is not used,
-    /// because its error would not tell a damaged archive from a full disk.
+    /// Writes the `content` of an archive entry to `file`, within the size limits. `io::copy` is
+    /// not used, because its error would not tell a damaged archive from a full disk.
     fn copy(&mut self, content: &mut impl Read, mut file: File) -> Result<(), ArchiveError> {
         let mut buffer = [0; 16 << 10];
         loop {
@@ -298,7 +313,8 @@ impl<R: Read> Read for Limited<'_, R> {
     }
 }
 
-/// Returns whether a tool created the entry. Below `src/`, `target` may be a module.
+/// Returns whether the archive entry `name` lies in a folder that a tool creates, such as `target`
+/// or `.git`. Folders below `src/` do not count, since `target` may be a module there.
 fn is_generated(name: &Path) -> bool {
     name.iter()
         .take_while(|part| *part != "src")
@@ -332,7 +348,8 @@ fn is_caused_by_name(error: &io::Error) -> bool {
     )
 }
 
-/// Subtracts `amount` from one part of a [`Budget`], and fails if less than that remains.
+/// Subtracts `amount` from `remaining`, one of the size limits in a [`Budget`]. Fails if too little
+/// remains.
 fn spend(remaining: &mut u64, amount: u64) -> Result<(), ArchiveError> {
     *remaining = remaining
         .checked_sub(amount)
@@ -340,7 +357,8 @@ fn spend(remaining: &mut u64, amount: u64) -> Result<(), ArchiveError> {
     Ok(())
 }
 
-/// Wraps an error of an archive reader. A failed read of the archive's file is the host's fault.
+/// Converts an error of an archive reader into the error for a damaged archive. If the cause is a
+/// failure of the host to read the file, returns a host error instead.
 pub fn damaged(error: impl Into<Box<dyn Error>>) -> ArchiveError {
     let error = error.into();
 

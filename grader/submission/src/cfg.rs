@@ -8,7 +8,8 @@ use proc_macro2::Delimiter;
 
 use super::tokens::{AttributeStyle, Attributes, Kind, Tokens, with_lexer};
 
-/// The maximum nesting of predicates, and of `cfg_attr` attributes. It bounds the recursion.
+/// The maximum nesting depth of `cfg` predicates, and of `cfg_attr` attributes. The limit bounds
+/// the recursion.
 const MAX_DEPTH: usize = 32;
 
 /// The attributes that turn a function into tests. Only the last segment of their path is compared.
@@ -27,7 +28,8 @@ const TEST_ATTRIBUTES: [&str; 9] = [
 /// The tools whose attributes, such as `rustfmt::anything`, the compiler accepts and ignores.
 const TOOLS: [&str; 5] = ["clippy", "diagnostic", "miri", "rust_analyzer", "rustfmt"];
 
-/// Returns the usual name of this host's target, for use where no compiler can be asked.
+/// Returns the usual target triple of this host, such as `x86_64-unknown-linux-gnu`, for use where
+/// no compiler can be asked.
 pub fn host_triple() -> String {
     format!("{}-unknown-linux-gnu", consts::ARCH)
 }
@@ -40,8 +42,11 @@ pub struct Cfg {
 }
 
 impl Cfg {
-    /// Returns the options with which a library is built on this host, whose target name is
-    /// `triple`. The library has the given `features`, and is not built with `--test`.
+    /// Returns the `cfg` options that rustc sets when it builds a library on this host, whose
+    /// target triple is `triple`. The library has the given Cargo `features`, and is not built with
+    /// `--test`.
+    ///
+    /// The options let the grader work out which code is compiled without running the compiler.
     pub fn new(triple: &str, features: &[&str], debug_assertions: bool) -> Self {
         let endian = if cfg!(target_endian = "big") {
             "big"
@@ -110,8 +115,8 @@ impl Cfg {
         cfg
     }
 
-    /// Returns whether the platform `key` of a table `[target.KEY]` in a manifest is a true
-    /// predicate, such as `cfg(unix)`.
+    /// Returns whether `key`, the platform of a table `[target.KEY]` in a manifest, is a `cfg`
+    /// predicate that holds in this build, such as `cfg(unix)`.
     pub fn matches_target(&self, key: &str) -> bool {
         with_lexer(|| {
             let tokens = Tokens::read(key);
@@ -164,8 +169,8 @@ impl Cfg {
             .any(|attribute| self.is_disabling(tokens, attribute.name, 0))
     }
 
-    /// Returns whether the attribute whose name is at `name` removes its item from the build.
-    /// `depth` is the number of `cfg_attr` around it.
+    /// Returns whether the attribute whose name is at the token index `name` removes its item from
+    /// the build. `depth` is the number of `cfg_attr` around the attribute.
     fn is_disabling(&self, tokens: &Tokens, name: usize, depth: usize) -> bool {
         match tokens.word(name) {
             Some("cfg") => !self.is_condition_true(tokens, name),
@@ -191,8 +196,9 @@ impl Cfg {
             .find_map(|attribute| self.path_value(tokens, attribute.name, 0))
     }
 
-    /// Returns the path that the attribute whose name is at `name` gives its module, if any.
-    /// `depth` is the number of `cfg_attr` around the attribute.
+    /// Returns the file path that an attribute such as `#[path = ".."]` gives its module, if any.
+    /// `name` is the token index of the attribute's name, and `depth` is the number of `cfg_attr`
+    /// around the attribute.
     fn path_value(&self, tokens: &Tokens, name: usize, depth: usize) -> Option<String> {
         if tokens.word(name) == Some("path") {
             let literal = tokens.assigned_literal(name)?;
@@ -204,8 +210,9 @@ impl Cfg {
             .find_map(|applied| self.path_value(tokens, applied, depth + 1))
     }
 
-    /// Returns the index of the name of each attribute that the `cfg_attr` at `name` applies.
-    /// `depth` is the number of `cfg_attr` around it.
+    /// Returns the token index of the name of each attribute that a `cfg_attr` applies. `name` is
+    /// the token index of the word `cfg_attr`, and `depth` is the number of other `cfg_attr` around
+    /// that word.
     ///
     /// The result is empty for any other attribute, for a false condition, and for a `cfg_attr`
     /// that is nested too deeply.
@@ -245,8 +252,9 @@ impl Cfg {
         tokens.without(&removed)
     }
 
-    /// Reads the attributes at `start`, and adds the tokens that they configure out to `removed`.
-    /// Returns the index after the attributes, or after the code that they disable.
+    /// Reads the attributes that begin at the token index `start`, and adds the ranges of the
+    /// tokens that they exclude from the build to `removed`. Returns the token index after the
+    /// attributes, or after the code that they disable.
     ///
     /// A `cfg_attr` with a false condition removes only itself. A false `cfg` removes all the
     /// attributes together with the following item, or with the rest of the block if they are inner
@@ -278,9 +286,9 @@ impl Cfg {
         end
     }
 
-    /// Returns the tokens of each arm of a `cfg_select!` that the compiler drops. It keeps only the
-    /// first arm whose predicate is true. `first_arm` is the index of the first token inside the
-    /// braces.
+    /// Returns the token range of each arm of a `cfg_select!` that the compiler drops. The compiler
+    /// keeps only the first arm whose predicate is true. `first_arm` is the index of the first
+    /// token inside the braces.
     fn unselected_arms(&self, tokens: &Tokens, first_arm: usize) -> Vec<Range<usize>> {
         let mut arms = Vec::new();
         let mut at = first_arm;
@@ -300,8 +308,8 @@ impl Cfg {
     }
 }
 
-/// Returns whether the attribute whose name is at `at` turns a function into tests, as `test`,
-/// `tokio::test` and `test_case` do.
+/// Returns whether the attribute whose name is at the token index `at` turns a function into tests,
+/// as `test`, `tokio::test` and `test_case` do.
 pub(super) fn is_test_attribute(tokens: &Tokens, at: usize) -> bool {
     if tokens.word(at).is_some_and(|name| TOOLS.contains(&name)) {
         return false;
@@ -330,7 +338,8 @@ fn string_value(literal: &str) -> Option<String> {
     Some(parsed.value())
 }
 
-/// Returns the index at which the group or the file around the token `start` ends.
+/// Returns the token index at which the innermost brackets around the token `start` end, or the end
+/// of the file if there are no such brackets.
 fn block_end(tokens: &Tokens, start: usize) -> usize {
     match tokens.siblings(start).last() {
         Some(last) => tokens.after(last),
@@ -338,8 +347,8 @@ fn block_end(tokens: &Tokens, start: usize) -> usize {
     }
 }
 
-/// Returns the index after the item, statement, field, argument or match arm that starts at
-/// `start`. It ends with a `;`, a `,` or a block, whichever comes first.
+/// Returns the token index after the item, statement, field, argument or match arm that starts at
+/// the token index `start`. Such code ends with a `;`, a `,` or a block, whichever comes first.
 fn item_end(tokens: &Tokens, start: usize) -> usize {
     let is_let = tokens.keyword(start) == Some("let");
     // Commas between angle brackets, or in a `where` clause, end nothing.

@@ -10,7 +10,8 @@ use moulinette_model::message::Message;
 use moulinette_model::starter::Starter;
 use moulinette_model::text::list_first;
 
-/// The files and folders at the top of a package that are not part of its library or its programs.
+/// The files and folders at the top of a Cargo package that are not part of its library or its
+/// programs.
 const OUTSIDE_BUILD: [&str; 5] = ["Cargo.lock", "benches", "build.rs", "examples", "tests"];
 
 /// The maximum number of uploaded files that a note names.
@@ -115,8 +116,8 @@ impl Sources {
     }
 }
 
-/// Returns whether the file at `path` is not part of the package's library or programs, as tests
-/// and examples are not.
+/// Returns whether the file at `path` lies outside the library and the programs of a Cargo package,
+/// as tests and examples do.
 pub(crate) fn is_outside_build(path: &str) -> bool {
     OUTSIDE_BUILD.contains(&path.split('/').next().unwrap_or(path))
 }

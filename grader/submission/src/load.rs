@@ -31,7 +31,8 @@ pub use versions::{Version, Versions, read_versions};
 pub struct Submission {
     /// The files of each exercise that was found.
     pub exercises: BTreeMap<ExerciseId, LoadOutcome>,
-    /// The folder of each exercise within the upload; empty if the upload is the exercise itself.
+    /// The path of each exercise's folder within the upload. The path is empty if the upload is the
+    /// exercise itself.
     pub folders: BTreeMap<ExerciseId, String>,
     /// Whether the upload contains no exercise at all, selected or not. `notes` gives the reason.
     pub is_empty: bool,
@@ -42,7 +43,8 @@ pub struct Submission {
     pub notes: Vec<Message>,
     /// The folders of the upload that contain no exercise.
     pub ignored: Vec<String>,
-    /// The exercises that were found but not read, because they are only known by name.
+    /// The exercises whose folders were found but not read, because the grader knows only their
+    /// IDs.
     #[serde(skip)]
     pub others: BTreeSet<ExerciseId>,
     /// The files that are not graded. Only [`read_versions`] reads them.
@@ -74,8 +76,8 @@ impl Submission {
 
 /// Reads the submission at `path`: a folder or an archive with one or more exercises.
 ///
-/// `wanted` selects exercises of `course`; an empty slice selects all of them. `known` may name
-/// further exercises, whose folders are recognised but not read.
+/// `wanted` selects exercises of `course`; an empty slice selects all of them. `known` may list the
+/// IDs of further exercises, whose folders are recognised but not read.
 ///
 /// # Errors
 ///
@@ -87,10 +89,14 @@ pub fn read(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
+    // Find the folder of each exercise in the upload. `sought` describes the exercises to look for,
+    // and the layout says where each was found.
     let sought = locate::sought(course);
     let layout = locate::locate(path, &sought, known, wanted)?;
     let mut submission = read_layout(&layout, course, limits)?;
 
+    // The result is final, unless no exercise was found or requested, and the course has exactly
+    // one.
     let names_no_exercise = submission.is_empty && submission.others.is_empty();
     if !names_no_exercise || !wanted.is_empty() || course.len() != 1 {
         return Ok(submission);
@@ -101,6 +107,8 @@ pub fn read(
     let only_exercise: Vec<ExerciseId> = course.keys().cloned().collect();
     let layout = locate::locate(path, &sought, known, &only_exercise)?;
     let assumed = read_layout(&layout, course, limits)?;
+
+    // Accept the second reading if the uploaded files were recognised as files of the starter.
     if assumed.exercises.values().any(partial::is_recognised) {
         return Ok(assumed);
     }
@@ -116,14 +124,18 @@ pub fn read(
     Ok(submission)
 }
 
-/// Reads the files of each exercise in `layout`: the crate in its best folder, or its loose files
-/// if it has no crate. An exercise with several equally good crates is malformed.
+/// Reads the files of each exercise that was located in an upload. `layout` lists, for each
+/// exercise, the folders that match the exercise best.
+///
+/// The result is the crate in the best folder, or a partial upload if the files are no whole crate.
+/// An exercise with several equally good crates is malformed.
 fn read_layout(
     layout: &Layout,
     course: &BTreeMap<ExerciseId, Exercise>,
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    // This search adds a finding for each file that was not graded but may hold the work.
+    // This search adds a finding for each file that is not graded but may hold the student's
+    // solution, such as `src/lib (1).rs`.
     let misplaced = misplaced::Search::new(layout, limits);
 
     let mut exercises = BTreeMap::new();
@@ -146,7 +158,8 @@ fn read_layout(
         if let Some(partial) = partial::read(&upload, &outcome, &course[id], limits)? {
             outcome = partial;
 
-            // The files come from several folders, so no single folder was chosen.
+            // The files come from several folders, so drop the notes that say that one folder was
+            // chosen.
             if upload.folders.len() > 1 {
                 remove_folder_notes(&mut notes, id);
             }
@@ -176,8 +189,8 @@ fn remove_folder_notes(notes: &mut Vec<Message>, id: &ExerciseId) {
     });
 }
 
-/// Returns the finding that the exercise `id` is not graded, because each of the `folders` could
-/// hold it.
+/// Returns the finding that the exercise `id` is not graded, because several `folders` match the
+/// exercise equally well.
 fn report_tie(id: &ExerciseId, folders: &[Folder]) -> Finding {
     let message = msg!(
         "files-ambiguous",

@@ -38,10 +38,12 @@ use search::Search;
 /// Maximum number of ignored folders, and of notes, that are recorded.
 const MAX_LISTED: usize = 100;
 
-/// The exercises to look for, each with its `folder` setting.
+/// The exercises to look for in an upload, each with the folder name that its exercise.toml sets,
+/// if any.
 pub type Sought = BTreeMap<ExerciseId, Option<String>>;
 
-/// Returns the names by which the exercises of `course` are found.
+/// Returns the ID of each exercise of `course`, with the folder name that its exercise.toml sets,
+/// if any.
 pub(crate) fn sought(course: &BTreeMap<ExerciseId, Exercise>) -> Sought {
     course
         .iter()
@@ -49,8 +51,9 @@ pub(crate) fn sought(course: &BTreeMap<ExerciseId, Exercise>) -> Sought {
         .collect()
 }
 
-/// Finds the exercises of `course` in `upload`, or only the `wanted` exercises if any are given.
-/// The `known` exercises are not graded, but their folders are never mistaken for another exercise.
+/// Finds the folders of the exercises of `course` in `upload`, or only of the `wanted` exercises if
+/// any are given. `known` lists further exercises, which are not graded, but whose folders must not
+/// be mistaken for a graded exercise.
 pub fn locate(
     upload: &Path,
     course: &Sought,
@@ -75,15 +78,17 @@ pub(crate) fn locate_copies(
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum OpenArchives {
     Always,
-    /// Only if an exercise is missing, or present only as a backup.
+    /// Archives are opened only if an exercise is missing, or present only as a backup.
     IfNeeded,
 }
 
-/// Visits the upload, labels its folders with exercises, and chooses the best folder for each.
+/// Finds the best folder for each exercise in `upload`, a folder or an archive. To do so, each
+/// folder gets a *label*: the exercise that the folder seems to hold. `open_archives` says when to
+/// search the archives inside the upload.
 ///
-/// It looks for the exercises of `course`, or only for the `wanted` ones if any are given. The
-/// `known` exercises are not graded, but their folders are recognised, so that they are not
-/// mistaken for those of others.
+/// The search is for the exercises of `course`, or only for the `wanted` exercises if any are
+/// given. `known` lists further exercises, which are not graded, but whose folders must not be
+/// mistaken for a graded exercise.
 fn find(
     upload: &Path,
     course: &Sought,
@@ -115,9 +120,11 @@ fn find(
     let root = Folder::root(path, upload_exercise.clone());
     let mut search = explore(root, &recognised, &graded, open_archives)?;
     apply_folder_settings(&mut search.folders, course);
-    // In a checkout of a whole course, other crates may resemble an exercise by name.
+    // In a checkout of a whole course, other crates may resemble an exercise by name. Remove their
+    // labels.
     checkout::release_other_packages(&mut search.folders, course);
-    // If only one exercise is wanted, code that no folder name identifies is taken to be that one.
+    // If only one exercise is wanted, code that no folder name identifies is taken to be that
+    // exercise.
     if let [only_wanted] = wanted {
         assume_exercise(&mut search.folders, only_wanted);
     }
@@ -128,6 +135,8 @@ fn find(
         .iter()
         .filter(|folder| folder.is_candidate())
         .collect();
+
+    // Remember the `known` exercises that were found.
     let other_exercises = exercises_outside(course, &candidates);
 
     // Folders that are not candidates are reported as ignored. That is right for an exercise that
@@ -151,6 +160,8 @@ fn find(
         _scratch: search.scratch,
         ..Layout::default()
     };
+
+    // Choose the best candidate for each exercise, and add a note if the choice is not obvious.
     for id in &graded {
         layout.choose(id, &candidates, &recognised);
     }
@@ -183,7 +194,9 @@ fn exercise_of_upload(
     (quality <= Match::Prefix).then_some(id)
 }
 
-/// Visits the folders of the upload `root`, and then the archives in it as `open_archives` says.
+/// Visits the folders of the upload `root`, and then the archives in the upload, as `open_archives`
+/// says. Folders are labelled with any of the `recognised` exercises. An archive is needed if one
+/// of the `graded` exercises has no crate yet.
 fn explore(
     root: Folder,
     recognised: &[ExerciseId],
@@ -213,11 +226,13 @@ fn has_real_crate(folders: &[Folder], id: &ExerciseId) -> bool {
     })
 }
 
-/// Applies the `folder` settings of the course, each of which gives the name of an exercise's
-/// folder. A crate in a folder of that name is assigned to the exercise.
+/// Labels folders according to the `folder` settings in `course`, each of which gives the name of
+/// an exercise's folder. A folder's label records which exercise the folder seems to hold, and how
+/// well it matches.
 ///
-/// Other folders that were assigned to the same exercise only by a guess then lose their label,
-/// which records the exercise of a folder and how it was matched.
+/// A crate in a folder with the configured name is labelled with that exercise.
+///
+/// Other folders that were labelled with the same exercise only by a guess then lose their label.
 fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
     let mut found_by_setting = BTreeSet::new();
     for folder in folders.iter_mut() {
@@ -248,8 +263,8 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
     }
 }
 
-/// Labels every folder that has code with `id`, the only exercise that was asked for. Does nothing
-/// if some code is in a subfolder that is labelled with an exercise already.
+/// Assumes that every folder with code holds the exercise `id`, the only exercise that was asked
+/// for. Does nothing if some code is in a subfolder that is already assigned to an exercise.
 fn assume_exercise(folders: &mut [Folder], id: &ExerciseId) {
     let has_named_code = folders
         .iter()
@@ -265,7 +280,7 @@ fn assume_exercise(folders: &mut [Folder], id: &ExerciseId) {
     }
 }
 
-/// Returns the exercises that the `candidates` are labelled with, and that are not part of
+/// Returns the exercises that the folders in `candidates` seem to hold, and that are not part of
 /// `course`.
 fn exercises_outside(course: &Sought, candidates: &[&Folder]) -> BTreeSet<ExerciseId> {
     let mut outside = BTreeSet::new();
@@ -279,14 +294,15 @@ fn exercises_outside(course: &Sought, candidates: &[&Folder]) -> BTreeSet<Exerci
     outside
 }
 
-/// Removes the candidates that have no code and contain another candidate, such as `ex00-ex01/`.
+/// Removes from `candidates` each folder that has no code and contains another of the folders, as
+/// `ex00-ex01/` does.
 fn remove_wrappers(candidates: &mut Vec<&Folder>) {
     let wrappers = ancestors(candidates);
     candidates.retain(|folder| folder.has_code() || !wrappers.contains(Path::new(&folder.name)));
 }
 
-/// Returns the `folders` that belong to no exercise. A label that comes only from the upload's own
-/// name does not count.
+/// Returns the `folders` that belong to no exercise. A folder that is linked to an exercise only by
+/// the name of the whole upload is returned too.
 fn unassigned(folders: &[Folder]) -> Vec<Folder> {
     folders
         .iter()
@@ -303,7 +319,8 @@ fn ancestors<'a>(folders: &[&'a Folder]) -> BTreeSet<&'a Path> {
         .collect()
 }
 
-/// Returns the topmost folders that neither are, contain nor lie inside a candidate.
+/// Returns the paths of the upload's `folders` that are reported as ignored: the topmost folders
+/// that neither are, contain nor lie inside one of the `candidates`.
 ///
 /// A candidate is a folder that may hold an exercise, and a wrapper is a folder above one. With the
 /// candidate `hw/ex00`, the folder `hw/notes` is returned, but `hw` and `hw/notes/old` are not.

@@ -31,8 +31,8 @@ pub struct Module {
     pub path: String,
     /// The file that holds the module's items.
     pub file: String,
-    /// The text of the module after its inner attributes, up to its closing brace or the end of the
-    /// file.
+    /// The byte range of the module after its inner attributes, up to its closing brace or the end
+    /// of the file.
     pub body: Range<usize>,
     /// Whether the module exists only for tests, or is inside such a module.
     pub is_test: bool,
@@ -43,7 +43,7 @@ pub struct Module {
 /// One item of a module.
 #[derive(Debug)]
 pub struct Item {
-    /// The text of the item, including its attributes.
+    /// The byte range of the item in its module's file, including the item's attributes.
     pub bytes: Range<usize>,
     /// The item's first word after any qualifiers: `fn`, `mod`, `crate`, or the start of a macro's
     /// path.
@@ -67,7 +67,7 @@ struct Pending {
     path: String,
     file: String,
     tokens: Rc<Tokens>,
-    /// The index of the opening brace, for an inline module.
+    /// The token index of the opening brace, for an inline module.
     opening_brace: Option<usize>,
     folders: ModuleFolders,
     is_test: bool,
@@ -84,8 +84,8 @@ impl Pending {
     }
 }
 
-/// Returns the modules of the crate whose root is `entry`, when it is built with `cfg` and
-/// `--test`.
+/// Returns the modules of the crate whose root file is `entry`, when the crate is built with the
+/// options `cfg` and `--test`. `files` has the text of each file by path.
 ///
 /// A module whose file is missing, or was already read as another module, is left out.
 pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Module> {
@@ -96,7 +96,8 @@ pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Mod
             return modules;
         }
 
-        // The library uses a module with such a name, so that name does not mark tests here.
+        // Library code uses a module named `test` or `tests`, so read the crate again without
+        // treating that name as a sign of test code.
         let unused_names = &reader.test_names - &reader.used_names;
         Reader::new(files, cfg, unused_names).read_tree(entry)
     })
@@ -130,7 +131,7 @@ struct Reader<'a> {
     cfg: &'a Cfg,
     /// The options of `cfg`, with `test` added.
     test_cfg: Cfg,
-    /// The names that make a private module a test item.
+    /// The names, such as `tests`, by which a private module counts as test code.
     test_names: BTreeSet<&'static str>,
     /// The `test_names` that library code uses in a path, as in `test::helper()`.
     used_names: BTreeSet<&'static str>,
@@ -191,7 +192,8 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Reads the items of a module that a build with `--test` has, and queues its submodules.
+    /// Reads the items that `module` has in a build with `--test`, and queues its submodules to be
+    /// read later. A `Pending` module has been split into tokens, but not into items yet.
     fn read_module(&mut self, module: &Pending) -> Module {
         let tokens = &*module.tokens;
         let first_item = module.inner_attributes().end;
@@ -201,6 +203,8 @@ impl<'a> Reader<'a> {
         while !tokens.is_end(at) {
             let syntax = ItemSyntax::read(tokens, at);
             at = syntax.end;
+
+            // `test_cfg` holds the `cfg` options of a build with `--test`.
             if self.test_cfg.disables(tokens, &syntax.attributes) {
                 continue;
             }
@@ -225,8 +229,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Returns the bytes for [`Module::body`]. `first_item` is the token after the inner
-    /// attributes.
+    /// Returns the byte range of the items of `module`, for [`Module::body`]. `first_item` is the
+    /// index of the token after the inner attributes.
     fn body(&self, module: &Pending, first_item: usize) -> Range<usize> {
         let tokens = &*module.tokens;
         let end = match module.opening_brace.and_then(|open| tokens.group(open)) {
@@ -241,7 +245,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Records the test names that `::` follows in `code`, as in `test::helper()`.
+    /// Records each use of a module name such as `test` or `tests` in a path, as in
+    /// `test::helper()`. `code` is the range of tokens to search.
     fn record_used_names(&mut self, tokens: &Tokens, code: Range<usize>) {
         for at in code {
             if tokens.separator(at + 1)
@@ -280,8 +285,9 @@ impl<'a> Reader<'a> {
         item
     }
 
-    /// Queues the submodule that `declaration` declares in `parent`. Records in `item`, which
-    /// describes the declaration, where the submodule's file is and whether it is test code.
+    /// Queues the submodule that `declaration`, a `mod` item of `parent`, declares, so that its
+    /// items are read later. Also records in `item`, the description of that `mod` item, the
+    /// submodule's file and whether the submodule is test code.
     fn queue_submodule(&mut self, parent: &Pending, declaration: &ItemSyntax<'_>, item: &mut Item) {
         let submodule = match declaration.module_brace() {
             Some(brace) => Some(self.open_inline(parent, declaration, brace)),
@@ -290,6 +296,8 @@ impl<'a> Reader<'a> {
         let Some(mut submodule) = submodule else {
             return;
         };
+
+        // The code is untrusted, so modules that are nested too deeply are not read.
         if submodule.path.len().max(submodule.folders.path_bytes()) > MAX_PATH_BYTES {
             return;
         }
@@ -335,8 +343,9 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Opens the file of the submodule `mod name;` of `parent`, unless the file was opened before.
-    /// If the file does not exist, records its possible paths in `item`.
+    /// Opens the file of the submodule that `declaration`, a `mod name;` in `parent`, declares.
+    /// Returns `None` if the file was opened before or does not exist. In the second case, the
+    /// file's possible paths are recorded in `item`, the description of the declaration.
     fn open_file(
         &mut self,
         parent: &Pending,
@@ -353,7 +362,8 @@ impl<'a> Reader<'a> {
             if self.files.contains_key(&candidate.path) {
                 return self.open(join(&parent.path, name), candidate);
             }
-            // A path that leaves the package is left out, because no uploaded file may go there.
+            // `normalize` drops a path that leaves the Cargo package, because no uploaded file may
+            // go there.
             missing_files.extend(normalize(&candidate.path));
         }
 

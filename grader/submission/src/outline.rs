@@ -27,24 +27,25 @@ pub struct Outline {
     pub traits: Vec<String>,
     /// The structs, enums and unions that are declared outside all definitions.
     pub types: Vec<TypeDeclaration>,
-    /// The macro calls outside all definitions. A call inside another is not listed.
+    /// The macro calls outside all definitions. A call inside another call is not listed.
     pub invocations: Vec<Invocation>,
     /// All code of the file, split into pieces that can be compared with the starter's.
     pub fragments: Vec<Fragment>,
-    /// The keyword `for`, `while` or `loop` of each loop.
+    /// The byte range of the keyword `for`, `while` or `loop` of each loop.
     pub loops: Vec<Range<usize>>,
-    /// The conditions that can add code to a build that clippy does not check by default.
+    /// The `cfg` conditions that can add code to a build that clippy does not check by default.
     pub switches: Vec<Switch>,
     /// Each `include!` and `#[path]`, which can turn any file into code.
     pub inclusions: Vec<Inclusion>,
 }
 
-/// A `cfg` attribute or a `cfg_select!` that can add code to a build other than the ordinary one.
+/// A `cfg` attribute or a `cfg_select!` that can add code to a build other than the build that
+/// clippy checks, such as the build of the unit tests.
 #[derive(Debug)]
 pub struct Switch {
     /// The build that can have the added code.
     pub build: OtherBuild,
-    /// The text of the attribute or of the macro call.
+    /// The byte range of the attribute or of the macro call.
     pub bytes: Range<usize>,
 }
 
@@ -62,14 +63,16 @@ pub enum OtherBuild {
 pub enum Inclusion {
     /// A file with this name, in any folder.
     Named(String),
-    /// Any file, since the path is not a plain literal.
+    /// The path is not a plain literal, so any file may be read.
     Computed,
 }
 
 impl Outline {
-    /// Reads the outline of the code that `text` has in a build with `cfg`. A text that cannot be
-    /// split into tokens has an empty outline.
+    /// Reads the outline of the source file `text`: the functions, types, loops and other parts
+    /// that lints refer to. Code that a build with the options `cfg` excludes is left out. A text
+    /// that cannot be split into tokens has an empty outline.
     pub fn read(text: &str, cfg: &Cfg) -> Self {
+        // `with_lexer` runs the closure on a short-lived thread, which frees the lexer's memory.
         with_lexer(|| {
             let all_tokens = Tokens::read(text);
             let tokens = cfg.strip(all_tokens.clone());
@@ -84,6 +87,9 @@ impl Outline {
                 invocations,
                 ..Self::default()
             };
+
+            // Record the loops, and each `include!` or `#[path]`, which can turn another file into
+            // code.
             for at in 0..tokens.len() {
                 if is_loop(&tokens, at) {
                     outline.loops.push(tokens.bytes(at));
@@ -91,12 +97,15 @@ impl Outline {
                 outline.inclusions.extend(read_inclusion(&tokens, at));
             }
 
+            // A switch is a `cfg` that can add code to a build that clippy does not check. Finding
+            // switches needs the tokens that `cfg` excludes, too.
             outline.switches = outline.find_switches(&all_tokens);
             outline
         })
     }
 
-    /// Finds the switches in `tokens`, which still include the code that a `cfg` disables.
+    /// Returns each `cfg` attribute or `cfg_select!` that can add code to a build that clippy does
+    /// not check. `tokens` must still include the code that a `cfg` disables.
     fn find_switches(&self, tokens: &Tokens) -> Vec<Switch> {
         let mut switches = Vec::new();
         let mut at = 0;
@@ -116,8 +125,9 @@ impl Outline {
         switches
     }
 
-    /// Returns the builds to which the attribute or the `cfg_select!` in the tokens `code` can add
-    /// code. Only its words are considered, so the result may have too many builds.
+    /// Returns the builds, other than clippy's, to which an attribute or a `cfg_select!` can add
+    /// code. `code` is its range of tokens. Only the words in that range are considered, so the
+    /// result may have too many builds.
     fn builds_with_added_code(&self, tokens: &Tokens, code: &Range<usize>) -> Vec<OtherBuild> {
         let has_word = |word| code.clone().any(|at| tokens.word(at) == Some(word));
         let is_select = tokens.word(code.start) == Some("cfg_select");
@@ -155,7 +165,8 @@ impl Outline {
 }
 
 impl Inclusion {
-    /// Returns whether the inclusion may make the compiler read the file at `path` as code.
+    /// Returns whether this `include!` or `#[path]` may make the compiler read the file at `path`
+    /// as code.
     pub fn may_read(&self, path: &str) -> bool {
         match self {
             // The included file may declare further modules.
@@ -166,7 +177,8 @@ impl Inclusion {
     }
 }
 
-/// If an attribute or a call of `cfg_select!` starts at `at`, returns the index after it.
+/// If an attribute or a call of `cfg_select!` starts at the token index `at`, returns the index of
+/// the token after its end.
 fn end_of_attribute_or_select(tokens: &Tokens, at: usize) -> Option<usize> {
     if let Some((_name, end)) = tokens.attribute(at) {
         return Some(end);
@@ -208,9 +220,10 @@ fn is_for_loop(tokens: &Tokens, at: usize) -> bool {
     false
 }
 
-/// Returns the `include!` or the `#[path]` that starts at `at`, if there is one.
+/// If an `include!` or a `#[path]` starts at the token index `at`, returns the file that it reads.
 ///
-/// Macros are not expanded, so code from which a macro could build either one counts too.
+/// Macros are not expanded, so code from which a macro could build an `include!` or a `#[path]`
+/// counts too. The file is then unknown, which is `Inclusion::Computed`.
 fn read_inclusion(tokens: &Tokens, at: usize) -> Option<Inclusion> {
     // An attribute whose name is a macro's parameter, as in `#[$attribute]`, could be a `#[path]`.
     if let Some((name, _end)) = tokens.attribute(at) {

@@ -20,7 +20,7 @@ pub mod rules;
 mod scanner;
 mod unsafe_code;
 
-/// Whether sources may be built.
+/// The policy's decision on whether a submission's sources may be built.
 #[derive(Debug, Clone)]
 pub enum Admission {
     /// The sources may be built.
@@ -64,7 +64,8 @@ impl Admitted {
         &self.sources.findings
     }
 
-    /// Returns the policy violations in the `compiled` files, ignoring code that `cfg` disables.
+    /// Returns the policy violations in the files that the compiler has read, whose paths are
+    /// `compiled`. Code that the build's `cfg` options disable is ignored.
     pub fn scan_code(&self, compiled: &[String], cfg: &Cfg) -> Vec<Finding> {
         with_lexer(|| {
             let mut findings = Vec::new();
@@ -88,8 +89,8 @@ impl Admitted {
     }
 }
 
-/// Completes partial `sources` from the starter, reads their manifest, and finds the crates to
-/// build.
+/// Prepares a submission's `sources` for the build: completes a partial upload from the starter,
+/// reads the manifest, and finds the crates to build.
 ///
 /// Only a procedural macro crate is refused. If the crate root is at another path than the exercise
 /// expects, the sources are admitted with a finding.
@@ -106,6 +107,8 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
     }
 
     let targets = Targets::find(&sources, &manifest, exercise);
+
+    // `entry` is the root file of the crate that the exercise is about, such as `src/lib.rs`.
     if let Some(entry) = &targets.entry
         && *entry != exercise.entry
     {

@@ -16,14 +16,16 @@ struct Edit {
     replacement: &'static str,
 }
 
-/// Disables lint attributes, and `include_str!` in documentation, whose file is often not uploaded.
+/// Returns the source `text` with its lint attributes, such as `allow`, disabled. Also disables
+/// `include_str!` in documentation, because the included file is often not uploaded.
 pub fn neutralize_attributes(text: &str) -> String {
     let mut edits = with_lexer(|| find_edits(&Tokens::read(text)));
     edits.sort_by_key(|edit| edit.bytes.start);
     apply_edits(text, edits)
 }
 
-/// Returns the edits that disable attributes, in no particular order.
+/// Returns the edits that disable the lint attributes and the included documentation in a file's
+/// `tokens`, in no particular order.
 ///
 /// A lint attribute such as `deny(warnings)` is replaced by [`NO_EFFECT`], an attribute that does
 /// nothing. `doc = include_str!(..)` becomes `doc = stringify!(..)`, which reads no file. Both are
@@ -39,7 +41,8 @@ fn find_edits(tokens: &Tokens) -> Vec<Edit> {
 
     let mut edits = Vec::new();
     while let Some(name_at) = pending.pop() {
-        // If brackets follow the name, this has their delimiter and the index of the closing one.
+        // If brackets follow the name, `arguments` has their delimiter and the index of the closing
+        // bracket.
         let arguments = tokens.group(name_at + 1);
         match (tokens.word(name_at), arguments) {
             // The first argument is the predicate, and the others are attributes.

@@ -6,17 +6,18 @@ use moulinette_course::hash_file;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::{Finding, FindingKind};
 
-/// The files that the library of one exercise may need. Paths are relative to its folder.
+/// The files that a submission of one exercise may need for its build. Paths are relative to the
+/// exercise's folder.
 ///
 /// Only the files that the compiler goes on to read affect the mark.
 #[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Sources {
-    /// Rust files, with `\n` line endings and no byte order mark.
+    /// The text of each Rust file by path, with `\n` line endings and no byte order mark.
     pub files: BTreeMap<String, String>,
-    /// Other files, unchanged, for `include_str!` and similar macros.
+    /// The unchanged contents of the other files by path, for `include_str!` and similar macros.
     pub assets: BTreeMap<String, Vec<u8>>,
-    /// The reason for each file that could not be loaded. It is reported only if the build needs
-    /// the file.
+    /// For each file that could not be loaded, the reason, by path. The reason is reported only if
+    /// the build needs the file.
     pub skipped: BTreeMap<String, Message>,
     /// The text of Cargo.toml.
     pub manifest: Option<String>,
@@ -32,7 +33,7 @@ pub struct Sources {
 }
 
 impl Sources {
-    /// Returns a digest of everything that can affect the results.
+    /// Returns a digest of everything in these sources that can affect the results of a grading.
     pub fn digest(&self) -> blake3::Hash {
         let mut hasher = blake3::Hasher::new();
         for (path, text) in &self.files {
@@ -45,6 +46,7 @@ impl Sources {
             hash_file(&mut hasher, "../Cargo.toml", workspace.as_bytes());
         }
 
+        // The assets are the files other than Rust code, for macros such as `include_str!`.
         for (path, bytes) in &self.assets {
             hash_file(&mut hasher, path, bytes);
         }
@@ -70,7 +72,8 @@ impl Sources {
     }
 }
 
-/// Returns a finding about a whole file, of the kind that has no penalty.
+/// Returns a finding about a whole `file` that costs no points. `rule` is the ID of the kind of
+/// problem, such as `unreadable`.
 pub(super) fn note(rule: &str, file: &str, message: Message) -> Finding {
     Finding {
         kind: FindingKind::Files,

@@ -186,8 +186,9 @@ impl StudentManifest {
             .is_some_and(|build| build.is_some())
     }
 
-    /// Returns one setting of the profile with which `cargo test` builds this package, or `None` if
-    /// the manifest leaves the setting at its default. `get` selects the setting from a profile.
+    /// Returns one setting of the profile with which `cargo test` builds this Cargo package, or
+    /// `None` if the manifest leaves the setting at its default. `get` selects the setting from a
+    /// profile.
     pub fn test_setting(&self, get: impl Fn(&Profile) -> Option<bool>) -> Option<bool> {
         let all = &self.parsed.as_ref()?.profile;
         // `test` inherits from `dev`.
@@ -236,7 +237,7 @@ fn report_invalid(text: &str, error: &toml::de::Error) -> CompileError {
     }
 }
 
-/// Returns the bytes of the value that `keys` lead to in a TOML document.
+/// Returns the byte range of the value that `keys` lead to in the TOML document `text`.
 fn find_span(text: &str, keys: &[&str]) -> Option<Range<usize>> {
     let root = DeValue::Table(DeTable::parse(text).ok()?.into_inner());
 

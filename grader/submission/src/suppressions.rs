@@ -21,8 +21,8 @@ pub const DISABLED_RUSTFMT: &str = "rustfmx";
 /// `cfg(miri)` is false.
 const OTHER_TOOL: &str = "miri";
 
-/// A function that is given the bytes of an attribute, and returns whether the attribute may stay
-/// in force.
+/// A function that is given the byte range of an attribute in its file, and returns whether the
+/// attribute may stay in force.
 pub type Permission<'a> = &'a (dyn Fn(&Range<usize>) -> bool + Sync);
 
 /// The copy of a file that clippy sees.
@@ -30,7 +30,7 @@ pub type Permission<'a> = &'a (dyn Fn(&Range<usize>) -> bool + Sync);
 pub struct Rewritten {
     /// The text with the attributes disabled.
     pub text: String,
-    /// The bytes of the attributes that were changed.
+    /// The byte ranges of the attributes that were changed.
     pub attributes: Vec<Range<usize>>,
     /// Whether the file still has the word `allow` or `expect` in a place from which a macro could
     /// build an attribute.
@@ -43,22 +43,26 @@ pub fn has_macros(text: &str) -> bool {
     words(text).any(|word| matches!(word, "macro_rules" | "cfg_select"))
 }
 
-/// Returns a copy of `text` in which no attribute hides code from clippy, unless `is_permitted`
-/// accepts the attribute.
+/// Returns a copy of the student's source `text` in which no attribute hides code from clippy.
+/// `is_permitted` is given the byte range of each attribute, and can exempt the attribute. All
+/// positions in the text stay the same.
 ///
 /// This disables `allow`, `expect`, `cfg(clippy)`, `automatically_derived` and clippy's own
-/// attributes. `crate_has_macros` says whether [`has_macros`] holds for any file of the crate.
+/// attributes. `crate_has_macros` says whether any file of the crate may define a macro; see
+/// [`has_macros`].
 pub fn for_clippy(text: &str, crate_has_macros: bool, is_permitted: Permission<'_>) -> Rewritten {
     with_lexer(|| {
         let tokens = Tokens::read(text);
         let mut rewritten = Rewritten {
             text: text.to_owned(),
             attributes: Vec::new(),
-            // The compiler may accept a text that our lexer does not.
+            // `may_suppress` tells the caller that an `allow` or `expect` may remain in force. That
+            // is possible if our lexer finds no tokens, since the compiler may still accept the
+            // text.
             may_suppress: tokens.is_empty() && words(text).any(is_suppressing),
         };
 
-        // The index after the macro call or definition that the loop is in.
+        // The token index after the macro call or definition that the loop is in.
         let mut macro_end = 0;
         let mut at = 0;
         while at < tokens.len() {
@@ -72,7 +76,8 @@ pub fn for_clippy(text: &str, crate_has_macros: bool, is_permitted: Permission<'
                 macro_end = macro_end.max(end);
             }
 
-            // A macro of the crate can put any word into an attribute.
+            // A macro of the crate can put any word into an attribute. So replace the word `clippy`
+            // with the name of a harmless tool, and record an `allow` or `expect` inside a macro.
             match tokens.word(at) {
                 Some("clippy") if crate_has_macros => rewritten.replace(&tokens, at, OTHER_TOOL),
                 Some(word) if crate_has_macros && at < macro_end => {
@@ -123,8 +128,12 @@ fn disable_rustfmt_attribute(text: &mut String, tokens: &Tokens, attribute: Rang
 }
 
 impl Rewritten {
-    /// Disables the attribute that consists of the tokens `code`, and whose name is at `name`,
-    /// unless `is_permitted` accepts it.
+    /// Edits one attribute in this copy of a file, so that the attribute hides nothing from clippy.
+    /// `code` is the attribute's token range, and `name` is the token index of its name.
+    ///
+    /// Lint levels such as `allow` become `warn`, and `clippy` and `automatically_derived` are
+    /// replaced with names that have no effect. An attribute whose byte range `is_permitted`
+    /// accepts stays in force.
     fn edit_attribute(
         &mut self,
         tokens: &Tokens,
@@ -144,6 +153,8 @@ impl Rewritten {
             return;
         }
 
+        // Find the token indices that name an attribute: `name` itself, and the attributes inside a
+        // `cfg_attr`. Any other word is only an argument.
         let applied = applied_attributes(tokens, name);
         let mut is_changed = false;
         let mut at = name;
@@ -159,7 +170,8 @@ impl Rewritten {
                 Some("automatically_derived") if is_applied => (Some("miri::derived"), at + 1),
                 Some("clippy") => (Some(OTHER_TOOL), at + 1),
                 Some(word) => {
-                    // The word is an argument of an attribute, which a macro could take apart.
+                    // The word is an argument of an attribute, which a macro could take apart. If
+                    // the word is `allow` or `expect`, record that a suppression may remain.
                     self.may_suppress |= is_suppressing(word);
                     (None, at + 1)
                 }
@@ -186,8 +198,8 @@ impl Rewritten {
     }
 }
 
-/// Returns the index of the name of each attribute that may take effect: `name` itself, and if that
-/// is a `cfg_attr`, the attributes inside it at any depth.
+/// Returns the token index of the name of each attribute that may take effect: `name` itself, and
+/// if that is a `cfg_attr`, the attributes inside it at any depth.
 fn applied_attributes(tokens: &Tokens, name: usize) -> BTreeSet<usize> {
     let mut applied = BTreeSet::new();
     let mut pending = vec![name];

@@ -20,7 +20,7 @@ pub(crate) const PROGRAMS_FOLDER: &str = "src/bin";
 /// the [`Sources`].
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Targets {
-    /// The library. An exercise that consists of programs may have one too.
+    /// The root file of the library. An exercise that consists of programs may have a library too.
     pub library: Option<String>,
     /// The exercise's programs that the submission has, under the names that the course gives them.
     pub programs: Vec<Program>,
@@ -47,7 +47,8 @@ impl Targets {
             programs,
         };
 
-        // If the exercise is about a program, that program replaces the library as the entry.
+        // `entry` is the root file of the crate that the exercise is about. If that crate is a
+        // program, the program replaces the library there.
         if let Some(main) = entry_program(exercise)
             && let Some(path) = targets.program(&main.name)
         {
@@ -84,8 +85,8 @@ pub(crate) fn candidates(manifest: &StudentManifest, exercise: &Exercise) -> Vec
     candidates
 }
 
-/// Returns the program whose root file is the exercise's entry file. Returns `None` if the entry
-/// file is the root of a library.
+/// Returns the program that the exercise is about, whose root file is `exercise.entry`. Returns
+/// `None` if the exercise is about a library.
 pub(crate) fn entry_program(exercise: &Exercise) -> Option<&Program> {
     let mut programs = exercise.programs.iter();
     programs.find(|program| program.path == exercise.entry)
@@ -96,7 +97,8 @@ pub(crate) fn is_single_program(exercise: &Exercise) -> bool {
     exercise.programs.len() == 1 && entry_program(exercise).is_some()
 }
 
-/// Returns the root file of the submission's version of `program`, one of the exercise's programs.
+/// Returns the root file that the submission has for `program`, one of the exercise's programs, or
+/// `None` if the submission lacks the program.
 fn find_program(
     sources: &Sources,
     manifest: &StudentManifest,
@@ -125,8 +127,8 @@ fn find_library(
     manifest: &StudentManifest,
     exercise: &Exercise,
 ) -> Option<String> {
-    // If the exercise's entry file is `src/crdt.rs`, a student may make it a module and re-export
-    // it from a `src/lib.rs`. That file is then the root, as it is for cargo.
+    // If the exercise's root file is `src/crdt.rs`, a student may make that file a module and
+    // re-export it from a `src/lib.rs`. `src/lib.rs` is then the root, as it is for cargo.
     let entry_module = Path::new(&exercise.entry).file_stem()?.display();
     let default_text = sources.files.get(DEFAULT_LIBRARY);
     let is_reexported =
@@ -138,7 +140,8 @@ fn find_library(
     first_loaded(library_candidates(manifest, exercise), sources)
 }
 
-/// Returns the possible roots of the library, in order of preference.
+/// Returns the paths at which a submission's library may have its root file, in order of
+/// preference.
 fn library_candidates(manifest: &StudentManifest, exercise: &Exercise) -> Vec<String> {
     let mut candidates = Vec::from_iter(manifest.library_path());
 
@@ -152,7 +155,8 @@ fn library_candidates(manifest: &StudentManifest, exercise: &Exercise) -> Vec<St
     candidates
 }
 
-/// Returns the possible roots of one of the course's programs, in order of preference.
+/// Returns the paths at which a submission may have the root file of `program`, one of the
+/// exercise's programs, in order of preference.
 fn program_candidates(manifest: &StudentManifest, program: &Program) -> Vec<String> {
     let Program { name, path } = program;
 
@@ -194,7 +198,8 @@ fn only_program(sources: &Sources, manifest: &StudentManifest) -> Option<String>
     roots.next().is_none().then(|| first.clone())
 }
 
-/// Returns whether cargo takes the file at `path` for a program without being told.
+/// Returns whether cargo builds the file at `path` as a program even if the manifest does not
+/// declare it.
 pub(crate) fn is_discovered_program(path: &str) -> bool {
     match Path::new(path).strip_prefix(PROGRAMS_FOLDER) {
         Ok(below) => match below.iter().count() {

@@ -5,8 +5,8 @@ use std::thread;
 
 use proc_macro2::{Delimiter, Ident, Spacing, Span, TokenStream, TokenTree, token_stream};
 
-/// Runs `work`, which may call [`Tokens::read`], on a thread of its own. proc-macro2 keeps every
-/// text that it has split until the thread ends, so a long-lived thread would leak memory.
+/// Runs `work`, which may call [`Tokens::read`], on a new thread. proc-macro2 keeps every text that
+/// it has tokenised until the thread ends, so a long-lived thread would leak memory.
 pub fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
     thread::scope(|scope| {
         let Ok(lexer) = thread::Builder::new().spawn_scoped(scope, &work) else {
@@ -26,7 +26,7 @@ pub fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
 pub struct Token {
     /// The word, punctuation, literal or group that the token is.
     kind: Kind,
-    /// The position in the text. It is valid only on the thread that read the text.
+    /// The token's position in the text. The span is valid only on the thread that read the text.
     span: Span,
 }
 
@@ -35,16 +35,16 @@ pub struct Token {
 pub enum Kind {
     /// An identifier or a keyword, without `r#`.
     Word {
-        /// Its name.
+        /// The text of the word.
         name: Box<str>,
-        /// Whether it was written with `r#`.
+        /// Whether the word was written with `r#`.
         raw: bool,
     },
     /// A parameter of a macro, `$name`.
     Var,
     /// A lifetime or a label.
     Lifetime,
-    /// A character of punctuation, and whether the next one follows without a space.
+    /// A character of punctuation, and whether more punctuation follows without a space.
     Punct(char, bool),
     /// A literal as it is written.
     Literal(Box<str>),
@@ -84,9 +84,9 @@ pub(crate) struct Attributes {
     pub(crate) end: usize,
 }
 
-/// A group whose closing token is not in the list yet.
+/// A bracketed group that is being read, and whose closing token is not in the list yet.
 struct OpenGroup {
-    /// The index of its opening token.
+    /// The index of the group's opening token.
     open: usize,
     delimiter: Delimiter,
     close_span: Span,
@@ -95,7 +95,8 @@ struct OpenGroup {
 }
 
 impl Tokens {
-    /// Splits a text into tokens. Invalid text yields none, and is left to the compiler to report.
+    /// Splits a text into tokens. The result is empty for an invalid text, whose errors are left to
+    /// the compiler to report.
     pub fn read(text: &str) -> Self {
         let has_shebang = text
             .strip_prefix("#!")
@@ -110,7 +111,8 @@ impl Tokens {
         Self::flatten(stream.unwrap_or_default())
     }
 
-    /// Lists the tokens of a tree in source order, with a token for each end of a group.
+    /// Converts a tree of tokens into a flat list in source order, with a token for each opening
+    /// and closing bracket. Untrusted code may be nested very deeply, so this uses no recursion.
     fn flatten(stream: TokenStream) -> Self {
         let mut tokens = Self::default();
         // This stack replaces recursion. Each open group keeps the `rest` of the tokens after it,
@@ -179,7 +181,8 @@ impl Tokens {
         self.push(kind, word.span());
     }
 
-    /// Adds the closing token of the group that starts at `open`, and links the opening one to it.
+    /// Adds the closing token of the group that starts at the index `open`, and stores the new
+    /// token's index in the opening token.
     fn close_group(&mut self, open: usize, delimiter: Delimiter, span: Span) {
         self.list[open].kind = Kind::Open(delimiter, self.len());
         self.push(Kind::Close(delimiter), span);
@@ -202,13 +205,13 @@ impl Tokens {
             .map_or_else(Span::call_site, |token| token.span)
     }
 
-    /// Returns the bytes of the text that a token covers.
+    /// Returns the byte range in the text of the token at `at`.
     pub(crate) fn bytes(&self, at: usize) -> Range<usize> {
         self.span(at).byte_range()
     }
 
-    /// Returns the bytes of the text from the first to the last of the tokens `code`, which must
-    /// not be empty.
+    /// Returns the byte range in the text from the first to the last token of the range `code`,
+    /// which must not be empty.
     pub(crate) fn bytes_of(&self, code: &Range<usize>) -> Range<usize> {
         self.bytes(code.start).start..self.bytes(code.end - 1).end
     }
@@ -274,8 +277,9 @@ impl Tokens {
         matches!(self.group(at), Some((Delimiter::Brace, _)))
     }
 
-    /// Returns whether the body of an item can start at `at`. Braces that `>` or `,` follows are no
-    /// body, but an argument of a generic type, as in `Buffer<{ SIZE }>`.
+    /// Returns whether the body of an item can start at the token index `at`. Braces that are
+    /// followed by `>` or `,` are no body, but an argument of a generic type, as in `Buffer<{ SIZE
+    /// }>`.
     pub(crate) fn is_item_body(&self, at: usize) -> bool {
         let next = self.after(at);
         self.is_brace(at) && !self.punct(next, '>') && !self.punct(next, ',')
@@ -370,8 +374,8 @@ impl Tokens {
         Attributes { list, end: at }
     }
 
-    /// Returns the tokens that are in none of the `ranges` of indices. The ranges must be sorted by
-    /// their start, and must contain only whole groups.
+    /// Returns these tokens without those whose index is in one of the `ranges`. The ranges must be
+    /// sorted by their start, and must not separate an opening bracket from its closing bracket.
     pub(crate) fn without(self, ranges: &[Range<usize>]) -> Self {
         if ranges.is_empty() {
             return self;
@@ -380,8 +384,8 @@ impl Tokens {
         let mut kept = Self {
             list: Vec::with_capacity(self.len()),
         };
-        // An opening bracket stores the index of its closing one, and removing tokens changes the
-        // indices. This stack of unclosed brackets lets `close_group` store the new index.
+        // An opening bracket stores the index of its closing bracket, and removing tokens changes
+        // the indices. This stack of unclosed brackets lets `close_group` store the new index.
         let mut open_groups = Vec::new();
         let mut ranges = ranges.iter().peekable();
         for (at, token) in self.list.into_iter().enumerate() {

@@ -33,7 +33,7 @@ const CRATE_FAULTS: [&str; 6] = [
 ];
 
 /// Turns an error of the grader into [`TrialError::NotBuilt`] if the exercise's own files caused
-/// it. Returns any other error unchanged.
+/// the error. Returns any other error unchanged.
 pub(super) fn blame(error: AdoptError) -> AdoptError {
     if let AdoptError::Run(cause) = &error
         && let Some(log) = log_of_crate_fault(cause)

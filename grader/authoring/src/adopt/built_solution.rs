@@ -9,7 +9,7 @@ use moulinette_model::run_results::CheckRecord;
 /// A compiled solution, and the results of the first run of its tests.
 pub(super) struct BuiltSolution<'a> {
     pub(super) grader: &'a Grader,
-    /// The temporary course of the trial, with the exercise's listing.
+    /// The temporary course of the trial, which includes the list of the exercise's tests.
     pub(super) course: &'a Course,
     /// The exercise in that course.
     pub(super) package: &'a Package,

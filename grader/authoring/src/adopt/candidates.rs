@@ -27,8 +27,8 @@ pub(super) struct Candidates {
 }
 
 impl Candidates {
-    /// Searches the folders of `inputs` for crates. A crate that cargo cannot read is left out in
-    /// `summary`.
+    /// Searches the folders of `inputs` for starters, solutions and crates of tests. A crate that
+    /// cargo cannot read is skipped, and noted in `summary`.
     ///
     /// Fails if the folder of starters or the folder of solutions holds no crate.
     pub(super) fn find(
@@ -59,8 +59,8 @@ impl Candidates {
             found.require_crates(inputs)?;
         }
 
-        // Crates such as `lab_test` are never exercises. They supply the tests, unless `--tests`
-        // names a folder of its own.
+        // A crate such as `lab_test`, which is named after another crate `lab`, is never an
+        // exercise. Such crates supply the tests, unless `--tests` names a separate folder.
         let named_tests = found.remove_named_tests();
         let has_own_tests_root =
             tests_root.is_some_and(|root| !exercise_roots.contains(&root.as_path()));
@@ -68,6 +68,8 @@ impl Candidates {
             found.tests = named_tests;
         }
 
+        // If one folder holds both starters and solutions, the names decide: `lab_ref` is the
+        // solution of `lab`.
         if starters_root.as_ref() == Some(&solutions_root) {
             found.separate_solutions(inputs.solutions)?;
         }
@@ -89,7 +91,8 @@ impl Candidates {
         Ok(())
     }
 
-    /// Removes the crates such as `lab_test` from the starters and the solutions, and returns them.
+    /// Removes the crates of tests from the starters and the solutions, and returns the removed
+    /// crates. Such a crate is recognised by its name: `lab_test` has the tests of `lab`.
     fn remove_named_tests(&mut self) -> Vec<Crate> {
         let mut named_tests: Vec<Crate> = Vec::new();
         let all: Vec<&Crate> = self.solutions.iter().chain(&self.starters).collect();
@@ -114,8 +117,9 @@ impl Candidates {
         named_tests
     }
 
-    /// Divides the crates by their names, if `root` is the folder of both the starters and the
-    /// solutions. Before the call, both lists have all crates of `root`.
+    /// Divides the crates into starters and solutions by their names, such as `lab` and `lab_ref`.
+    /// `root` is the one folder that holds both kinds. Before the call, both lists have all crates
+    /// of `root`.
     fn separate_solutions(&mut self, root: &Path) -> Result<(), AdoptError> {
         let all: Vec<&Crate> = self.starters.iter().collect();
         self.solutions
@@ -194,7 +198,8 @@ fn search(
     Ok(crates)
 }
 
-/// Returns whether `manifest` is valid TOML without a package, like that of a workspace's root.
+/// Returns whether `manifest` is valid TOML without a `[package]` table, like the manifest of a
+/// workspace's root.
 fn is_virtual(manifest: &str) -> bool {
     Manifest::parse(manifest).is_ok_and(|manifest| !manifest.has_package())
 }

@@ -17,8 +17,8 @@ use moulinette_course::cargo_config;
 use moulinette_model::cargo_config::{CargoConfig, Variable};
 use moulinette_submission::cfg::host_triple;
 
-/// The keys that need no warning. Most of them only decide where cargo finds and keeps files, or
-/// what it prints, so no test notices them.
+/// The keys of `.cargo/config.toml` that adoption does not warn about. Most of these keys only
+/// decide where cargo finds and keeps files, or what cargo prints, so they affect no test.
 const HARMLESS_KEYS: [&str; 26] = [
     "alias",
     "build.build-dir",
@@ -66,10 +66,13 @@ struct ConfigFile {
     table: Table,
 }
 
-/// Returns the combined configuration of the starter, the crate of tests and the solution of `pair`.
+/// Returns the `--cfg` options and environment variables of an exercise, with warnings. They are
+/// combined from the `.cargo/config.toml` files of the crates in `pair`: the starter, the crate of
+/// tests and the solution.
 ///
-/// Students can read the result. A text variable that only the solution has is therefore taken over
-/// only if `test_code`, the source of the graded tests, names the variable.
+/// Students can read the result. A variable that only the solution has, and whose value is no path,
+/// may be secret. Such a variable is taken over only if `test_code`, the source of the graded
+/// tests, names the variable.
 pub(super) fn read(pair: &Pair, test_code: &str) -> Result<AdoptedConfig, AdoptError> {
     let homes = cargo_homes();
     let of_solution = read_crate(&pair.solution.dir, &homes)?;
@@ -102,19 +105,23 @@ fn cargo_homes() -> Vec<PathBuf> {
     homes.filter_map(|home| home.canonicalize().ok()).collect()
 }
 
-/// Returns the configuration that cargo applies when it is started in `dir`. The personal
-/// configuration in the folders `homes` is left out.
+/// Returns the `--cfg` options and environment variables that cargo's configuration files set for
+/// the crate in `dir`, with a warning for each other setting that may matter. The instructor's
+/// personal configuration, in the folders `homes`, is left out.
 fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<AdoptedConfig, AdoptError> {
     let files = find_files(dir, homes)?;
     let mut adopted = AdoptedConfig::default();
 
+    // `group_flags` joins each flag with its value, as in `--cfg loom`. Only `--cfg` flags are
+    // adopted.
     for flag in group_flags(&effective_flags(&files, "rustflags")) {
         match cfg_option(&flag) {
             Some(option) => adopted.add_option(option),
             None => adopted.warn_not_applied(&format!("`{flag}` in `rustflags`")),
         }
     }
-    // Doctests get the same options as all other code.
+    // Doctests are compiled with the same options as all other code. So warn of each flag for
+    // rustdoc that is not among those options.
     for flag in group_flags(&effective_flags(&files, "rustdocflags")) {
         let is_applied =
             cfg_option(&flag).is_some_and(|option| adopted.config.cfg.contains(&option));
@@ -123,6 +130,8 @@ fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<AdoptedConfig, AdoptError
         }
     }
 
+    // The outermost file comes first, so a file closer to the crate overrides its variables.
+    // `unread_keys` lists the settings that adoption ignores although they may affect tests.
     for file in &files {
         for (name, entry) in entries(file.table.get("env")) {
             adopted.add_variable(name, entry, &file.base, dir);
@@ -134,8 +143,9 @@ fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<AdoptedConfig, AdoptError
     Ok(adopted)
 }
 
-/// Reads the configuration files in `dir` and in the folders above it, except the files in `homes`.
-/// Returns the outermost file first.
+/// Reads cargo's configuration files for `dir` and for each folder above `dir`, and returns the
+/// outermost file first. Skips `homes`, the folders such as `~/.cargo` that hold the instructor's
+/// personal configuration.
 fn find_files(dir: &Path, homes: &[PathBuf]) -> Result<Vec<ConfigFile>, AdoptError> {
     let mut files = Vec::new();
     for base in dir.ancestors() {
@@ -259,11 +269,13 @@ fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
 }
 
 impl AdoptedConfig {
-    /// Adds the configuration of a crate that students do not get, such as the solution.
+    /// Adds `other`, the cargo configuration of a crate that students do not get, such as the
+    /// solution.
     ///
-    /// Students can read every variable that is added. A variable with a text value is therefore
-    /// added only if `is_needed` accepts its name. A variable that is set already keeps its value.
-    /// Each added or rejected variable gets a warning.
+    /// Students can read every environment variable that is added. A path into the crate is always
+    /// added, but a text value may be secret, and is added only if `is_needed` accepts the
+    /// variable's name. A variable that is set already keeps its value. Each added or rejected
+    /// variable gets a warning.
     fn join(&mut self, other: Self, is_needed: impl Fn(&str) -> bool) {
         for option in other.config.cfg {
             self.add_option(option);
@@ -299,11 +311,12 @@ impl AdoptedConfig {
         }
     }
 
-    /// Adds the variable `name` from an `entry` of `[env]`, or warns that it cannot be applied. A
-    /// relative path in the entry starts at the folder `base`, and must lead into the crate in
-    /// `dir`.
+    /// Adds the environment variable `name`, or warns that the variable cannot be applied. `entry`
+    /// is its value in the `[env]` table of a cargo configuration file. A relative path in `entry`
+    /// starts at the folder `base`, and must lead into the crate in `dir`.
     fn add_variable(&mut self, name: &str, entry: &Value, base: &Path, dir: &Path) {
-        // An entry is either a string, or a table with a `value`.
+        // The value is either a string, or a table with a `value`. `may_set` rejects the names that
+        // an exercise must not set.
         let text = entry.get("value").unwrap_or(entry).as_str();
         let Some(text) = text.filter(|_| cargo_config::may_set(name)) else {
             self.warn_not_applied(&format!("`env.{name}`"));
@@ -321,6 +334,8 @@ impl AdoptedConfig {
                 self.config.env.insert(name.to_owned(), variable);
             }
             None => {
+                // Also drop any value from a configuration file further out, which this value
+                // overrides.
                 self.config.env.remove(name);
                 self.warn_not_applied(&format!("`env.{name}`, a path outside the crate,"));
             }

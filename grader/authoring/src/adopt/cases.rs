@@ -8,8 +8,9 @@ use moulinette_course::cases::{self, Role};
 /// The folders of a crate that may hold cases, in the order in which they are tried.
 const FOLDERS: [&str; 3] = [cases::FOLDER, "tests/cases", "tests"];
 
-/// Moves the cases out of both copies if the `solution` has a program. Returns the files of the
-/// cases, by path in the exercise's folder of cases.
+/// If `solution` has a program, removes the files of its cases from `template` and `reference`, the
+/// copies of the starter and the solution. Returns those files, by path in the exercise's folder of
+/// cases.
 pub(super) fn take_if_program(
     solution: &Crate,
     template: &mut CrateCopy<'_>,
@@ -21,8 +22,9 @@ pub(super) fn take_if_program(
     take(&mut template.files, &mut reference.files)
 }
 
-/// Moves the cases out of the files of both crates, and returns the moved files. If both crates
-/// have a file, the reference's version is returned.
+/// Removes the files of cases from the starter's files, `template`, and from the solution's files,
+/// `reference`. Returns the removed files. If both crates have a file, the reference's copy is
+/// returned.
 fn take(template: &mut Files, reference: &mut Files) -> Files {
     let Some(folder) = find_folder(template, reference) else {
         return Files::new();
@@ -50,7 +52,7 @@ fn find_folder(template: &Files, reference: &Files) -> Option<&'static str> {
     None
 }
 
-/// Returns the part that the file at `path` plays in a case, such as its input. Returns `None` if
+/// Returns the role of the file at `path` in a case, such as the case's input. Returns `None` if
 /// the file is outside `folder` or belongs to no case.
 fn role<'p>(path: &'p str, folder: &str) -> Option<Role<'p>> {
     let inside = path.strip_prefix(folder)?.strip_prefix('/')?;

@@ -23,17 +23,18 @@ pub(super) struct Counts {
     pub(super) starter_passes: Option<usize>,
     /// A warning that names the test functions in the sources that the compiler did not list.
     pub(super) unlisted_warning: Option<String>,
-    /// The lines that say which files of the solution's folder students get.
+    /// The lines of the summary that say which files of the solution's folder students get.
     pub(super) file_decisions: Vec<String>,
-    /// The test files and test modules, by which assignments could divide the tests.
+    /// The names of the test files and test modules, by which assignments could divide the tests.
     pub(super) groups: Vec<String>,
-    /// The slowest test, if the limit on CPU time was raised because of it.
+    /// The slowest test, if the limit on CPU time was raised for that test.
     pub(super) slowest: Option<CheckId>,
 }
 
 impl Counts {
-    /// Counts the tests of `package`, an exercise of `course`. `starter_passes` is only copied into
-    /// the result.
+    /// Counts the tests of `package`, an exercise of `course`, for the summary of an adoption.
+    /// `starter_passes` is the number of checks that the starter passes, or `None` if the starter
+    /// does not compile.
     pub(super) fn of(course: &Course, package: &Package, starter_passes: Option<usize>) -> Self {
         let suite = &package.suite;
         let programs = &suite.listing.programs;
@@ -41,7 +42,8 @@ impl Counts {
         let mut cargo_tests = 0;
         let mut unit_tests = 0;
         for test in &suite.tests {
-            // Neither a case nor the check that an exercise compiles is in a test program.
+            // `test.program` is the index of the test executable that holds the test. A case has
+            // none, and neither has the check that the exercise compiles.
             let Some(program) = test.program else {
                 continue;
             };
@@ -58,6 +60,9 @@ impl Counts {
         let ignored = listed - cargo_tests - skipped.count();
 
         let cases = suite.graded_cases().count();
+
+        // The summary also names test functions that the compiler did not list, says which files
+        // students get, and lists the test files and modules (`groups`).
         Self {
             tests: cargo_tests + cases,
             cases,

@@ -4,7 +4,7 @@ use super::crates::Crate;
 use super::{AdoptError, Files, standalone_manifest};
 use moulinette_course::manifest::Manifest;
 
-/// An editable copy of a starter, a solution or a helper.
+/// An editable copy of a starter, a solution or a path crate.
 pub(super) struct CrateCopy<'c> {
     /// The original crate.
     pub(super) source: &'c Crate,

@@ -12,7 +12,7 @@ use super::file_tree::{read_files, read_files_except, relative};
 use super::partners::{Names, Role};
 use super::{AdoptError, Files};
 
-/// A package as cargo describes it.
+/// A Cargo package as `cargo metadata` describes it, with its location.
 #[derive(Debug, Clone)]
 pub(super) struct Crate {
     /// The canonical path of the crate's folder.
@@ -49,8 +49,8 @@ impl Pair {
 }
 
 impl Crate {
-    /// Returns the name by which the instructor knows the crate: its folder, or else its package
-    /// name.
+    /// Returns the name by which the instructor knows the crate: its folder, or its Cargo package
+    /// name if the crate is the searched folder itself.
     pub(super) fn label(&self) -> &str {
         if self.folder.is_empty() {
             &self.package.name
@@ -72,7 +72,7 @@ impl Crate {
         self.folder.rsplit('/').next().unwrap_or_default()
     }
 
-    /// Returns the package's name as code spells it: `two_sum` for `two-sum`.
+    /// Returns the name of the Cargo package as code spells it: `two_sum` for `two-sum`.
     pub(crate) fn import_name(&self) -> String {
         self.package.name.replace('-', "_")
     }
@@ -85,7 +85,7 @@ impl Crate {
         read_files_except(&self.dir, is_nested_crate)
     }
 
-    /// Returns whether the crate's folder or package has a name such as `lab_test`.
+    /// Returns whether the crate's folder or Cargo package has a name such as `lab_test`.
     pub(super) fn is_named_like_tests(&self) -> bool {
         let names = [self.folder_name(), self.package.name.as_str()];
         names.iter().any(|name| Role::Tests.stem(name).is_some())
@@ -154,7 +154,8 @@ pub(super) struct Cargo {
 }
 
 impl Cargo {
-    /// Describes the package in the canonical folder `dir`. Its [`Crate::folder`] is empty.
+    /// Returns the description of the Cargo package in the canonical folder `dir`. The result's
+    /// [`Crate::folder`] is empty.
     pub(super) fn describe(&mut self, dir: &Path) -> Result<Crate, AdoptError> {
         if !self.crates.contains_key(dir) {
             self.add_workspace_of(dir)?;

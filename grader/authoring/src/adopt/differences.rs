@@ -20,7 +20,8 @@ const DEFINITIONS: [&str; 8] = [
 pub(super) struct Differences {
     /// Whether the starter has a test file or unit tests that the solution changes.
     pub(super) changes_tests: bool,
-    /// The names of the test items that both crates have with different code, by file.
+    /// For each file, the names of the test items whose code differs between the starter and the
+    /// solution.
     pub(super) changed_tests: BTreeMap<String, Vec<String>>,
     /// Whether the starter shows students any unit test.
     pub(super) shows_unit_tests: bool,
@@ -32,9 +33,11 @@ pub(super) struct Differences {
 }
 
 impl Differences {
-    /// Compares the files of an exercise's `template` with the files of its `reference`. The crate
-    /// `solution` supplies the root files of both.
+    /// Compares the tests in the starter's files, `template`, with the tests in the solution's
+    /// files, `reference`. The crate `solution` supplies the root files of both, such as
+    /// `src/lib.rs`.
     pub(super) fn find(solution: &Crate, template: &Files, reference: &Files) -> Self {
+        // Students are shown the starter's tests, but are graded with the solution's tests.
         let shown = Items::read(solution, template);
         let graded = Items::read(solution, reference);
 
@@ -58,7 +61,9 @@ impl Differences {
     }
 }
 
-/// Returns the names of the test items that both crates have with different code, by file.
+/// Returns, by file, the names of the test items whose code differs between the starter's files,
+/// `template`, and the solution's files, `reference`. A test item is a test or any other item that
+/// only tests use. The crate `solution` supplies the root files, such as `src/lib.rs`.
 ///
 /// Files are compared one by one, because the starter may not declare all its modules yet.
 fn changed_tests(
@@ -66,10 +71,12 @@ fn changed_tests(
     template: &Files,
     reference: &Files,
 ) -> BTreeMap<String, Vec<String>> {
+    // Students are shown the starter's tests, but are graded with the solution's tests.
     let shown_texts = rust_texts(template);
     let graded_texts = rust_texts(reference);
 
-    // A file holds only tests if its outermost module does, which is the file's first module.
+    // Find out for each file whether all its items are for tests, as in a `#[cfg(test)] mod
+    // tests;`. The first module that is listed for a file is the file's top level, and decides.
     let mut holds_only_tests = BTreeMap::new();
     for root in solution.roots() {
         for module in modules::read(&graded_texts, &root, &host_cfg()) {
@@ -94,6 +101,7 @@ fn changed_tests(
             continue;
         }
 
+        // Compare the items of the same name by their tokens, so that formatting does not count.
         let shown_items = test_items(shown_text, is_test_file);
         let mut names = Vec::new();
         for (name, graded_code) in test_items(graded_text, is_test_file) {
@@ -142,14 +150,17 @@ pub(super) fn has_test_functions(files: &Files) -> bool {
     modules.any(|module| module.items.iter().any(|item| item.is_test_function))
 }
 
-/// Returns the tokens by which two versions of a test are compared. Commas, doc comments,
-/// `#[ignore]` and `#[allow]` are left out, because they do not change what a test checks.
+/// Returns the tokens of a test's `code` as strings, so that the starter's and the solution's
+/// copies of the test can be compared. Commas, doc comments, `#[ignore]` and `#[allow]` are left
+/// out, because they do not change what a test checks.
 fn significant_tokens(code: &str) -> Vec<String> {
     with_lexer(|| {
         let tokens = Tokens::read(code);
         let mut kept = Vec::new();
         let mut at = 0;
         while at < tokens.len() {
+            // If an attribute starts here, `name` is the index of its first word, and `end` the
+            // index after its `]`. The lexer turns a doc comment into `#[doc = ...]`.
             if let Some((name, end)) = tokens.attribute(at)
                 && matches!(tokens.word(name), Some("doc" | "ignore" | "allow"))
             {
@@ -157,7 +168,8 @@ fn significant_tokens(code: &str) -> Vec<String> {
                 continue;
             }
 
-            // Only the text of a token counts, and not its spacing or the position of its partner.
+            // Only the text of a token counts. Leave out the spacing of punctuation, and the
+            // position of the matching bracket, which an opening bracket stores.
             match tokens.kind(at) {
                 Some(Kind::Punct(',', _)) => {}
                 Some(Kind::Punct(character, _)) => kept.push(character.to_string()),
@@ -200,8 +212,9 @@ fn public_words(template: &Files, reference: &Files) -> BTreeSet<String> {
     words
 }
 
-/// Returns the names that students cannot know: the `solution` defines them and its unit tests use
-/// them, but they are not among the `public_words`. The names are sorted.
+/// Returns the sorted names of the items that students cannot know: `solution` defines these items
+/// and its unit tests use them, but their names are not in `public_words`, the words in the files
+/// that students get.
 fn unknown_items(solution: &Items, public_words: &BTreeSet<String>) -> Vec<String> {
     let used_by_tests = words(&solution.tests);
 
@@ -222,9 +235,9 @@ fn unknown_items(solution: &Items, public_words: &BTreeSet<String>) -> Vec<Strin
 /// code.
 #[derive(Default)]
 struct Items {
-    /// The items that exist only for tests.
+    /// The source text of the items that exist only for tests, joined by line breaks.
     tests: String,
-    /// The other items.
+    /// The source text of all other items, joined by line breaks.
     code: String,
 }
 

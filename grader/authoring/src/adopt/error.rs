@@ -49,7 +49,7 @@ impl AdoptError {
         }
     }
 
-    /// Returns the error for a solution that got these `results` without running its tests.
+    /// Returns the error for a solution whose grading ended with `results` before any test ran.
     pub(super) fn for_rejected_solution(results: RunResults) -> Self {
         if let RunResults::Unfinished { reason } = results {
             return HostError::Unsupported { reason }.into();
@@ -87,7 +87,7 @@ pub enum CrateError {
         /// The shared folder.
         folder: PathBuf,
     },
-    /// The manifest in a folder declares no package.
+    /// The manifest in a folder has no `[package]` table.
     #[error("`{}` holds no package", folder.display())]
     NoPackage {
         /// The folder.
@@ -142,7 +142,7 @@ pub enum CrateError {
     /// The crate depends on a solution that has no starter to take its place.
     #[error("it needs `{package}`, which only the solutions have and students must not get")]
     PrivateDependency {
-        /// The package name of the dependency.
+        /// The Cargo package name of the dependency.
         package: String,
     },
 }
@@ -203,7 +203,7 @@ pub enum ExistingError {
         /// The syntax error.
         error: Box<toml::de::Error>,
     },
-    /// A version of an `exercise.toml` cannot be parsed for a merge.
+    /// One of the copies of `exercise.toml` that adoption merges cannot be parsed.
     #[error("exercise.toml is invalid: {0}")]
     ParseSettings(Box<toml::de::Error>),
     /// An `exercise.toml` cannot be edited in a way that keeps its comments.
@@ -239,15 +239,16 @@ pub enum ExistingError {
         /// The folder in which students submit the course's exercise.
         folder: String,
     },
-    /// The new exercise changes a helper that an exercise without a trial uses too.
+    /// The new exercise changes a path crate that another exercise of the course uses too, and that
+    /// other exercise has not passed a trial with the change.
     #[error(
         "it changes `{path}`, with which the course's `{user}` has not passed a trial; adopt both \
          together, rename the crate, or update the course's copy by hand"
     )]
     ChangesSharedHelper {
-        /// The changed file of the helper.
+        /// The changed file of the path crate.
         path: String,
-        /// The course's exercise that uses the helper.
+        /// The course's exercise that uses the path crate.
         user: ExerciseId,
     },
 }

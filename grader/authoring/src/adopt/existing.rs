@@ -57,9 +57,9 @@ pub(super) struct Existing {
 struct ExistingExercise {
     /// The value of `folder` in the exercise's exercise.toml.
     folder: Option<String>,
-    /// The package name of the exercise's starter.
+    /// The Cargo package name of the exercise's starter.
     package: String,
-    /// The folders in the course of the helpers that the exercise uses.
+    /// The folders in the course of the path crates that the exercise uses.
     path_crates: BTreeSet<String>,
 }
 
@@ -89,8 +89,9 @@ impl Existing {
         })
     }
 
-    /// Returns the `names` of the `pairs`, in which each pair that is the next version of an
-    /// existing exercise has the name of that exercise.
+    /// Takes `names`, the ID and folder that adoption derived for each of the `pairs` of starter
+    /// and solution, and returns the corrected list. A pair that updates an existing exercise gets
+    /// that exercise's ID and folder.
     ///
     /// A derived name depends on which other crates are adopted, so it could otherwise change from
     /// one adoption to the next.
@@ -103,7 +104,7 @@ impl Existing {
                 }
             }
 
-            // If several pairs fit, none of them is taken for the next version.
+            // If several pairs fit the existing exercise, none is taken as its update.
             if let [index] = candidates[..] {
                 names[index] = Name {
                     id: id.clone(),
@@ -146,7 +147,9 @@ impl Existing {
         Ok(())
     }
 
-    /// Fills in the record for an existing exercise that `adopted.lock` does not list.
+    /// Reconstructs the digests of the originally adopted files of an existing exercise that
+    /// `adopted.lock` does not list. A later merge needs these digests to recognise the
+    /// instructor's edits.
     ///
     /// Adoption generates the statement from the starter's README, and the rubric from the ID. Both
     /// files can therefore be generated again from the course's files, to see whether the
@@ -181,12 +184,15 @@ impl Existing {
             return Ok(files);
         };
 
+        // When adopting into an existing course, add its files that any exercise may need, such as
+        // `Cargo.lock`.
         for path in SHARED_FILES {
             if let Some(bytes) = read_file(root, path)? {
                 files.insert(path.to_owned(), bytes);
             }
         }
-        // A manifest that was edited by hand may depend on a helper that no new exercise brings.
+        // A manifest that was edited by hand may depend on a path crate that no new exercise
+        // brings.
         for folder in course.path_crates() {
             if !files.contains_key(&format!("{folder}/Cargo.toml")) {
                 for (path, bytes) in course.below(folder) {
@@ -197,10 +203,14 @@ impl Existing {
         Ok(files)
     }
 
-    /// Returns the merged files of one `exercise` that its trial needs: everything except the
-    /// hidden checks, budgets and lints. The rubric is the generated one.
+    /// Returns the files that the trial of one `exercise` needs, by path in the course. The newly
+    /// adopted files are merged with the course's copy of the exercise, and the hidden checks,
+    /// budgets and lints are left out. The rubric is the one that adoption generates.
     fn public_files(&self, exercise: &NewExercise) -> Result<Files, AdoptError> {
         let id = &exercise.name.id;
+
+        // `files` is the result of the merge. `adopted` has only the files that this adoption made
+        // from the crates.
         let Merged {
             mut files, adopted, ..
         } = self.merge(exercise)?;
@@ -224,8 +234,9 @@ impl Existing {
         Ok(files)
     }
 
-    /// Returns a conflict if `exercise` changes a helper that an existing exercise uses, and that
-    /// existing exercise is not among the exercises that have `passed` a trial with the change.
+    /// Returns a conflict if adopting `exercise` changes a file of a path crate that an existing
+    /// exercise uses. There is no conflict if that existing exercise is in `passed`, the exercises
+    /// that have passed a trial with the change.
     pub(super) fn find_helper_conflict(
         &self,
         exercise: &NewExercise,
@@ -275,8 +286,9 @@ impl Existing {
         merge::merge(&exercise.name.id, &self.record, old, adopted)
     }
 
-    /// Reads the course's version of an exercise: each file that has the path of an `adopted` file,
-    /// or that is in the same folder, such as `reference/ID`.
+    /// Reads the files that the course already has for an exercise that is being adopted. `adopted`
+    /// holds the exercise's new files. Returns each file of the course that has the path of a new
+    /// file, or that is in the same folder, such as `reference/ID`.
     fn read_counterparts(&self, adopted: &Files) -> Result<Files, AdoptError> {
         let mut files = Files::new();
         let Some((root, _)) = &self.course else {
@@ -292,7 +304,9 @@ impl Existing {
             }
         }
 
-        // Reading the folders has missed their hidden files, and the rubric, which is in no such folder.
+        // Reading the folders has missed their hidden files, and the rubric, which is in no such
+        // folder. So also try the path of each new file, and each path that `adopted.lock` lists in
+        // these folders.
         for path in adopted.keys().chain(self.record.paths_in(&folders)) {
             if !files.contains_key(path)
                 && let Some(bytes) = read_file(root, path)?
@@ -330,8 +344,8 @@ impl ExistingExercise {
         })
     }
 
-    /// Returns whether `starter` is the next version of this exercise, whose ID is `id`. `name` is
-    /// the name that the starter would get as a new exercise.
+    /// Returns whether the crate `starter` is an update of this existing exercise, whose ID is
+    /// `id`. `name` holds the ID and folder that the starter would get as a new exercise.
     fn is_version(&self, id: &ExerciseId, starter: &Crate, name: &Name) -> bool {
         let folder = self.folder.as_deref().unwrap_or(id.as_str());
         let has_folder = starter.dir.ends_with(folder);

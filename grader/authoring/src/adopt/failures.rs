@@ -39,12 +39,13 @@ const MAX_REPEATED_CPU_MS: f64 = 1000.0;
 /// The reason for skipping a test whose verdict varies.
 const FLAKY: &str = "the solution passes it only in some runs";
 
-/// The tests that one solution has failed in its trials so far, and what is known about them.
+/// The tests that one solution has failed in its trials so far, and what is known about each
+/// failure.
 #[derive(Debug, Default)]
 pub(super) struct Failures {
     /// The tests that are not graded, each with the reason.
     pub(super) skipped: BTreeMap<CheckId, Skip>,
-    /// The outcome under `cargo test` of each test that cargo was asked to run.
+    /// For each test that was also run with `cargo test`, outside the sandbox, the outcome there.
     under_cargo: BTreeMap<CheckId, CargoVerdict>,
     /// The tests that have had an inconclusive verdict.
     inconclusive: BTreeSet<CheckId>,
@@ -57,22 +58,26 @@ pub(super) struct Failures {
 /// The explanation of why a test is skipped.
 #[derive(Debug)]
 pub(super) struct Skip {
-    /// The reason for exercise.toml. Students may read it, so it quotes no output of the solution.
+    /// The reason to write into exercise.toml. Students may read that file, so the reason quotes no
+    /// output of the solution.
     reason: String,
     /// The first line of the test's failure. Only the instructor sees it.
     detail: String,
 }
 
 impl Failures {
-    /// Returns `true` if the `solution` passes every test in every run.
+    /// Examines the test results of the `solution` in a trial. Returns `true` if the solution
+    /// passes every test, also when the tests are repeated.
     ///
-    /// Otherwise skips the failed tests or adds their needs to `settings`, and returns `false`. The
-    /// trial must then be repeated.
+    /// Otherwise returns `false`, and the trial must be repeated. Each failed test is then either
+    /// skipped, or its *needs* are added to `settings`: the permissions and higher limits with
+    /// which the test passes.
     pub(super) async fn examine(
         &mut self,
         solution: &BuiltSolution<'_>,
         settings: &mut Settings,
     ) -> Result<bool, AdoptError> {
+        // Fail if the instructor has stopped skipping a test that must be skipped.
         self.require_skips_applied(solution.checks)?;
 
         let mut failed = failed_checks(solution.checks);
@@ -81,7 +86,8 @@ impl Failures {
             return Ok(true);
         }
 
-        // No setting can repair a test whose verdict varies.
+        // No setting can repair a test whose verdict varies, so skip it. Only a test's first
+        // inconclusive verdict earns another trial instead.
         for failure in &flaky {
             failed.retain(|check| check.id != failure.id);
             if !self.earns_another_round(&failure.id, failure.verdict) {
@@ -89,6 +95,8 @@ impl Failures {
             }
         }
 
+        // Skip the tests that fail for a reason other than the sandbox. Then search for the needs
+        // of the remaining tests.
         self.skip_broken_tests(solution, settings, &failed).await?;
         failed.retain(|check| !self.skipped.contains_key(&check.id));
 
@@ -100,14 +108,16 @@ impl Failures {
     }
 
     /// Skips each of the `failed` tests that the sandbox is not to blame for: the test needs a
-    /// private file of the solution, does not compile, or fails under `cargo test` too.
+    /// private file of the solution, does not compile, or fails under `cargo test` too. `settings`
+    /// are the limits and permissions with which the tests ran.
     async fn skip_broken_tests(
         &mut self,
         solution: &BuiltSolution<'_>,
         settings: &Settings,
         failed: &[&CheckRecord],
     ) -> Result<(), AdoptError> {
-        // Cargo sets no limits, so it runs a test that has reached a limit only as a last resort.
+        // Run the failed tests with `cargo test`, outside the sandbox. Cargo sets no limits, so
+        // leave out for now each test that reached a limit that can still be raised (`next_limit`).
         let mut within_limits = failed.to_vec();
         within_limits.retain(|check| settings.next_limit(check, &Needs::new()).is_none());
         self.ask_cargo(solution, &within_limits).await?;
@@ -126,8 +136,9 @@ impl Failures {
         Ok(())
     }
 
-    /// Records the permissions and limits that each of the `failed` tests needs beyond `settings`.
-    /// Skips a test that fails even with all of them.
+    /// Finds and stores the *needs* of each of the `failed` tests: the permissions and higher
+    /// limits, beyond `settings`, with which the solution passes the test. Skips a test that fails
+    /// even with every permission and the highest limits.
     async fn find_needs(
         &mut self,
         solution: &BuiltSolution<'_>,
@@ -138,13 +149,16 @@ impl Failures {
 
         for &failure in failed {
             match search.find(failure).await? {
-                // The test has now passed with the very settings with which it had failed.
+                // The test has now passed with the very settings with which it had failed, so its
+                // verdict varies.
                 SearchOutcome::Needs(needs) if needs.is_empty() => self.skip(failure, FLAKY),
                 SearchOutcome::Needs(needs) => {
                     let known_needs = self.needs.entry(failure.id.clone()).or_default();
                     known_needs.extend(needs);
                 }
                 SearchOutcome::Failure(last_run) => {
+                    // No setting helps. Run the test with `cargo test`, outside the sandbox, to
+                    // learn whether the sandbox is the cause.
                     self.ask_cargo(solution, &[&last_run]).await?;
                     let cargo_verdict = self.under_cargo.get(&last_run.id);
 
@@ -186,8 +200,9 @@ impl Failures {
         Ok(())
     }
 
-    /// Runs the `failed` tests with `cargo test`, outside the sandbox, and records the outcomes in
-    /// `under_cargo`. A test is run in this way at most once.
+    /// Runs the `failed` tests with `cargo test`, outside the sandbox, to learn whether the sandbox
+    /// makes them fail. Stores the outcomes in `self.under_cargo`. A test is run in this way at
+    /// most once.
     async fn ask_cargo(
         &mut self,
         solution: &BuiltSolution<'_>,
@@ -195,7 +210,8 @@ impl Failures {
     ) -> Result<(), RunError> {
         let mut ids = Vec::new();
         for check in failed {
-            // Outside the sandbox, such a test could use up the resources of the host.
+            // Leave out a test that exceeded a limit on resources, or that timed out while
+            // computing. Outside the sandbox, such a test could use up the resources of the host.
             let is_harmful = check.verdict == Verdict::Exhausted || has_spent_cpu(check);
             if !is_harmful && !self.under_cargo.contains_key(&check.id) {
                 ids.push(check.id.clone());
@@ -205,7 +221,8 @@ impl Failures {
             return Ok(());
         }
 
-        // Cargo may also run a test together with the others, but not with these.
+        // A test that fails alone may also be run together with the other tests. `avoided` lists
+        // the tests to leave out of that run, because they reached a limit.
         let mut avoided = Vec::new();
         for check in solution.checks {
             if matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted) {
@@ -213,6 +230,7 @@ impl Failures {
             }
         }
 
+        // Run cargo as a job of the scheduler.
         let env = Arc::clone(&solution.grader.env);
         let package = solution.package.clone();
         let job = move || {
@@ -285,8 +303,8 @@ impl Failures {
         lines
     }
 
-    /// Finds the tests whose verdict is inconclusive, or changes when they run with other seeds.
-    /// Returns the record of a failed run of each such test.
+    /// Finds the flaky tests of the `solution`: tests whose verdict is inconclusive, or changes
+    /// when they run again with other seeds. Returns the result of a failed run of each such test.
     async fn find_flaky(
         &mut self,
         solution: &BuiltSolution<'_>,
@@ -294,6 +312,7 @@ impl Failures {
         let mut flaky = solution.checks.to_vec();
         flaky.retain(|check| check.verdict == Verdict::Inconclusive);
 
+        // `first_runs` maps each test that is worth repeating to its result in the first run.
         let mut first_runs = self.choose_tests_to_repeat(solution.checks);
         for repetition in 1..=REPETITIONS {
             let options = RunOptions {
@@ -308,12 +327,16 @@ impl Failures {
 
             for new_run in checks {
                 let first_run = first_runs[&new_run.id];
+
+                // `earns` says whether a verdict earns the test's points, that is, whether the test
+                // passed.
                 let has_same_outcome = new_run.verdict.earns() == first_run.verdict.earns();
                 if has_same_outcome || new_run.verdict == Verdict::NotRun {
                     continue;
                 }
 
-                // The test is flaky, and needs no further repetition.
+                // The test is flaky, and needs no further repetition. Keep whichever of its two
+                // runs failed.
                 first_runs.remove(&new_run.id);
                 if new_run.verdict.earns() {
                     flaky.push(first_run.clone());
@@ -371,7 +394,9 @@ fn has_spent_cpu(check: &CheckRecord) -> bool {
     check.verdict == Verdict::TimedOut && check.cpu_ms > RAISED_CPU_MS as f64 / 2.0
 }
 
-/// Returns the reason for skipping a test that no setting repairs.
+/// Returns the reason, for `[tests.skip]` in exercise.toml, why a test that no setting repairs is
+/// skipped. `failure` is the test's result in the sandbox, and `under_cargo` its outcome under
+/// `cargo test`, if that was tried.
 fn explain(failure: &CheckRecord, under_cargo: Option<&CargoVerdict>) -> String {
     let outcome = match failure.verdict {
         Verdict::TimedOut => "exceeds the time limit",

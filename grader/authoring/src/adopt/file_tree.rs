@@ -38,9 +38,9 @@ pub(super) fn read_files_except(
     Ok(files)
 }
 
-/// Returns `root` and the files and folders below it, in order of name. Skips each entry that
-/// `is_wanted` rejects or that a course ignores, with its contents. Follows links, but skips a link
-/// that dangles or forms a loop.
+/// Returns `root` and the files and folders below it, in order of name. Skips each file or folder
+/// that `is_wanted` rejects or that a course ignores, with its contents. Follows links, but skips a
+/// link that dangles or forms a loop.
 pub(super) fn walk(
     root: &Path,
     is_wanted: impl Fn(&DirEntry) -> bool,

@@ -1,4 +1,5 @@
-//! The helpers of a course: the crates that its exercises depend on by path.
+//! The path crates of a course, called *helpers* here: the crates that its exercises depend on by
+//! path.
 //!
 //! Each helper is copied to one folder in `crates/`. Students get those sources, so where a helper
 //! exists both as a starter and as a solution, the starter is the one that is used.
@@ -13,15 +14,17 @@ use super::error::CrateError;
 /// Gives each crate that exercises depend on by path one folder in `crates/`.
 pub(super) struct Helpers {
     cargo: Cargo,
-    /// The name in `crates/` of each helper that was resolved, by its original folder.
+    /// The folder name in `crates/` of each path crate so far, by the crate's original folder.
     names: BTreeMap<PathBuf, String>,
     /// The starter to use in place of a solution, by the solution's folder.
     substitutes: BTreeMap<PathBuf, Substitute>,
-    /// The folders of the solutions that have no starter to use in their place.
+    /// The folders of the solutions that students must not get, and that have no starter to use in
+    /// their place.
     withheld: BTreeSet<PathBuf>,
 }
 
-/// A starter that is used in place of its solution.
+/// A starter that replaces its solution as the dependency of another crate, so that students do not
+/// get the solution.
 struct Substitute {
     dir: PathBuf,
     /// Whether the starter already has the solution's sources.
@@ -48,12 +51,14 @@ impl Helpers {
         self.substitutes.insert(solution.to_owned(), substitute);
     }
 
-    /// Forbids copying the crate in the folder `solution` as a helper, since students would get it.
+    /// Forbids copying the crate in the folder `solution` into the course as a path crate, since
+    /// students would get its sources.
     pub(crate) fn withhold(&mut self, solution: &Path) {
         self.withheld.insert(solution.to_owned());
     }
 
-    /// Returns whether `path` leads to a solution that must not become a helper.
+    /// Returns whether `path` leads to a solution that must not be copied into the course as a path
+    /// crate.
     pub(crate) fn is_withheld(&self, path: &Path) -> bool {
         path.canonicalize()
             .is_ok_and(|dir| self.withheld.contains(&dir))
@@ -67,8 +72,9 @@ impl Helpers {
             .is_some_and(|starter| !starter.is_solved)
     }
 
-    /// Returns the helper to copy for a dependency on the folder `dir`, and the helper's name in
-    /// `crates/`. If `dir` holds a solution, the helper is the starter of that solution.
+    /// Returns the crate to copy into the course for a path dependency on the folder `dir`, and
+    /// that crate's folder name in `crates/`. If `dir` holds a solution, its starter is returned
+    /// instead.
     ///
     /// Fails if `dir` holds a solution that has no starter.
     pub(super) fn resolve(&mut self, dir: &Path) -> Result<(Crate, String), AdoptError> {
@@ -90,8 +96,8 @@ impl Helpers {
         Ok((helper, name))
     }
 
-    /// Returns the first of the names `PACKAGE`, `PACKAGE-2`, `PACKAGE-3` and so on that no helper
-    /// has yet.
+    /// Returns the first of the names `PACKAGE`, `PACKAGE-2`, `PACKAGE-3` and so on that no path
+    /// crate in `crates/` has yet.
     fn free_name(&self, package: &str) -> String {
         let mut name = package.to_owned();
         let mut number = 1;

@@ -21,7 +21,7 @@ pub(super) struct Name {
     pub(super) folder: Option<String>,
 }
 
-/// The names that a starter already has.
+/// The Cargo package name and the folder of a starter, from which the exercise's ID is derived.
 #[derive(Clone, Copy)]
 struct Starter<'a> {
     package: &'a str,
@@ -30,8 +30,8 @@ struct Starter<'a> {
     folder: &'a str,
 }
 
-/// Returns a distinct name for each of the `pairs`, in order. The name is derived from the pair's
-/// starter.
+/// Returns a distinct exercise ID, with the folder for submissions, for each of the `pairs` of
+/// starter and solution, in order. Both are derived from the starter.
 pub(super) fn assign(pairs: &[Pair]) -> Vec<Name> {
     let mut starters = Vec::new();
     for Pair { starter, .. } in pairs {
@@ -43,8 +43,8 @@ pub(super) fn assign(pairs: &[Pair]) -> Vec<Name> {
     names(&starters)
 }
 
-/// Names each of the `starters` after its package, if the package name is unique and a valid ID.
-/// Otherwise the starter is named after its folder.
+/// Returns an exercise ID for each of the `starters`: its Cargo package name, if that is unique and
+/// a valid ID, and otherwise a name made from its folder.
 fn names(starters: &[Starter<'_>]) -> Vec<Name> {
     let mut taken = BTreeSet::new();
     let mut names = Vec::new();
@@ -80,8 +80,9 @@ fn unique_tail<'f>(folder: &'f str, starters: &[Starter<'_>]) -> &'f str {
     folder
 }
 
-/// Chooses between the name of a starter's `package` and the unique `tail` of its folder. The
-/// folder wins if several starters have that package, or if the two differ only in `-` and `_`.
+/// Chooses the name from which to make a starter's ID: its Cargo `package` name, or `tail`, the
+/// shortest end of its path that is unique. The path wins if several `starters` have that package
+/// name, or if the two names differ only in `-` and `_`.
 fn preferred_name<'n>(package: &'n str, tail: &'n str, starters: &[Starter<'_>]) -> &'n str {
     if tail.is_empty() {
         return package;

@@ -14,7 +14,8 @@ use super::crates::Pair;
 use moulinette_model::lint::Tool;
 
 /// Returns the settings files of clippy and rustfmt for the exercise of `pair`, by file name. The
-/// starter's file wins over the solution's. A file that the `template` has already is left out.
+/// starter's file wins over the solution's. A file is left out if `template`, the copy of the
+/// starter, has it already.
 pub(super) fn read(pair: &Pair, template: &Files) -> io::Result<Files> {
     let mut files = Files::new();
     for name in [Tool::Clippy, Tool::Rustfmt].map(Tool::settings_file) {

@@ -18,7 +18,8 @@ use moulinette_model::message::Message;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 
-/// The combinations of permissions, narrowest first.
+/// The combinations of sandbox permissions to try on a failed test, starting with the fewest
+/// permissions.
 const PERMISSIONS: [&[Need]; 4] = [
     &[],
     &[Need::Processes],
@@ -26,12 +27,13 @@ const PERMISSIONS: [&[Need]; 4] = [
     &[Need::Processes, Need::Network],
 ];
 
-/// The outcome of the search for the needs of one test.
+/// The outcome of the search for the permissions and higher limits with which one test passes.
 pub(super) enum SearchOutcome {
     /// The test passes with these additions to the settings. The set is empty if the test has
     /// passed by chance.
     Needs(Needs),
-    /// The test fails even with the widest settings. This is the record of its last run.
+    /// The test fails even with all permissions and the highest limits. The value is the result of
+    /// its last run.
     Failure(Box<CheckRecord>),
 }
 
@@ -40,11 +42,11 @@ pub(super) struct Search<'a> {
     solution: &'a BuiltSolution<'a>,
     /// The settings with which the tests have failed.
     settings: &'a Settings,
-    /// The exercise, with all files that its tests may use. A test that stopped early has not shown
-    /// yet which files it reads.
+    /// The exercise, with all files that its tests may use. All files are needed because a test
+    /// that stopped early has not shown yet which files it reads.
     package: Package,
-    /// The combinations of permissions to try, narrowest first. The settings lack them, and this
-    /// host can grant them.
+    /// The combinations of permissions to try, fewest first. Only permissions that `settings` lacks
+    /// and that this host can grant are included.
     permissions: Vec<Needs>,
     /// The reason why this host cannot grant some permission, if that is so.
     pub(super) unsupported: Option<Message>,
@@ -52,7 +54,8 @@ pub(super) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// Builds the tests that the `solution` has failed with `settings`, and lists the permissions
+    /// Prepares the search for the permissions and limits that a solution needs. Builds the tests
+    /// in `failures`, which the `solution` has failed with `settings`, and lists the permissions
     /// that are worth trying.
     pub(super) async fn new(
         solution: &'a BuiltSolution<'a>,
@@ -60,11 +63,16 @@ impl<'a> Search<'a> {
         failures: &[&CheckRecord],
     ) -> Result<Self, AdoptError> {
         let BuiltSolution { grader, course, .. } = solution;
+
+        // Read the exercise again, with all files that its tests may use. A test that stopped early
+        // has not shown yet which files it reads.
         let package = Package::unlisted(course, &solution.package.exercise.id)
             .map_err(TrialError::InvalidExercise)?
             .for_observation(course, &solution.package.suite.listing);
 
-        // Keep the combinations of permissions that are new, and that this host can grant.
+        // Keep the combinations of permissions that are new, and that this host can grant. `widen`
+        // returns a copy of the exercise with the given permissions, and `widest` ends as the copy
+        // with the most permissions.
         let mut permissions = Vec::new();
         let mut unsupported = None;
         let mut widest = package.clone();
@@ -83,7 +91,8 @@ impl<'a> Search<'a> {
             }
         }
 
-        // A build with the widest permissions serves the narrower ones too.
+        // Build only the failed tests. A build with the most permissions also serves the runs with
+        // fewer.
         let sources = reference::sources(course, &widest);
         let scope = Scope::Only(failures.iter().map(|check| check.id.clone()).collect());
         let stage = BuildStage::new(grader, &widest);
@@ -102,13 +111,15 @@ impl<'a> Search<'a> {
         })
     }
 
-    /// Finds the narrowest additions to the settings with which the test of a `failure` passes.
+    /// Finds the fewest permissions and higher limits, beyond the present settings, with which the
+    /// test of a `failure` passes. If no settings help, returns the result of the test's last run.
     pub(super) async fn find(&self, failure: &CheckRecord) -> Result<SearchOutcome, AdoptError> {
         let id = &failure.id;
         let all_permissions = self.permissions.last().cloned().unwrap_or_default();
 
-        // 1. Grant all permissions, and raise each limit that the test reaches until it passes.
-        // Starting wide means that a test which no setting helps is usually run only once.
+        // 1. Grant all permissions, and raise each limit that the test reaches until the test
+        //    passes. `next_limit` returns the reached limit, if that can still be raised. By
+        //    starting with all permissions, a test that no setting helps is usually run only once.
         let first_limit = self.settings.next_limit(failure, &Needs::new());
         let mut limits = Needs::from_iter(first_limit);
         loop {
@@ -122,7 +133,8 @@ impl<'a> Search<'a> {
             limits.insert(limit);
         }
 
-        // 2. Find the narrowest permissions with which the test still passes.
+        // 2. Find the fewest permissions with which the test still passes. `self.permissions` lists
+        //    the combinations, fewest first.
         let mut permissions = &all_permissions;
         for narrower in &self.permissions {
             if *narrower != all_permissions && self.passes(id, &union(&limits, narrower)).await? {
@@ -144,17 +156,19 @@ impl<'a> Search<'a> {
         Ok(self.run(id, needs).await?.verdict.earns())
     }
 
-    /// Runs one test with `needs` added to the settings.
+    /// Runs the test `id` once, with the permissions and higher limits in `needs` added to the
+    /// settings. Returns the test's result.
     async fn run(&self, id: &CheckId, needs: &Needs) -> Result<CheckRecord, AdoptError> {
         let package = widen(&self.package, needs);
         if let Some(reason) = self.solution.grader.unsupported(&package) {
             return Err(HostError::Unsupported { reason }.into());
         }
 
+        // Reuse the compiled programs with the changed settings.
         let build = Build {
             context: Context {
                 package: Arc::new(package),
-                // The control program depends on the settings.
+                // The control, a known-good program, depends on the settings, so start without one.
                 control: Arc::default(),
                 ..self.build.context.clone()
             },
@@ -170,7 +184,8 @@ impl<'a> Search<'a> {
     }
 }
 
-/// Returns a copy of `package` whose settings grant the `needs`.
+/// Returns a copy of the exercise `package` whose settings grant the permissions and higher limits
+/// in `needs`.
 fn widen(package: &Package, needs: &Needs) -> Package {
     let mut widened = package.clone();
     Settings::widen(&mut widened.exercise, needs);

@@ -39,15 +39,17 @@ const MAX_QUOTED_LINES: usize = 8;
 /// An exercise that joins the course if it passes its trial.
 pub(super) struct NewExercise {
     pub(super) name: Name,
-    /// The name by which the instructor knows the exercise: the starter's folder or package.
+    /// The name by which the instructor knows the exercise: the starter's folder or Cargo package
+    /// name.
     pub(super) label: String,
-    /// The permissions and limits for exercise.toml. A trial widens them as the solution requires.
+    /// The permissions and limits for exercise.toml. A trial adds permissions and raises limits as
+    /// the solution requires.
     pub(super) settings: Settings,
     /// The tests that the solution has failed in the trials so far.
     pub(super) failures: Failures,
     /// The files that are copied from the instructor's crates, by path in the course.
     pub(super) copies: Files,
-    /// The names of the exercise's helpers in the course's `crates/` folder.
+    /// The names of the exercise's path crates in the course's `crates/` folder.
     pub(super) helpers: BTreeSet<String>,
     /// The files that were taken out of the template's `tests/`. A trial may put some back.
     pub(super) starter_tests: StarterTests,
@@ -57,8 +59,10 @@ pub(super) struct NewExercise {
 }
 
 impl NewExercise {
-    /// Reads the crates of `pair` and their helpers, and edits them into the template and the
-    /// reference of an exercise called `name`.
+    /// Reads the starter and the solution in `pair`, and edits them in memory into an exercise
+    /// called `name`. The copy of the starter is the `template`, and the copy of the solution the
+    /// `reference`. `helpers` keeps track of the path crates of the whole course, and of the
+    /// solutions that must not become path crates.
     pub(super) fn new(
         pair: &Pair,
         name: Name,
@@ -75,11 +79,12 @@ impl NewExercise {
         let solution_files = reference.files.clone();
 
         // 2. Give the reference the tests to grade. Those tests may import the solution by its own
-        // name, so the reference takes the starter's names afterwards.
+        //    name, so the reference takes the starter's crate names only afterwards.
         let tests = graded_tests::install(pair, inputs, &mut template, &mut reference)?;
         rename::to_starter(&mut reference, pair);
 
-        // 3. Settle the dependencies of both crates.
+        // 3. Remove the dependencies on solutions that students must not get. Give the template the
+        //    dev-dependencies of the graded tests, and give the reference a lockfile.
         remove_private_dependencies(&mut template, pair, helpers);
         let withheld_dependencies = remove_private_dependencies(&mut reference, pair, helpers);
         standalone_manifest::add_dev_dependencies(&mut template.manifest, &reference.manifest);
@@ -94,9 +99,12 @@ impl NewExercise {
         let case_files = cases::take_if_program(&pair.solution, &mut template, &mut reference);
         let starter_tests =
             StarterTests::take(&mut template.files, &reference.files, &solution_files);
+
+        // Any test files that remain in the template are not graded.
         let ungraded_test_files = template.test_files();
 
-        // 5. Choose the settings for the first trial.
+        // 5. Choose the settings for the first trial. `kinds` are the kinds of tests to grade, such
+        //    as unit tests, and `cargo` holds the settings from `.cargo/config.toml`.
         let test_code = differences::test_code(&pair.solution, &reference.files);
         let cargo = cargo_config::read(pair, &test_code)?;
         let mut settings = Settings::new(&pair.solution, inputs.include_ignored);
@@ -104,7 +112,8 @@ impl NewExercise {
         settings.cargo = cargo.config;
         let description = Description::of(pair)?;
 
-        // 6. Put every file at its path in the course.
+        // 6. Put every file at its path in the course. The copier also copies the path crates that
+        //    the template and the reference depend on.
         let id = &name.id;
         let lint_files = lint_settings::read(pair, &template.files)?;
         let mut copier = Copier::new(helpers);
@@ -113,6 +122,7 @@ impl NewExercise {
         copier.add_crate(&format!("templates/{id}"), template)?;
         copier.add_crate(&format!("reference/{id}"), reference)?;
 
+        // Keep the facts that the summary of the adoption may have to warn about.
         let notes = Notes {
             differences,
             ungraded_test_files,

@@ -12,11 +12,16 @@ use super::helper_crates::Helpers;
 use super::partners::{self, Names, Partner, Role};
 use super::{AdoptError, Inputs, Summary, differences, private_crates, tests_folder};
 
-/// The canonical folders of all helpers.
+/// The canonical folders of all path crates, which are the crates that other crates depend on by
+/// path.
 struct HelperFolders(BTreeSet<PathBuf>);
 
-/// Returns the crates of each exercise, and the helpers that the exercises may depend on. A crate
-/// without a partner is left out in `summary`.
+/// Finds the crates of `inputs`, and groups them into exercises. Returns a `Pair` for each
+/// exercise, with its starter, solution and tests. Also returns the `Helpers`, which know the path
+/// crates that students may get and the solutions that they must not get.
+///
+/// A *helper* is a path crate: a crate that another crate depends on by path. A crate that belongs
+/// to no exercise and is no helper is skipped, and noted in `summary`.
 pub(super) fn find(
     inputs: &Inputs<'_>,
     summary: &mut Summary,
@@ -26,9 +31,12 @@ pub(super) fn find(
     let candidates = Candidates::find(inputs, &mut cargo, summary)?;
     summary.starter_crates = candidates.starters.len();
     summary.solution_crates = candidates.solutions.len();
+
+    // So far, only the crates that cargo cannot read have been left out.
     let unreadable_folders = summary.left_out_labels();
 
-    // 2. Give each starter its solution and its tests.
+    // 2. Give each starter its solution and its tests. `helper_folders` only says which crates are
+    //    depended on by path. `helpers` collects how to treat such a dependency later.
     let helper_folders = HelperFolders::of(&candidates);
     let mut helpers = Helpers::new(cargo);
     let mut pairs = if inputs.starters.is_some() {
@@ -40,9 +48,11 @@ pub(super) fn find(
     let starters_with_ambiguous_tests =
         add_tests(&mut pairs, &candidates.tests, &helper_folders, summary);
 
-    // 3. An unpaired crate that may be a solution must not reach students as a helper.
+    // 3. An unpaired crate that may be a solution must not reach students as a helper, so withhold
+    //    each such crate.
     for private in private_crates::find(inputs, &candidates, &pairs, &unreadable_folders) {
-        // Step 2 has reported the crates that are no helpers, and the ambiguous solutions.
+        // Step 2 has already reported two kinds of unpaired crates: crates that nothing depends on,
+        // and the possible solutions of an ambiguous starter, which it also withheld.
         let is_reported = !helper_folders.contains(private) || helpers.is_withheld(&private.dir);
         if !is_reported {
             let reason = "it has no starter and may be a solution, so students do not get it";
@@ -51,7 +61,8 @@ pub(super) fn find(
         helpers.withhold(&private.dir);
     }
 
-    // 4. Keep the pairs that are exercises, and keep their solutions out of the helpers.
+    // 4. Keep the pairs that are exercises, and not just helpers. A crate that depends on a
+    //    solution gets the starter instead, or loses the dependency.
     let mut exercises = Vec::new();
     for pair in pairs {
         let is_exercise = is_exercise(&pair, inputs, &helper_folders);
@@ -64,10 +75,11 @@ pub(super) fn find(
     Ok((exercises, helpers))
 }
 
-/// Pairs each starter with its solution, and returns the pairs.
+/// Pairs each starter among the `candidates` with its solution, by name, and returns the pairs.
 ///
-/// A starter or a solution without a partner is left out in `summary`, unless it is a helper. If a
-/// starter has several possible solutions, none of them may become a helper.
+/// A starter or a solution that has no counterpart is skipped and noted in `summary`. A path crate,
+/// which `helper_folders` lists, needs no counterpart. If a starter has several possible solutions,
+/// `helpers` is told to keep all of them from students.
 fn pair_starters(
     candidates: &Candidates,
     helper_folders: &HelperFolders,
@@ -80,6 +92,9 @@ fn pair_starters(
         ..
     } = candidates;
     let starter_refs: Vec<&Crate> = starters.iter().collect();
+
+    // For each starter, `partners` has the index of its solution, several possible indices, or
+    // none.
     let partners = find_partners(&starter_refs, solutions, Role::Solution, helper_folders);
 
     let mut pairs = Vec::new();
@@ -122,11 +137,12 @@ fn pair_starters(
     pairs
 }
 
-/// Gives each pair its crate of tests, chosen among `tests` by name, or else by its dependency on
-/// the pair's crates.
+/// Gives each of the `pairs` of starter and solution its crate of tests. The crate is chosen among
+/// `tests` by name, or else because it depends on the pair's starter or solution. `helper_folders`
+/// lists the path crates, which need not belong to an exercise.
 ///
-/// A pair with several possible crates of tests is left out in `summary`. Returns the starter
-/// folders of those pairs.
+/// A pair with several possible crates of tests is noted as left out in `summary`. Returns the
+/// starter folders of those pairs.
 fn add_tests(
     pairs: &mut [Pair],
     tests: &[Crate],
@@ -134,6 +150,9 @@ fn add_tests(
     summary: &mut Summary,
 ) -> BTreeSet<PathBuf> {
     let starters: Vec<&Crate> = pairs.iter().map(|pair| &pair.starter).collect();
+
+    // Match by name. For each pair, `partners` has the index of its crate in `tests`, several
+    // possible indices, or none.
     let partners = find_partners(&starters, tests, Role::Tests, helper_folders);
 
     // The crates of tests whose names match no starter.
@@ -143,6 +162,7 @@ fn add_tests(
     let mut ambiguous_starters = BTreeSet::new();
     let mut claimed_tests = BTreeSet::new();
     for (pair, partner) in pairs.iter_mut().zip(partners) {
+        // If no name matches, look for an unmatched crate of tests that depends on the pair.
         let partner = match partner {
             Partner::Missing => find_dependent(pair, tests, &unmatched, helper_folders),
             named => named,
@@ -174,7 +194,8 @@ fn add_tests(
     ambiguous_starters
 }
 
-/// Returns the partner of each starter among the `others`, which are crates with the given `role`.
+/// Returns, for each of the `starters`, which of the `others` belongs to the same exercise. `role`
+/// says whether `others` are solutions or crates of tests. `helper_folders` lists the path crates.
 fn find_partners(
     starters: &[&Crate],
     others: &[Crate],
@@ -185,8 +206,8 @@ fn find_partners(
     let other_names: Vec<Names<'_>> = others.iter().map(Crate::names).collect();
     let mut partners = partners::find(&starter_names, &other_names, role);
 
-    // If each side has just one crate besides its helpers, those two are partners whatever their
-    // names.
+    // If each side has just one crate besides its path crates, those two belong together whatever
+    // their names.
     if let Some(starter) = helper_folders.only_non_helper(starters.iter().copied())
         && let Some(other) = helper_folders.only_non_helper(others)
         && partners[starter] == Partner::Missing
@@ -205,7 +226,7 @@ fn find_dependent(
     unmatched: &[usize],
     helper_folders: &HelperFolders,
 ) -> Partner {
-    // Any crate of tests may depend on a helper without testing it.
+    // Any crate of tests may depend on a path crate without testing that crate.
     if helper_folders.contains(&pair.solution) {
         return Partner::Missing;
     }
@@ -222,8 +243,8 @@ fn find_dependent(
     }
 }
 
-/// Returns the reason for leaving out a starter whose partner may be any of the `crates` with these
-/// `indices`. `role` is the partner's role in words.
+/// Returns the reason for leaving out a starter whose solution or tests may be any of the `crates`
+/// with these `indices`. `role` is "solution" or "crate of tests".
 fn describe_ambiguity(role: &str, indices: &[usize], crates: &[Crate]) -> String {
     let labels: Vec<&str> = indices.iter().map(|index| crates[*index].label()).collect();
     let labels = labels.join("`, `");
@@ -235,7 +256,8 @@ fn describe_ambiguity(role: &str, indices: &[usize], crates: &[Crate]) -> String
     }
 }
 
-/// Returns whether `pair` gives students something to do, and is not just a helper.
+/// Returns whether `pair` gives students something to do, and is not just a path crate that other
+/// crates depend on.
 fn is_exercise(pair: &Pair, inputs: &Inputs<'_>, helper_folders: &HelperFolders) -> bool {
     let is_helper =
         helper_folders.contains(&pair.starter) || helper_folders.contains(&pair.solution);
@@ -247,7 +269,7 @@ fn is_exercise(pair: &Pair, inputs: &Inputs<'_>, helper_folders: &HelperFolders)
         let is_solved = pair.starter.has_sources_of(&pair.solution);
         !is_solved
     } else {
-        // Without a starter, only tests show that a helper is the solution of an exercise too.
+        // Without a starter, only tests show that a path crate is also the solution of an exercise.
         has_tests(pair, inputs)
     }
 }
@@ -284,8 +306,9 @@ fn has_tests(pair: &Pair, inputs: &Inputs<'_>) -> bool {
 }
 
 impl HelperFolders {
-    /// Collects the crates that any of the `candidates` depends on by path. A crate of tests
-    /// depends on the exercise that it tests, which does not make that exercise a helper.
+    /// Collects the folders of the path crates: the crates that any of the `candidates` depends on
+    /// by path. A crate of tests depends on the exercise that it tests, but that dependency does
+    /// not count.
     fn of(candidates: &Candidates) -> Self {
         let mut exercises = Vec::from_iter(&candidates.starters);
         exercises.extend(&candidates.solutions);
@@ -320,7 +343,8 @@ impl HelperFolders {
         self.0.contains(&candidate.dir)
     }
 
-    /// Returns the index of the crate that is no helper, if there is exactly one.
+    /// Returns the index of the only one of `crates` that is no path crate, or `None` if there is
+    /// not exactly one.
     fn only_non_helper<'c>(&self, crates: impl IntoIterator<Item = &'c Crate>) -> Option<usize> {
         let indexed = crates.into_iter().enumerate();
         let mut others = indexed.filter(|(_, candidate)| !self.contains(candidate));

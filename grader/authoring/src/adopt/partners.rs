@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-/// The part that a crate plays in an exercise. A word in the crate's name may state it, as in
+/// The role of a crate in an exercise. A word in the crate's name may state the role, as in
 /// `lab_ref`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
@@ -15,7 +15,7 @@ pub(super) enum Role {
     Tests,
 }
 
-/// The names of a crate.
+/// The folder and the Cargo package name of a crate, by which crates are matched.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Names<'c> {
     /// The crate's path below the folder that was searched.
@@ -26,9 +26,9 @@ pub(super) struct Names<'c> {
 /// The result of the search for one starter's solution, or for its crate of tests.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Partner {
-    /// The partner is the crate with this index.
+    /// The matching solution or crate of tests has this index.
     Found(usize),
-    /// The partner may be any of the crates with these indices.
+    /// The match may be any of the crates with these indices.
     Ambiguous(Vec<usize>),
     Missing,
 }
@@ -38,13 +38,13 @@ pub(super) enum Partner {
 enum Key {
     /// The path below the given folder.
     Path,
-    /// The package's name.
+    /// The name of the Cargo package.
     Package,
     /// The name of the crate's own folder.
     FolderName,
 }
 
-/// The form of the names that a pass compares.
+/// The form in which the names of two crates are compared.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Form {
     /// The whole name.
@@ -53,7 +53,8 @@ enum Form {
     Stem,
 }
 
-/// The passes of the search, from the strongest evidence to the weakest.
+/// The comparisons by which crates are matched, one after the other, from the strongest evidence to
+/// the weakest.
 const PASSES: [(Key, Form); 6] = [
     (Key::Path, Form::Exact),
     (Key::Path, Form::Stem),
@@ -63,7 +64,8 @@ const PASSES: [(Key, Form); 6] = [
     (Key::FolderName, Form::Stem),
 ];
 
-/// The indices of the unmatched crates that have the same name.
+/// The indices of the unmatched starters, and of the unmatched solutions or crates of tests, that
+/// share one name.
 #[derive(Default)]
 struct Group {
     starters: Vec<usize>,
@@ -161,15 +163,22 @@ impl Form {
     }
 }
 
-/// Finds the partner of each starter among the `others`, which are crates with the given `role`.
-/// Returns the partners in the order of the `starters`.
+/// Finds the *partner* of each starter: the crate among `others` that belongs to the same exercise.
+/// `role` says whether `others` are solutions or crates of tests. Returns the results in the order
+/// of the `starters`.
 ///
-/// A pass matches two crates only if no other unmatched crate has the same name.
+/// Names are compared in several passes, from the strongest evidence to the weakest. A pass matches
+/// two crates only if no other unmatched crate has the same name.
 pub(super) fn find(starters: &[Names<'_>], others: &[Names<'_>], role: Role) -> Vec<Partner> {
     let mut partners = vec![Partner::Missing; starters.len()];
+
+    // A starter is settled once its result is final. One of the `others` is taken once it is a
+    // starter's partner.
     let mut is_settled = vec![false; starters.len()];
     let mut is_taken = vec![false; others.len()];
 
+    // `key` selects the name to compare: the path, the Cargo package name or the folder's name.
+    // `form` says whether a word for the role is removed first, so that `lab_ref` becomes `lab`.
     for (key, form) in PASSES {
         // Group the unmatched crates by the name that this pass compares.
         let mut groups: BTreeMap<String, Group> = BTreeMap::new();
@@ -209,8 +218,8 @@ pub(super) fn find(starters: &[Names<'_>], others: &[Names<'_>], role: Role) -> 
     partners
 }
 
-/// Removes from each ambiguous result the crates that have become the partner of another starter.
-/// A result with no crate left becomes [`Partner::Missing`].
+/// Removes from each ambiguous result in `partners` the crates that were matched with another
+/// starter, as `is_taken` says. A result with no crate left becomes [`Partner::Missing`].
 fn remove_taken_candidates(partners: &mut [Partner], is_taken: &[bool]) {
     for partner in partners {
         if let Partner::Ambiguous(candidates) = partner {

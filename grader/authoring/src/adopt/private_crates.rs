@@ -15,8 +15,10 @@ use super::differences::rust_texts;
 use super::partners::Role;
 use moulinette_submission::sources::words;
 
-/// Returns the crates that were found among the solutions, that belong to none of the `pairs`, and
-/// that students must not get. `unreadable` lists the folders of the crates that cargo cannot read.
+/// Returns the crates that students must not get because they may be solutions, although they
+/// belong to none of the `pairs` of starter and solution. Such a crate was found among the
+/// solutions, and no starter or test needs it as a path crate. `unreadable` lists the folders of
+/// the crates that cargo cannot read.
 pub(super) fn find<'c>(
     inputs: &Inputs<'_>,
     candidates: &'c Candidates,
@@ -34,6 +36,8 @@ pub(super) fn find<'c>(
     for pair in pairs {
         paired.extend([&pair.starter.dir, &pair.solution.dir]);
     }
+
+    // `needed` holds the folders of the crates that starters and tests depend on by path.
     let needed = find_needed(inputs, candidates, pairs);
 
     let mut private = Vec::new();
@@ -41,7 +45,8 @@ pub(super) fn find<'c>(
         if paired.contains(&candidate.dir) {
             continue;
         }
-        // A crate whose starter is merely unreadable is a solution, even if another crate needs it.
+        // If an unreadable crate is named like this crate's starter, this crate is a solution. Keep
+        // it private even if another crate needs it.
         let has_unreadable_starter = unreadable.iter().any(|other| is_partner(candidate, other));
         if has_unreadable_starter || !needed.contains(&candidate.dir) {
             private.push(candidate);
@@ -63,8 +68,9 @@ fn is_partner(solution: &Crate, starter_folder: &str) -> bool {
     solution_path == starter_path || has_same_name
 }
 
-/// Returns the folders of the crates that the starters and the tests of `pairs` depend on by path,
-/// directly or through other crates.
+/// Returns the folders of the crates that students need as path crates: the crates that the
+/// starters and the tests of `pairs` depend on by path, directly or through other crates.
+/// `candidates` holds all crates that adoption has found.
 fn find_needed(inputs: &Inputs<'_>, candidates: &Candidates, pairs: &[Pair]) -> BTreeSet<PathBuf> {
     let mut pending = Vec::new();
     for pair in pairs {
@@ -81,13 +87,14 @@ fn find_needed(inputs: &Inputs<'_>, candidates: &Candidates, pairs: &[Pair]) -> 
     ];
     let mut needed = BTreeSet::new();
     while let Some(dir) = pending.pop() {
-        // A solution is replaced by its starter, whose dependencies were added above.
+        // A dependency on a solution is replaced by its starter, whose dependencies were added
+        // above.
         let is_replaced = pairs.iter().any(|pair| pair.solution.dir == dir);
         if !needed.insert(dir.clone()) || is_replaced {
             continue;
         }
 
-        // The tests of a helper are never built.
+        // The tests of a path crate are never built, so its dev-dependencies do not count.
         if let Some(helper) = all.into_iter().flatten().find(|found| found.dir == dir) {
             let used = helper
                 .path_dependencies_if(|dependency| dependency.kind != DependencyKind::Development);
@@ -97,9 +104,9 @@ fn find_needed(inputs: &Inputs<'_>, candidates: &Candidates, pairs: &[Pair]) -> 
     needed
 }
 
-/// Returns the folders of the dev-dependencies of `solution` that the graded tests may use. A crate
-/// that neither `src/` nor `tests/` names serves only examples or benchmarks, unless `--tests`
-/// gives other tests.
+/// Returns the folders of the path dev-dependencies of `solution` that the graded tests may use. A
+/// dependency that neither `src/` nor `tests/` names is left out, as it serves only examples or
+/// benchmarks. With `--tests`, other tests are graded, so all are returned.
 fn dependencies_of_tests(solution: &Crate, inputs: &Inputs<'_>) -> BTreeSet<PathBuf> {
     let mut texts = rust_texts(&solution.files().unwrap_or_default());
     texts.retain(|path, _| path.starts_with("src/") || path.starts_with("tests/"));

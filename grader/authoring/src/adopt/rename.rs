@@ -38,8 +38,8 @@ pub(super) fn library_name(pair: &Pair) -> String {
     }
 }
 
-/// Gives `reference`, the copy of the solution of `pair`, the starter's names for its package, its
-/// library and its programs.
+/// Gives `reference`, the copy of the solution of `pair`, the starter's names for its Cargo
+/// package, its library and its programs.
 pub(super) fn to_starter(reference: &mut CrateCopy<'_>, pair: &Pair) {
     use_starter_package_name(&mut reference.manifest, pair);
     use_starter_library_name(reference, pair);
@@ -102,7 +102,7 @@ fn use_starter_program_names(reference: &mut CrateCopy<'_>, pair: &Pair) {
 }
 
 /// Changes the name of a program in the `manifest` from `old` to `new`. `root` is the program's
-/// root file. The package must already have its new name.
+/// root file. The Cargo package must already have its new name.
 fn name_program(manifest: &mut Manifest, root: &str, old: &str, new: &str) {
     if manifest.default_program() == Some(old) {
         let package = manifest.section("package");

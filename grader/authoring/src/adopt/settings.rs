@@ -23,7 +23,7 @@ const USUAL_CPU_MS: u64 = 10_000;
 /// milliseconds.
 pub(super) const RAISED_CPU_MS: u64 = 60_000;
 /// The usual CPU limit is kept only if code that is this many times slower than the solution would
-/// meet it.
+/// stay within the limit.
 const CPU_MARGIN: f64 = 10.0;
 /// The usual limit on threads and processes. Students may start threads even if the solution does
 /// not. With a higher limit, only a cgroup can limit the memory.
@@ -87,13 +87,13 @@ pub(super) struct Settings {
     pub(super) kinds: Vec<&'static str>,
     /// The settings that were taken from `.cargo/config.toml`.
     pub(super) cargo: CargoConfig,
-    /// The needs of the graded tests. They are granted in addition to `allows`, `network` and
-    /// `limits`.
+    /// The permissions and higher limits that the graded tests need. They are granted in addition
+    /// to `allows`, `network` and `limits`.
     pub(super) needs: Needs,
     /// Whether tests with `#[ignore]` are graded.
     ignored: bool,
-    /// The restricted modules that the solution or the starter uses, and `unsafe` if either has
-    /// unsafe code.
+    /// The modules that the policy restricts and that the solution or the starter uses, such as
+    /// `std::process`. Also has `unsafe` if either has unsafe code.
     allows: BTreeSet<&'static str>,
     /// Whether the solution or the starter uses sockets.
     network: bool,
@@ -106,14 +106,14 @@ pub(super) struct Settings {
 
 /// One key of exercise.toml.
 struct Key {
-    /// The name of its table. Empty at the top level.
+    /// The name of the key's table, which is empty at the top level of the file.
     table: &'static str,
     name: String,
     value: Value,
 }
 
 impl Key {
-    /// The name of the key's table, which is empty at the top level of the file.
+    /// Creates the key `name` in `table`. An empty `table` stands for the top level of the file.
     fn new(table: &'static str, name: &str, value: impl Into<Value>) -> Self {
         Self {
             table,
@@ -141,7 +141,8 @@ impl Settings {
         settings
     }
 
-    /// Adds `name` to `allows`.
+    /// Permits `name`, which is `unsafe` or a module that the policy restricts, such as
+    /// `std::process`.
     fn allow(&mut self, name: &'static str) {
         self.allows.insert(name);
     }
@@ -197,7 +198,7 @@ impl Settings {
         }
     }
 
-    /// Returns whether these settings already meet a `need`.
+    /// Returns whether these settings already grant the permission or the higher limit `need`.
     pub(crate) fn grants(&self, need: Need) -> bool {
         match need {
             Need::Processes => self.all_allows().contains("std::process"),
@@ -206,9 +207,9 @@ impl Settings {
         }
     }
 
-    /// Returns the higher limit to try after a `failure`. The test ran with these settings plus the
-    /// needs in `tried`. Returns `None` if the test has reached no limit, or if that limit cannot
-    /// be raised further.
+    /// Returns the higher limit to try after the test of a `failure` reached a limit. The test ran
+    /// with these settings plus the higher limits in `tried`. Returns `None` if the test has
+    /// reached no limit, or if that limit cannot be raised further.
     pub(crate) fn next_limit(&self, failure: &CheckRecord, tried: &Needs) -> Option<Need> {
         // If a process cannot be started, the test's panic quotes the system's error `EAGAIN`.
         let quotes_eagain =
@@ -228,8 +229,7 @@ impl Settings {
         is_new.then_some(need)
     }
 
-    /// Changes the permissions and limits of `exercise`, in memory, so that they meet the `needs`
-    /// during a trial.
+    /// Grants `exercise` the permissions and higher limits in `needs`, in memory, for a trial.
     pub(crate) fn widen(exercise: &mut Exercise, needs: &Needs) {
         for need in needs {
             match *need {
@@ -241,8 +241,8 @@ impl Settings {
         }
     }
 
-    /// Returns the limits after raising them for the needs of the graded tests, and for the needs
-    /// in `more`.
+    /// Returns the limits after raising them as the graded tests require, and then as `more`
+    /// requires.
     fn limits_with(&self, more: &Needs) -> ProcessLimits {
         let mut limits = self.limits;
         for need in self.needs.union(more) {
@@ -289,10 +289,12 @@ impl Settings {
         limits
     }
 
-    /// Returns the entries of exercise.toml that are not at their defaults, table by table. Each
-    /// has a table, a name and a value. The table `""` is the top level of the file.
+    /// Returns the keys to write into exercise.toml for these settings, table by table. Keys that
+    /// have their default values are left out. The table `""` is the top level of the file.
     fn keys(&self) -> Vec<Key> {
         let mut keys = Vec::new();
+
+        // `allows` lists the restricted modules, and `unsafe`, that the policy is to permit.
         let allows = self.all_allows();
         if !allows.is_empty() {
             keys.push(Key::new("", "allows", Vec::from_iter(allows)));
@@ -300,10 +302,14 @@ impl Settings {
         if self.grants(Need::Network) {
             keys.push(Key::new("", "network", "loopback"));
         }
+
+        // The solution has a build script, which may generate code.
         if self.generated {
             keys.push(Key::new("", "generated", true));
         }
 
+        // `kinds` selects the kinds of tests to grade, such as unit tests. `ignored` also grades
+        // the tests with `#[ignore]`.
         if !self.kinds.is_empty() {
             keys.push(Key::new("tests", "kinds", self.kinds.clone()));
         }
@@ -311,6 +317,7 @@ impl Settings {
             keys.push(Key::new("tests", "ignored", true));
         }
 
+        // These options and variables come from the crates' `.cargo/config.toml`.
         if !self.cargo.cfg.is_empty() {
             keys.push(Key::new("cargo", "cfg", self.cargo.cfg.clone()));
         }
@@ -348,13 +355,16 @@ impl Settings {
         text
     }
 
-    /// Returns a line for the summary about each unusual setting, such as `limits.threads = 2048`.
+    /// Returns a line for the summary of an adoption about each unusual setting, such as
+    /// `limits.threads = 2048`.
     pub(super) fn describe(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.waives_policy {
             lines.push("no `policy` penalty".to_owned());
         }
 
+        // `keys` lists everything that goes into exercise.toml. Omit the limits that have the
+        // `USUAL_` values, which adoption gives to every exercise.
         let limits = self.written_limits();
         for Key { table, name, value } in self.keys() {
             match name.as_str() {
@@ -365,7 +375,8 @@ impl Settings {
                 "threads" if limits.threads == USUAL_THREADS => {}
                 // The instructor has chosen these two with the options of the command.
                 "ignored" | "kinds" => {}
-                // The summary groups exercises by line, so each permission gets its own.
+                // The summary lists the exercises that share each line, so each permission gets a
+                // line of its own.
                 "allows" => {
                     for allowed in self.all_allows() {
                         lines.push(format!("allows = [{}]", Value::from(allowed)));

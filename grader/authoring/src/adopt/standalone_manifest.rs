@@ -32,8 +32,9 @@ pub(super) fn read(source: &Crate) -> Result<Manifest, AdoptError> {
     Ok(manifest)
 }
 
-/// Removes from `manifest` each dependency and dev-dependency on a folder for which `is_unwanted`
-/// returns `true`. Returns the names of the removed crates, without repetitions.
+/// Removes from `manifest` each path dependency and path dev-dependency for whose folder
+/// `is_unwanted` returns `true`. Build dependencies and dependencies for one platform stay. Returns
+/// the names of the removed crates, without repetitions.
 pub(super) fn remove_dependencies(
     manifest: &mut Manifest,
     is_unwanted: impl Fn(&Path) -> bool,

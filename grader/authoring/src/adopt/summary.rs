@@ -8,14 +8,15 @@ use super::differences::Differences;
 use super::new_exercise::{NewExercise, Notes};
 use moulinette_model::ids::ExerciseId;
 
-/// Separates the lines about one crate.
+/// The text that separates the summary's lines about one crate: a line break and an indentation.
 const NEXT_LINE: &str = "\n    ";
 
 /// If a course is one crate with at least this many test files or test modules, the summary
 /// explains how to divide the tests into weeks.
 const MIN_GROUPS: usize = 3;
 
-/// The crates that were found, the settings that they need, and the reasons for leaving some out.
+/// The report that ends an adoption: the crates that were found, the settings that they need, and
+/// the reasons for leaving some out.
 #[derive(Debug, Default)]
 pub struct Summary {
     /// The number of crates that were found among the starters.
@@ -28,13 +29,14 @@ pub struct Summary {
     tests: usize,
     /// The number of tests with `#[ignore]` that are not graded.
     ignored: usize,
-    /// The names of the helpers in the course's `crates/` folder.
+    /// The names of the path crates in the course's `crates/` folder.
     helpers: BTreeSet<String>,
-    /// The IDs of the exercises that need a setting, by the setting's description.
+    /// For each unusual setting, such as `limits.threads = 2048`, the IDs of the exercises that
+    /// need the setting.
     settings: BTreeMap<String, BTreeSet<String>>,
-    /// The reason for leaving out a crate, by the crate's label.
+    /// The reason for leaving out each crate, by the crate's folder or Cargo package name.
     left_out: BTreeMap<String, String>,
-    /// The test files and test modules of the exercise that was adopted last.
+    /// The names of the test files and test modules of the exercise that was adopted last.
     groups: Vec<String>,
     /// Whether the course has assignments already.
     pub(super) has_assignments: bool,
@@ -50,7 +52,7 @@ impl Summary {
         !self.left_out.is_empty()
     }
 
-    /// Returns the labels of the crates that were left out so far.
+    /// Returns the folders or Cargo package names of the crates that were left out so far.
     pub(super) fn left_out_labels(&self) -> Vec<String> {
         self.left_out.keys().cloned().collect()
     }
@@ -64,7 +66,8 @@ impl Summary {
         entry.or_insert_with(|| reason.to_string());
     }
 
-    /// Records an exercise that has passed its trial.
+    /// Adds an exercise that has passed its trial to the summary. `counts` holds the numbers of its
+    /// tests.
     pub(super) fn add(&mut self, exercise: &NewExercise, counts: Counts) {
         let id = &exercise.name.id;
         let mut lines = vec![headline(exercise, &counts)];
@@ -89,7 +92,7 @@ impl Summary {
         }
     }
 
-    /// Writes the adopted exercises, their helpers, and the number of ignored tests.
+    /// Writes the adopted exercises, their path crates, and the number of ignored tests.
     fn write_adopted(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let exercises = count(self.adopted.len(), "exercise");
         writeln!(f, "adopted {exercises} with {}", count(self.tests, "test"))?;
@@ -121,6 +124,8 @@ impl Summary {
         let [id] = ids.as_slice() else {
             return Ok(());
         };
+
+        // `self.groups` holds the names of the exercise's test files and test modules.
         if self.groups.len() < MIN_GROUPS || self.has_assignments {
             return Ok(());
         }
@@ -192,8 +197,8 @@ impl fmt::Display for Summary {
     }
 }
 
-/// Returns the first line about an exercise, such as
-/// `5 tests (and 1 ignored); the starter passes 2`.
+/// Returns the first line about an exercise in the summary of an adoption, such as `5 tests (and 1
+/// ignored); the starter passes 2`.
 fn headline(exercise: &NewExercise, counts: &Counts) -> String {
     let mut line = match counts.tests {
         0 => "only has to compile".to_owned(),
@@ -210,10 +215,14 @@ fn headline(exercise: &NewExercise, counts: &Counts) -> String {
         line += &format!(" (and {} skipped)", exercise.failures.skipped.len());
     }
 
+    // An exercise without tests only has to compile, so it was adopted only if its starter does not
+    // compile.
     match counts.starter_passes {
         Some(passes) if counts.tests > 0 => line += &format!("; the starter passes {passes}"),
         _ => line += "; the starter does not compile",
     }
+
+    // Name the starter's folder or Cargo package if the exercise got another ID.
     if exercise.label != exercise.name.id.as_str() {
         line += &format!("; from `{}`", exercise.label);
     }
@@ -259,7 +268,8 @@ fn warn_of_ungraded_tests(notes: &Notes, counts: &Counts) -> Vec<String> {
     warnings
 }
 
-/// Returns a warning if students cannot tell from the starter what the graded unit tests require.
+/// Returns a warning if students cannot tell from the starter what the graded unit tests require:
+/// the starter shows no unit tests, or the tests use items that no file for students mentions.
 fn warn_of_unknown_unit_tests(differences: &Differences, counts: &Counts) -> Option<String> {
     if counts.unit_tests == 0 {
         return None;
@@ -282,8 +292,9 @@ fn warn_of_unknown_unit_tests(differences: &Differences, counts: &Counts) -> Opt
     None
 }
 
-/// Returns the warnings about tests that students are meant to edit. Such edits earn nothing,
-/// because the grader runs the solution's version of each test.
+/// Returns warnings if the starter's tests differ from the solution's, as if students were meant to
+/// edit the tests. Such edits earn nothing, because the grader runs the solution's copy of each
+/// test.
 fn warn_of_work_inside_tests(differences: &Differences) -> Vec<String> {
     let mut warnings = Vec::new();
 

@@ -41,7 +41,7 @@ struct MovedTests<'c> {
 }
 
 /// Returns whether the crate `tests` tests the exercise of `pair` from outside. Otherwise `tests`
-/// is a version of the exercise's own crate, like the starter, that has the tests inside.
+/// is another copy of the exercise's own crate, like the starter, that has the tests inside.
 pub(super) fn is_separate(tests: &Crate, pair: &Pair) -> bool {
     // No crate can depend on a program, so only the name shows that a crate tests one.
     let tests_program = pair.solution.library().is_none() && tests.is_named_like_tests();
@@ -49,8 +49,10 @@ pub(super) fn is_separate(tests: &Crate, pair: &Pair) -> bool {
     !is_version && (tests_program || tested_dependency(tests, pair).is_some())
 }
 
-/// Replaces the tests of `reference` with the tests of the separate crate `tests`. Declares the
-/// test programs in the manifests of both `reference` and `template`.
+/// Turns the separate crate `tests`, which tests the exercise of `pair` from outside, into
+/// integration tests that replace the solution's tests. `reference` is the copy of the solution,
+/// and `template` the copy of the starter. Both manifests get the test programs. Fails if `tests`
+/// has a build script.
 pub(super) fn merge<'c>(
     tests: &Crate,
     pair: &Pair,
@@ -62,7 +64,9 @@ pub(super) fn merge<'c>(
         return Err(TestsError::BuildScript { tests }.into());
     }
 
-    // 1. Rewrite the tests so that they compile as integration tests of the reference.
+    // 1. Rewrite the tests so that they compile as integration tests of the reference: move `src/`
+    //    to `tests/`, import the exercise by the starter's name, and turn the library of `tests`
+    //    into a module of the test programs that import it.
     let mut moved = MovedTests::read(tests)?;
     moved.use_starter_names(pair);
     moved.share_library();
@@ -92,8 +96,10 @@ pub(super) fn merge<'c>(
 }
 
 impl<'c> MovedTests<'c> {
-    /// Reads the files of the crate of tests `source`, and gives each file its path in the
-    /// reference. Fails if two files would get the same path.
+    /// Reads the files of `source`, a separate crate of tests, and gives each file its path in the
+    /// reference, where the files become integration tests. `src/` becomes `tests/`, and
+    /// `src/lib.rs` is named after the crate, as in `tests/lab_test.rs`. Fails if two files would
+    /// get the same path.
     fn read(source: &'c Crate) -> Result<Self, AdoptError> {
         // The library, the programs and the integration tests all become test programs.
         let mut targets = Vec::from_iter(source.library());
@@ -106,6 +112,8 @@ impl<'c> MovedTests<'c> {
                 .filter(|target| target.is_test()),
         );
 
+        // Give the root file of each target its new path. `roots` remembers which target each new
+        // root file comes from.
         let mut roots = BTreeMap::new();
         let mut new_path_of_root = BTreeMap::new();
         for target in targets {
@@ -115,6 +123,8 @@ impl<'c> MovedTests<'c> {
             new_path_of_root.insert(old_path, new_path);
         }
 
+        // Move all files, except those that are neither tests nor their data, such as `Cargo.toml`
+        // and `examples/`.
         let mut files = Files::new();
         for (old_path, bytes) in source.files()? {
             let top_level = old_path.split('/').next().unwrap_or_default();
@@ -144,12 +154,16 @@ impl<'c> MovedTests<'c> {
         })
     }
 
-    /// Rewrites the tests' references to the exercise, which is now their own crate: imports get
-    /// the name of the starter's library, and paths such as `"../lab"` become `"."`.
+    /// Rewrites the moved tests, which now belong to the exercise's own crate. Imports of the
+    /// exercise get the name of the starter's library, and paths to the exercise, such as
+    /// `"../lab"`, become `"."`.
     fn use_starter_names(&mut self, pair: &Pair) {
         if let Some(dependency) = tested_dependency(self.source, pair) {
             let new_name = rename::library_name(pair);
             let depends_on_solution = dependency.name == pair.solution.package.name.as_str();
+
+            // The tests import the exercise by the alias in their manifest, or else by the name of
+            // the solution's or the starter's library.
             let old_name = match (&dependency.rename, pair.solution.library()) {
                 (Some(alias), _) => alias.replace('-', "_"),
                 (None, Some(library)) if depends_on_solution => library.name.clone(),
@@ -167,15 +181,20 @@ impl<'c> MovedTests<'c> {
         });
     }
 
-    /// Lets the other test programs keep importing the library of the crate of tests, which may
-    /// hold their helper functions.
+    /// Keeps the library of a separate crate of tests importable after that crate's targets have
+    /// become integration tests of the reference. The library may hold functions that the other
+    /// test programs share.
     ///
-    /// A copy of the library, without its tests, becomes a module of each program that imports it.
-    /// It cannot become a helper crate, because a helper cannot call the student's code.
+    /// A copy of the library, without its tests, becomes a module of each test program that imports
+    /// the library. The library cannot become a path crate, because a path crate cannot call the
+    /// student's code.
     fn share_library(&mut self) {
         let Some(library) = self.source.library() else {
             return;
         };
+
+        // `self.roots` maps the root file of each test program to the original target. Find the
+        // root file that the library has become.
         let Some((library_root, _)) = self.roots.iter().find(|(_, target)| **target == library)
         else {
             return;
@@ -189,6 +208,8 @@ impl<'c> MovedTests<'c> {
                 continue;
             }
 
+            // Append code that declares the module, and makes its items importable under the
+            // library's name.
             let declaration = declare_shared_module(root, &shared_path, &library.name);
             let program = self.files.entry(root.clone()).or_default();
             program.extend(declaration.bytes());
@@ -197,7 +218,8 @@ impl<'c> MovedTests<'c> {
             self.files.insert(shared_path.clone(), shared_code.into());
         }
 
-        // A library that has only helper functions need not be a test program itself.
+        // A library without test functions need not be a test program itself, if there are other
+        // test programs.
         let mut library_files = Files::new();
         for module in modules::read(&texts, &library_root, &host_cfg()) {
             library_files.insert(module.file.clone(), self.files[&module.file].clone());
@@ -208,11 +230,15 @@ impl<'c> MovedTests<'c> {
         }
     }
 
-    /// Adds a `[[test]]` entry for each test program to the manifest of `copy`, unless cargo would
-    /// find the same programs by itself. `original` is the manifest of the crate of tests.
+    /// Adds a `[[test]]` table for each test program to the manifest of `copy`, the starter or the
+    /// solution, unless cargo would find the same programs by itself. The test programs come from a
+    /// separate crate of tests, whose manifest is `original`.
     fn declare(&self, copy: &mut CrateCopy<'_>, original: &Manifest) {
         let mut entries = Vec::new();
         let mut has_special_settings = false;
+
+        // `self.roots` maps the root file of each test program to its target in the crate of tests.
+        // Keep that target's edition and its `test` and `harness` settings.
         for (path, target) in &self.roots {
             let mut settings = toml::Table::new();
             if target.edition != copy.source.package.edition {
@@ -232,7 +258,8 @@ impl<'c> MovedTests<'c> {
             entries.push(entry);
         }
 
-        // Cargo would take every file such as `tests/NAME.rs` for a program, even a module.
+        // Cargo would take every file such as `tests/NAME.rs` for a test program, even a file that
+        // is only a module. `test_name` recognises these paths.
         let discovered_roots = self.files.keys().filter(|path| test_name(path).is_some());
         let cargo_finds_same_roots = self.roots.keys().eq(discovered_roots);
 

@@ -19,7 +19,8 @@ use moulinette_submission::modules::{self, Module};
 /// The texts of Rust files, by path in their crate.
 type Texts = BTreeMap<String, String>;
 
-/// Returns the files for the reference's `tests/`, by path in the crate.
+/// Reads the tests of the exercise `pair` from `root`, the folder that `--tests` names. Returns the
+/// files for the reference's `tests/`, by path in the crate.
 ///
 /// The tests are in a crate, a folder or a file of `root` that is named like the exercise. If the
 /// folder given as `--starters` is itself the starter crate, they may also be directly in `root`.
@@ -54,7 +55,9 @@ pub(super) fn find(root: &Path, pair: &Pair) -> Option<PathBuf> {
         .find(|place| place.exists())
 }
 
-/// Returns the paths below `root` at which the tests of `pair` may be, likeliest first.
+/// Returns the paths below `root`, the folder that `--tests` names, at which the tests of the
+/// exercise `pair` may be, likeliest first. For an exercise `lab`, these include `lab`, `lab.rs`
+/// and `lab_tests`.
 fn possible_places(root: &Path, pair: &Pair) -> Vec<PathBuf> {
     let mut names: Vec<&str> = Vec::new();
     for member in [&pair.starter, &pair.solution] {
@@ -81,9 +84,10 @@ fn possible_places(root: &Path, pair: &Pair) -> Vec<PathBuf> {
     places
 }
 
-/// Replaces the unit tests in the `reference` files with the unit tests of the crate `tests`, if
-/// that crate has any. Returns the kinds of tests that `tests` has in `src/`: `unit`, `doc`, both
-/// or neither.
+/// Replaces the unit tests in `reference`, the solution's files, with the unit tests of `tests`, if
+/// there are any. `tests` is a copy of the exercise's crate that the instructor gave with
+/// `--tests`. Returns the kinds of tests that `tests` has in `src/`: `unit`, `doc`, both or
+/// neither.
 pub(super) fn take_unit_tests(
     tests: &Crate,
     reference: &mut Files,
@@ -99,6 +103,8 @@ pub(super) fn take_unit_tests(
 
     let mut kinds = Vec::new();
     if changes.has_unit_tests {
+        // Files that hold nothing but tests are copied whole. In the other files, patches replace
+        // the test items.
         reference.extend(changes.test_files);
         for (file, patches) in changes.patches {
             let edited = patch(&solution[&file], patches);
@@ -126,18 +132,20 @@ pub(super) fn has_examples(texts: &Texts) -> bool {
 /// The changes that give a solution the unit tests of another crate.
 #[derive(Default)]
 struct Changes {
-    /// Whether the other crate has any test item.
+    /// Whether the crate that supplies the unit tests has any test item.
     has_unit_tests: bool,
-    /// The other crate's files that hold nothing but tests. They are copied whole.
+    /// The files that hold nothing but tests, from the crate that supplies the unit tests. They are
+    /// copied whole.
     test_files: Files,
     /// The edits of the solution's files, by path.
     patches: BTreeMap<String, Vec<Patch>>,
 }
 
 impl Changes {
-    /// Adds the changes for the library or program whose root file is `root`, given the files of
-    /// the tests' crate (`given`) and of the solution. The changes replace the solution's unit
-    /// tests with the given ones. Fails if the solution lacks a module that has tests.
+    /// Collects the edits that replace the solution's unit tests with the unit tests that the
+    /// instructor gave, for the library or program whose root file is `root`. `given` holds the
+    /// Rust files of the crate with those tests, and `solution` the solution's Rust files. Fails if
+    /// the solution lacks a module that has tests.
     fn add_target(
         &mut self,
         root: &str,
@@ -165,9 +173,10 @@ impl Changes {
         Ok(())
     }
 
-    /// Returns the source text of the test items, such as `#[cfg(test)] mod tests`, that each
-    /// ordinary module declares, by the module's path. `root` is the root file of a library or
-    /// program among the `given` files.
+    /// Collects the unit tests in `given`, the Rust files of the crate that supplies them. `root`
+    /// is the root file of a library or program. Returns, by the path of each module that is not
+    /// itself test code, the source text of the module's test items, such as `#[cfg(test)] mod
+    /// tests`.
     ///
     /// Files that hold nothing but tests are added to `self.test_files`, to be copied whole.
     fn collect_tests<'g>(
@@ -184,6 +193,7 @@ impl Changes {
                 .iter()
                 .any(|other| !other.is_test && other.file == module.file);
 
+            // An inline test module is already among the test items of its parent.
             if !module.is_test {
                 items_by_module.insert(module.path.clone(), test_item_texts(module, text));
             } else if !shares_file_with_code {

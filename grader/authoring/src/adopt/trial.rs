@@ -27,8 +27,8 @@ pub(super) enum TrialOutcome {
 
 /// Runs one trial of `exercise`, which must be in the course of `grader`.
 ///
-/// A failure is returned only if the trial has found no setting to widen. Otherwise the trial is to
-/// be repeated with the wider settings.
+/// A failure is returned only if the trial has changed no setting. Otherwise the trial is to be
+/// repeated with the more permissive settings.
 pub(super) async fn run(
     grader: &Grader,
     exercise: &mut NewExercise,
@@ -39,9 +39,12 @@ pub(super) async fn run(
         Err(error) => error,
     };
 
+    // If the policy refused the solution for unsafe code, allow unsafe code in the next trial.
     let refusals = build_faults::refusals(&error);
     exercise.settings.allow_unsafe_if_refused(refusals);
 
+    // `blame` turns a failed build into a fault of the instructor's files, unless the host caused
+    // the failure.
     let error = build_faults::blame(error);
     if error.is_input_fault() && exercise.settings != tried_settings {
         return Ok(TrialOutcome::Repeat);
@@ -49,8 +52,9 @@ pub(super) async fn run(
     Err(error)
 }
 
-/// Lists the tests of `exercise`, and grades its solution and its starter. Fails if the solution
-/// passes no check, or if the starter passes every check.
+/// Does the work of one trial: lists the tests of `exercise`, and grades its solution and its
+/// starter. Asks for the trial to be repeated if it has changed the exercise's settings or files.
+/// Fails if the solution passes no check, or if the starter passes every check.
 async fn grade_solution_and_starter(
     grader: &Grader,
     exercise: &mut NewExercise,
@@ -62,12 +66,14 @@ async fn grade_solution_and_starter(
         Catalog::read(&course, std::slice::from_ref(&id)).map_err(TrialError::InvalidExercise)?;
     let package = &catalog.packages[&id];
 
-    // 2. Grade the solution.
+    // 2. Grade the solution. `None` means that a test failed, and that settings were changed or
+    //    tests skipped.
     let Some(solution_checks) = grade_solution(grader, &course, package, exercise).await? else {
         return Ok(TrialOutcome::Repeat);
     };
 
-    // 3. The starter gets back the files in `tests/` that no graded test uses.
+    // 3. Adoption took the graded test files out of the starter's `tests/`. Put back the files that
+    //    no graded test uses, and try the changed starter in another trial.
     let starter_tests = &mut exercise.starter_tests;
     if starter_tests.restore_unused(package, &mut exercise.copies) {
         return Ok(TrialOutcome::Repeat);
@@ -108,10 +114,11 @@ async fn add_listing(grader: &Grader, exercise: &mut NewExercise) -> Result<Cour
     Ok(course)
 }
 
-/// Grades the solution, and returns its checks if it has passed them all.
+/// Grades the solution in a trial, and returns the results of its checks if it has passed them all.
+/// `package` is `exercise` as read from the temporary `course`.
 ///
-/// Otherwise widens the settings of `exercise` or skips tests, and returns `None` so that the trial
-/// is repeated. Fails if no test would be left.
+/// Otherwise makes the settings of `exercise` more permissive or skips tests, and returns `None` so
+/// that the trial is repeated. Fails if no test would be left.
 async fn grade_solution(
     grader: &Grader,
     course: &Course,
@@ -126,6 +133,8 @@ async fn grade_solution(
         ..grader.options.clone()
     };
     let results = build.run_checks(&Scope::All, &options).await?;
+
+    // Change the settings to permit the code that the policy objected to.
     exercise.settings.allow_findings(&results);
     let RunResults::Graded { checks, .. } = results else {
         return Err(AdoptError::for_rejected_solution(results));
@@ -136,6 +145,8 @@ async fn grade_solution(
         return Ok(None);
     }
 
+    // `examine` repeats tests to find flaky ones. It skips each failed test, or adds the
+    // permissions and limits that the test needs to the settings.
     let solution = BuiltSolution {
         grader,
         course,
@@ -152,7 +163,8 @@ async fn grade_solution(
 
     let skipped = &failures.skipped;
     if checks.iter().all(|check| skipped.contains_key(&check.id)) {
-        // Skipping may have changed the settings. Restoring them makes this failure final.
+        // The caller repeats a failed trial if the settings have changed. Restore the settings, so
+        // that this failure is final.
         exercise.settings = tried_settings;
         let causes = describe_why_no_test_passes(package, exercise);
         return Err(TrialError::NoTestPasses { causes }.into());
@@ -196,9 +208,9 @@ fn describe_why_no_test_passes(package: &Package, exercise: &NewExercise) -> Vec
     lines
 }
 
-/// Grades the starter. Returns the number of checks that the starter passes, or `None` if it does
-/// not compile. Allows the starter's code that the policy objects to, and fails if the policy has
-/// refused the starter.
+/// Grades the starter in a trial. Returns the number of checks that the starter passes, or `None`
+/// if the starter does not compile. Changes the settings of `exercise` to permit the starter's code
+/// that the policy objects to. Fails if the policy has refused the starter.
 async fn grade_starter(
     grader: &Grader,
     course: &Course,

@@ -11,8 +11,9 @@ use serde_json::json;
 use super::archive;
 use moulinette_course::handout::Handout;
 
-/// Writes the script beside the `archive` of `handout`, and returns its path. The script accepts
-/// only this archive from `url`, and passes `options` to `moulinette grade`.
+/// Writes `autograder.py` for Classroom 50 beside the `archive` of `handout`, and returns the
+/// script's path. The script downloads the handout from `url`, accepts only this archive, and
+/// passes `options` to the command `grade`.
 pub fn write(
     handout: &Handout,
     archive: &Path,

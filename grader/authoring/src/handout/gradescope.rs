@@ -23,12 +23,13 @@ pub struct Settings<'a> {
     pub seed: u64,
     /// The language of the reports.
     pub language: Language,
-    /// The points for full marks. `None` uses the assignment's total on Gradescope.
+    /// The Gradescope points for full marks. With `None`, the assignment's total on Gradescope is
+    /// used.
     pub max_score: Option<Points>,
 }
 
-/// Writes the zip file to `path`. Only its owner can read it, because it contains the seed and
-/// the secret tests.
+/// Writes a Gradescope autograder for `handout` to `path`, as a zip file. Only the file's owner can
+/// read it, because it contains the seed and the secret tests.
 pub fn write(handout: &Handout, options: Settings<'_>, path: &Path) -> Result<(), HandoutError> {
     // A temporary file is private to its owner, and stays so when it is renamed.
     let parent = path.parent().unwrap_or(Path::new("."));

@@ -17,7 +17,8 @@ use moulinette_model::ids::ExerciseId;
 /// Copies the compiled files of an exercise's kit into the handout, and writes the kit's index.
 ///
 /// The index is the kit's description, with each path replaced by its place in the handout.
-/// `package` is the exercise without the checks that the handout leaves out.
+/// `package` is the exercise without the checks that the handout leaves out, and `whole_kit` is the
+/// kit of the complete exercise.
 pub(super) fn write(
     out: &mut Writer<'_>,
     course: &Course,
@@ -25,20 +26,22 @@ pub(super) fn write(
     whole_kit: &ExerciseKit,
     options: Options,
 ) -> Result<(), HandoutError> {
-    // 1. Leave out the files that would reveal a secret test or the solution.
+    // 1. Leave out the files that would reveal a secret test or the solution. These include the
+    //    outputs of the reference's build script that students do not need.
     let mut kit = without_secret_tests(whole_kit, package);
     if !options.secret_tests {
         leaks::withhold_script_outputs(&mut kit, package);
         remove_tests_with_solution(&mut kit, course, package)?;
     }
 
-    // 2. Choose the place of each file.
+    // 2. Choose the place of each file. `layout.locate` maps a path in the built kit to its path in
+    //    the handout.
     let id = &package.exercise.id;
     let layout = Layout::new(id, &kit, out);
     let mut index = kit.clone().map_paths(|path| layout.locate(path));
 
-    // 3. Copy the libraries and the generated code, which are the keys of `kit.digests`. The judge
-    // is among those keys too, but is copied with the other programs.
+    // 3. Copy the libraries and the generated code. `kit.digests` lists these files by path. It
+    //    lists the judge too, but the judge is copied with the other programs.
     let mut written_paths = Vec::new();
     let judge = kit.judged.as_ref().map(|judged| &judged.judge);
     for source in kit.digests.keys() {
@@ -63,7 +66,8 @@ pub(super) fn write(
         }
     }
 
-    // 5. Write the index. Stripping has changed the programs, so the digests are taken from `out`.
+    // 5. Write the index. `write_program` has stripped the symbols from the programs, so take the
+    //    digests of the written files from `out`.
     index.digests.clear();
     for path in written_paths {
         let digest = out.digests[&path].clone();
@@ -95,7 +99,8 @@ fn remove_tests_with_solution(
 ) -> io::Result<()> {
     let mut solution = reference::sources(course, package);
 
-    // The solution's files are its code, and the other files that students must write themselves.
+    // The solution consists of its code, and of `suite.work`: the other files that students must
+    // write themselves.
     let mut texts: Vec<String> = solution.files.into_values().collect();
     for path in &package.suite.work {
         let bytes = solution.assets.remove(path).unwrap_or_default();
@@ -129,16 +134,17 @@ struct Layout<'a> {
 }
 
 impl<'a> Layout<'a> {
-    /// Chooses the destination of each program and folder of `kit`. The libraries go to `kit/lib`,
-    /// which all exercises share, and the rest to `kit/{id}`. Writes nothing.
+    /// Chooses the path in the handout of each program and folder of `kit`, the kit of the exercise
+    /// `id`. The libraries go to `kit/lib`, which all exercises share, and the rest to `kit/{id}`.
+    /// Writes nothing, and uses `out` only to learn which files the handout has already.
     fn new(id: &ExerciseId, kit: &'a ExerciseKit, out: &Writer<'_>) -> Self {
         let in_own_folder = |source: &'a Path, name: &str| Placement {
             source,
             destination: PathBuf::from(format!("kit/{id}/{name}")),
         };
 
-        // The judge decides the hidden checks. The other programs are built from the reference
-        // solution: its benchmark (`baseline`), its runner for hidden checks, and its tests.
+        // The judge decides the hidden checks. The other programs are built from the reference: its
+        // workloads (`baseline`), its runner for hidden checks, and its tests.
         let mut programs = Vec::new();
         if let Some(judged) = &kit.judged {
             programs.push(in_own_folder(&judged.judge, "judge"));
@@ -153,6 +159,8 @@ impl<'a> Layout<'a> {
             programs.push(in_own_folder(tests, &format!("tests{index}")));
         }
 
+        // `dependencies` is the folder of compiled libraries, and `generated` the output folder of
+        // the reference's build script.
         let mut folders = vec![Placement {
             source: &kit.dependencies,
             destination: PathBuf::from("kit/lib"),
@@ -169,7 +177,7 @@ impl<'a> Layout<'a> {
         }
     }
 
-    /// Returns the path in the handout of a file or folder of the kit.
+    /// Returns the path in the handout of `source`, a file or folder of the built kit.
     ///
     /// Exercises can have different builds of a library under one name, since each compiles its
     /// path crates in a folder of its own. The later build then gets its digest as a suffix:
@@ -191,7 +199,7 @@ impl<'a> Layout<'a> {
             vec![source.to_owned()]
         };
 
-        // The usual path is taken if an earlier kit has put a different file there.
+        // The usual path is taken if the kit of an earlier exercise has put a different file there.
         let mut suffix = String::new();
         let mut is_taken = false;
         for part in &parts {

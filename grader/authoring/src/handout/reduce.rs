@@ -5,7 +5,8 @@ use moulinette_course::catalog::Package;
 use moulinette_course::handout::Options;
 use moulinette_model::ids::{CheckId, CheckKind};
 
-/// Returns the exercise `whole` without the checks that the handout's `options` leave out.
+/// Returns the exercise `whole` without the checks that the handout's `options` leave out, and with
+/// its rubric scaled to the remaining checks.
 ///
 /// # Errors
 ///

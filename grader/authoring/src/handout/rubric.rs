@@ -9,12 +9,12 @@ use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::rubric::{Criterion, Rubric, Rule, Visibility};
 
-/// Returns `criteria` without their private details. The value of each visible check stays the
-/// same.
+/// Returns a rubric's `criteria` in the form that a handout publishes, without their private
+/// details. The value of each check that students can see stays the same.
 ///
-/// In a public criterion, all hidden checks get their mean weight. The hidden criteria are merged,
-/// without their titles and weights, into at most four: one for each combination of `bonus` and
-/// `manual`.
+/// In a public criterion, all hidden checks get their mean weight. The hidden criteria, which only
+/// instructors see, are merged without their titles and weights. This gives at most four criteria:
+/// one for each combination of `bonus` and `manual`.
 pub(super) fn redact(criteria: &[Criterion]) -> Vec<Criterion> {
     let mut published = Vec::new();
     let mut hidden = Vec::new();
@@ -54,8 +54,9 @@ fn merged_id(criterion: &Criterion) -> String {
     format!("undisclosed{manual}{bonus}")
 }
 
-/// Merges hidden criteria into one that has all their checks, unweighted, and the sum of their
-/// values. `group` is not empty, and its members agree on `bonus` and `manual`.
+/// Merges the hidden criteria in `group` into one criterion called `id`, so that a handout reveals
+/// neither their titles nor their weights. The result has all their checks, with equal weights, and
+/// the sum of their points. `group` is not empty, and its members agree on `bonus` and `manual`.
 fn merge(id: &str, group: &[&Criterion]) -> Criterion {
     let mut checks = BTreeMap::new();
     for criterion in group {
@@ -68,7 +69,8 @@ fn merge(id: &str, group: &[&Criterion]) -> Criterion {
     Criterion {
         id: id.to_owned().try_into().expect("the ID is valid"),
         title: "Other checks".into(),
-        // Points are rounded, so the exact value is carried by the factor.
+        // A criterion is worth `points` times `factor`. Points are rounded, so the factor carries
+        // the exact value.
         points: Points::FULL,
         factor: value.over(&Exact::full()),
         cap: None,
@@ -111,7 +113,8 @@ pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String,
     }))
 }
 
-/// Returns the `[[criterion]]` table of a rubric's file, with each check listed by its ID.
+/// Returns the `[[criterion]]` table that describes `criterion` in a rubric file of a handout, with
+/// each check listed by its ID.
 fn to_table(criterion: &Criterion) -> serde_json::Value {
     let mut checks = Vec::new();
     let mut weights = BTreeMap::new();
@@ -134,7 +137,8 @@ fn to_table(criterion: &Criterion) -> serde_json::Value {
     });
 
     // These keys are written only if they differ from their defaults. `manual` means marked by
-    // hand, `cap` is the most points that count, and `factor` multiplies `points` and `cap`.
+    // hand, `cap` is the most points that count, `per_finding` is the cost of each finding of a
+    // lint, and `factor` multiplies `points` and `cap`.
     if criterion.manual {
         table["manual"] = json!(true);
     }

@@ -37,7 +37,9 @@ pub(super) fn write_shared(out: &mut Writer<'_>, course: &Course) -> Result<(), 
     Ok(())
 }
 
-/// Writes the public part of `exercises/exNN/`. The first of `languages` is that of `statement.md`.
+/// Writes the public files of the folder `exercises/ID/` into the handout: exercise.toml, the
+/// settings of clippy and rustfmt, the statement in each of `languages`, and the sources that are
+/// compiled with submissions. The first of `languages` is the language of `statement.md`.
 pub(super) fn write_exercise(
     out: &mut Writer<'_>,
     course: &Course,
@@ -106,8 +108,8 @@ fn write_without_comments(
     out.write_course_file(path, table.to_string())
 }
 
-/// The files of the starters and of their helpers. Exercises can share a helper, so all files are
-/// collected before any file is written.
+/// The files of the starters and of their path crates. Exercises can share a path crate, so all
+/// files are collected before any file is written.
 #[derive(Default)]
 pub(super) struct Crates {
     /// The contents of the files, by path in the course.
@@ -115,8 +117,8 @@ pub(super) struct Crates {
 }
 
 impl Crates {
-    /// Adds an exercise's starter with its path crates (the local crates that it depends on), its
-    /// translations and its lockfile.
+    /// Adds an exercise's starter to the files for the handout, with its path crates, its lockfile
+    /// and its translations into `languages`.
     pub(crate) fn add_starter(
         &mut self,
         course: &Course,
@@ -139,8 +141,9 @@ impl Crates {
             self.files.entry(path).or_insert(bytes);
         }
 
-        // The starter's files do replace earlier ones. Its rewritten manifest goes last, to replace
-        // the original.
+        // The starter's files do replace earlier files. `suite.cut` lists the files with tests of
+        // other assignments, whose full text must not be published here. The rewritten manifest
+        // goes last, to replace the original.
         for (path, bytes) in course.below(&folder) {
             let belongs_to_other_assignment = package.suite.cut.contains(&path[folder.len() + 1..]);
             if !belongs_to_other_assignment {

@@ -27,7 +27,9 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Writes a file. A library that several exercises share is written only once.
+    /// Writes a file at `path` in the handout, and notes its digest. A library that several
+    /// exercises share is written only once. Fails if the path already has a file with other
+    /// contents.
     pub(super) fn write_file(
         &mut self,
         path: &str,
@@ -61,7 +63,8 @@ impl<'a> Writer<'a> {
         self.write_file(&format!("course/{path}"), contents)
     }
 
-    /// Writes an executable without its symbols and debug information.
+    /// Writes an executable at `path` in the handout, and runs `strip` to remove its symbols and
+    /// debug information. Notes the file's digest, and the glibc version that it needs.
     pub(crate) fn write_program(
         &mut self,
         path: &str,

@@ -32,7 +32,7 @@ const KEY_LENGTH: usize = 8;
 /// The base-2 logarithm of the number of buckets.
 const BUCKET_BITS: u32 = 14;
 
-/// The origin of a passage.
+/// The kind of private text that a passage, a text to search for in published files, was cut from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     /// A stretch of a Rust file of the solution.
@@ -43,7 +43,8 @@ pub(super) enum Kind {
     File,
 }
 
-/// A text to search for.
+/// A piece of a solution or of another private file, which is searched for in the files that
+/// students get.
 pub(super) struct Passage {
     pub(super) kind: Kind,
     /// The path in the course of the file that the passage comes from.
@@ -52,7 +53,7 @@ pub(super) struct Passage {
     text: Vec<u8>,
 }
 
-/// A set of passages that are all searched for in one pass.
+/// A set of passages (pieces of private text) that are all searched for in one pass.
 pub(super) struct Passages {
     list: Vec<Passage>,
     /// The indices in `list`, by a hash of the passage's start.
@@ -73,17 +74,22 @@ impl Passages {
         &self.list[index]
     }
 
-    /// Cuts the Rust `code` of the file `source` into passages, and adds them.
+    /// Cuts the Rust `code` of the solution's file `source` into passages, and adds them. A passage
+    /// is a short text, without white space, that is later searched for in the files that students
+    /// get.
     ///
     /// The code is cut twice: the whole file into long passages, and each function into shorter
     /// ones, so that a single copied function is found too.
     pub(super) fn add_code(&mut self, source: &str, code: &str) {
+        // Find the byte ranges of the functions and of the long literals.
         let outline = with_lexer(|| Outline::read(code));
 
         // A stretch of code is represented by the offsets of its bytes that are not white space.
         let bytes = code.as_bytes();
         let offsets: Vec<usize> = (0..bytes.len()).filter(|at| is_kept(bytes[*at])).collect();
 
+        // List the stretches to cut, each with the length of its longest passage. A short function
+        // body could occur anywhere, so it is taken together with its signature.
         let mut stretches = vec![(Kind::Code, offsets.as_slice(), MAX_OF_CODE)];
         for function in &outline.functions {
             let mut stretch = offsets_within(&offsets, &function.body);
@@ -97,7 +103,8 @@ impl Passages {
             for piece in split_evenly(stretch, max_length) {
                 let text: Vec<u8> = piece.iter().map(|at| bytes[*at]).collect();
 
-                // Files of expected output rightly repeat the solution's strings and numbers.
+                // Files of expected output rightly repeat the solution's strings and numbers. So
+                // leave out a piece that lies inside one literal, or has no letter.
                 let is_inside_literal = is_in_one(piece, &outline.literals);
                 let has_letter = text.iter().any(u8::is_ascii_alphabetic);
                 if text.len() >= MIN_LENGTH && has_letter && !is_inside_literal {
@@ -206,7 +213,7 @@ fn is_in_one(offsets: &[usize], ranges: &[Range<usize>]) -> bool {
     ranges.any(|range| range.contains(first) && range.contains(last))
 }
 
-/// The places of the functions and the long literals in some code, as byte ranges.
+/// The byte ranges of the functions and of the long literals in one Rust file.
 #[derive(Default)]
 struct Outline {
     functions: Vec<Function>,

@@ -12,7 +12,7 @@ use moulinette_course::catalog::Package;
 use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::{Course, cases};
 
-/// The starts of the names of the files in `exercises/ID/` that are shown to students or compiled
+/// The prefixes of the names of the files in `exercises/ID/` that are shown to students or compiled
 /// with their work.
 const PUBLIC_SOURCES: [&str; 6] = [
     "exercise.toml",
@@ -33,7 +33,7 @@ pub(super) struct File<'a> {
     pub(super) bytes: Cow<'a, [u8]>,
     /// Whether the reference's build script wrote the file.
     pub(super) is_generated: bool,
-    /// Whether the file is Rust code of a helper, or Rust code that the build script wrote.
+    /// Whether the file is Rust code of a path crate, or Rust code that the build script wrote.
     pub(super) is_library_code: bool,
 }
 
@@ -41,12 +41,13 @@ pub(super) struct File<'a> {
 #[derive(Default)]
 pub(super) struct Published<'a> {
     /// The texts that the instructor wrote for students: the starter's code, the tests and the
-    /// statement. They are not searched, and every passage in them counts as public.
+    /// statement. These texts are not searched, and any part of the solution that they contain
+    /// counts as public.
     pub(super) for_students: Vec<Cow<'a, [u8]>>,
     /// All other published files, which are searched for the solution.
     pub(super) searched: Vec<File<'a>>,
-    /// The paths of the Rust files in `src/` that both crates have with the same contents, and that
-    /// neither crate compiles.
+    /// The paths of the Rust files in `src/` that the starter and the reference have with the same
+    /// contents, and that neither crate compiles.
     stray_code: BTreeSet<String>,
 }
 
@@ -83,8 +84,9 @@ impl<'a> Published<'a> {
         self.stray_code.contains(path)
     }
 
-    /// Adds the starter's files. Its modules and tests were written for students, and its other
-    /// files are searched.
+    /// Sorts the files of the exercise's starter for the search for leaked solutions. Its modules
+    /// and tests were written for students, and go into `self.for_students`. All other files go
+    /// into `self.searched`, to be searched for the code of `solution`.
     fn add_starter(&mut self, course: &'a Course, package: &Package, solution: &CrateCode) {
         let id = &package.exercise.id;
         let folder = format!("templates/{id}");
@@ -108,6 +110,9 @@ impl<'a> Published<'a> {
                 self.for_students.push(bytes.into());
                 continue;
             }
+
+            // The solution has the same Rust file, and neither crate compiles it. The file is then
+            // no part of the solution.
             if solution.code.contains_key(path) {
                 self.stray_code.insert(path.to_owned());
             }
@@ -115,8 +120,9 @@ impl<'a> Published<'a> {
         }
     }
 
-    /// Adds the public tests. Their code was written for students, while their data, the cases and
-    /// the doctests are searched.
+    /// Sorts the files of the public tests for the search for leaked solutions. The tests' code was
+    /// written for students, and goes into `self.for_students`. Their data, the cases and the
+    /// doctests go into `self.searched`, to be searched for the code of `solution`.
     fn add_tests(&mut self, course: &Course, package: &'a Package, solution: &CrateCode) {
         let id = &package.exercise.id;
         let suite = &package.suite;
@@ -127,6 +133,8 @@ impl<'a> Published<'a> {
                 continue;
             }
 
+            // A file is compiled if it is the root file of a test program, or if a test includes
+            // it. `is_test_code` rejects a file that is a copy of the solution.
             let is_root = suite.targets.iter().any(|target| target.path == path);
             let is_compiled = is_root || suite.listing.files.included.contains(path);
             if is_compiled && is_test_code(path, bytes, solution) {
@@ -142,11 +150,12 @@ impl<'a> Published<'a> {
             self.searched.push(File::new(&location, &path, bytes));
         }
 
-        // These are the unit tests in the solution's own files.
+        // The unit tests inside the solution's source files were written for students too.
         for text in &solution.tests {
             self.for_students.push(text.clone().into_bytes().into());
         }
-        // Any code in the solution's documentation is a doctest, even if it explains the answer.
+        // Any code in the solution's documentation is a doctest, even if it explains the answer. So
+        // the doctests are searched.
         for example in suite.graded_examples() {
             let location = format!("reference/{id}/{}", example.rustdoc_name);
             let name = format!("spec/{}", example.name);
@@ -155,7 +164,7 @@ impl<'a> Published<'a> {
         }
     }
 
-    /// Adds the files of the starter's helpers, all of which are searched.
+    /// Adds the files of the starter's path crates to the files that are searched for the solution.
     fn add_path_crates(&mut self, course: &'a Course, package: &Package) {
         let manifest = PortableManifest::starter(course, &package.exercise.id, &package.suite);
         for folder in manifest.path_crates(course).keys() {
@@ -168,8 +177,8 @@ impl<'a> Published<'a> {
         }
     }
 
-    /// Adds the files that the reference's build script has generated and that a handout would
-    /// contain.
+    /// Adds the files that the reference's build script has generated to the files that are
+    /// searched for the solution. Files that a handout would leave out are not added.
     fn add_script_outputs(&mut self, whole_kit: &ExerciseKit, package: &Package) {
         let Some(out_dir) = &whole_kit.generated else {
             return;
@@ -234,6 +243,8 @@ pub(super) fn private_files<'a>(course: &'a Course, package: &Package) -> Vec<(&
     let mut files = Vec::new();
     for (location, bytes) in course.below(&folder) {
         let path = &location[folder.len()..];
+
+        // `undecided` lists the files that students get only if a test uses them.
         let is_unused = suite.undecided.contains(path) && !used.contains(path);
         if is_unused || suite.secret.contains(path) {
             files.push((location, bytes));

@@ -12,7 +12,8 @@ use moulinette_course::suite::Suite;
 /// listed.
 const MAX_UNUSED: usize = 8;
 
-/// Whether students get a file, and why. The summary lists the decisions in this order.
+/// The reason why students get a file of the solution's folder, or do not get it. The summary lists
+/// the files in the order of these variants.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Decision {
     /// Published, as the root file of a test program.
@@ -38,16 +39,21 @@ enum Decision {
 }
 
 impl Decision {
-    /// Returns the decision about the reference's file at `path`, whose contents are `bytes`.
-    /// Returns `None` for the solution's code and for files such as the manifest, which need no
-    /// explanation.
+    /// Returns why students get the reference's file at `path`, or why they do not. `bytes` are the
+    /// file's contents. Returns `None` for the solution's code and for files such as the manifest,
+    /// which need no explanation.
     fn about(path: &str, bytes: &[u8], suite: &Suite) -> Option<Self> {
+        // `suite.files` holds the files that the tests are given. `used` says which files were seen
+        // in use when the reference's tests were compiled and run.
         let is_provided = suite.files.get(path).is_some_and(|given| given == bytes);
         let used = &suite.listing.files;
         let mut programs = suite.listing.programs.iter();
         let is_in_unit_test = programs.any(|listed| listed.unit_tests.included.contains_key(path));
         let is_root = suite.targets.iter().any(|target| target.path == path);
 
+        // `work` lists the files that students write themselves, and `withheld` the files that a
+        // test uses although the solution is compiled from them. `undecided` lists the files that
+        // students get only if a test uses them.
         if suite.secret.contains(path) {
             Some(Self::Secret)
         } else if suite.work.contains(path) {
@@ -125,14 +131,15 @@ fn has_graded_example(markdown: &[u8], suite: &Suite) -> bool {
     false
 }
 
-/// Returns a line for each kind of decision, with the reference's files that the decision applies
-/// to, such as "published, as a test: `tests/all.rs`". Files that the starter has with the same
-/// contents are left out.
+/// Tells the instructor which files of an exercise's reference students get, and why. Returns a
+/// line for each reason with its files, such as "published, as a test: `tests/all.rs`". Files that
+/// the starter has with the same contents are left out.
 pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
     let id = &package.exercise.id;
     let suite = &package.suite;
     let folder = format!("reference/{id}/");
 
+    // A `Decision` is a reason for publishing a file, or for keeping it private.
     let mut names_by_decision: BTreeMap<Decision, Vec<String>> = BTreeMap::new();
     for (location, bytes) in course.below(&folder) {
         let path = &location[folder.len()..];
@@ -156,6 +163,8 @@ pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
         }
         lines.push(format!("{}: {}", decision.heading(), names.join(", ")));
     }
+
+    // Add a line on the outputs of the reference's build script.
     lines.extend(describe_script(package));
     lines
 }

@@ -17,10 +17,11 @@ use moulinette_course::module_tree::other_module_file;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 
-/// The path of the record in a repository.
+/// The path in a student's repository of the list of files that `init` wrote, with their digests.
 const RECORD: &str = ".moulinette/files.lock";
 
-/// The folder for the course's version of files that the student has edited. Git ignores it.
+/// The folder for the course's new copy of each file that the student has edited. Git ignores the
+/// folder.
 const NEW_VERSIONS: &str = ".moulinette/local/course";
 
 const HEADER: &str =
@@ -32,16 +33,16 @@ const HEADER: &str =
 #[serde(transparent)]
 pub(super) struct Record(BTreeMap<String, Entry>);
 
-/// The record of one file.
+/// The facts that `files.lock` stores about one file that `init` wrote.
 #[derive(Debug, Serialize, Deserialize)]
 struct Entry {
-    /// The digest of the course's version that the student's file is based on. It is empty if that
-    /// version is unknown.
+    /// The digest of the course's file that the student's file is based on, or an empty string if
+    /// that is unknown.
     digest: String,
-    /// The exercises that the file belongs to. A helper's file may belong to several.
+    /// The exercises that the file belongs to. A file of a path crate may belong to several.
     exercises: BTreeSet<ExerciseId>,
-    /// The assignments whose tests the student has received for an exercise that is divided into
-    /// weeks. Only the entry of the exercise's manifest has any.
+    /// For an exercise that is divided into weeks, the assignments whose tests the student has
+    /// received. The set is empty for all files but the exercise's manifest.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     assignments: BTreeSet<String>,
 }
@@ -51,7 +52,8 @@ struct Entry {
 pub(super) struct CourseFiles {
     /// The files in the current language.
     files: Files,
-    /// The digests of each file in all languages. A file in another language is not out of date.
+    /// For each path, the digests of the file in all languages, so that a student's file in another
+    /// language is not taken as out of date.
     digests: BTreeMap<String, BTreeSet<String>>,
     /// The exercises that each file belongs to.
     exercises: BTreeMap<String, BTreeSet<ExerciseId>>,
@@ -63,8 +65,8 @@ pub(super) struct CourseFiles {
 }
 
 impl Record {
-    /// Reads the record of the repository at `root`. A missing or damaged record counts as empty,
-    /// which is safe: no existing file is then changed.
+    /// Reads `.moulinette/files.lock` of the repository at `root`. A missing or damaged file counts
+    /// as empty, which is safe: no existing file is then changed.
     pub(super) fn read(root: &Path) -> Self {
         let bytes = fs::read(root.join(RECORD)).unwrap_or_default();
         let mut record: Self = toml::from_slice(&bytes).unwrap_or_default();
@@ -72,7 +74,7 @@ impl Record {
         record
     }
 
-    /// Returns whether the record lists any file of the exercise `id`.
+    /// Returns whether `init` has written any file of the exercise `id` before.
     pub(super) fn has(&self, id: &ExerciseId) -> bool {
         self.0.values().any(|entry| entry.exercises.contains(id))
     }
@@ -133,7 +135,9 @@ impl CourseFiles {
 }
 
 impl Writer<'_> {
-    /// Brings the files of the selected exercises up to date, and writes the new record.
+    /// Brings the files of the selected exercises in a student's repository up to date. `course`
+    /// holds the files that the course has now. `record` lists the files that earlier runs of
+    /// `init` wrote, each with its digest and its exercises, and is saved with the new digests.
     ///
     /// Writes the missing files, and updates or removes the unedited files. Warns about each edited
     /// file that the course has changed or removed.
@@ -143,6 +147,9 @@ impl Writer<'_> {
         mut record: Record,
     ) -> io::Result<()> {
         let selected: BTreeSet<&ExerciseId> = course.exercises.values().flatten().collect();
+
+        // If no files are known for an exercise, obsolete tests cannot be told from the student's
+        // own. Only warn of test files that the course lacks.
         for id in &selected {
             if !record.has(id) {
                 self.warn_of_unknown_tests(id, course);
@@ -150,8 +157,9 @@ impl Writer<'_> {
         }
         let edited = self.find_edited(course, &record);
 
-        // Remove the files that neither a selected exercise nor any other exercise still has. This
-        // comes first, because a folder may take the place of such a file.
+        // Remove the files that neither a selected exercise nor any other exercise still has. The
+        // selected exercises are taken off all recorded files here, and are added again below.
+        // Removal comes first, because a folder may take the place of such a file.
         for entry in record.0.values_mut() {
             entry.exercises.retain(|id| !selected.contains(id));
         }
@@ -168,12 +176,14 @@ impl Writer<'_> {
             let recorded_digest = old_entry.as_ref().map(|entry| entry.digest.as_str());
             let digest = self.update_file(path, course, recorded_digest)?;
 
-            // A helper's file may also belong to exercises that are not selected now.
+            // A file of a path crate may also belong to exercises that are not selected now.
             let mut exercises = selected_owners.clone();
             if let Some(old_entry) = old_entry {
                 exercises.extend(old_entry.exercises);
             }
 
+            // For an exercise's manifest, also store the assignments whose tests the student now
+            // has.
             let entry = Entry {
                 digest,
                 exercises,
@@ -184,7 +194,8 @@ impl Writer<'_> {
         record.write(self.root)
     }
 
-    /// Returns the paths of the recorded files that the student has changed.
+    /// Returns the paths of the files that `init` wrote, according to `record`, and that the
+    /// student has changed since.
     fn find_edited(&self, course: &CourseFiles, record: &Record) -> BTreeSet<String> {
         let mut edited = BTreeSet::new();
         for (path, entry) in &record.0 {
@@ -200,8 +211,9 @@ impl Writer<'_> {
     /// Brings the student's copy of the course's file `path` up to date, unless the student has
     /// edited it.
     ///
-    /// `recorded_digest` is the file's digest in the old record. Returns the digest for the new
-    /// record, which is empty if the version that the student started from is unknown.
+    /// `recorded_digest` is the digest of the file as `init` last wrote it, if known. Returns the
+    /// digest to store for the next run, which is empty if the file that the student started from
+    /// is unknown.
     fn update_file(
         &mut self,
         path: &str,
@@ -210,6 +222,8 @@ impl Writer<'_> {
     ) -> io::Result<String> {
         let bytes = &course.files[path];
         let current_digests = &course.digests[path];
+
+        // `place` differs from `path` if the student has renamed the exercise's folder.
         let place = course.locate(path);
 
         // The student lacks the file.
@@ -224,13 +238,13 @@ impl Writer<'_> {
             return Ok(digest(bytes));
         };
 
-        // The student has the current version, in some language.
+        // The student has the course's current file, in some language.
         if current_digests.contains(&student_digest) {
             self.summary.kept += 1;
             return Ok(student_digest);
         }
 
-        // The student has an older version, unedited.
+        // The student has an older file of the course, unedited.
         if recorded_digest == Some(&student_digest) {
             replace(&self.root.join(&place), bytes)?;
             self.summary.updated.push(place);
@@ -243,10 +257,13 @@ impl Writer<'_> {
         if current_digests.contains(recorded_digest) {
             return Ok(recorded_digest.to_owned());
         }
+
+        // Both have changed the file. Save the course's new file elsewhere, and tell the student.
         self.offer_new_version(&place, bytes, !recorded_digest.is_empty())?;
 
-        // Recording the new digest ends the warnings. That suits the student's own work, which
-        // will never equal the course's file. A file such as a test is reported until it is updated.
+        // Storing the new digest ends the warnings. That suits the student's own work, the manifest
+        // and `src/`, which will never equal the course's file. Any other file, such as a test or a
+        // file of a path crate in `.moulinette/`, is reported until it is updated.
         let is_work = path.ends_with("/Cargo.toml") || source_folder(path).is_some();
         let is_in_helper = path.starts_with('.');
         if is_work && !is_in_helper {
@@ -255,8 +272,9 @@ impl Writer<'_> {
         Ok(recorded_digest.to_owned())
     }
 
-    /// Saves the course's version of the student's file `place` in [`NEW_VERSIONS`], and tells the
-    /// student about it. Only if the file `is_recorded` is it certain that the student edited it.
+    /// Saves `bytes`, the course's new copy of the student's file `place`, in [`NEW_VERSIONS`], and
+    /// tells the student. `is_recorded` says whether the digest of the original file is known. Only
+    /// then is it certain that the student edited the file.
     fn offer_new_version(
         &mut self,
         place: &str,
@@ -274,15 +292,17 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// Removes a file that the course no longer has. If the student has edited the file, or if the
-    /// student's work may need it, the file stays and gets a warning. `edited` lists the recorded
-    /// files that the student has changed.
+    /// Removes from the student's repository the file `path`, which the course no longer has. If
+    /// the student has edited the file, or if the student's work may need the file, it stays and
+    /// gets a warning. `edited` lists the files that `init` wrote and that the student has changed.
     fn remove_obsolete(
         &mut self,
         path: &str,
         course: &CourseFiles,
         edited: &BTreeSet<String>,
     ) -> io::Result<()> {
+        // Find the file, whose exercise's folder the student may have renamed. Do nothing if the
+        // file is already gone.
         let place = course.locate(path);
         if self.read_digest(&place).is_none() {
             return Ok(());
@@ -292,7 +312,8 @@ impl Writer<'_> {
         let is_in_edited_crate = source_folder(path)
             .is_some_and(|folder| edited.iter().any(|other| other.starts_with(folder)));
 
-        // An edited manifest may still depend on a helper that the course has dropped.
+        // An edited manifest may still depend on a path crate that the course has dropped. A file
+        // belongs to such a crate if none of its parent folders has a manifest in the course.
         let has_edited_manifest = edited.iter().any(|other| other.ends_with("/Cargo.toml"));
         let is_in_current_crate = Path::new(path).ancestors().any(|folder| {
             let manifest = format!("{}/Cargo.toml", folder.display());
@@ -309,9 +330,9 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// Warns about each file in the student's `tests/` folder of the exercise `id` that the course
-    /// does not have. Without a record of the exercise, such a file may be obsolete or the
-    /// student's own.
+    /// Warns about each Rust file in the student's `tests/` folder of the exercise `id` that the
+    /// course does not have. This is for an exercise of which `files.lock` lists no files, so that
+    /// such a file may be either obsolete or the student's own.
     fn warn_of_unknown_tests(&mut self, id: &ExerciseId, course: &CourseFiles) {
         let Ok(entries) = self.root.join(format!("{id}/tests")).read_dir() else {
             return;

@@ -37,18 +37,21 @@ pub(crate) fn components_line(tools: &BTreeSet<Tool>) -> String {
     format!("components = {}\n", toml::Value::from(names))
 }
 
-/// Adds the settings files of clippy and rustfmt to the `files` of an exercise, and adds the levels
-/// of clippy's lints to the exercise's manifest.
+/// Sets up a student's crate so that `cargo clippy` and `cargo fmt` apply the exercise's lints.
+/// Adds the tools' settings files to `files`, the exercise's files by path in the repository, and
+/// adds the levels of clippy's lints to the manifest.
 pub(super) fn configure(course: &Course, package: &Package, files: &mut Files) {
     let id = &package.exercise.id;
     let mut graded_lints = Vec::from_iter(package.lints());
     graded_lints.retain(|lint| !package.rubric.voided().contains_key(&lint.check_id()));
     let tools = Tool::needed_by(graded_lints.iter().copied());
 
-    // The tools cannot limit a rule to some functions.
+    // The tools cannot limit a rule to some functions, so leave out the lints that list
+    // `functions`.
     let mut crate_wide_lints = graded_lints;
     crate_wide_lints.retain(|lint| lint.functions.is_empty());
 
+    // Collect the items that students must not use, by path, for clippy's `disallowed-*` lists.
     let mut forbidden_paths = BTreeSet::new();
     for lint in &crate_wide_lints {
         for path in lint.forbidden_paths() {
@@ -89,10 +92,12 @@ fn set_clippy_levels(manifest: &mut Vec<u8>, levels: Table) {
     *manifest = document.to_string().into_bytes();
 }
 
-/// Returns the table `[lints.clippy]` with which clippy reports exactly the `course_lints`.
+/// Returns the manifest table `[lints.clippy]` with which clippy reports exactly what the
+/// `course_lints` ask for. `has_forbidden_paths` says whether the course forbids any items, which
+/// needs clippy's `disallowed_*` lints.
 fn levels(course_lints: &[&Lint], has_forbidden_paths: bool) -> Table {
-    // A later entry replaces an earlier one, so a clippy lint that one of the course's lints
-    // excepts is still reported if another one names it.
+    // Start with everything allowed. A later level replaces an earlier level, so a clippy lint that
+    // one course lint lists under `except` is still reported if another course lint enables it.
     let mut entries = vec![("all".to_owned(), "allow")];
     for lint in course_lints {
         for name in &lint.except {

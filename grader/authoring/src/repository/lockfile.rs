@@ -31,8 +31,8 @@ struct Package {
 }
 
 impl Package {
-    /// Returns the package's name and its range of compatible versions, such as `[1, 0, 0]` for
-    /// 1.4.2 and `[0, 8, 0]` for 0.8.5. Cargo allows only one version of a crate in each range.
+    /// Returns the Cargo package's name and its range of compatible versions, such as `[1, 0, 0]`
+    /// for 1.4.2 and `[0, 8, 0]` for 0.8.5. Cargo allows only one version of a crate in each range.
     fn compatibility_range(&self) -> (&str, [u64; 3]) {
         let range = match (self.version.major, self.version.minor) {
             (0, 0) => [0, 0, self.version.patch],
@@ -44,8 +44,8 @@ impl Package {
 }
 
 impl Lockfile {
-    /// Adds each third-party package of `other`, unless this lockfile has a compatible version of
-    /// that package already.
+    /// Adds each third-party crate of the lockfile `other`, unless this lockfile has a compatible
+    /// version of that crate already.
     fn extend(&mut self, mut other: Self) {
         let packages = self.package.iter();
         let locked: Vec<_> = packages.map(Package::compatibility_range).collect();
@@ -89,8 +89,9 @@ pub(crate) fn of_exercise<'c>(course: &'c Course, id: &ExerciseId) -> Option<&'c
     of_reference.or_else(|| course.bytes(&format!("templates/{id}/Cargo.lock")))
 }
 
-/// Creates or extends `Cargo.lock` in `root`, the workspace of `exercises`. Versions that are
-/// already locked stay.
+/// Creates or extends `Cargo.lock` in `root`, a student's workspace with these `exercises`, so that
+/// the student gets the same versions of dependencies as the course. Versions that are already
+/// locked stay.
 ///
 /// # Errors
 ///
@@ -102,7 +103,8 @@ pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<
 
     let mut lockfile: Lockfile;
     if path.exists() {
-        // With `--frozen`, cargo fails if it would have to change the file or use the network.
+        // `resolve` runs `cargo update --workspace`. With `--frozen`, cargo fails if it would have
+        // to change the file or use the network.
         let is_complete = resolve(root, &["--frozen"]).is_ok();
         if is_complete {
             return Ok(());

@@ -12,8 +12,9 @@ use moulinette_course::{Course, cargo_config};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 
-/// Returns the files that a student gets for an exercise, in the current language: the starter with
-/// this `manifest`, its helpers, the statement and the public tests.
+/// Returns the files that a student gets for an exercise, by path in the repository and in the
+/// current language: the starter with this `manifest`, its path crates, the statement, the public
+/// tests and the settings of lints.
 pub(super) fn files(
     course: &Course,
     package: &Package,
@@ -28,8 +29,9 @@ pub(super) fn files(
     for (course_path, original) in course.below(&folder) {
         let name = &course_path[folder.len()..];
         let path = format!("{id}/{name}");
-        // `files` already has the tests and their data as they are graded. If the starter's version
-        // of such a file differs, the graded one is kept.
+        // `files` already has the tests and their data as they are graded. If the starter's copy of
+        // such a file differs, the graded copy is kept. Also skip the files in `suite.cut`, whose
+        // full text has the tests of other assignments.
         let conflicts_with_graded = files.get(&path).is_some_and(|graded| graded != original);
         let belongs_to_other_assignment = package.suite.cut.contains(name);
         if !conflicts_with_graded && !belongs_to_other_assignment {
@@ -41,6 +43,7 @@ pub(super) fn files(
     // workspace, where cargo reads it.
     files.remove(&format!("{id}/Cargo.lock"));
 
+    // Write the exercise's `--cfg` options and environment variables to `.cargo/config.toml`.
     if !package.exercise.cargo.is_empty() {
         let config = cargo_config::render(&package.exercise.cargo, "");
         files.insert(format!("{id}/{}", cargo_config::FILE), config.into_bytes());
@@ -49,8 +52,8 @@ pub(super) fn files(
     let statement = statement::render(course, package, language);
     files.insert(format!("{id}/STATEMENT.md"), statement.into_bytes());
 
-    // The export has the path crates, which are the starter's local dependencies, and a Cargo.toml
-    // that points to their new folders. It replaces the Cargo.toml that was translated above, so it
+    // `export` returns the files of the path crates, and a Cargo.toml that points to their folders
+    // in the repository. That manifest replaces the Cargo.toml that was translated above, so it
     // must be translated too.
     files.extend(manifest.export(course, &|folder| workspace::locate(id, folder))?);
     if let Some(bytes) = files.get_mut(&format!("{id}/Cargo.toml")) {
@@ -103,8 +106,9 @@ pub(super) fn find_renamed(root: &Path, catalog: &Catalog, id: &ExerciseId) -> O
     candidates.into_iter().min()
 }
 
-/// Returns the tests, cases and test data that are not secret, by path in the repository. The tests
-/// of extensions that are switched off get `#[ignore]`.
+/// Returns the tests, cases and test data that are not secret, by path in the student's repository.
+/// A test that is not graded, because its requirement is an extension that is switched off, gets
+/// `#[ignore]`.
 fn public_tests(package: &Package) -> Files {
     let id = &package.exercise.id;
     let mut files = Files::new();

@@ -10,8 +10,8 @@ pub(super) struct Template {
     pub(super) path: &'static str,
     /// The English text, with placeholders such as `@RUST@`.
     text: &'static str,
-    /// A text that an existing file must contain in order to stand in for this template. It is
-    /// empty if any file will do.
+    /// A text that an existing file must contain to be accepted in place of this template. The text
+    /// is empty if any file will do.
     pub(super) required: &'static str,
 }
 
@@ -96,7 +96,8 @@ impl Template {
     }
 }
 
-/// Returns the prose of the templates. Each language lists the same phrases in the same order.
+/// Returns the comments and other prose of the templates in `language`. Each language lists the
+/// same phrases in the same order.
 fn phrases(language: Language) -> Vec<String> {
     locale::attributes("template-phrases", language)
 }

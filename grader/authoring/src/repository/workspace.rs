@@ -23,18 +23,20 @@ pub(super) fn locate(id: &ExerciseId, folder: &str) -> String {
     }
 }
 
-/// Gives a `[workspace]` table to each of the `starters` that cannot be a member of the shared
-/// workspace in `root`.
+/// Makes a separate Cargo workspace of each starter that cannot be a member of the shared workspace
+/// in `root`, a student's repository. `starters` holds the manifests, and such a starter's manifest
+/// gets a `[workspace]` table.
 ///
 /// A starter with profiles or patches cannot be a member, because cargo would ignore them. Nor can
-/// a starter that shares the name of a package or program with another folder: package names must
-/// be unique in a workspace, and programs with the same name would overwrite each other.
+/// a starter that shares the name of a Cargo package or program with another folder: package names
+/// must be unique in a workspace, and programs with the same name would overwrite each other.
 pub(super) fn separate(
     root: &Path,
     course: &Course,
     starters: &mut BTreeMap<&ExerciseId, PortableManifest>,
 ) {
-    // For each name of a package or program, the folders that would use it in the shared workspace.
+    // For each name of a Cargo package or program, collect the folders that would use the name in
+    // the shared workspace. Start with the crates that the student has already.
     let mut folders_by_name: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for (folder, manifest) in existing_crates(root) {
         if manifest.is_workspace() {
@@ -46,7 +48,8 @@ pub(super) fn separate(
         }
     }
 
-    // The starters whose settings allow them to be members, with the names that they would add.
+    // The candidates are the starters without profiles and patches (`has_root_tables`), each with
+    // the names that it and its path crates would add.
     let mut candidates: BTreeMap<&ExerciseId, Vec<String>> = BTreeMap::new();
     for (id, starter) in starters.iter() {
         if starter.contents.has_root_tables() {
@@ -71,8 +74,8 @@ pub(super) fn separate(
     }
 }
 
-/// If the student has the crate in `folder` already, makes `starter` agree with that crate on
-/// whether it is a workspace of its own.
+/// If the student has the crate in `folder` already, edits the manifest `starter` so that the crate
+/// stays a workspace of its own, or stays a member of the shared workspace.
 ///
 /// The shared workspace lists its members, and would break if an update took one away.
 pub(super) fn keep_membership(folder: &Path, starter: &mut PortableManifest) {
@@ -87,8 +90,8 @@ pub(super) fn keep_membership(folder: &Path, starter: &mut PortableManifest) {
     }
 }
 
-/// Returns the names that a starter and its path crates add to a workspace, each with the folder of
-/// its crate in the repository.
+/// Returns the names of the Cargo packages and programs that a starter and its path crates add to a
+/// workspace. Each pair is a name and the folder of its crate in the repository.
 fn names_with_folders(
     course: &Course,
     id: &ExerciseId,
@@ -133,7 +136,7 @@ pub(super) fn existing_crates(root: &Path) -> Vec<(String, Manifest)> {
     crates
 }
 
-/// Returns the names of the programs and of the package that a manifest declares.
+/// Returns the names of the programs and of the Cargo package that a manifest declares.
 fn declared_names(manifest: &Manifest) -> Vec<String> {
     let mut names = Vec::new();
     for program in manifest.targets(TargetList::Programs) {

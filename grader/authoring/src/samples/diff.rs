@@ -18,7 +18,7 @@ struct Change {
     added: Range<usize>,
 }
 
-/// Changed lines with enough context to match in only one place.
+/// A hunk of a patch: changed lines with enough context to match in only one place.
 struct Hunk<'a> {
     lines: Vec<Line<'a>>,
     /// The position where the hunk's match ends, as a number of lines after the end of the previous
@@ -26,7 +26,8 @@ struct Hunk<'a> {
     end: usize,
 }
 
-/// Returns the patch that turns `base`, which is called `base_name`, into `edited`.
+/// Returns the text of a `sample.patch` that turns the files `base` into the files `edited`.
+/// `base_name` is the name by which the patch refers to `base`, such as `reference`.
 pub fn diff(base_name: &str, base: &Files, edited: &Files) -> String {
     let mut patch = format!("Base: {base_name}\n");
     for path in base.keys() {
@@ -52,7 +53,8 @@ pub fn diff(base_name: &str, base: &Files, edited: &Files) -> String {
     patch
 }
 
-/// Returns the text of the hunks that turn one file into another.
+/// Returns the text of the patch hunks that turn the text `original` into `edited`. A hunk has no
+/// line numbers, so its lines must match in only one place after the previous hunk.
 ///
 /// Each change gets a hunk of its own. If the lines around a change match in several places, the
 /// change shares a hunk with the next change.
@@ -71,6 +73,9 @@ fn hunks(original: &str, edited: &str) -> String {
         if body.is_empty() {
             body_start = change.removed.start;
         }
+
+        // Append the removed and the added lines. `removal` replaces the middle of a long run of
+        // removed lines with a count.
         body.extend(removal(&old[change.removed.clone()]));
         body.extend(new[change.added.clone()].iter().copied().map(Line::Added));
 
@@ -126,8 +131,8 @@ fn context<'a>(lines: &[&'a str]) -> impl Iterator<Item = Line<'a>> {
     lines.iter().copied().map(Line::Context)
 }
 
-/// Adds as few lines of context to `body` as it needs to match `rest` exactly once. `rest` is the
-/// original file after the previous hunk.
+/// Returns a patch hunk made of `body`, the changed lines, and as few lines of context as the hunk
+/// needs to match `rest` exactly once. `rest` is the original file after the previous hunk.
 ///
 /// The context is taken from the unchanged lines `before` and `after` the body. Returns `None` if
 /// even all of them do not make the match unique.
@@ -137,6 +142,7 @@ fn add_context<'a>(
     body: &[Line<'a>],
     after: &[&'a str],
 ) -> Option<Hunk<'a>> {
+    // If all of the context does not give a unique match, no smaller context does.
     let with_full_context = unique_hunk(rest, before, body, after)?;
 
     for total in 0..=before.len() + after.len() {

@@ -116,7 +116,7 @@ impl fmt::Display for Line<'_> {
     }
 }
 
-/// The changes to one file.
+/// The part of a patch that holds the changes to one file.
 struct Section<'a> {
     /// The number of the section's first line in the patch.
     line: usize,
@@ -132,12 +132,13 @@ struct Hunk<'a> {
     lines: Vec<Line<'a>>,
 }
 
-/// Returns the name of a patch's base.
+/// Returns the name of the crate that a `patch` applies to, from its first line, `Base: NAME`.
 pub fn base(patch: &str) -> Option<&str> {
     patch.lines().next()?.strip_prefix("Base: ")
 }
 
-/// Applies `patch` to the files of its base.
+/// Applies the text of a sample's `patch` to `files`, the crate that the patch is based on, and
+/// returns the patched files.
 ///
 /// # Errors
 /// Fails if the patch is malformed, or if a hunk does not match exactly once.
@@ -160,7 +161,7 @@ pub fn apply(mut files: Files, patch: &str) -> Result<Files, PatchError> {
     Ok(files)
 }
 
-/// Edits or creates the file of one section.
+/// Edits or creates, in `files`, the file that one `section` of a patch describes.
 fn apply_section(files: &mut Files, section: &Section<'_>) -> Result<(), PatchError> {
     let Section { line, path, .. } = *section;
     if path.split('/').any(|part| matches!(part, "" | "." | "..")) {
@@ -188,8 +189,9 @@ fn take_file(files: &mut Files, path: &str, line: usize) -> Result<String, Patch
         .ok_or_else(|| Fault::MissingFile(path.to_owned()).at(line))
 }
 
-/// Returns `original` with the hunks of `section` applied. Each hunk must match exactly once in the
-/// text after the previous hunk.
+/// Returns the text `original` with the hunks applied that `section`, one file's part of a patch,
+/// holds. A hunk has no line numbers, and must match exactly once in the text after the previous
+/// hunk.
 fn apply_hunks(original: &str, section: &Section<'_>) -> Result<String, PatchError> {
     let path = section.path;
     let lines: Vec<&str> = original.split_inclusive('\n').collect();
@@ -238,7 +240,8 @@ fn match_length(file: &[&str], hunk: &[Line<'_>]) -> Option<usize> {
     Some(file.len() - rest.len())
 }
 
-/// Groups the numbered `lines` of a patch by file, and then by hunk.
+/// Parses the body of a patch, which resembles a unified diff. `lines` are its lines with their
+/// numbers. Returns a section for each file, which holds the file's hunks.
 fn parse_sections<'a>(
     lines: impl Iterator<Item = (usize, &'a str)>,
 ) -> Result<Vec<Section<'a>>, PatchError> {
@@ -268,6 +271,7 @@ fn parse_sections<'a>(
             continue;
         }
 
+        // The next line may be `\ No newline at end of file`, which applies to this line.
         let lacks_newline = lines.next_if(|(_, next)| *next == NO_NEWLINE).is_some();
         if lacks_newline {
             text = text.trim_end_matches('\n');

@@ -16,7 +16,8 @@ pub(super) enum Line<'a> {
 }
 
 impl<'a> Line<'a> {
-    /// Classifies a line, given `all` requirements of the exercise.
+    /// Classifies a `line` of a statement as plain text or as a placeholder such as `{{points}}`.
+    /// `all` holds the requirements of the exercise.
     pub(super) fn parse(line: &str, all: &'a [Requirement]) -> Self {
         let Some(opened) = line.trim_end().strip_prefix("{{") else {
             return Self::Text;
@@ -47,7 +48,8 @@ pub(super) fn places_requirements(source: &str, all: &[Requirement]) -> bool {
         .any(|line| matches!(Line::parse(line, all), Line::Requirements(_)))
 }
 
-/// Returns the requirements of `R3-R7` or `R3`, unless an ID is unknown or the order is wrong.
+/// Returns the requirements that a `range` such as `R3-R7` or `R3` selects from `all`. Returns
+/// `None` if an ID is unknown, or if the range runs backwards.
 fn select_range<'a>(range: &str, all: &'a [Requirement]) -> Option<&'a [Requirement]> {
     let (first_id, last_id) = range.split_once('-').unwrap_or((range, range));
     let first = all

@@ -6,11 +6,13 @@ use moulinette_model::exercise::Requirement;
 /// The placeholder that shows the points.
 const POINTS: &str = "{{points}}";
 
-/// Checks that a statement shows the points and each requirement exactly once, and mentions no
-/// unknown requirement. Returns one message per problem.
+/// Checks the text `source` of an exercise's statement. Its placeholders, lines such as
+/// `{{points}}` and `{{requirements R1-R3}}`, must show the points and each of the `requirements`
+/// exactly once. The text must mention no unknown requirement. Returns one message per problem.
 pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
     let mut problems = Vec::new();
-    // A range counts as one placeholder for each requirement in it.
+    // `shown` collects the placeholders. A range counts as one placeholder for each requirement in
+    // the range.
     let mut shown = Vec::new();
     let mut is_in_code_block = false;
     for (number, line) in (1..).zip(source.lines()) {
@@ -61,7 +63,9 @@ fn unknown_ids<'a>(line: &'a str, requirements: &[Requirement]) -> Vec<&'a str> 
     unknown
 }
 
-/// Returns a message for each requirement, and for the points, unless `shown` has it exactly once.
+/// Returns a message for each requirement, and for the table of points, that a statement does not
+/// show exactly once. `shown` lists the statement's placeholders, with one for each requirement of
+/// a range.
 fn check_shown_once(shown: &[String], requirements: &[Requirement]) -> Vec<String> {
     let mut expected: Vec<String> = requirements.iter().map(placeholder_of).collect();
     expected.push(POINTS.to_owned());

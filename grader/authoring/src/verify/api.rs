@@ -6,7 +6,9 @@ use std::collections::BTreeSet;
 
 use syn::{Ident, ImplItem, Item, TraitItem, Visibility};
 
-/// Returns the public names in the files of `reference` that occur in none of the files `users`.
+/// Returns the names of the reference's public items that occur in none of the `users`. `reference`
+/// holds the texts of the reference's files, and `users` the texts of the files that should use its
+/// API.
 pub(super) fn unused(reference: &[String], users: &[String]) -> BTreeSet<String> {
     let mut public = BTreeSet::new();
     for source in reference {
@@ -39,6 +41,7 @@ pub(super) fn is_public(visibility: &Visibility) -> bool {
 }
 
 /// Returns the names of the public functions, methods, fields and variants that `item` declares.
+/// The names of types are left out, because using a field or a method already requires the type.
 fn public_names(item: &Item) -> Vec<&Ident> {
     let mut names = Vec::new();
     match item {

@@ -17,13 +17,15 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::{Finding, Verdict};
 use moulinette_submission::load::Sources;
 
-/// The largest number of cases in a batch. A larger group is split, so that one batch runs while
-/// the next is compiled.
+/// The largest number of crates, such as mutants, that are compiled into one binary. A larger group
+/// is split, so that one binary runs while the next is compiled.
 const MAX_MEMBERS: usize = 60;
-/// The smallest number of cases in a batch. A smaller batch would save no compilation.
+/// The smallest number of crates that are compiled into one binary. A smaller batch would save no
+/// compilation.
 const MIN_MEMBERS: usize = 2;
 
-/// A compiled case: a runner, and the number that selects the case in it.
+/// One of several crates, such as mutants, that were compiled into a shared runner: the runner, and
+/// the number that selects this crate's code.
 #[derive(Clone)]
 pub(super) struct Version {
     pub(super) runner: Arc<Executable>,
@@ -31,7 +33,7 @@ pub(super) struct Version {
 }
 
 impl Version {
-    /// Returns the environment in which the runner's library behaves as this version.
+    /// Returns the environment variables that make the shared runner execute this crate's code.
     pub(super) fn environment(&self) -> Vec<(OsString, OsString)> {
         select_version(self.number)
     }
@@ -41,27 +43,30 @@ fn select_version(number: usize) -> Vec<(OsString, OsString)> {
     vec![(VERSION.into(), number.to_string().into())]
 }
 
-/// A case that may be compiled in a batch.
+/// A crate to verify, such as a mutant, that may be compiled into one binary with similar crates.
 #[derive(Clone, Copy)]
 pub(super) struct Member<'a> {
-    /// The index of the case, which is also its version number in the binary.
+    /// The crate's index among the crates to verify. The same number selects its code in the shared
+    /// binary.
     pub(super) number: usize,
     pub(super) sources: &'a Sources,
-    /// The checks that are run on a mutant. `None` for a case that needs all checks, and its own
-    /// warnings.
+    /// The checks that are run on a mutant. `None` for a crate that needs all checks, and its own
+    /// compiler warnings.
     pub(super) checks: Option<&'a [CheckId]>,
 }
 
-/// The batches of an exercise. A case is in at most one.
+/// The batches of an exercise. A batch is a group of similar crates, such as mutants, that `verify`
+/// compiles into one binary. A crate is in at most one batch.
 pub(super) struct Batches<'a>(Vec<Batch<'a>>);
 
 impl<'a> Batches<'a> {
-    /// Groups members into batches: first the variants of the reference, then the variants of the
-    /// first member that is left, and so on. A member that resembles no other is in no batch.
+    /// Groups `members` into batches, each of which is later compiled into one binary to save time.
+    /// The variants of the `reference` are grouped first, then the variants of the first member
+    /// that is left, and so on. A member that resembles no other is in no batch.
     ///
-    /// A member is a case to compile. It is a variant of a base if it differs from the base only in
-    /// function bodies. A large group is split into several batches, and a group that is too small
-    /// to save any work gets none.
+    /// A member is a crate that `verify` must grade, such as a mutant. A member is a *variant* of a
+    /// base crate if the two differ only in function bodies. A large group is split into several
+    /// batches, and a group that is too small to save any work gets none.
     pub(super) fn group(
         grader: &'a Grader,
         package: &'a Package,
@@ -72,7 +77,8 @@ impl<'a> Batches<'a> {
         let mut base = reference;
         let mut remaining = members;
         loop {
-            // `variants` has only the members that are variants of `base`.
+            // `combine` merges the variants of `base` into one crate, and leaves out the other
+            // members.
             let variants = combine(base, package, &remaining);
             let (alike, others): (Vec<_>, Vec<_>) = remaining
                 .iter()
@@ -100,8 +106,8 @@ impl<'a> Batches<'a> {
         }
     }
 
-    /// Runs the public and hidden checks in `scope` on case `number`. Returns `None` if the case
-    /// must be compiled separately.
+    /// Runs the public and hidden checks in `scope` on the crate with the index `number`, using the
+    /// binary of its batch. Returns `None` if the crate must be compiled separately.
     pub(super) async fn check(
         &self,
         number: usize,
@@ -116,7 +122,8 @@ impl<'a> Batches<'a> {
         Ok(None)
     }
 
-    /// Returns the runner of case `number`, if it has been built in a batch.
+    /// Returns the shared runner that contains the crate with the index `number`, if that crate has
+    /// been built in a batch.
     pub(super) fn version(&self, number: usize) -> Option<Version> {
         for batch in &self.0 {
             if let Some(Some(binary)) = batch.binary.get()
@@ -136,7 +143,7 @@ fn combine<'a>(base: &'a Sources, package: &'a Package, members: &[Member<'_>]) 
     Metamutant::of(base, &package.exercise.entry, versions)
 }
 
-/// Cases that share a binary, which is built on first use.
+/// A group of similar crates, such as mutants, that share one binary, which is built on first use.
 struct Batch<'a> {
     grader: &'a Grader,
     package: &'a Package,
@@ -146,7 +153,7 @@ struct Batch<'a> {
     binary: OnceCell<Option<Binary<'a>>>,
 }
 
-/// The compiled members of a batch.
+/// The binary into which the similar crates of one batch were compiled together.
 struct Binary<'a> {
     versions: Metamutant<'a>,
     stage: BuildStage<'a>,
@@ -154,9 +161,10 @@ struct Binary<'a> {
 }
 
 impl<'a> Batch<'a> {
-    /// Runs the checks in `scope` on one member of the batch, and builds the shared binary on first
-    /// use. Returns `None` if the results could differ from those of a separate build, which the
-    /// caller must then make.
+    /// Runs the checks in `scope` on one `member` of the batch. A batch is a group of crates, such
+    /// as mutants, that differ only in function bodies and share one binary, which is built on
+    /// first use. Returns `None` if the results could differ from those of a separate build, which
+    /// the caller must then make.
     async fn check(
         &self,
         member: &Member<'_>,
@@ -198,11 +206,15 @@ impl<'a> Batch<'a> {
         Ok(Some(RunResults::Graded { checks, findings }))
     }
 
-    /// Builds the binary, leaving out members until the rest compile. Returns `None` if too few are
-    /// left, or if no member is to blame for the failure.
+    /// Compiles the members of the batch, crates that differ only in function bodies, into one
+    /// binary. Leaves out members until the rest compile. Returns `None` if too few are left, or if
+    /// no member is to blame for the failure.
     async fn build(&self) -> Result<Option<Binary<'a>>, RunError> {
         let stage = BuildStage::new(self.grader, self.package);
         let scope = self.scope();
+
+        // `versions` is a single crate with the function bodies of all members, among which an
+        // environment variable selects.
         let mut versions = combine(self.base, self.package, &self.members);
 
         while versions.len() >= MIN_MEMBERS {
@@ -232,7 +244,7 @@ impl<'a> Batch<'a> {
         Ok(None)
     }
 
-    /// Returns the checks that any member needs.
+    /// Returns the checks that any crate of the batch needs.
     fn scope(&self) -> Scope {
         let mut ids = Vec::new();
         for member in &self.members {
@@ -246,8 +258,9 @@ impl<'a> Batch<'a> {
 }
 
 impl Binary<'_> {
-    /// Returns the member's own findings, or `None` if it is refused or does not compile alone.
-    /// A mutant needs no findings, so it is not linted.
+    /// Returns the findings, such as warnings, for the sources of one `member` of the batch alone.
+    /// Returns `None` if those sources are refused or do not compile. A mutant needs no findings,
+    /// so it is not linted.
     async fn lint_alone(&self, member: &Member<'_>) -> Result<Option<Vec<Finding>>, RunError> {
         if member.checks.is_some() {
             return Ok(Some(Vec::new()));

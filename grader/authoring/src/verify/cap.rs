@@ -19,11 +19,13 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
 
-/// The smallest number of harmless mutants that an exercise with invariants must declare.
+/// The smallest number of mutants with `harmless = true`, whose mistakes must not cap the points,
+/// that an exercise with invariants must declare.
 const MIN_HARMLESS: usize = 3;
 
-/// Returns the problems with an exercise's harmless mutants, core operations and invariants that
-/// show without running anything.
+/// Returns the problems in an exercise's declarations for the cap that show without running
+/// anything. These concern the core operations, the invariants, and the `mutants` that are declared
+/// `harmless`, which must lose points without being capped.
 pub(super) fn problems(
     course: &Course,
     package: &Package,
@@ -49,7 +51,8 @@ pub(super) fn problems(
     problems
 }
 
-/// Reports each name in `core` that neither the reference nor the starter has.
+/// Returns a problem for each core operation in exercise.toml that neither the reference nor the
+/// starter has.
 fn check_core_names(course: &Course, package: &Package) -> Vec<Problem> {
     let mut api = core_api::names(&reference::sources(course, package));
     api.extend(core_api::names(&starter(course, package)));
@@ -66,7 +69,8 @@ fn check_core_names(course: &Course, package: &Package) -> Vec<Problem> {
     problems
 }
 
-/// Reports each critical check that belongs to no invariant, and a lack of harmless mutants.
+/// Returns a problem for each critical check that belongs to no invariant. Also returns a problem
+/// if `harmless_mutants`, the number of mutants that must not be capped, is too small.
 fn check_invariants(package: &Package, harmless_mutants: usize) -> Vec<Problem> {
     let critical = critical_checks(package);
     let mut problems = Vec::new();
@@ -90,9 +94,9 @@ fn check_invariants(package: &Package, harmless_mutants: usize) -> Vec<Problem> 
     problems
 }
 
-/// Returns the case that expects the reference to pass all critical checks with `todo!()` in every
-/// function except the core operations. Returns `None` if the exercise has no core operations or no
-/// critical checks.
+/// Returns a crate for `verify` to grade: the reference with `todo!()` in every function except the
+/// core operations, which must still pass all critical checks. Returns `None` if the exercise has
+/// no core operations or no critical checks.
 pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<VerifyCase<'p>> {
     let core = &package.exercise.core;
     if core.is_empty() || critical_checks(package).is_empty() {
@@ -107,7 +111,7 @@ pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<Verify
 }
 
 /// Returns the cases that test the cap, which limits the points of work that fails a critical
-/// check.
+/// check. Here a *case* is a crate that `verify` grades, with its expected results.
 ///
 /// A mutant declared `harmless` must pass all critical checks. A mutant declared `safety` must fail
 /// one, even with `todo!()` in place of everything but the core operations, which are the functions
@@ -145,8 +149,9 @@ pub(super) fn mutant_cases<'p>(
     cases
 }
 
-/// Returns the case that expects `sources` to pass all critical checks. The messages of the case
-/// begin with `rule`.
+/// Returns a crate for `verify` to grade, with the expectation that its `sources` pass all critical
+/// checks. `location` names the crate in messages, and each message about a failure begins with
+/// `rule`.
 fn uncapped_case<'p>(
     package: &Package,
     location: String,

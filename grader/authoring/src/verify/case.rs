@@ -21,36 +21,38 @@ use moulinette_submission::load::Sources;
 /// difference.
 pub type Expectation<'p> = Box<dyn Fn(&RunResults) -> Vec<String> + Send + Sync + 'p>;
 
-/// Sources to grade, and the results that they must get.
+/// A crate that `verify` grades, such as a mutant or a sample, and the results that the crate must
+/// get.
 pub struct VerifyCase<'p> {
-    /// The location of the case in the course, for diagnostics.
+    /// The place in the course that declares the crate, for diagnostics.
     pub location: String,
     /// The crate to grade.
     pub sources: Sources,
     /// The checks to run.
     pub scope: Scope,
-    /// Whether the sources are expected to compile. If not, they are never batched.
+    /// Whether the sources are expected to compile. If not, they are never compiled together with
+    /// other crates.
     pub compiles: bool,
-    /// Compares the results with the expected ones.
+    /// The function that compares the actual results with the expected results.
     pub judge: Expectation<'p>,
 }
 
 impl VerifyCase<'_> {
-    /// Returns the key under which the results of this case are cached.
+    /// Returns the key under which the results of this crate are cached.
     pub(super) fn cache_key(&self, grader: &Grader, package: &Package) -> Key {
         grader.cache_key(package, &self.sources, &self.scope)
     }
 }
 
-/// The outcome of one case.
+/// The outcome of grading one crate in `verify`.
 pub struct Outcome {
-    /// The differences from the expected results.
+    /// A message for each difference from the expected results.
     pub differences: Vec<String>,
     /// Whether the results came from the cache.
     pub(super) cached: bool,
     /// Whether the sources failed to compile.
     pub(super) build_failed: bool,
-    /// The batch binary that ran the case, if any.
+    /// The runner that the crate shares with similar crates, if they were compiled together.
     pub(super) version: Option<Version>,
 }
 
@@ -60,8 +62,9 @@ impl Outcome {
     }
 }
 
-/// Runs all cases and returns their outcomes in order. Cached results are compared again, because
-/// rubrics and expectations may have changed.
+/// Grades each of the `cases` of `verify`, which are crates such as mutants with their expected
+/// results, and returns the outcomes in order. Cached results are compared with the expectations
+/// again, because rubrics and expectations may have changed.
 pub async fn run(
     grader: &Grader,
     package: &Package,
@@ -77,6 +80,7 @@ pub async fn run(
     let members = jobs.iter().filter_map(Job::as_batch_member).collect();
     let batches = Batches::group(grader, package, &reference, members);
 
+    // Grade the cases concurrently, and report the progress after each.
     let done = Cell::new(0);
     let runs = jobs.iter().map(async |job| {
         let outcome = job.run(&batches).await?;
@@ -91,11 +95,11 @@ pub async fn run(
     try_join_all(runs).await
 }
 
-/// A case that is about to run.
+/// A crate that `verify` is about to grade, with its cached results if there are any.
 struct Job<'a> {
     grader: &'a Grader,
     package: &'a Package,
-    /// The index of the case.
+    /// The crate's index among the crates to verify.
     number: usize,
     case: &'a VerifyCase<'a>,
     scope: SplitScope,
@@ -123,8 +127,9 @@ impl<'a> Job<'a> {
         }
     }
 
-    /// Returns the case as a candidate for a batch. Returns `None` if the case must be compiled on
-    /// its own, or need not be compiled at all.
+    /// Returns this crate as a candidate for a batch, a group of similar crates that are compiled
+    /// into one binary. Returns `None` if the crate must be compiled on its own, or need not be
+    /// compiled at all.
     fn as_batch_member(&self) -> Option<Member<'_>> {
         // A batch rewrites the library, which would hide its unit tests and programs.
         let allows_batches = self.package.suite.is_library_with_integration_tests();
@@ -149,7 +154,7 @@ impl<'a> Job<'a> {
         })
     }
 
-    /// Grades the case unless its results are cached, and compares the results with the expected
+    /// Grades the crate unless its results are cached, and compares the results with the expected
     /// results.
     async fn run(&self, batches: &Batches<'_>) -> Result<Outcome, RunError> {
         let results = match &self.cached {
@@ -171,7 +176,7 @@ impl<'a> Job<'a> {
         })
     }
 
-    /// Runs the case's functional checks and its budgets concurrently, and merges their results.
+    /// Runs the crate's budgets and its other checks concurrently, and merges their results.
     async fn grade(&self, batches: &Batches<'_>) -> Result<RunResults, RunError> {
         let (functional, budgets) =
             tokio::join!(biased; self.check_functional(batches), self.measure_budgets());
@@ -192,7 +197,8 @@ impl<'a> Job<'a> {
         }
     }
 
-    /// Runs the public and hidden checks, if any, in a batch or else on a build of their own.
+    /// Runs the checks other than budgets, if there are any. Uses the binary of the crate's batch
+    /// if possible, and otherwise compiles the crate on its own.
     async fn check_functional(
         &self,
         batches: &Batches<'_>,
@@ -220,17 +226,19 @@ impl<'a> Job<'a> {
     }
 }
 
-/// A scope split in two, because budgets cannot be measured on a batch binary.
+/// A selection of checks, split into budgets and other checks, because budgets cannot be measured
+/// in a binary that several crates share.
 struct SplitScope {
-    /// The public and hidden checks. `None` if the scope lists only budgets.
+    /// The checks other than budgets. `None` if only budgets are selected.
     functional: Option<Scope>,
     /// The budgets, if the scope has any.
     budgets: Option<Scope>,
 }
 
 impl SplitScope {
-    /// Splits the checks that `scope` selects into budgets, which measure performance, and
-    /// functional checks, which are all the others.
+    /// Splits the checks of `package` that `scope` selects into budgets, which measure performance,
+    /// and functional checks, which are all the others. Budgets need a build of their own, while
+    /// the other checks can run in a binary that several crates share.
     fn new(scope: &Scope, package: &Package) -> Self {
         let mut budget_ids: Vec<CheckId> = Vec::new();
         let mut functional_ids = Vec::new();

@@ -9,16 +9,17 @@ use moulinette_model::concepts::Concepts;
 /// The coverage of the course's concepts by checks.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Coverage {
-    /// The number of concepts that have a check.
+    /// The number of concepts that some requirement lists. Each requirement has a check.
     checked: usize,
     /// The number of concepts.
     pub total: usize,
     unchecked: Vec<Unchecked>,
-    /// The problems found.
+    /// A message for each disagreement between rubrics/concepts.toml and the requirements.
     pub problems: Vec<String>,
 }
 
-/// A concept that is marked `unchecked`.
+/// A concept that rubrics/concepts.toml declares as `unchecked`, with the reason why no check tests
+/// the concept.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Unchecked {
     code: String,
@@ -39,9 +40,9 @@ impl Coverage {
         Self::between(&catalog.rules.concepts, &covered)
     }
 
-    /// Compares the `concepts` of the course, which are the items of its syllabus, with the codes
-    /// that requirements refer to, `covered`. Each concept must be either covered or marked
-    /// `unchecked`, but not both, and each covered code must be a concept.
+    /// Compares the `concepts` of the course, which are the items of its syllabus, with `covered`,
+    /// the concept codes that requirements refer to. Each concept must be either covered or
+    /// declared `unchecked`, but not both. Each covered code must be a concept.
     fn between(concepts: &Concepts, covered: &BTreeSet<&str>) -> Self {
         let mut coverage = Self {
             checked: 0,
@@ -52,6 +53,9 @@ impl Coverage {
 
         for (code, concept) in concepts {
             let is_covered = covered.contains(code.as_str());
+
+            // `unchecked` holds the author's reason for leaving the concept without a check, if
+            // any.
             match &concept.unchecked {
                 None if is_covered => coverage.checked += 1,
                 None => coverage.report(

@@ -9,10 +9,10 @@ use super::api::is_public;
 use super::outline;
 use moulinette_submission::load::Sources;
 
-/// Identifies a function across the versions of a crate.
+/// Identifies the same function in the starter and in another implementation of the crate.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct FunctionId {
-    /// `Type::method` or `function`.
+    /// The function's name, as `Type::method` or `function`.
     name: String,
     /// The implemented trait, which tells `Display::fmt` from `Debug::fmt`.
     of_trait: Option<String>,
@@ -27,8 +27,9 @@ struct Function {
 }
 
 impl Function {
-    /// Describes the function with this `signature` and `body`. For a method, `owner` is its type
-    /// or its trait, and `of_trait` is the trait that it implements.
+    /// Describes the function with this `signature` and `body`. For a method, `owner` is the name
+    /// of the type or trait that has the method, and `of_trait` is the trait that the `impl` block
+    /// implements, if any.
     fn new(
         owner: Option<&str>,
         of_trait: Option<&str>,
@@ -49,7 +50,8 @@ impl Function {
         }
     }
 
-    /// Returns a body that panics, in place of the function's body in `text`.
+    /// Returns the source of a body that panics, to replace the function's body. `text` is the
+    /// source file that contains the function.
     fn stub(&self, text: &str) -> String {
         let todo = format!("todo!(\"`{}` is not a core operation\")", self.id.name);
         if self.returns_impl_trait {
@@ -73,8 +75,8 @@ pub(super) fn names(sources: &Sources) -> BTreeSet<String> {
     names
 }
 
-/// Returns `sources` with `todo!()` in each function that `starter` leaves to the student and that
-/// is not in `core`.
+/// Returns a copy of `sources` in which only the core operations are solved. `core` has their
+/// names. Every other function that has a `todo!` in `starter` gets a body that panics.
 pub(super) fn stub_others(sources: &Sources, starter: &Sources, core: &[String]) -> Sources {
     let mut to_stub = BTreeSet::new();
     for text in starter.files.values() {
@@ -128,7 +130,8 @@ fn functions_of_items(items: &[Item]) -> Vec<Function> {
     functions
 }
 
-/// Returns the public methods of an `impl` block, or all of them if it implements a trait.
+/// Returns the public methods of an `impl` block, or all its methods if the block implements a
+/// trait.
 fn methods_of_impl(block: &ItemImpl) -> Vec<Function> {
     let Type::Path(self_type) = &*block.self_ty else {
         return Vec::new();
@@ -169,7 +172,7 @@ fn provided_methods(definition: &ItemTrait) -> Vec<Function> {
     methods
 }
 
-/// Returns `Display` for `fmt::Display`, and `Log` for `Log<T>`.
+/// Returns the last name in `path`: `Display` for `fmt::Display`, and `Log` for `Log<T>`.
 fn last_segment(path: &syn::Path) -> Option<String> {
     Some(path.segments.last()?.ident.to_string())
 }

@@ -14,7 +14,8 @@ use moulinette_model::rules::CourseRules;
 /// The files that every exercise has.
 const REQUIRED: &[&str] = &["exercise.toml", "statement.md"];
 
-/// The files that an exercise with a judge has, its own or by default. Budgets add `workload.rs`.
+/// The files that an exercise with a judge needs. The exercise may provide them, or get default
+/// ones. An exercise with budgets also needs `workload.rs`.
 const REQUIRED_FOR_JUDGE: &[&str] = &[
     "Cargo.toml",
     "protocol.rs",
@@ -37,20 +38,24 @@ const OPTIONAL: &[&str] = &[
     "tests.lock",
 ];
 
-/// The samples that an exercise must have if it has any.
+/// The names of the samples that an exercise must have if the exercise has any samples at all.
 const REQUIRED_SAMPLES: &[&str] = &["perfect", "half-finished", "does-not-compile"];
 
-/// Returns the problems in the files of an exercise.
+/// Returns the problems that can be found in the files of an exercise without compiling them:
+/// missing or unused files, faults in the starter's manifest and in the statement, untested
+/// requirements or public items, and missing translations.
 pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) -> Vec<Problem> {
     let exercise = &package.exercise;
     let mut problems = check_layout(course, package);
 
-    // An exercise is "specified" if every check names a requirement. Stricter rules then apply to
-    // its starter and its reference, which an exercise adopted from existing crates is spared.
+    // An exercise is "specified" if every check other than the lints names a requirement. Stricter
+    // rules then apply to its starter and its reference. An exercise that was adopted from existing
+    // crates has no requirements, and is spared these rules.
     let manifest_path = format!("templates/{}/Cargo.toml", exercise.id);
     if package.is_specified()
         && let Some(manifest) = course.text(&manifest_path)
     {
+        // The starter must depend on exactly the crates that the kit is built with.
         for message in starter::check(course, exercise, &manifest) {
             problems.push(Problem::new(&manifest_path, message));
         }
@@ -67,7 +72,8 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
     if course.has_hidden_checks(&exercise.id) {
         problems.extend(check_judge(course, package));
     }
-    // Cases reach the public items through `main`.
+    // Every public item of the reference must be used by a check. An exercise with cases is exempt,
+    // because cases reach the public items through `main`.
     if package.is_specified() && !package.suite.has_cases {
         problems.extend(check_public_items(course, package));
     }
@@ -115,6 +121,8 @@ fn required_paths(course: &Course, package: &Package) -> Vec<String> {
     for name in names {
         paths.push(format!("exercises/{id}/{name}"));
     }
+
+    // `entry` is the path of the crate's root file, such as `src/lib.rs`.
     paths.push(format!("reference/{id}/{}", package.exercise.entry));
     paths.push(format!("templates/{id}/Cargo.toml"));
     paths.push(format!("rubrics/{id}.toml"));
@@ -129,8 +137,8 @@ fn required_paths(course: &Course, package: &Package) -> Vec<String> {
     paths
 }
 
-/// Checks that checks are unique and name only existing requirements, and that every requirement
-/// has a check.
+/// Returns a problem for each check that is defined twice or names an unknown requirement, and for
+/// each requirement that no check tests.
 fn check_requirements(package: &Package) -> Vec<Problem> {
     let folder = format!("exercises/{}", package.exercise.id);
     let requirements = package.exercise.requirements.iter();
@@ -165,7 +173,8 @@ fn check_requirements(package: &Package) -> Vec<Problem> {
     problems
 }
 
-/// Checks that the judge has a hidden check, and mentions every step of the protocol.
+/// Returns a problem if the judge has no hidden check, and for each step of the protocol that the
+/// judge never mentions.
 ///
 /// The judge is the program that decides the hidden checks. The protocol declares the steps, or
 /// operations, that the judge can ask a submission to perform.
@@ -181,6 +190,8 @@ fn check_judge(course: &Course, package: &Package) -> Vec<Problem> {
         Err(invalid) => return vec![Problem::new(protocol_path, invalid.message)],
     };
 
+    // Collect the words of the judge's source files. A step counts as used if its name is one of
+    // these words.
     let mut judge_words = BTreeSet::new();
     for (path, bytes) in course.below(&folder) {
         if path.ends_with("judge.rs") || path.contains("/judge/") {
@@ -220,6 +231,8 @@ fn check_public_items(course: &Course, package: &Package) -> Vec<Problem> {
         }
     }
 
+    // Collect the texts that may call the reference: the driver, the files of the public checks,
+    // and the workloads.
     let mut calling_sources = Vec::new();
     for (_, text) in &package.driver {
         calling_sources.push(text.clone());

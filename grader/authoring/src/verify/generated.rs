@@ -47,7 +47,7 @@ struct Survivor {
     reason: Option<String>,
 }
 
-/// One mutant as cargo-mutants lists it.
+/// One mutant in the JSON output of `cargo mutants --list`.
 #[derive(Debug, Deserialize)]
 struct Listed {
     name: String,
@@ -62,7 +62,6 @@ pub enum GeneratedError {
     #[error(
         "cannot list mutants with cargo-mutants: {0}; install it with `cargo install --locked cargo-mutants`"
     )]
-    /// cargo-mutants is missing or has failed.
     List(#[from] ListError),
     /// Grading failed.
     #[error(transparent)]
@@ -86,7 +85,7 @@ pub enum ListError {
     Diff {
         /// The mutant's name.
         mutant: String,
-        /// The fault of its diff.
+        /// The reason why the mutant's diff cannot be applied.
         error: DiffError,
     },
 }
@@ -159,14 +158,17 @@ impl fmt::Display for Generated {
     }
 }
 
-/// Lists and grades the generated mutants of one exercise, whose reference must pass its checks.
+/// Has cargo-mutants generate mutants of the exercise's reference, grades each mutant, and returns
+/// how many the checks catch. The reference itself must pass its checks.
 pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, GeneratedError> {
     let reference = reference::sources(&grader.env.course, package);
     let listed_mutants = list(&reference, package)?;
+
+    // A "case" here is a crate to grade, with the results that are expected of the crate.
     let cases = to_cases(&reference, package, listed_mutants)?;
     let outcomes = case::run(grader, package, &cases).await?;
 
-    // In mutants.toml, the author may explain why a mutant passes every check.
+    // In mutants.toml, the author may explain why a mutant survives, that is, passes every check.
     let reasons = mutants::survivor_reasons(&grader.env.course, &package.exercise.id);
     let mut generated = Generated {
         exercise: package.exercise.id.clone(),
@@ -175,7 +177,8 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
         survivors: Vec::new(),
     };
     for (case, outcome) in cases.into_iter().zip(outcomes) {
-        // Each case expects its mutant to be caught.
+        // Each case expects its mutant to fail a check, so a "right" outcome means that the mutant
+        // was caught.
         if outcome.build_failed {
             generated.unviable += 1;
         } else if outcome.is_right() {
@@ -190,13 +193,15 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
     Ok(generated)
 }
 
-/// Returns a case for each mutant. The case runs the public and hidden checks until one fails, and
-/// its location ends with the mutant's name.
+/// Returns a `VerifyCase` (sources to grade, and their expected results) for each of the `mutants`.
+/// Each mutant is graded on the public and hidden checks until one check fails, and is expected to
+/// fail a check. The `location` of the case ends with the mutant's name.
 fn to_cases(
     reference: &Sources,
     package: &Package,
     mutants: Vec<Listed>,
 ) -> Result<Vec<VerifyCase<'static>>, ListError> {
+    // Budgets and lints are left out, because they do not test whether the code is correct.
     let mut functional_checks = Vec::new();
     for check in &package.checks {
         // A voided check costs nobody a point, so it catches nothing.
@@ -266,8 +271,8 @@ fn list(reference: &Sources, package: &Package) -> Result<Vec<Listed>, ListError
     Ok(serde_json::from_slice(&output.stdout)?)
 }
 
-/// Writes the code of `reference` as a package. Nothing is compiled there, so its manifest needs
-/// only the targets.
+/// Writes the code of `reference` into the folder `root`, as a Cargo package for cargo-mutants to
+/// read. Nothing is compiled there, so the manifest lists only the targets.
 fn write_crate(root: &Path, reference: &Sources, package: &Package) -> io::Result<()> {
     let mut manifest =
         "[package]\nname = \"reference\"\nedition = \"2021\"\nautobins = false\n[workspace]\n"

@@ -1,9 +1,10 @@
-//! Combines many versions of a crate into one program. Each function that differs contains all its
-//! bodies, and an environment variable selects one.
+//! Combines many variants of a crate into one program, a *metamutant*. The variants are called
+//! *versions* here, and the crate that they are compared with is the *base*. Each function that
+//! differs contains all its bodies, and an environment variable selects one body.
 //!
-//! Compilation is most of a mutant's cost, and this pays it once (Untch, Offutt and Harrold,
-//! "Mutation analysis using mutant schemata", ISSTA 1993). A version that differs outside function
-//! bodies, or does not compile among the others, is built separately.
+//! Compilation is most of a mutant's cost, and a metamutant is compiled only once (Untch, Offutt
+//! and Harrold, "Mutation analysis using mutant schemata", ISSTA 1993). A version that differs
+//! outside function bodies, or does not compile among the others, is built separately.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -12,42 +13,45 @@ use super::outline::{Body, Outline};
 use moulinette_model::run_results::CompileError;
 use moulinette_submission::load::Sources;
 
-/// The environment variable that selects the version that a batch binary runs.
+/// The environment variable that selects, by number, which variant of the crate a combined program
+/// runs.
 pub(super) const VERSION: &str = "MOULINETTE_VERSION";
 
-/// A function body in which a version differs from the base.
+/// A function body in which one variant of a crate differs from the original crate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Change {
     file: String,
-    /// The body in the base.
+    /// The position of the body in the original file.
     location: Body,
-    /// The body in the version.
+    /// The source text of the body in the variant.
     body: String,
 }
 
-/// The versions of a base that can be selected at run time.
+/// A crate, `base`, with numbered variants that differ from `base` only in function bodies. They
+/// are compiled as one program, which selects a variant at run time.
 #[derive(Debug)]
 pub(super) struct Metamutant<'r> {
     base: &'r Sources,
     entry: &'r str,
-    /// The changed bodies of each version, by the version's number.
+    /// The function bodies that each variant changes, by the variant's number.
     changes: BTreeMap<usize, Vec<Change>>,
 }
 
-/// A range of lines in the combined sources. A compiler error in these lines removes `version` from
-/// the batch.
+/// The lines of the combined sources that belong to the variant with the number `version`. A
+/// compiler error in these lines removes that variant from the combined program.
 struct Blame {
     version: usize,
     file: String,
     lines: Range<u32>,
 }
 
-/// A [`Change`], and the number of the version that makes it.
+/// The number of a variant of the crate, and a [`Change`] that this variant makes.
 type VersionChange<'c> = (usize, &'c Change);
 
 impl<'r> Metamutant<'r> {
-    /// Batches the numbered versions that differ from the base only in function bodies. `entry` is
-    /// the crate root.
+    /// Combines `base` with `versions`, which are numbered variants of that crate. A variant that
+    /// differs from `base` outside function bodies is left out. `entry` is the path of the crate's
+    /// root file.
     pub(super) fn of<'m>(
         base: &'r Sources,
         entry: &'r str,
@@ -71,18 +75,18 @@ impl<'r> Metamutant<'r> {
         }
     }
 
-    /// Returns the number of versions.
+    /// Returns the number of variants that are combined.
     pub(super) fn len(&self) -> usize {
         self.changes.len()
     }
 
-    /// Returns whether a version is in the batch.
+    /// Returns whether the variant with this `number` is among the combined variants.
     pub(super) fn has(&self, number: usize) -> bool {
         self.changes.contains_key(&number)
     }
 
-    /// Removes each version in whose code the compiler reports one of the `errors`. Returns whether
-    /// any version was removed.
+    /// Removes each variant in whose code the compiler reports one of the `errors`. Returns whether
+    /// any variant was removed.
     pub(crate) fn leave_out(&mut self, errors: &[CompileError]) -> bool {
         let count_before = self.len();
         let (_, blames) = self.assemble();
@@ -98,20 +102,24 @@ impl<'r> Metamutant<'r> {
         self.len() < count_before
     }
 
-    /// Returns the combined sources. They behave as the base unless a known version is selected.
+    /// Returns the sources that combine all variants. The program behaves as the original crate
+    /// unless the environment variable selects a known variant.
     pub(super) fn sources(&self) -> Sources {
         let (sources, _) = self.assemble();
         sources
     }
 
-    /// Returns the combined sources, and the lines in them that belong to each version. A compiler
-    /// error in those lines is blamed on that version.
+    /// Returns one crate that contains the original code, `self.base`, and all its numbered
+    /// variants. An environment variable selects the variant at run time.
+    ///
+    /// Also returns the "blames": the line ranges that belong to each variant. A compiler error in
+    /// those lines is counted against that variant.
     fn assemble(&self) -> (Sources, Vec<Blame>) {
         let mut sources = self.base.clone();
         let mut blames = Vec::new();
 
         for (file, text) in &mut sources.files {
-            // Each change is a version's number with its replacement for one function body. Group
+            // Each change is a variant's number with its replacement for one function body. Group
             // the changes that replace the same body.
             let changes = self.changes_in(file);
             let changes_by_body =
@@ -138,7 +146,8 @@ impl<'r> Metamutant<'r> {
         (sources, blames)
     }
 
-    /// Returns the changes of all versions to one file, in the order of the bodies.
+    /// Returns the function bodies that any variant changes in `file`, in the order of their
+    /// positions.
     fn changes_in(&self, file: &str) -> Vec<VersionChange<'_>> {
         let mut in_file = Vec::new();
         for (number, changes) in &self.changes {
@@ -153,9 +162,11 @@ impl<'r> Metamutant<'r> {
     }
 }
 
-/// Appends a function body that runs one of the `alternatives`, or else `base_body`. There must be
-/// at least one alternative. Returns, for each version, the lines in which a compiler error is
-/// blamed on it.
+/// Appends to `out` a function body that selects at run time one of the `alternatives`, or else the
+/// original body, `base_body`. Each alternative is the number of a variant ("version") of the
+/// crate, with that variant's body for the function. There must be at least one alternative.
+///
+/// Returns the line ranges of `out` in which a compiler error is counted against each variant.
 ///
 /// ```text
 /// { match crate::moulinette_version() {
@@ -192,8 +203,8 @@ fn append_match(
     blames
 }
 
-/// Returns a `match` arm with this `pattern` that runs `body`, one version of the function body at
-/// `location`. The result is boxed if the function returns `impl Trait`.
+/// Returns a `match` arm with this `pattern` that runs `body`, one variant of the function body at
+/// `location`. The arm boxes its value if the function returns `impl Trait`.
 fn match_arm(location: &Body, pattern: &str, body: &str) -> String {
     match &location.bounds {
         Some(bounds) => format!("{pattern} => Box::new({body}) as Box<dyn {bounds}>,"),
@@ -201,7 +212,8 @@ fn match_arm(location: &Body, pattern: &str, body: &str) -> String {
     }
 }
 
-/// Appends `text` and a newline. Returns the numbers of the lines that it takes, from 1.
+/// Appends `text` and a newline to `out`. Returns the range of 1-based line numbers that `text`
+/// occupies in `out`.
 fn append_lines(out: &mut String, text: &str) -> Range<u32> {
     let first_line = current_line(out);
     out.push_str(text);
@@ -214,7 +226,8 @@ fn current_line(text: &str) -> u32 {
     u32::try_from(text.matches('\n').count() + 1).unwrap_or(u32::MAX)
 }
 
-/// Returns the source of the function that reads the selected version, `usize::MAX` by default.
+/// Returns the source of a function that reads the number of the selected variant from the
+/// environment. That function returns `usize::MAX` if no variant is selected.
 fn version_function() -> String {
     format!(
         "\npub(crate) fn moulinette_version() -> usize {{\n    \
@@ -225,9 +238,11 @@ fn version_function() -> String {
     )
 }
 
-/// Returns the function bodies that `version` changes, or `None` if it changes other code too.
-/// `base` has each file of the base as an outline: its text, and the positions of its function
-/// bodies.
+/// Compares `version`, a variant of a crate such as a mutant, with the original crate, `base`.
+/// Returns the function bodies that differ, or `None` if any other code differs too.
+///
+/// `base` maps the path of each original file to its outline: the file's text, and the positions of
+/// its function bodies.
 fn find_changes(base: &BTreeMap<&str, Outline<'_>>, version: &Sources) -> Option<Vec<Change>> {
     let has_same_files = base.keys().copied().eq(version.files.keys());
     if !has_same_files {

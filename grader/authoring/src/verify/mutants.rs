@@ -29,18 +29,20 @@ struct File {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Survivor {
-    /// The end of its name as cargo-mutants gives it: `replace f -> u64 with 0`.
+    /// The end of the mutant's name in cargo-mutants, such as `replace f -> u64 with 0`.
     mutant: String,
     reason: String,
 }
 
-/// One wrong version, as mutants.toml declares it.
+/// A hand-written mutant as mutants.toml declares it: a replacement of text in one file of the
+/// reference.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Declaration {
     name: String,
     mistake: String,
-    /// Whether the mistake does harm, so that the mark must be capped.
+    /// Whether the mistake does harm, so that the mutant must fail a critical check, which caps its
+    /// points.
     #[serde(default)]
     pub(super) safety: bool,
     /// Whether the mistake must cost points without capping the mark.
@@ -58,9 +60,9 @@ pub struct Declaration {
 
 /// A declared mutant, applied to the reference.
 pub struct Mutant {
-    /// Its entry in mutants.toml.
+    /// The mutant's declaration in mutants.toml.
     pub(super) declared: Declaration,
-    /// The file and the name, for diagnostics.
+    /// The path of mutants.toml and the mutant's name, for messages.
     pub(super) location: String,
     pub(super) sources: Sources,
 }
@@ -108,7 +110,8 @@ pub(super) fn survivor_reasons(course: &Course, exercise: &ExerciseId) -> BTreeM
     reasons
 }
 
-/// Returns the mutants of an exercise, or the problems in its mutants.toml.
+/// Reads the hand-written mutants that an exercise's mutants.toml declares, and applies each to a
+/// copy of the reference. Returns the problems in the file instead if any declaration is invalid.
 pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<Problem>> {
     let path = path(&package.exercise.id);
     let file = match parse(course, &package.exercise.id) {
@@ -128,6 +131,8 @@ pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<Probl
         };
         let location = format!("{path}: {kind} `{}`", declared.name);
 
+        // A declaration names the checks that must catch the mutant, which are validated first. It
+        // also has a replacement of text, which `apply` makes in a copy of the reference.
         match declared
             .validate(package)
             .and_then(|()| declared.apply(&reference))
@@ -149,8 +154,9 @@ pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<Probl
 }
 
 impl Declaration {
-    /// Checks that `caught_by` names existing checks, which cap the mark if and only if they
-    /// should.
+    /// Checks that `caught_by`, the list of checks that the mutant must fail, is not empty and
+    /// names only existing checks. The list must have a critical check for a `safety` mutant, and
+    /// none for a `harmless` mutant.
     fn validate(&self, package: &Package) -> Result<(), InvalidMutant> {
         for id in &self.caught_by {
             let exists = package.checks.iter().any(|check| check.id == *id);
@@ -190,7 +196,8 @@ impl Declaration {
 }
 
 impl Mutant {
-    /// Returns the case that expects the mutant to fail every check in its `caught_by`.
+    /// Returns the mutant as a job for the command `verify`, which expects the mutant to fail every
+    /// check that its declaration lists under `caught_by`.
     pub fn case<'p>(&self) -> VerifyCase<'p> {
         let caught_by = self.declared.caught_by.clone();
         let mistake = self.declared.mistake.clone();
@@ -203,7 +210,8 @@ impl Mutant {
         }
     }
 
-    /// Returns the case that expects the mutant to fail at least one of `checks`.
+    /// Returns the mutant as a job for the command `verify`, which expects the mutant to fail at
+    /// least one of `checks`.
     pub(super) fn case_for_any<'p>(&self, checks: Vec<CheckId>) -> VerifyCase<'p> {
         let mistake = self.declared.mistake.clone();
         VerifyCase {
@@ -213,7 +221,8 @@ impl Mutant {
         }
     }
 
-    /// Returns the critical checks of `caught_by`, in its order.
+    /// Returns the critical checks among the checks that the mutant is declared to fail, in the
+    /// order of the declaration.
     pub(super) fn critical_checks(&self, package: &Package) -> Vec<CheckId> {
         let mut checks = self.declared.caught_by.clone();
         checks.retain(|id| package.rubric.critical().checks.contains(id));
@@ -221,7 +230,8 @@ impl Mutant {
     }
 }
 
-/// Describes each check of `caught_by` that does not fail.
+/// Returns a message for each check of `caught_by` that the mutant does not fail in `results`. The
+/// messages quote `mistake`, the author's description of the mutant.
 fn check_caught_by_all(results: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<String> {
     let records = match graded_checks(results) {
         Ok(records) => records,
@@ -267,7 +277,7 @@ fn may_pass(verdict: Verdict) -> bool {
     verdict.earns() || verdict == Verdict::Inconclusive
 }
 
-/// The reason why no check ran on a mutant. This is a fault of the mutant, and not a catch.
+/// The reason why no check ran on a mutant. Such a mutant is faulty, and does not count as caught.
 #[derive(Debug, thiserror::Error)]
 pub enum NotGraded {
     /// The mutant does not compile, with this error.
@@ -281,7 +291,7 @@ pub enum NotGraded {
     Unfinished(String),
 }
 
-/// Returns the checks that ran on a mutant.
+/// Returns the result of each check that ran on a mutant, or the reason why no check ran.
 pub fn graded_checks(results: &RunResults) -> Result<&[CheckRecord], NotGraded> {
     match results {
         RunResults::Graded { checks, .. } => Ok(checks),

@@ -36,9 +36,11 @@ pub(super) fn checks(course: &Course, package: &Package, mutants: &[Mutant]) -> 
     never_failed
 }
 
-/// Returns the keys under `[verdicts]` for which some sample expects a check to run and fail. The
-/// key `default` may be among them, but matches no check: a sample that fails everything proves
-/// nothing about any single check.
+/// Returns the IDs of the checks that some sample expects to run and fail, according to the table
+/// `[verdicts]` of its expected.toml.
+///
+/// The set may also contain the table's key `default`, which matches no check. A sample that fails
+/// everything proves nothing about any single check.
 fn failed_by_samples(course: &Course, package: &Package) -> BTreeSet<String> {
     let mut failed = BTreeSet::new();
     for sample in Sample::all(course, &package.exercise.id) {

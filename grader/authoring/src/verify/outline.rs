@@ -1,5 +1,5 @@
-//! Splits a Rust file into function bodies and the rest, its outline. Files with the same outline
-//! can be compiled as one metamutant.
+//! Splits a Rust file into function bodies and the rest, its outline. Variants of a file with the
+//! same outline can be combined into one program, which selects the bodies at run time.
 
 use std::ops::Range;
 
@@ -8,25 +8,26 @@ use syn::spanned::Spanned as _;
 use syn::visit::{self, Visit};
 use syn::{Block, ReturnType, Signature, Type, TypeImplTrait, TypeParamBound};
 
-/// The body of a function in some text.
+/// The position of a function's body in a source file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Body {
     /// The byte range, braces included.
     pub(super) bytes: Range<usize>,
-    /// The bounds of an `impl Trait` return type. Each version returns a different type, so the
-    /// results are boxed.
+    /// The source text of the bounds, if the function returns `impl Trait`. Each variant of the
+    /// body returns a different type, so the results are boxed with these bounds.
     pub(super) bounds: Option<String>,
 }
 
-/// A file and the bodies that can be switched at run time. This excludes `const fn` and functions
-/// with a nested `impl Trait` in their return type.
+/// A source file, and the positions of the function bodies for which a variant can be selected at
+/// run time. That is not possible for a `const fn`, or for a function with a nested `impl Trait` in
+/// its return type.
 pub(super) struct Outline<'t> {
     pub(super) text: &'t str,
     pub(super) bodies: Vec<Body>,
 }
 
 impl<'t> Outline<'t> {
-    /// Finds the bodies in `text`. A file with a syntax error has none.
+    /// Finds the function bodies in the source file `text`. A file with a syntax error has none.
     pub(super) fn of(text: &'t str) -> Self {
         let mut outline = Self {
             text,
@@ -56,8 +57,8 @@ impl<'t> Outline<'t> {
         }
     }
 
-    /// Records a function's body, unless a batch cannot switch between versions of that body.
-    /// Nested functions count as part of the body.
+    /// Records the position of a function's body, unless variants of that body cannot be selected
+    /// at run time. Nested functions count as part of the body.
     fn add_body(&mut self, signature: &Signature, body: &Block) {
         if signature.constness.is_some() {
             return;

@@ -12,7 +12,8 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// Returns the case that expects the reference to get full marks.
+/// Returns the reference as a job for the command `verify`, which expects the reference to get full
+/// marks.
 pub(super) fn reference_case<'p>(
     course: &Course,
     package: &'p Package,
@@ -60,8 +61,9 @@ fn judge_reference(package: &Package, rules: &CourseRules, results: &RunResults)
     )]
 }
 
-/// Returns the case that expects the template to fail at least one check, and every check in
-/// `must_fail`. Returns `None` if the template has no sources.
+/// Returns the template (the starter) as a job for the command `verify`, which expects the template
+/// to fail at least one check, and every check in `must_fail`. `must_fail` has the checks that no
+/// mutant or sample fails. Returns `None` if the template has no sources.
 ///
 /// If every check of the exercise names a requirement, the template must also compile, and may pass
 /// at most a tenth of the checks.
@@ -75,6 +77,7 @@ pub(super) fn template_case<'p>(
         return None;
     }
 
+    // Budgets are slow to measure, so they are left out unless the template must fail one.
     let must_fail_budget = must_fail.iter().any(|id| id.kind() == CheckKind::Budget);
     let scope = if must_fail_budget {
         Scope::All
@@ -113,7 +116,8 @@ fn judge_template(package: &Package, must_fail: &[CheckId], results: &RunResults
     }
 }
 
-/// Returns a message for each check of `must_fail` that the template passes.
+/// Returns a message for each check of `must_fail` that the template passes. No mutant or sample
+/// fails these checks either, so nothing shows that they can fail.
 fn describe_untested(
     package: &Package,
     must_fail: &[CheckId],
@@ -132,10 +136,15 @@ fn describe_untested(
     messages
 }
 
-/// Returns a message if the template passes too many checks.
+/// Returns a message if the template (the starter) passes too many checks, and otherwise no
+/// message. `checks` has the template's results.
+///
+/// Passing all checks is always too many. If the exercise is "specified", which means that its
+/// checks name requirements, more than a tenth is too many.
 fn judge_passes_of_template(package: &Package, checks: &[CheckRecord]) -> Vec<String> {
     let mut passed = Vec::new();
     for check in checks {
+        // A verdict "earns" if it gives the check's points.
         if check.verdict.earns() {
             passed.push(check.id.to_string());
         }

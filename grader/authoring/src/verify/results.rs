@@ -16,7 +16,8 @@ use moulinette_score::scorecard::ExerciseScore;
 /// The verdict that each check must get. A check that is not listed must pass.
 pub(super) type Verdicts = BTreeMap<CheckId, Verdict>;
 
-/// Scores `results` as an exercise that was submitted on time.
+/// Applies the exercise's rubric to `results`, and returns the exercise's score. No late penalty
+/// applies.
 pub fn score_results(
     package: &Package,
     rules: &CourseRules,
@@ -55,8 +56,9 @@ pub fn score_results(
     scorecard.exercises.remove(0)
 }
 
-/// Describes each verdict that differs from `wanted`. A check that `wanted` lacks must pass.
-/// Messages begin with `rule`, such as "the reference must pass everything".
+/// Returns a message for each verdict in `results` that differs from the verdict in `wanted`. A
+/// check that `wanted` lacks must pass. Messages begin with `rule`, such as "the reference must
+/// pass everything".
 ///
 /// A failed build is no difference if every check is wanted as `not_compiled`.
 pub(super) fn differences(results: &RunResults, wanted: &Verdicts, rule: &str) -> Vec<String> {
@@ -93,7 +95,8 @@ pub(super) fn expects_build(wanted: &Verdicts) -> bool {
         .any(|verdict| *verdict != Verdict::NotCompiled)
 }
 
-/// Describes a verdict, with the steps of its counterexample on the following lines.
+/// Returns a message that `check` did not get the `expected` verdict. The message begins with
+/// `rule`, and lists the check's findings and the steps of its counterexample on further lines.
 fn describe_wrong_verdict(check: &CheckRecord, expected: Verdict, rule: &str) -> String {
     let mut message = format!(
         "{rule}: `{}` is {} instead of {expected}: {}",

@@ -29,7 +29,8 @@ pub struct Expected {
     about: String,
     /// The range of the expected percentage.
     pub points: Range,
-    /// The verdicts: `default`, and the checks that differ from it.
+    /// The expected verdicts, by check ID. The key `default` gives the verdict of all checks that
+    /// are not listed.
     pub verdicts: BTreeMap<String, Verdict>,
 }
 
@@ -55,7 +56,8 @@ pub(super) enum InvalidExpected {
 }
 
 impl Expected {
-    /// Returns the expected verdict of every check. Fails if an unknown check is listed.
+    /// Returns the expected verdict of every check of the exercise. Fails if expected.toml lists an
+    /// unknown check.
     fn verdict_of_each_check(&self, package: &Package) -> Result<Verdicts, InvalidExpected> {
         let default = self.verdicts.get("default").unwrap_or(&Verdict::Passed);
         let mut all = Verdicts::new();
@@ -83,7 +85,7 @@ impl Expected {
 
 /// A sample of the course, whose files have not been read.
 pub(super) struct Sample {
-    /// `exNN/NAME`.
+    /// The exercise's ID and the sample's folder, such as `ex07/perfect`.
     name: String,
 }
 
@@ -112,8 +114,8 @@ impl Sample {
         Ok(toml::from_str(&text)?)
     }
 
-    /// Returns the case that expects the sample to get the verdicts and the mark in its
-    /// expected.toml.
+    /// Returns the sample as a job for the command `verify`, which expects the verdicts and the
+    /// points that the sample's expected.toml gives.
     fn case<'p>(
         &self,
         course: &Course,
@@ -138,7 +140,8 @@ impl Sample {
     }
 }
 
-/// Returns the samples of an exercise as cases, or the problems in their files.
+/// Returns each sample of an exercise as a job for the command `verify`, or else the problems in
+/// the samples' files.
 pub(super) fn cases<'p>(
     course: &Course,
     package: &'p Package,
@@ -173,8 +176,8 @@ pub fn to_sources(files: samples::Files) -> Sources {
     sources
 }
 
-/// Selects the checks to run. Budgets need a slow optimized build, so they are only measured if
-/// expected.toml lists one or expects full marks.
+/// Selects the checks to run on a sample. Budgets need a slow optimized build, so they are measured
+/// only if expected.toml lists a budget, or expects every check to pass.
 fn choose_scope(expected: &Expected, wanted: &Verdicts) -> Scope {
     let lists_budget = expected
         .verdicts
@@ -189,7 +192,9 @@ fn choose_scope(expected: &Expected, wanted: &Verdicts) -> Scope {
     }
 }
 
-/// Describes the verdicts that differ from `wanted`, and a mark outside the range `points`.
+/// Compares the `results` of a sample with the sample's expected.toml. Returns a message for each
+/// verdict that differs from `wanted`, and a message if the sample's points are outside the range
+/// `points`.
 fn judge(
     package: &Package,
     rules: &CourseRules,
@@ -199,8 +204,8 @@ fn judge(
 ) -> Vec<String> {
     let mut messages = results::differences(results, wanted, MISMATCH);
 
-    // Budgets (performance checks) are not always measured. For the mark, those that were not are
-    // given their expected verdicts.
+    // Budgets are not always measured. To compute the points, each unmeasured budget is given its
+    // expected verdict.
     let score = score_results(package, rules, &with_budgets(results, wanted));
     let mark = score.percentage.number();
 
@@ -222,7 +227,8 @@ fn judge(
     messages
 }
 
-/// Adds the expected verdicts of unmeasured budgets, so that a mark can be computed.
+/// Returns a copy of `results` in which each budget that was not measured has its verdict from
+/// `wanted`, so that points can be computed.
 fn with_budgets(results: &RunResults, wanted: &Verdicts) -> RunResults {
     let mut completed = results.clone();
     if let RunResults::Graded { checks, .. } = &mut completed {
@@ -236,8 +242,8 @@ fn with_budgets(results: &RunResults, wanted: &Verdicts) -> RunResults {
     completed
 }
 
-/// Returns a case for each sample that is expected to pass everything. The cases run only the
-/// checks that `selects` accepts.
+/// Returns a job for the command `verify` for each sample that is expected to pass everything. The
+/// jobs run only the checks that `selects` accepts.
 pub fn correct_cases<'p>(
     course: &Course,
     package: &Package,
@@ -249,9 +255,12 @@ pub fn correct_cases<'p>(
     })
 }
 
-/// Returns a case for each sample, which runs the checks that `selects` accepts and expects
-/// `verdict` from all of them. `selects` is given the sample's expected.toml and a check. A sample
-/// with no such check gets no case.
+/// Returns a `VerifyCase` (sources to grade, and their expected results) for each sample of the
+/// exercise. Each case runs the checks that `selects` accepts, and expects `verdict` from all these
+/// checks.
+///
+/// `selects` is given the sample's expected.toml and a check. A sample for which `selects` accepts
+/// no check gets no case.
 ///
 /// Invalid samples are skipped. [`super::exercise`] reports them.
 pub fn selected_cases<'p>(

@@ -23,7 +23,7 @@ pub struct SeedReport {
     seeds: u64,
     mutants: usize,
     samples: usize,
-    /// One problem for each case that is invalid or had a wrong result on some seed.
+    /// One problem for each mutant or sample that is invalid, or had a wrong result on some seed.
     pub problems: Vec<Problem>,
 }
 
@@ -44,12 +44,15 @@ impl fmt::Display for SeedReport {
     }
 }
 
-/// Runs the safety mutants and correct samples of an exercise on the seeds 1 to `seeds`.
+/// Grades the safety mutants and the correct samples of an exercise on each of the seeds 1 to
+/// `seeds`, and reports those whose result is wrong on some seed.
 ///
 /// A safety mutant has a mistake that must fail a critical check, which caps its points.
 pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedReport, RunError> {
     let course = &grader.env.course;
     let mut problems = Vec::new();
+
+    // A "case" here is a crate to grade, with the results that are expected of the crate.
     let mut cases = Vec::new();
 
     match mutants::read(course, package) {
@@ -79,15 +82,19 @@ pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedR
     })
 }
 
-/// Runs each case on the seeds 1 to `seeds`, without the cache. Returns a problem for each case
-/// that had a wrong result, with all such seeds and the first difference.
+/// Grades each of the `cases` on the seeds 1 to `seeds`, without the cache. A case here is a mutant
+/// or a sample, with the results that are expected of it.
+///
+/// Returns a problem for each case that had a wrong result. The problem lists the seeds concerned,
+/// and the first difference from the expected results.
 async fn run_cases(
     grader: &Grader,
     package: &Package,
     cases: &[VerifyCase<'_>],
     seeds: u64,
 ) -> Result<Vec<Problem>, RunError> {
-    // Cases that differ only in function bodies are compiled together, in batches, to save time.
+    // Cases that differ from the reference only in function bodies are compiled together into one
+    // program, a batch, to save time. Each case is a candidate `Member` of a batch.
     let mut members = Vec::new();
     for (number, case) in cases.iter().enumerate() {
         members.push(Member {
@@ -111,6 +118,7 @@ async fn run_cases(
     }
     let results_by_case = try_join_all(runs).await?;
 
+    // Compare each case's results on all seeds with its expected results.
     let mut problems = Vec::new();
     for (case, results) in cases.iter().zip(&results_by_case) {
         if let Some(problem) = judge_seeds(case, results) {
@@ -120,8 +128,12 @@ async fn run_cases(
     Ok(problems)
 }
 
-/// Returns the results of case `number` on the seeds 1 to `seeds`. A case that its batch cannot run
-/// is compiled alone, once for all seeds.
+/// Grades `case`, a mutant or a sample, on each of the seeds 1 to `seeds`. Returns the results in
+/// that order.
+///
+/// `batches` holds programs that each combine several cases, to save compile time. `number`
+/// identifies `case` among them. A case that no batch can run is compiled alone, once for all
+/// seeds.
 async fn grade_on_seeds(
     grader: &Grader,
     package: &Package,
@@ -137,6 +149,7 @@ async fn grade_on_seeds(
         let stage = &stage;
         let own_build = &own_build;
         async move {
+            // This is `None` if no batch can run the case.
             if let Some(results) = batches.check(number, &case.scope, seed).await? {
                 return Ok(results);
             }
@@ -156,8 +169,8 @@ async fn grade_on_seeds(
     try_join_all(runs).await
 }
 
-/// Returns a problem that lists the seeds on which `case` got wrong results, or `None` if there are
-/// no such seeds. `results_by_seed` starts with seed 1.
+/// Returns a problem that lists the seeds on which `case`, a mutant or a sample, got unexpected
+/// results. Returns `None` if there are no such seeds. `results_by_seed` starts with seed 1.
 fn judge_seeds(case: &VerifyCase<'_>, results_by_seed: &[RunResults]) -> Option<Problem> {
     let mut wrong_seeds = Vec::new();
     let mut all_differences = Vec::new();

@@ -1,26 +1,31 @@
-//! Chooses the cases that `verify` runs: by name, or a share of them that rotates.
+//! Chooses the mutants and samples that `verify` grades: by name, or one of several equal groups
+//! (*shares*), so that successive runs can cover all of them.
 
 use moulinette_model::ids::ExerciseId;
 
-/// The cases to run.
+/// The choice of the mutants, samples and other crates that the command `verify` grades.
 #[derive(Debug, Clone, Copy)]
 pub struct Selection<'a> {
-    /// The number of shares into which mutants and samples are dealt. Must be at least 1.
+    /// The number of groups into which the mutants and samples are divided, of which one is graded.
+    /// Must be at least 1.
     pub one_in: u64,
-    /// The share to run, modulo `one_in`.
+    /// The number of the group of mutants and samples to grade, modulo `one_in`.
     pub share: u64,
-    /// If there are any, a case is run only if its location contains one of them.
+    /// Substrings that select what to grade. Unless the list is empty, a mutant or sample is graded
+    /// only if its location in the course contains one of the substrings.
     pub patterns: &'a [String],
 }
 
 impl Selection<'_> {
-    /// Returns whether the patterns select the case at `location`.
+    /// Returns whether the patterns select the mutant, sample or other crate at `location`. With no
+    /// patterns, everything is selected.
     pub(super) fn matches(&self, location: &str) -> bool {
         let mut patterns = self.patterns.iter();
         self.patterns.is_empty() || patterns.any(|pattern| location.contains(pattern))
     }
 
-    /// Returns whether the item at `index` of one of the exercise's lists is in the share.
+    /// Returns whether the mutant or sample at `index` in the exercise's list belongs to the share
+    /// (the group) that is graded in this run.
     ///
     /// Items are dealt to the shares in turn, so `one_in` consecutive values of `share` select each
     /// item exactly once.
@@ -30,11 +35,12 @@ impl Selection<'_> {
     }
 }
 
-/// Returns the share at which dealing starts for an exercise, before it is reduced modulo `one_in`.
+/// Returns the number of the share (the group of mutants and samples that are graded in one run)
+/// that gets the exercise's first item. The number is not yet reduced modulo `one_in`.
 ///
 /// If all exercises started at 0, the first shares would get all the short lists. The ID is read
-/// like a decimal number, so `ex09` and `ex10` start at neighbouring shares. It depends on nothing
-/// else, so that an edit does not disturb the rotation.
+/// like a decimal number, so `ex09` and `ex10` start at neighbouring shares. The result depends
+/// only on the ID, so an edit of the exercise does not change it.
 fn first_share(exercise: &ExerciseId) -> u32 {
     let mut number = 0_u32;
     for byte in exercise.as_str().bytes() {

@@ -29,8 +29,11 @@ pub(super) fn check(course: &Course, exercise: &Exercise, starter: &str) -> Vec<
     }
 }
 
-/// Checks that the starter depends on exactly the `allowed` crates, and that each of its
-/// dependencies has the version and the features of the course's workspace.
+/// Returns a message for each fault in the dependencies of the starter's manifest, `starter_text`.
+///
+/// The starter must depend on exactly the `allowed` crates. Each dependency must have the version
+/// and the features that the course's own Cargo.toml gives under `[workspace.dependencies]`,
+/// because submissions are graded with crates that were prebuilt from that table.
 fn compare(
     course: &Course,
     allowed: &[String],
@@ -69,9 +72,13 @@ fn compare(
     Ok(messages)
 }
 
-/// Returns a message unless the starter's dependency, `given`, pins the exact version and has the
-/// features of `prebuilt`, the course's entry for the crate that submissions are compiled with. A
-/// dependency by path has no version to pin, and is always accepted.
+/// Checks the starter's dependency on the crate `name`, and returns a message if the dependency is
+/// wrong.
+///
+/// `given` is the dependency in the starter's manifest. `prebuilt` is the dependency in the
+/// course's workspace, which submissions are compiled with. `given` must pin the exact version that
+/// the course's `lockfile` has, and have the features of `prebuilt`. A dependency by path has no
+/// version to pin, and is always accepted.
 fn compare_dependency(
     name: &str,
     given: &Dependency,
@@ -90,7 +97,7 @@ fn compare_dependency(
         ));
     };
 
-    // Write both entries in the same TOML form, with their features, and compare the texts.
+    // Write both dependencies in the same TOML form, with their features, and compare the texts.
     let expected = render(&format!("={version}"), prebuilt);
     if let Ok(requirement) = given.try_req()
         && render(&requirement.to_string(), given) == expected
@@ -102,7 +109,8 @@ fn compare_dependency(
     ))
 }
 
-/// Returns the newest locked version of the crate `name` that `prebuilt` accepts.
+/// Returns the newest version of the crate `name` in `lockfile` that satisfies `prebuilt`, the
+/// course's dependency on that crate.
 fn prebuilt_version(name: &str, prebuilt: &Dependency, lockfile: &Lockfile) -> Option<Version> {
     let requirement = prebuilt.try_req().ok()?;
 

@@ -44,7 +44,9 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
     problems
 }
 
-/// Returns a problem for each string of the TOML files that lacks a language.
+/// Returns a problem for each title or other text in the exercise's TOML files that is not
+/// translated into every language of the course. The files are exercise.toml, the rubric, and
+/// concepts.toml for the concepts that the exercise uses.
 fn check_settings(package: &Package, rules: &CourseRules) -> Vec<Problem> {
     let exercise = &package.exercise;
     let mut checker = SettingsChecker {
@@ -53,6 +55,8 @@ fn check_settings(package: &Package, rules: &CourseRules) -> Vec<Problem> {
         problems: Vec::new(),
     };
 
+    // `check` takes the ID of the item that has the text, the text's key in the TOML file, and the
+    // text with its translations. Problems are reported against `checker.file`.
     checker.check(exercise.id.as_str(), "title", &exercise.title);
     checker.check(exercise.id.as_str(), "summary", &exercise.summary);
     for requirement in &exercise.requirements {
@@ -90,9 +94,10 @@ fn check_settings(package: &Package, rules: &CourseRules) -> Vec<Problem> {
     checker.problems
 }
 
-/// Collects the strings of settings that lack a language.
+/// Collects a problem for each text in a TOML file that is not translated into every language of
+/// the course.
 struct SettingsChecker<'a> {
-    /// The languages of the course. The first is that of the originals.
+    /// The languages of the course. The original texts are in the first language.
     languages: &'a [Language],
     /// The file that is being checked.
     file: String,
@@ -100,7 +105,8 @@ struct SettingsChecker<'a> {
 }
 
 impl SettingsChecker<'_> {
-    /// Checks the `text` under `key` in the entry `owner`, such as the hint of `R1`.
+    /// Adds a problem for each language that `text` lacks. `owner` is the ID of the item that has
+    /// the text, such as `R1`, and `key` is the text's TOML key, such as `hint`.
     fn check(&mut self, owner: &str, key: &str, text: &Text) {
         // A plain string serves all languages. That suits a title such as "Raft", but no sentence.
         let is_sentence = ["summary", "text", "hint"].contains(&key);
@@ -117,8 +123,8 @@ impl SettingsChecker<'_> {
     }
 }
 
-/// Checks that the statement exists in `language` exactly if it is required, and that it agrees
-/// with the original.
+/// Returns the problems with the translation of the exercise's statement into `language`. The
+/// translation must exist if and only if `is_required`, and must agree with the original statement.
 fn check_statement(
     course: &Course,
     exercise: &Exercise,
@@ -144,7 +150,9 @@ fn check_statement(
         .collect()
 }
 
-/// Describes the faults of a translated statement, and where it differs in more than prose.
+/// Returns a message for each fault of a translated statement. The `translation` must be a valid
+/// statement in itself. It must also have the same placeholders (lines such as `{{requirements
+/// R1}}`), requirement IDs and code as the `original`.
 fn compare_statements(
     original: &str,
     translation: &str,
@@ -178,7 +186,7 @@ fn compare_statements(
     messages
 }
 
-/// Returns the lines such as `{{requirements R1}}`, in order.
+/// Returns the placeholder lines of a statement, such as `{{requirements R1}}`, in order.
 fn placeholders(statement: &str) -> Vec<String> {
     let mut placeholders = Vec::new();
     for line in statement.lines() {
@@ -199,7 +207,8 @@ fn requirement_ids(statement: &str) -> Vec<String> {
     ids.into_iter().map(str::to_owned).collect()
 }
 
-/// Returns the tokens of the Rust and Protocol Buffers blocks. Other blocks may hold prose.
+/// Returns the tokens of the Rust and Protocol Buffers code blocks in a Markdown statement. Other
+/// blocks are skipped, because they may hold prose.
 fn code_blocks(statement: &str) -> Vec<String> {
     let mut code = Vec::new();
     // Between the fences, prose and blocks alternate.

@@ -27,8 +27,9 @@ pub(super) fn run(
     }
 }
 
-/// Does the work of [`run`]. Returns a message for each draft or upload that could not be run, and
-/// fails if no draft could be run at all.
+/// Runs the drafts of the course on the uploads of `class`, and stores the results in the class.
+/// Returns a message for each draft or upload that could not be run. Fails if no draft could be run
+/// at all.
 fn try_run(
     class: &Class,
     course: &Course,
@@ -43,6 +44,9 @@ fn try_run(
         class.forget_drafts().map_err(CohortError::Host)?;
         return Ok(Vec::new());
     }
+
+    // Drafts cannot be run with Slurm. The caller prints this error after "the drafts were not
+    // run:".
     if !engine.is_local() {
         return Err(CliError::usage(
             "that needs `--engine local`, which grades nothing again",
@@ -50,6 +54,8 @@ fn try_run(
     }
 
     let seed = class.state.settings.seed;
+
+    // `with_drafts` makes a copy of the course whose only hidden checks are the drafts.
     let grader = engine.grader(course.with_drafts(), seed, common)?;
     let work = class.run_drafts(&grader, catalog);
     let problems = session::run_interruptible(&grader, work)?.map_err(CohortError::Host)?;

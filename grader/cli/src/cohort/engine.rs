@@ -102,8 +102,8 @@ impl EngineArgs {
         host.grader(course, seed, common)
     }
 
-    /// Grades `uploads` on this machine or with Slurm. First builds the kit (the precompiled
-    /// libraries and programs) of each exercise that they contain.
+    /// Grades `uploads` on this machine or with Slurm, as `--engine` says. First builds the kit
+    /// (the precompiled libraries and programs) of each exercise that the uploads contain.
     pub(super) fn grade(
         &self,
         class: &Class,
@@ -215,8 +215,8 @@ pub(crate) fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliErro
     Ok(Exit::Done)
 }
 
-/// Grades `uploads` on this machine. Those that `--regrade` selected come last, because they must
-/// bypass the result cache.
+/// Grades `uploads` on this machine. The uploads that `--regrade` selected come last, because they
+/// must bypass the result cache.
 fn grade_here(
     class: &Class,
     uploads: &[&Upload],

@@ -19,8 +19,8 @@ pub(super) fn class_of(card: &Path) -> Option<PathBuf> {
     class.join("class.json").exists().then(|| class.to_owned())
 }
 
-/// Returns the stored sources of the exercise `id` that gave the scorecard `card`, a file in the
-/// class directory `dir`.
+/// Returns the sources of the exercise `id` that were graded to give the scorecard file `card`. The
+/// sources are those stored in the class directory `dir`, which contains `card`.
 pub(super) fn read_graded(
     dir: &Path,
     card: &Path,

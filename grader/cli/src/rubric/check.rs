@@ -1,4 +1,4 @@
-//! `moulinette rubric check`: validates all settings, and says which files and dates apply.
+//! The command `rubric check`, which validates all settings, and says which files and dates apply.
 
 use std::path::{Path, PathBuf};
 
@@ -21,10 +21,14 @@ const MAX_IGNORED: usize = 50;
 /// Maximum number of checks that a warning names.
 const MAX_CHECKS: usize = 5;
 
-/// Validates all rubrics and assignments, even if `--assignment` selects only one. Prints warnings,
-/// and returns the report, which lists the files that were read and the dates that apply.
+/// Runs the command `rubric check`: validates all rubrics and assignments, even if `--assignment`
+/// selects only one. Prints warnings, and returns the report, which lists the files that were read
+/// and the dates that apply.
 pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
+
+    // The listings of tests (`tests.lock`) must be current before the catalog can be read. An empty
+    // list of exercises selects all.
     let (course, _) = selection::with_listings(&course, &[], common)?;
     let catalog = Catalog::read(&course, &[])?;
     let rules = &catalog.rules;
@@ -36,6 +40,9 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let known: Vec<String> = rules.exercises.iter().map(ToString::to_string).collect();
     config::check_assignments(&course.label(path), &settings, &known).map_err(Invalid)?;
 
+    // Warn of settings that are valid, but probably unintended: checks worth no points, overridden
+    // due dates, hidden results without a due date to wait for, dropped marks of unequal weight,
+    // and checks that no assignment counts.
     let mut warnings = point_warnings(&catalog);
     warnings.extend(date_warnings(rules));
     warnings.extend(withholding_warning(rules));
@@ -61,9 +68,9 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     Ok(report::sanitize(&lines.join("\n")))
 }
 
-/// Returns the report's lists of rubric files: those read from disk, those read from the built-in
-/// course or the handout, and those that lie in a directory of rubrics but were ignored. `edited`
-/// is the directory given as `--rubrics`.
+/// Returns three lists of rubric files for the report of the command `rubric check`: the files read
+/// from disk, the files read from the built-in course or the handout, and the files that lie in a
+/// directory of rubrics but were ignored. `edited` is the directory given as `--rubrics`.
 fn list_files(course: &Course, catalog: &Catalog, edited: Option<&Path>) -> Vec<String> {
     let course_rubrics = match course.origin() {
         Origin::Directory(root) => Some(root.join("rubrics")),
@@ -81,6 +88,8 @@ fn list_files(course: &Course, catalog: &Catalog, edited: Option<&Path>) -> Vec<
             continue;
         }
 
+        // A file comes from disk if the whole course does, or if `--rubrics` has replaced the file.
+        // `label` then gives the path to show.
         let is_on_disk = course_rubrics.is_some() || course.has_replaced_rubric(&file);
         if is_on_disk {
             read.push(course.label(&path));
@@ -106,7 +115,7 @@ fn list_files(course: &Course, catalog: &Catalog, edited: Option<&Path>) -> Vec<
 }
 
 /// Returns the paths in `directories` that are not among the files that were `read`. After
-/// [`MAX_IGNORED`] paths, a last entry counts the rest.
+/// [`MAX_IGNORED`] paths, a last string says how many more there are.
 fn list_ignored<'a>(directories: impl Iterator<Item = &'a Path>, read: &[String]) -> Vec<String> {
     let mut ignored = Vec::new();
     for path in directories.flat_map(list_entries) {
@@ -145,8 +154,8 @@ fn list_entries(directory: &Path) -> Vec<PathBuf> {
     paths
 }
 
-/// Returns the entries of the report that give the release and due dates of `exercises` in
-/// `assignment`. Exercises with the same dates share one entry.
+/// Returns the paragraphs of the report that give the release and due dates of `exercises` in
+/// `assignment`. Exercises with the same dates share one paragraph.
 fn list_dates(
     rules: &CourseRules,
     assignment: Option<&str>,
@@ -230,10 +239,11 @@ fn list_parts(catalog: &Catalog, name: &str) -> Vec<String> {
     lines
 }
 
-/// Returns a warning for each category of the term that drops its lowest marks although they have
-/// different weights. A student could then skip the heaviest work for free.
+/// Returns a warning for each category of the term that drops a student's lowest marks although its
+/// marks have different weights. A student could then skip the heaviest work for free.
 fn drop_warnings(rules: &CourseRules) -> Vec<String> {
-    // Collect the category and the weight of each mark of the term.
+    // Collect the category and the weight of each mark of the term. External marks, such as those
+    // of exams, come from CSV files and not from a graded class.
     let mut members = Vec::new();
     for assignment in &rules.assignments {
         members.push((&assignment.category, assignment.weight));
@@ -256,8 +266,8 @@ fn drop_warnings(rules: &CourseRules) -> Vec<String> {
     warnings
 }
 
-/// Returns a warning if the exercise is divided among assignments, and some of its checks are in
-/// none of them.
+/// Returns a warning if the exercise's tests are divided among assignments, and no assignment
+/// counts some of its checks.
 fn unassigned_warning(package: &Package) -> Option<String> {
     let mut unassigned = Vec::new();
     for check in &package.checks {
@@ -278,7 +288,7 @@ fn unassigned_warning(package: &Package) -> Option<String> {
     ))
 }
 
-/// Returns a warning for each criterion in which the share of some checks rounds to 0 points.
+/// Returns a warning for each criterion in which some checks are worth 0 points after rounding.
 fn point_warnings(catalog: &Catalog) -> Vec<String> {
     let mut warnings = Vec::new();
     for (id, package) in &catalog.packages {
@@ -306,8 +316,11 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
     warnings
 }
 
-/// Returns a warning where an exercise's entry in `[late.exercises]` replaces several due dates at
-/// once: the dates of several assignments, or the dates of the sections of a class.
+/// Returns a warning for each exercise whose own due date replaces several due dates at once: the
+/// dates of several assignments, or the dates of the sections of a class.
+///
+/// The table `[late.exercises]` of course.toml gives single exercises a due date of their own,
+/// which takes precedence over the dates of their assignments.
 fn date_warnings(rules: &CourseRules) -> Vec<String> {
     let mut warnings = Vec::new();
     for id in rules.late.exercises.keys() {

@@ -23,7 +23,8 @@ const MAX_LINES: usize = 40;
 /// Maximum size of an excerpt, in bytes.
 const MAX_BYTES: usize = 4096;
 
-/// Removes excerpts of files outside `directory`, then escapes and truncates the rest.
+/// Returns the `rendered` text of a compiler message without the excerpts of files outside the
+/// student's `directory`, which may be secret. The rest is escaped and truncated.
 pub(super) fn trim(rendered: &str, directory: &Path) -> String {
     let mut trimmed = String::new();
     for (count, line) in own_lines(rendered, directory).into_iter().enumerate() {

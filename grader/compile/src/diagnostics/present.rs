@@ -48,7 +48,8 @@ const REMEDIES: &[(&str, &str)] = &[
     ("unused_variables", "use it, or let its name start with `_`"),
 ];
 
-/// Returns the first errors with their excerpts. Paths are relative to `directory`.
+/// Returns the first few errors among the compiler's `messages`, with their source excerpts. Paths
+/// are made relative to `directory`, which holds the student's files.
 pub fn errors(messages: &[Message], directory: &Path) -> Vec<CompileError> {
     messages
         .iter()
@@ -90,7 +91,8 @@ pub fn findings(messages: &[Message], directory: &Path) -> Vec<Finding> {
         .collect()
 }
 
-/// Converts a warning, and appends advice. Returns `None` if it is not in the student's files.
+/// Converts a compiler warning into a finding, and appends advice on how to fix it. Returns `None`
+/// if the warning is not in the student's files, which are in `directory`.
 fn finding(message: &Message, directory: &Path) -> Option<Finding> {
     let (file, line, column) = own_location(message, directory)?;
 
@@ -115,7 +117,8 @@ fn finding(message: &Message, directory: &Path) -> Option<Finding> {
     })
 }
 
-/// Returns our advice for the lint, or else the compiler's suggestion.
+/// Returns advice on how to fix a compiler warning: our own text for common lints, or else the
+/// compiler's first `help:` line, or else a general hint.
 fn remedy(message: &Message) -> String {
     if let Some((_, advice)) = REMEDIES.iter().find(|(lint, _)| *lint == message.code) {
         (*advice).to_owned()
@@ -128,8 +131,8 @@ fn remedy(message: &Message) -> String {
     }
 }
 
-/// Returns the first file, line and column of a message in the student's code. The column is 0 for
-/// a macro call.
+/// Returns the file, line and column of the most relevant location of a compiler `message` in the
+/// student's files, which are in `directory`. The column is 0 if the location is a macro call.
 pub fn own_location(message: &Message, directory: &Path) -> Option<(String, u32, u32)> {
     for span in message.spans_by_weight().into_iter().flatten() {
         for (depth, place) in span.places().enumerate() {

@@ -7,7 +7,7 @@ use serde::de::{Deserializer, IgnoredAny};
 
 use super::{CallSite, Level, MAX_SPANS, MAX_TEXT, Message, Span, Suggestion, plain};
 
-/// Maximum length of a line, in bytes. Longer lines are skipped.
+/// The maximum length of a line of the compiler's JSON output, in bytes. Longer lines are skipped.
 pub const MAX_LINE_BYTES: usize = 1 << 20;
 
 /// Maximum length of the rendered text, in bytes.
@@ -16,7 +16,8 @@ const MAX_RENDERED_BYTES: usize = 64 << 10;
 /// Maximum number of `help:` lines per message.
 const MAX_HELPS: usize = 8;
 
-/// Parses one line of output. Returns `None` if it is too long, invalid or of no use.
+/// Parses one line of the compiler's JSON output. Returns `None` if the line is too long or
+/// invalid, or only points to `rustc --explain`.
 pub(super) fn parse_line(line: &[u8]) -> Option<Message> {
     if line.len() > MAX_LINE_BYTES {
         return None;
@@ -75,13 +76,14 @@ struct RawSpan<E> {
     expansion: Option<E>,
 }
 
-/// The macro call that produced a span. It may itself come from another call.
+/// The macro call that produced a span. The call may itself come from another macro call.
 #[derive(Deserialize)]
 struct RawExpansion {
     span: Box<RawSpan<RawExpansion>>,
 }
 
-/// An expansion chain that is skipped without recursion.
+/// A stand-in for a span's chain of macro calls, which skips the chain in the JSON without
+/// recursion.
 struct Skipped;
 
 impl<'de> Deserialize<'de> for Skipped {
@@ -121,8 +123,9 @@ impl Expansion for RawExpansion {
 }
 
 impl<E: Expansion> RawMessage<E> {
-    /// Converts this to a message whose texts and lists are within the limits. Returns `None` for
-    /// the note that only points to `rustc --explain`.
+    /// Converts this message from the compiler's JSON into a `Message`. A submission controls much
+    /// of the output, so each list is bounded, and `plain` shortens a text and makes it safe to
+    /// show. Returns `None` for the note that only points to `rustc --explain`.
     fn build(self) -> Option<Message> {
         let level = match self.level.as_str() {
             "failure-note" => return None,
@@ -136,7 +139,8 @@ impl<E: Expansion> RawMessage<E> {
             None => String::new(),
         };
 
-        // The children are the `note:` and `help:` lines below the message.
+        // The children are the `note:` and `help:` lines below the message. `related` collects
+        // their spans.
         let mut help = Vec::new();
         let mut related = Vec::new();
         let mut suggestion = None;
@@ -174,7 +178,7 @@ impl<E: Expansion> RawMessage<E> {
     }
 }
 
-/// Converts the first `limit` of `spans`.
+/// Converts the first `limit` of the `spans` in the compiler's JSON into `Span` values.
 fn build_spans<E: Expansion>(spans: Vec<RawSpan<E>>, limit: usize) -> Vec<Span> {
     spans.into_iter().take(limit).map(RawSpan::build).collect()
 }

@@ -13,7 +13,8 @@ use syn::{
 
 use super::SUBMISSION;
 
-/// A public function, constant, field or associated type.
+/// A public function, constant, field or associated type of the starter or the reference, with the
+/// code that checks its type in a submission.
 #[derive(Debug)]
 pub(super) struct Item {
     /// The item's name in reports, such as `Stack::pop`.
@@ -22,7 +23,8 @@ pub(super) struct Item {
     pub(super) keyword: String,
     /// The type that the item should have or return, such as `Option<T>`.
     pub(super) expected: String,
-    /// The generics, parameters and `where` clause of a function in which `value` is valid.
+    /// The generics, parameters and `where` clause, as Rust code, of a function in which the
+    /// expression `value` is valid.
     pub(super) header: String,
     /// An expression that uses the submission's item, and gives a reference to the resulting value.
     pub(super) value: String,
@@ -33,7 +35,7 @@ pub(super) struct Item {
 /// The module, struct or `impl` block that contains a declaration.
 #[derive(Clone, Default)]
 struct Owner {
-    /// The start of the names of the owner's items, such as `Stack::`.
+    /// The text that precedes an item's name in reports, such as `Stack::`.
     prefix: String,
     generics: Generics,
     /// The meaning of `Self`, such as `Stack<T>`.
@@ -47,9 +49,12 @@ struct Owner {
     imports: Option<TokenStream>,
 }
 
-/// Returns the public items in `declaration`: a function, a constant, the fields of a struct or the
-/// members of an `impl` block. `public_path` is the module in which the submission should export
-/// them.
+/// Returns the public items in `declaration`, which is a function, a constant, a struct or an
+/// `impl` block of the starter or the reference. Each item has the code that checks its type in a
+/// submission.
+///
+/// `public_path` is the module in which the submission should export the items. It is empty or ends
+/// with `::`.
 pub(super) fn read(declaration: &syn::Item, public_path: &str) -> Vec<Item> {
     let module = format!("crate::{SUBMISSION}::{public_path}");
     let module = Owner {
@@ -72,7 +77,8 @@ pub(super) fn read(declaration: &syn::Item, public_path: &str) -> Vec<Item> {
     }
 }
 
-/// Returns an item for each public field of a struct.
+/// Returns, for each public field of a struct, the code that checks the field's type in a
+/// submission. `public_path` is the module that exports the struct, and is empty or ends with `::`.
 fn read_fields(definition: &ItemStruct, public_path: &str) -> Vec<Item> {
     let name = &definition.ident;
     let (_, arguments, _) = definition.generics.split_for_impl();
@@ -96,13 +102,21 @@ fn read_fields(definition: &ItemStruct, public_path: &str) -> Vec<Item> {
     items
 }
 
-/// Returns the items for the public methods, constants and associated types of an `impl` block.
+/// Describes the public methods, constants and associated types of an `impl` block of the starter
+/// or the reference. Each resulting `Item` has an expression that uses the submission's item of the
+/// same name, and the type that the expression should have.
+///
+/// `public_path` is the module that exports the block's type, such as `list::`. It is empty for the
+/// crate root.
 fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
     let self_type = block.self_ty.to_token_stream();
     let type_name = match &*block.self_ty {
         Type::Path(named) if let Some(last) = named.path.segments.last() => last.ident.to_string(),
         _ => self_type.to_string(),
     };
+
+    // An `Owner` holds what the members of the block share, and generates the code for each member.
+    // `prefix` starts a member's name in reports, and `path` precedes the name in code.
     let owner = Owner {
         prefix: format!("{public_path}{type_name}::"),
         generics: block.generics.clone(),
@@ -141,9 +155,13 @@ fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
             }
             ImplItem::Type(associated) => {
                 let name = &associated.ident;
+
+                // An associated type is checked through a function parameter of that type. `header`
+                // builds the generics and parameters of that function.
                 let header = header(&owner.generics, &[quote!(value: &Self::#name)]);
                 items.push(Item {
-                    // A test uses `Item` or `Output` without naming it.
+                    // An item is compared only if a test contains its `keyword`. A test uses `Item`
+                    // or `Output` without naming it, so the implementing type's name is used.
                     keyword: type_name.clone(),
                     ..owner.item(name.to_string(), &associated.ty, header, quote!(value))
                 });
@@ -162,7 +180,8 @@ fn import_all(public_path: &str) -> TokenStream {
 }
 
 impl Owner {
-    /// Returns the item for a constant or a static of the type `expected`.
+    /// Returns the code that checks that the submission's constant or static `name` has the type
+    /// `expected`.
     fn constant(&self, name: &syn::Ident, expected: &Type) -> Item {
         let path = &self.path;
         let header = header(&self.generics, &[]);
@@ -171,14 +190,20 @@ impl Owner {
         self.item(name.to_string(), expected, header, value)
     }
 
-    /// Returns the item for a function. Returns `None` if the function has no return type, or
-    /// returns an `impl Trait` without an associated type.
+    /// Returns the code that checks the return type of a function in a submission. `signature` is
+    /// the function as the starter or the reference declares it, and `self` is the enclosing module
+    /// or `impl` block. The resulting `Item` has a call of the submission's function, and the type
+    /// that the call should have.
+    ///
+    /// Returns `None` if the function has no return type, or returns an `impl Trait` without an
+    /// associated type.
     fn function(&self, signature: &Signature) -> Option<Item> {
         let ReturnType::Type(_, returned) = &signature.output else {
             return None;
         };
 
-        // The probe's function takes the same parameters, and passes them on.
+        // The call will be placed in a generated function, which takes the same parameters and
+        // passes them on.
         let mut arguments = Vec::new();
         let mut parameters = Vec::new();
         for (index, input) in signature.inputs.iter().enumerate() {
@@ -191,6 +216,9 @@ impl Owner {
         let path = &self.path;
         let name = &signature.ident;
         let mut call = quote!(#path::#name(#(#arguments),*));
+
+        // If `imports` is set, the function is looked up as a test would find it, with all of the
+        // submission's items imported, instead of by its exact path.
         if let Some(imports) = &self.imports {
             if signature.receiver().is_some() {
                 // Call the method on an owned value, as a test would. A trait's method that takes
@@ -217,6 +245,7 @@ impl Owner {
             expected = &associated.ty;
         }
 
+        // `header` is the generics, parameters and `where` clause of the generated function.
         let header = header(&merge(&self.generics, &signature.generics), &parameters);
         Some(Item {
             is_async: signature.asyncness.is_some(),
@@ -224,7 +253,10 @@ impl Owner {
         })
     }
 
-    /// Returns the owner's item called `name`, with `Self` spelled out in its type and `header`.
+    /// Returns the `Item` called `name` in this module, struct or `impl` block. `value` is an
+    /// expression that uses the submission's item, `expected` is the type that it should have, and
+    /// `header` is the generics and parameters that it needs. `Self` is spelled out in `expected`
+    /// and `header`.
     fn item(&self, name: String, expected: &Type, header: TokenStream, value: TokenStream) -> Item {
         Item {
             name: format!("{}{name}", self.prefix),
@@ -236,8 +268,8 @@ impl Owner {
         }
     }
 
-    /// Replaces `Self` in `tokens` by the owner's type, because a probe's functions are outside the
-    /// `impl` block.
+    /// Replaces `Self` in `tokens` with the type of this struct or `impl` block, because the
+    /// generated code that compares types is outside the block.
     fn replace_self(&self, tokens: TokenStream) -> TokenStream {
         let mut replaced = TokenStream::new();
         let mut tokens = tokens.into_iter().peekable();

@@ -19,14 +19,15 @@ use moulinette_submission::modules;
 use moulinette_submission::sources::Sources;
 use moulinette_submission::tokens::with_lexer;
 
-/// The mirror of one module of a crate, or of the crate's root.
+/// The public items of one module of the starter or the reference, with the imports and aliases
+/// that their signatures need.
 #[derive(Debug, Default)]
 pub(super) struct Mirror {
     /// The module's imports and type aliases, as Rust code.
     pub(super) scope: Vec<String>,
     /// The public items that the module itself declares.
     pub(super) own_items: Vec<Item>,
-    /// The mirrors of the submodules, by name.
+    /// The same information for each submodule, by name.
     pub(super) modules: BTreeMap<String, Mirror>,
 }
 
@@ -34,7 +35,9 @@ pub(super) struct Mirror {
 type Parsed = BTreeMap<String, Vec<syn::Item>>;
 
 impl Mirror {
-    /// Reads the library in `sources`. An item with a syntax error is left out.
+    /// Reads the public items of the library in `sources`, which are the starter's or the
+    /// reference's, so that a submission's types can be compared with them. An item with a syntax
+    /// error is left out.
     pub(super) fn read(sources: &Sources, suite: &Suite) -> Self {
         let Some(library) = suite.library() else {
             return Self::default();
@@ -56,8 +59,12 @@ impl Mirror {
         })
     }
 
-    /// Returns the mirror of the module at `path`. `public_path` is the module from which other
-    /// crates import its items. Both paths are empty or end with `::`.
+    /// Collects the public items of the module at `path` and of its submodules, with the imports
+    /// and aliases that their signatures need. Such a description of a module is a `Mirror`.
+    /// `parsed` has the Rust items of each module of the starter or the reference.
+    ///
+    /// `public_path` is the module from which other crates import this module's items. Both paths
+    /// are empty or end with `::`.
     fn of_module(parsed: &Parsed, path: &str, public_path: &str) -> Self {
         let mut mirror = Self::default();
         let items = parsed.get(path.trim_end_matches("::"));
@@ -76,6 +83,8 @@ impl Mirror {
                 mirror.modules.insert(name, inner);
             }
 
+            // Add the line of code that brings the item's name into scope, if signatures may need
+            // the name. Then add the functions, constants and fields whose types are compared.
             mirror.scope.extend(scope_entry(item, public_path));
             mirror
                 .own_items
@@ -96,8 +105,9 @@ impl Mirror {
     }
 }
 
-/// Returns the line of a mirror that defines the same names as `item`, or `None` if signatures
-/// cannot need those names.
+/// Returns a line of Rust code that defines the same names as `item` of the starter or the
+/// reference, for use in the generated crate that compares a submission's types. Returns `None` if
+/// signatures cannot need those names.
 ///
 /// An import or a type alias is copied. A public type, trait or constant is imported from the
 /// submission's module `public_path`.
@@ -132,10 +142,12 @@ fn parse_item(text: &str) -> Option<syn::Item> {
     syn::parse2(empty_bodies(tokens)).ok()
 }
 
-/// Removes the contents of each function body and each inline module in `tokens`. The items of an
-/// inline module are read separately.
+/// Returns `tokens` without the contents of each function body and each inline module. A starter's
+/// function bodies may have syntax errors, and the items of an inline module are read separately.
 fn empty_bodies(tokens: TokenStream) -> TokenStream {
     let mut kept = Vec::new();
+
+    // True from the keyword `fn` or `mod` until the next braces or semicolon.
     let mut awaits_body = false;
 
     for token in tokens {

@@ -7,8 +7,9 @@ use super::declarations::Item;
 use super::mirror::Mirror;
 use crate::diagnostics::Message;
 
-/// The start of every probe. A call of `moulinette_compare` compiles only if both types are the
-/// same. The error has a format of our own, so nothing depends on the compiler's wording.
+/// The Rust code at the start of every probe, a crate that compares a submission's types with the
+/// expected types. A call of `moulinette_compare` compiles only if both types are the same. The
+/// error has a format of our own, so nothing depends on the compiler's wording.
 const PRELUDE: &str = r#"
 #[diagnostic::on_unimplemented(message = "mismatch|{NUMBER}|{Expected}|{Self}")]
 pub trait MoulinetteSame<Expected: ?Sized, const NUMBER: usize> {}
@@ -27,7 +28,8 @@ const CONTROL: &str = "fn moulinette_control() { moulinette_compare::<u8, _, 0>(
 /// The words that cannot name a struct, even as raw identifiers.
 const RESERVED: [&str; 5] = ["_", "Self", "crate", "self", "super"];
 
-/// A crate that compares some items of a mirror with the submission's.
+/// A generated crate that compares the types of some public items of the starter or the reference
+/// with the submission's types.
 pub(super) struct Probe<'a> {
     mirror: &'a Mirror,
     /// The name of the submission's library.
@@ -36,7 +38,8 @@ pub(super) struct Probe<'a> {
     items: Vec<&'a Item>,
 }
 
-/// An item whose type differs in the submission. The types are as the compiler prints them.
+/// A public item whose type in the submission differs from the expected type. Both types are
+/// written as the compiler prints them.
 pub(super) struct Mismatch {
     pub(super) item: String,
     pub(super) expected: String,
@@ -44,7 +47,8 @@ pub(super) struct Mismatch {
 }
 
 impl<'a> Probe<'a> {
-    /// Creates a probe for the items of `mirror` that `is_compared` accepts.
+    /// Creates a probe for the items that `is_compared` accepts. `mirror` has the public items of
+    /// the starter or the reference, and `crate_name` is the name of the submission's library.
     pub(super) fn new(
         mirror: &'a Mirror,
         crate_name: &'a str,
@@ -63,7 +67,7 @@ impl<'a> Probe<'a> {
 
     /// Returns the source code of the probe.
     ///
-    /// The probe declares an unused struct for each of the `decoys`. The compiler then prints the
+    /// The probe declares an unused struct with each name in `decoys`. The compiler then prints the
     /// whole path of every other type with such a name.
     pub(super) fn source(&self, decoys: &BTreeSet<&str>) -> String {
         let crate_name = self.crate_name;
@@ -105,8 +109,9 @@ impl<'a> Probe<'a> {
         }
     }
 
-    /// Returns the mismatches among the compiler's `messages`, in the order of the items. Returns
-    /// `None` if the compiler did not check the whole probe.
+    /// Returns the items whose type differs in the submission, from the compiler's `messages` about
+    /// this probe, in the order of the items. Returns `None` if the compiler did not check the
+    /// whole probe.
     ///
     /// All other errors are ignored. They concern items that the submission lacks.
     pub(super) fn mismatches(&self, messages: &[Message]) -> Option<Vec<Mismatch>> {
@@ -129,7 +134,8 @@ impl<'a> Probe<'a> {
     }
 }
 
-/// Returns the function that compares the type of `item`.
+/// Returns the source of a function that compiles only if the submission's `item` has the expected
+/// type. `number` identifies the item in the compiler's error.
 fn comparison(item: &Item, number: usize) -> String {
     let Item {
         header,
@@ -148,7 +154,8 @@ fn comparison(item: &Item, number: usize) -> String {
     )
 }
 
-/// Returns the item's number, the expected type and the type found, if `message` is a mismatch.
+/// If `message` is a probe's error about differing types, returns the item's number, the expected
+/// type and the type found.
 fn parse_error(message: &Message) -> Option<(usize, &str, &str)> {
     let fields = message.text.strip_prefix("mismatch|")?;
     let (number, types) = fields.split_once('|')?;

@@ -30,14 +30,15 @@ pub(super) fn command(directory: &Path, toolchain: &Toolchain, flags: &[String])
     command
 }
 
-/// Makes cargo keep all its output in `target`. Intermediate files have a setting of their own.
+/// Makes cargo keep all its output in the directory `target`. Intermediate files need a separate
+/// setting, `CARGO_BUILD_BUILD_DIR`.
 pub(super) fn set_target_directory(command: &mut Command, target: &Path) {
     command.arg("--target-dir").arg(target);
     command.env("CARGO_BUILD_BUILD_DIR", target);
 }
 
-/// Returns whether an environment variable can change what cargo builds. The variables that only
-/// configure downloads cannot.
+/// Returns whether an environment variable can change what cargo builds. Variables that only
+/// configure downloads, such as `CARGO_NET_OFFLINE`, cannot.
 fn affects_build(variable: &str) -> bool {
     match variable.strip_prefix("CARGO_") {
         Some("HOME") => false,
@@ -63,7 +64,7 @@ pub(super) fn end_of_log(log: &[u8]) -> String {
     text[start..].trim().to_owned()
 }
 
-/// Returns the cargo to use.
+/// Returns the cargo executable to run: the value of `$CARGO`, or else `cargo`.
 fn program() -> OsString {
     env::var_os("CARGO").unwrap_or_else(|| "cargo".into())
 }

@@ -23,8 +23,8 @@ use moulinette_model::progress::{Event, Observer};
 
 /// The crates that every judge depends on, and that some exercises also allow in submissions.
 ///
-/// They are optimised in all kits. Otherwise, cargo would compile the judge's runtime again for
-/// each combination of optimised and unoptimised dependencies.
+/// These crates are optimised in all kits. Otherwise, cargo would compile the crate `judge` again
+/// for each combination of optimised and unoptimised dependencies.
 const OFTEN_ALLOWED: [&str; 6] = [
     "bitflags",
     "cfg-if",
@@ -38,12 +38,13 @@ const OFTEN_ALLOWED: [&str; 6] = [
 pub(super) struct Build<'a> {
     pub(super) workspace: &'a Path,
     pub(super) target: &'a Path,
-    /// The destination of the libraries that submissions are compiled with.
+    /// The folder that receives the libraries which submissions are compiled with.
     pub(super) libraries: &'a Path,
-    /// The folder that the judge is copied to. The judge cannot stay in cargo's target, where all
-    /// its versions have the same path.
+    /// The folder that the judge is copied to. The judge cannot stay in cargo's target directory,
+    /// where all versions of the judge have the same path.
     pub(super) judges: &'a Path,
-    /// The destination of the reference's generated code, if the exercise has any.
+    /// The folder that receives the output of the reference's build script, if the exercise has
+    /// generated code.
     pub(super) generated: Option<PathBuf>,
     pub(super) has_judge: bool,
     pub(super) judge_build: JudgeBuild,
@@ -57,22 +58,22 @@ pub(super) struct Build<'a> {
 
 /// The result of a successful build.
 pub(super) struct Output {
-    /// The packages of the workspace and their dependencies.
+    /// The output of `cargo metadata`: the Cargo packages of the workspace and their dependencies.
     pub(super) metadata: Metadata,
     pub(super) artifacts: Artifacts,
 }
 
-/// The files that a build left in cargo's target.
+/// The files that a build left in cargo's target directory.
 #[derive(Default)]
 pub(super) struct Artifacts {
-    /// The rlib or procedural macro of each package.
+    /// The path of the rlib or procedural macro of each Cargo package.
     pub(super) libraries: BTreeMap<PackageId, PathBuf>,
-    /// The `.rmeta` file of each of those rlibs, where cargo has written one.
+    /// The `.rmeta` file of each rlib in `libraries`, where cargo has written such a file.
     pub(super) metadata_files: BTreeMap<PackageId, PathBuf>,
-    /// The features that each of those libraries was built with.
+    /// The features that each library in `libraries` was built with.
     pub(super) features: BTreeMap<PackageId, Vec<String>>,
     pub(super) judge: Option<PathBuf>,
-    /// The output of each package's build script.
+    /// The output of each Cargo package's build script.
     pub(super) scripts: BTreeMap<PackageId, BuildScript>,
 }
 
@@ -92,7 +93,7 @@ impl Build<'_> {
         })
     }
 
-    /// Returns the package of the reference, if the workspace has it.
+    /// Returns the ID of the reference's Cargo package, if the workspace has that package.
     pub(super) fn reference<'m>(&self, metadata: &'m Metadata) -> Option<&'m PackageId> {
         let manifest = format!("reference/{}/Cargo.toml", self.exercise);
         let mut packages = metadata.packages.iter();
@@ -100,13 +101,17 @@ impl Build<'_> {
         Some(&reference.id)
     }
 
-    /// Returns the packages that are optimised even if the judge is not, because their speed can
-    /// change a verdict.
+    /// Returns the Cargo packages that are optimised even if the judge is not, because their speed
+    /// can change a verdict.
     ///
-    /// These are the packages that a student's process links, and the reference, whose time sets
-    /// the limits after a hang. If the course has other judges, [`OFTEN_ALLOWED`] are added.
+    /// The result has the packages that a student's process links, and the reference, whose running
+    /// time sets the time limits after a hang. If another exercise has a judge, [`OFTEN_ALLOWED`]
+    /// are added. The dependencies of all these packages are included.
     fn always_optimised<'m>(&self, metadata: &'m Metadata) -> BTreeSet<&'m PackageId> {
         let id = self.exercise;
+
+        // `ID-allowed` and `ID-dev` have no code. They depend on the crates that submissions and
+        // tests may use.
         let student_packages = [
             format!("{id}-allowed"),
             format!("{id}-dev"),
@@ -148,7 +153,9 @@ impl Build<'_> {
             .map_err(|error| self.failed(error.to_string().as_bytes(), None))
     }
 
-    /// Runs `cargo build`, and stops it if the job is cancelled.
+    /// Runs `cargo build` on the exercise's kit, and returns the files that cargo produced. Each
+    /// compiled Cargo package is reported to `observer`. If the job is cancelled, cargo is
+    /// terminated.
     fn build(&self, metadata: &Metadata, observer: &dyn Observer) -> Result<Artifacts, KitError> {
         let mut command = self.build_command(metadata);
         command.stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -186,13 +193,16 @@ impl Build<'_> {
         Ok(artifacts)
     }
 
-    /// Returns the command that builds the crates which submissions and tests may use. The command
-    /// also builds the judge if there is one, and otherwise the reference if the workspace has it.
+    /// Returns the `cargo build` command for the crates that submissions and tests may use. The
+    /// command also builds the judge if the exercise has a judge, and otherwise the reference if
+    /// the workspace contains the reference.
     fn build_command(&self, metadata: &Metadata) -> Command {
         let mut command = self.cargo();
         command.args(["build", "--profile", PROFILE, "--lib", "--bins"]);
         command.arg("--message-format=json");
 
+        // The Cargo packages `ID-allowed` and `ID-dev` have no code. They depend on the crates that
+        // submissions and tests may use. `ID-checks` is the judge.
         let id = self.exercise;
         command.args(["-p", &format!("{id}-allowed")]);
         command.args(["-p", &format!("{id}-dev")]);
@@ -203,6 +213,8 @@ impl Build<'_> {
             command.args(["-p", &reference.repr]);
         }
 
+        // In a quick build of the judge, only the packages whose speed can change a verdict stay
+        // optimised.
         if self.has_judge && self.judge_build == JudgeBuild::Unoptimised {
             let optimised = self.always_optimised(metadata);
             command.args(judge_build::unoptimised_args(metadata, &optimised));
@@ -225,8 +237,9 @@ impl Build<'_> {
         cargo::command(self.workspace, self.toolchain, &flags)
     }
 
-    /// Reads cargo's messages until it closes `stdout`, and reports each compiled package. Returns
-    /// the artifacts and the compiler's first error.
+    /// Reads the JSON messages of `cargo build` until cargo closes `stdout`, and reports each
+    /// compiled Cargo package to `observer`. Returns the files that were built, and the compiler's
+    /// first error if there was any.
     fn read_messages(
         &self,
         stdout: ChildStdout,
@@ -269,7 +282,9 @@ impl Build<'_> {
         (artifacts, first_error)
     }
 
-    /// Returns the error for a cargo that failed and printed `stderr`.
+    /// Returns the error for a failed run of cargo. `stderr` is cargo's output, and `first_error`
+    /// is the compiler's first error, if there was any. The result tells whether the exercise's own
+    /// code is at fault.
     fn failed(&self, stderr: &[u8], first_error: Option<&Diagnostic>) -> KitError {
         let exercise = self.exercise.clone();
         let mut log = cargo::end_of_log(stderr);
@@ -296,7 +311,8 @@ impl Build<'_> {
 }
 
 impl Artifacts {
-    /// Notes an artifact if it is the judge, or a library that a submission could be compiled with.
+    /// Records a file that cargo has built, if the file is the judge or a library that a submission
+    /// could be compiled with. Other artifacts are ignored.
     fn record(&mut self, artifact: Artifact) {
         if let Some(executable) = artifact.executable {
             if artifact.target.name.ends_with("-judge") {
@@ -323,6 +339,9 @@ impl Artifacts {
         };
 
         let id = artifact.package_id;
+
+        // An rlib may hold only a stub of its metadata. The compiler then needs the `.rmeta` file
+        // too.
         if extension == "rlib"
             && let Some(metadata) = find("rmeta")
         {

@@ -18,8 +18,8 @@ use moulinette_model::ids::CheckId;
 pub enum CargoVerdict {
     /// The test passes when it runs alone.
     Passed,
-    /// The test fails when it runs alone, but passes in one process with the other tests of its
-    /// program.
+    /// The test fails when run alone, but passes in one process with the other tests of the same
+    /// test program.
     PassedWithOthers,
     /// The test fails.
     Failed,
@@ -39,8 +39,9 @@ impl Kit {
     /// Runs the tests `ids` of an exercise's reference with cargo, outside the sandbox, and returns
     /// their verdicts. An ID that is not a cargo test gets no verdict.
     ///
-    /// A test that fails alone is run again with the other tests of its program, except for the
-    /// `avoided` tests and the tests that the exercise skips.
+    /// A test that fails alone is run again with the other tests of its test program, to learn
+    /// whether it depends on them. That second run leaves out the `avoided` tests and the tests
+    /// that the exercise skips.
     pub fn cargo_verdicts(
         &self,
         course: &Course,
@@ -52,6 +53,9 @@ impl Kit {
         let suite = &package.suite;
         self.with_cargo(course, package, toolchain, |cargo| {
             let mut verdicts = BTreeMap::new();
+
+            // `listed` is one test program of the reference. Tests refer to their program by its
+            // index in the listing.
             for (index, listed) in suite.listing.programs.iter().enumerate() {
                 let is_wanted =
                     |test: &&Test| test.program == Some(index) && ids.contains(&test.id);
@@ -65,7 +69,12 @@ impl Kit {
     }
 }
 
-/// Returns the verdicts of `tests`, which are all in the program `listed`.
+/// Runs the reference's `tests` with `cargo test`, and returns their verdicts by check ID. All
+/// `tests` are in the test program `listed`.
+///
+/// A test that fails alone is run again with the whole program, to learn whether it depends on
+/// another test. That second run leaves out the `avoided` tests and the tests that the exercise
+/// skips.
 fn judge_program(
     cargo: &CargoTest<'_>,
     suite: &Suite,
@@ -73,7 +82,7 @@ fn judge_program(
     tests: &[&Test],
     avoided: &[CheckId],
 ) -> Result<BTreeMap<CheckId, CargoVerdict>, KitError> {
-    // First run each test in a process of its own, as the grader does.
+    // Build the program. If it compiles, run each test in a process of its own, as the grader does.
     let error = cargo.build_error(listed)?;
 
     let mut verdicts = BTreeMap::new();
@@ -85,8 +94,9 @@ fn judge_program(
         verdicts.insert(test.id.clone(), verdict);
     }
 
-    // A failed test may depend on another test of its process. That cannot be so for doctests,
-    // which share no process, and cannot be tried if a test would hang the whole program.
+    // A failed test may depend on another test of its process. This is impossible for doctests
+    // (`examples`), which share no process. It cannot be tried if a test would hang the whole
+    // program.
     let has_verdict = |wanted| verdicts.values().any(|verdict| *verdict == wanted);
     let may_pass_with_others = listed.examples.is_empty()
         && has_verdict(CargoVerdict::Failed)
@@ -112,8 +122,9 @@ fn judge_program(
     Ok(verdicts)
 }
 
-/// Runs `test` without the other tests of its program `listed`, and returns its verdict. The
-/// program must be compiled already, since the time of the run tells a timeout from a failure.
+/// Runs `test` with cargo, without the other tests of its test program `listed`, and returns the
+/// verdict. The program must be compiled already, since the duration of the run tells a timeout
+/// from a failure.
 fn judge_alone(
     cargo: &CargoTest<'_>,
     suite: &Suite,
@@ -121,12 +132,14 @@ fn judge_alone(
     test: &Test,
 ) -> Result<CargoVerdict, KitError> {
     let started = Instant::now();
+
+    // `example` returns the code example that the test comes from, if the test is a doctest.
     let has_passed = match example(suite, test) {
         Some(example) => {
             let arguments = ["--include-ignored", doctest_filter(example)];
             let output = run_with_timeout(cargo, listed, &arguments)?;
-            // The filter may match other doctests too, so look for this one among the passed. Cargo
-            // prints its name with a longer path.
+            // The filter may match other doctests too, so look for this doctest among the tests
+            // that passed. Cargo prints the doctest's name with a longer path.
             let passed = names_between(&output, "test ", " ... ok");
             passed
                 .iter()

@@ -1,7 +1,7 @@
-//! Takes the files of one exercise's kit out of cargo's target.
+//! Takes the files of one exercise's kit out of cargo's target directory.
 //!
-//! A submission's compiler must not read the target, which also holds the judge and the reference.
-//! The next build may also overwrite the files there.
+//! A submission's compiler must not read that directory, which also holds the judge and the
+//! reference. The next build may also overwrite the files there.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -17,7 +17,10 @@ use crate::artifact;
 use moulinette_host::cache;
 
 /// Links or copies the files that cargo produced to the folders that `build` names, and returns the
-/// kit that lists them. The caller adds the harness, which cargo does not build.
+/// description of the exercise's kit. The caller adds the harness, which cargo does not build.
+///
+/// The files cannot stay in cargo's target directory, which also holds the reference and so must be
+/// hidden from a submission's compiler.
 pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<ExerciseKit, KitError> {
     let mut collector = Collector {
         build,
@@ -26,8 +29,8 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
         linked: BTreeMap::new(),
     };
 
-    // The workspace has two empty packages. One depends on the crates that a submission may use,
-    // and the other on those that only tests may use.
+    // The workspace has two Cargo packages without code. `ID-allowed` depends on the crates that a
+    // submission may use, and `ID-dev` on the crates that only tests may use.
     let id = build.exercise;
     let allowed = dependencies(
         &output.metadata,
@@ -81,12 +84,12 @@ struct Collector<'a> {
     build: &'a Build<'a>,
     metadata: &'a Metadata,
     artifacts: &'a Artifacts,
-    /// The path of each library that has been linked into the kit so far, by package.
+    /// The path of each library that has been linked into the kit so far, by Cargo package.
     linked: BTreeMap<PackageId, PathBuf>,
 }
 
 impl<'a> Collector<'a> {
-    /// Returns the ID of the package `name`.
+    /// Returns the ID of the Cargo package `name`, or an error if the build has no such package.
     fn package(&self, name: &str) -> Result<&'a PackageId, KitError> {
         match self
             .metadata
@@ -99,7 +102,9 @@ impl<'a> Collector<'a> {
         }
     }
 
-    /// Links the libraries of `packages` into their own directory, and returns the new files.
+    /// Hard-links or copies the compiled libraries of the Cargo `packages` into the folder that a
+    /// submission's compiler reads. Returns the paths of the new files, and records each library's
+    /// path in `self.linked`.
     fn link_libraries(&mut self, packages: &BTreeSet<&PackageId>) -> io::Result<Vec<PathBuf>> {
         fs::create_dir_all(self.build.libraries)?;
 
@@ -130,7 +135,8 @@ impl<'a> Collector<'a> {
         Ok(files)
     }
 
-    /// Copies the judge, and describes it with the two libraries that every runner links.
+    /// Copies the judge into the kit. Returns the copy's path, with the two libraries that every
+    /// runner links: the exercise's `protocol` crate and the crate `runner`.
     fn judged(&self, protocol: &PackageId) -> Result<Judged, KitError> {
         let protocol_name = format!("{}_protocol", self.build.exercise.crate_name());
         Ok(Judged {
@@ -151,15 +157,15 @@ impl<'a> Collector<'a> {
             .judges
             .join(built.file_name().unwrap_or_default());
 
-        // Graders may be running an older copy, or a damaged one.
+        // Replace the file by renaming, because graders may be running an older or damaged copy.
         let staged = kept.with_extension("new");
         fs::copy(built, &staged)?;
         fs::rename(&staged, &kept)?;
         Ok(kept)
     }
 
-    /// Copies the output of the reference's build script to `destination`, and adds the script's
-    /// settings to `kit`. Returns the paths of the copies.
+    /// Copies the output of the reference's build script to `destination`, and stores the script's
+    /// `cfg` options and environment variables in `kit`. Returns the paths of the copies.
     fn copy_generated(
         &self,
         destination: &Path,
@@ -183,7 +189,8 @@ impl<'a> Collector<'a> {
             .collect()
     }
 
-    /// Describes the linked library of the package `id`, which is imported as `name`.
+    /// Describes the library of the Cargo package `id`, which code imports as `name`. Fails unless
+    /// the library has been linked into the kit.
     fn library(&self, name: &str, id: &PackageId) -> Result<Library, KitError> {
         let Some(path) = self.linked.get(id) else {
             return Err(self.not_built(name));

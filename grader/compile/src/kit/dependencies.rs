@@ -12,8 +12,9 @@ use moulinette_submission::sources::words;
 
 /// Returns a manifest that depends on the crates that a submission may use.
 ///
-/// The manifest has the reference's `[features]` and dependencies, the `crates` of the exercise,
-/// and the starter's non-optional dependencies. If a crate is listed twice, the first entry wins.
+/// The manifest has the reference's `[features]` and dependencies, the crates in the exercise's
+/// setting `crates`, and the starter's non-optional dependencies. If a crate is listed twice, the
+/// first mention wins.
 pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Manifest {
     let mut allowed = Manifest::default();
 
@@ -26,6 +27,7 @@ pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Manifest {
         add(&mut allowed, &dependency, &reference_folder);
     }
 
+    // The versions of these crates come from the course's `[workspace.dependencies]`.
     for name in &exercise.crates {
         let inherited = toml::toml! { workspace = true };
         let dependencies = allowed.section("dependencies");
@@ -49,6 +51,9 @@ pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Manifest {
 /// to build.
 pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Manifest {
     let reference = reference_folder(exercise);
+
+    // Sort the texts of the reference's files into two groups, to see which group mentions each
+    // crate. `tests` gets all other Rust files, since any of them may contain tests.
     let mut tests = Vec::new();
     let mut benches_and_examples = Vec::new();
     for (path, text) in course.texts(&reference) {
@@ -58,6 +63,8 @@ pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Manifest {
             tests.push(text);
         }
     }
+
+    // `spec.rs` holds the public checks that the course keeps outside the reference.
     if let Some(spec) = course.text(&format!("exercises/{}/spec.rs", exercise.id)) {
         tests.push(spec.into_owned());
     }
@@ -78,7 +85,8 @@ pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Manifest {
     needed
 }
 
-/// Returns whether one of the `sources` has the name of `package` as an identifier.
+/// Returns whether one of the source texts `sources` has the name of the Cargo package `package` as
+/// an identifier.
 fn is_mentioned(package: &str, sources: &[String]) -> bool {
     let identifier = package.replace('-', "_");
     sources
@@ -110,7 +118,7 @@ pub(super) fn complete(manifest: &mut Manifest, course: &Course, exercise: &Exer
     }
 }
 
-/// Returns the table `[patch]` with the patches of the course and of the package in
+/// Returns the table `[patch]` with the patches of the course and of the Cargo package in
 /// `package_folder`. The paths in the table are relative to the course's root.
 pub(super) fn patches(course: &Course, package_folder: &str) -> Option<Table> {
     let mut patched = Manifest::default();
@@ -129,7 +137,8 @@ fn starter_folder(exercise: &Exercise) -> String {
 }
 
 /// Adds a `dependency` of the crate in `folder` to `manifest` as a normal dependency, unless
-/// `manifest` has an entry of that name. A dependency for one platform stays under that platform.
+/// `manifest` already has a dependency of that name. A dependency for one platform stays under that
+/// platform.
 ///
 /// The dependency's path is rewritten to be relative to a folder directly below the course.
 fn add(manifest: &mut Manifest, dependency: &Dependency<'_>, folder: &str) {

@@ -9,7 +9,7 @@ use moulinette_course::handout::Damaged;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
-/// A failure to provide a kit. It is never the submission's fault.
+/// A failure to provide a kit. Such a failure is never the submission's fault.
 #[derive(Debug, thiserror::Error)]
 pub enum KitError {
     /// The kit belongs to a damaged handout.
@@ -21,9 +21,9 @@ pub enum KitError {
     /// An I/O error from a function that does not report the path.
     #[error("cannot {action} `{path}`: {source}")]
     File {
-        /// The operation, as a verb.
+        /// The operation that failed, as a verb such as `read`.
         action: &'static str,
-        /// The file or directory.
+        /// The file or directory on which the operation failed.
         path: PathBuf,
         /// The cause.
         source: io::Error,
@@ -34,7 +34,7 @@ pub enum KitError {
     /// The harness cannot be compiled.
     #[error(transparent)]
     Harness(#[from] HarnessError),
-    /// It cannot be decided whether the toolchain supports race checks.
+    /// The test of whether the toolchain supports race checks gave no answer.
     #[error(transparent)]
     ToolchainTest(#[from] ToolchainTestError),
     /// Cargo cannot be started.
@@ -66,7 +66,7 @@ pub enum KitError {
     NotBuilt {
         /// The exercise being built.
         exercise: ExerciseId,
-        /// The missing artifact.
+        /// The name of the missing library, or `judge` or `generated code`.
         library: String,
     },
 }
@@ -74,7 +74,7 @@ pub enum KitError {
 /// The reason why the course's Cargo.toml cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum ManifestError {
-    /// The course has no such file.
+    /// The course has no Cargo.toml.
     #[error("the file is missing")]
     Missing,
     /// The file is not valid TOML.

@@ -11,9 +11,10 @@ use moulinette_host::cache;
 /// The compiled files of one exercise. Paths are absolute.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExerciseKit {
-    /// The parts for hidden checks and budgets, if the exercise has any.
+    /// The judge and the libraries of the runner. `None` if the exercise has neither hidden checks
+    /// nor budgets.
     pub judged: Option<Judged>,
-    /// The way in which the judge was compiled.
+    /// Whether the judge was compiled with optimisation.
     #[serde(default)]
     pub judge_build: JudgeBuild,
     /// The library of the [`harness`](crate::harness).
@@ -24,24 +25,26 @@ pub struct ExerciseKit {
     pub dev: Vec<Library>,
     /// The directory where rustc finds transitive dependencies.
     pub dependencies: PathBuf,
-    /// The output of the reference's build script, if the exercise has generated code. Submissions
-    /// are compiled with it as `OUT_DIR`.
+    /// The folder with the output of the reference's build script, if the exercise has generated
+    /// code. Submissions are compiled with this folder as `OUT_DIR`.
     #[serde(default)]
     pub generated: Option<PathBuf>,
     /// The `rustc-cfg` values that the reference's build script printed.
     #[serde(default)]
     pub script_cfgs: Vec<String>,
-    /// The `rustc-env` variables that the reference's build script printed.
+    /// The name and value of each `rustc-env` variable that the reference's build script printed.
     #[serde(default)]
     pub script_env: Vec<(String, String)>,
     /// Whether the libraries call the runner at each atomic operation. Otherwise the toolchain
     /// cannot control thread schedules, and race checks are undecided.
     pub is_instrumented: bool,
-    /// Whether the protocol has a race step, so that submissions are instrumented too.
+    /// Whether the protocol has a step that runs threads under a controlled schedule. Submissions
+    /// are then also compiled to call the runner at each atomic operation.
     pub has_races: bool,
-    /// The reference's bench, if it is prebuilt. Otherwise `compile::prebuilt` builds it on demand.
+    /// The path of the reference's bench, if the bench is prebuilt. Otherwise `compile::prebuilt`
+    /// builds the bench on demand.
     pub baseline: Option<PathBuf>,
-    /// The reference's runner, if it is prebuilt.
+    /// The path of the reference's runner, if the runner is prebuilt.
     pub reference_runner: Option<PathBuf>,
     /// The reference's test programs that are prebuilt, by their index in the listing.
     pub reference_tests: BTreeMap<usize, PathBuf>,
@@ -52,11 +55,12 @@ pub struct ExerciseKit {
 /// The parts of a kit that hidden checks and budgets need.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Judged {
-    /// The judge program. A public-only handout does not have the file.
+    /// The path of the judge program. In a handout with only public checks, the file does not
+    /// exist.
     pub judge: PathBuf,
-    /// The protocol crate, `ex00_protocol`.
+    /// The exercise's protocol crate, such as `ex00_protocol`.
     pub protocol: Library,
-    /// The runner runtime.
+    /// The crate `runner`, which every runner program links.
     pub runner: Library,
 }
 
@@ -65,22 +69,22 @@ pub struct Judged {
 pub struct Library {
     /// The name by which code imports the crate.
     pub name: String,
-    /// The name of its package, with `_` in place of `-`.
+    /// The name of the crate's Cargo package, with `_` in place of `-`.
     #[serde(default)]
     pub(crate) package: String,
     /// Whether the course takes the crate from another source than crates.io, such as a path.
     #[serde(default)]
     pub(crate) has_own_source: bool,
-    /// The compiled file.
+    /// The path of the compiled library.
     pub path: PathBuf,
-    /// The version of its package.
+    /// The version of the crate's Cargo package.
     pub(crate) version: semver::Version,
-    /// The features that the package defines and that this build lacks.
+    /// The features that the Cargo package defines and that this build lacks.
     pub(crate) disabled_features: Vec<String>,
 }
 
 impl ExerciseKit {
-    /// Returns the judge program. The path is empty if the exercise has none.
+    /// Returns the path of the judge program. The path is empty if the exercise has no judge.
     pub fn judge(&self) -> &Path {
         match &self.judged {
             Some(judged) => &judged.judge,
@@ -93,7 +97,8 @@ impl ExerciseKit {
         self.judged.is_none() || self.judge_build >= wanted
     }
 
-    /// Applies `map` to every path.
+    /// Returns the kit with each of its paths replaced by `map(path)`. This moves a description to
+    /// another folder, for example from a handout's relative paths to absolute paths.
     #[must_use]
     pub fn map_paths(mut self, map: impl Fn(&Path) -> PathBuf) -> Self {
         let mut paths = vec![&mut self.harness, &mut self.dependencies];
@@ -126,7 +131,8 @@ impl ExerciseKit {
         self
     }
 
-    /// Returns whether the libraries, the judge and the generated code exist. Reads none of them.
+    /// Returns whether the libraries, the judge and the generated code exist. Their contents are
+    /// not checked.
     pub(super) fn is_complete(&self) -> bool {
         let mut files = vec![&self.harness];
         for library in self.allowed.iter().chain(&self.dev) {

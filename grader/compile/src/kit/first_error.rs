@@ -18,7 +18,8 @@ pub(super) fn describe(error: &Diagnostic, course: &Course, id: &ExerciseId) -> 
         .to_owned()
 }
 
-/// Converts an error from cargo's type to the type that can be shown in `checks.rs`.
+/// Converts an error from cargo's type to a `CompilerError`, which can be shown at the
+/// corresponding place in an exercise's `checks.rs`.
 fn convert(error: &Diagnostic) -> CompilerError {
     let mut converted = CompilerError {
         message: error.message.clone(),
@@ -56,8 +57,9 @@ fn highlight(span: &DiagnosticSpan) -> Highlight {
     }
 }
 
-/// Returns the text of a note or a suggestion that belongs to an error. The suggested code is
-/// appended, or the place that the note points to if that is in the reference.
+/// Returns the text of `child`, a note or a suggestion that belongs to a compiler error. Any
+/// suggested code is appended. If the note points into the reference, its file and line are
+/// appended.
 fn describe_child(child: &Diagnostic) -> String {
     let mut details = Vec::new();
     for span in &child.spans {

@@ -16,7 +16,8 @@ use super::PROFILE;
 use moulinette_course::manifest::{DependencyKind, Manifest};
 use moulinette_model::ids::ExerciseId;
 
-/// The dependencies of an exercise's checks that its protocol must not use, besides the reference.
+/// The dependencies of an exercise's judge that the exercise's protocol must not use. The protocol
+/// must not use the reference either.
 const JUDGE_DEPENDENCIES: [&str; 2] = ["judge", "proptest"];
 
 /// Whether judges are compiled with optimisation. An optimised judge can also be used where an
@@ -24,32 +25,36 @@ const JUDGE_DEPENDENCIES: [&str; 2] = ["judge", "proptest"];
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JudgeBuild {
-    /// Builds quickly, for an author or a student who waits for one grading.
+    /// The judge builds quickly, which suits an author or a student who waits for one grading.
     #[default]
     Unoptimised,
-    /// Runs quickly, for a class or a handout.
+    /// The judge runs quickly, which suits a class or a handout.
     Optimised,
 }
 
-/// The manifests of the two packages into which the package of an exercise's checks is split.
+/// The manifests of the two Cargo packages into which an exercise's hidden checks are split: the
+/// judge and the protocol.
 pub(super) struct Manifests {
     pub(super) judge: Manifest,
     pub(super) protocol: Manifest,
 }
 
-/// Returns the folder of the protocol's package in the workspace. The folder is as deep as the
-/// folder of the checks, so that the relative paths of dependencies stay valid.
+/// Returns the folder of the protocol's Cargo package in the kit's workspace. The folder is as deep
+/// as the folder of the checks, so that the relative paths of dependencies stay valid.
 pub(super) fn protocol_folder(id: &ExerciseId) -> String {
     format!("protocols/{id}")
 }
 
-/// Returns the name of the protocol's package.
+/// Returns the name of the Cargo package of the exercise's protocol.
 pub(super) fn protocol_package(id: &ExerciseId) -> String {
     format!("{id}-protocol")
 }
 
 /// Splits `checks`, the manifest of the checks of exercise `id`, into one manifest for its program
 /// (the judge) and one for its library (the protocol).
+///
+/// Cargo chooses the optimisation per Cargo package. After the split, the judge can be built
+/// without optimisation while the protocol, which a student's process links, stays optimised.
 pub(super) fn split(id: &ExerciseId, checks: Manifest) -> Manifests {
     let package = protocol_package(id);
 
@@ -85,7 +90,8 @@ pub(super) fn split(id: &ExerciseId, checks: Manifest) -> Manifests {
     Manifests { judge, protocol }
 }
 
-/// Returns cargo's arguments that turn off optimisation for every package but the `optimised` ones.
+/// Returns cargo's arguments that turn off optimisation for every Cargo package that is not in
+/// `optimised`.
 pub(super) fn unoptimised_args(
     metadata: &Metadata,
     optimised: &BTreeSet<&PackageId>,

@@ -1,10 +1,10 @@
-//! Follows the dependencies between packages in the output of `cargo metadata`.
+//! Follows the dependencies between Cargo packages in the output of `cargo metadata`.
 
 use std::collections::BTreeSet;
 
 use cargo_metadata::{Metadata, NodeDep, PackageId};
 
-/// Returns the direct dependencies of a package.
+/// Returns the direct dependencies of the Cargo package `id`.
 pub(super) fn dependencies<'m>(metadata: &'m Metadata, id: &PackageId) -> &'m [NodeDep] {
     let mut nodes = metadata.resolve.iter().flat_map(|resolve| &resolve.nodes);
     nodes
@@ -12,7 +12,7 @@ pub(super) fn dependencies<'m>(metadata: &'m Metadata, id: &PackageId) -> &'m [N
         .map_or(&[], |node| &node.deps)
 }
 
-/// Returns the packages in `pending` and their transitive dependencies.
+/// Returns the Cargo packages in `pending` and their transitive dependencies.
 pub(super) fn with_dependencies<'m>(
     metadata: &'m Metadata,
     mut pending: Vec<&'m PackageId>,

@@ -9,8 +9,9 @@ use super::{Kit, PROFILE};
 use moulinette_model::ids::ExerciseId;
 
 impl Kit {
-    /// Returns the directories of other toolchains and handouts, and the files of other versions of
-    /// the course. `exercise_keys` are the versions to keep. Third-party crates are always kept.
+    /// Returns the cached paths that can be deleted: the kit directories of other toolchains and
+    /// handouts, and the files of other versions of the course. `exercise_keys` are the digests of
+    /// the current exercises, whose files are kept. Third-party crates are always kept.
     pub fn unused(&self, exercise_keys: &[String]) -> Vec<PathBuf> {
         let mut unused = self.directories();
         unused.retain(|path| *path != self.directory);
@@ -39,7 +40,8 @@ impl Kit {
         others
     }
 
-    /// Returns the files in cargo's target that belong to an exercise or to an old runtime.
+    /// Returns the files in cargo's target directory that were built from an exercise, or from an
+    /// old version of the crates `judge` and `runner`.
     fn unused_artifacts(&self) -> Vec<PathBuf> {
         let exercise_crates = self.exercise_crates();
 
@@ -48,8 +50,8 @@ impl Kit {
             let output = platform.join(PROFILE);
             for (file_name, path) in entries(&output).chain(entries(&output.join("deps"))) {
                 let name = file_name.strip_prefix("lib").unwrap_or(&file_name);
-                // Exercise artifacts have been copied out of the target, and cargo never reuses
-                // them.
+                // An exercise's artifacts have been copied out of the target directory, and cargo
+                // never reuses them.
                 if self.is_of_old_runtime(name, &path) || is_of_crate(name, &exercise_crates) {
                     unused.push(path);
                 }

@@ -20,7 +20,8 @@ pub fn index(exercise: &ExerciseId) -> String {
     format!("kit/{exercise}/index.json")
 }
 
-/// Returns the exercise's files, with their paths resolved against `root`.
+/// Reads the description of an exercise's kit from `handout`, and resolves its relative paths
+/// against `root`.
 pub(super) fn read(
     handout: &Handout,
     exercise: &ExerciseId,
@@ -32,7 +33,8 @@ pub(super) fn read(
     Ok(kit.map_paths(|path| root.join(path)))
 }
 
-/// Checks the exercise's files, and copies them to `mirror` if jobs cannot use them in place.
+/// Returns an exercise's kit from `handout`, after verifying the digests of its files. If sandboxed
+/// jobs cannot use the files in place, they are copied to the folder `mirror`.
 pub(super) fn prepare(
     handout: &Handout,
     exercise: &ExerciseId,
@@ -54,7 +56,9 @@ pub(super) fn prepare(
 }
 
 /// Returns the exercise's kit with its paths in `mirror`, a folder that holds a copy of the
-/// handout's kit. Files that are missing or damaged there are first copied from the handout.
+/// handout's kit. Files that are missing or damaged in `mirror` are first copied from the handout.
+///
+/// The copy is needed if sandboxed jobs cannot read or execute the handout's own files.
 fn copy_to_mirror(
     handout: &Handout,
     exercise: &ExerciseId,
@@ -67,6 +71,8 @@ fn copy_to_mirror(
 
     permissions::create_dir_all(mirror)?;
     let _lock = cache::lock(&mirror.join("lock")).map_err(file_error("lock", mirror))?;
+
+    // List the files again, since another grader may have copied some before the lock was free.
     for copy in kit.damaged() {
         let original = handout
             .root

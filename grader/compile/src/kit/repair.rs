@@ -12,11 +12,12 @@ use super::KitError;
 /// Cargo's target directory.
 const TARGET: &str = "target";
 
-/// The directory of the programs that are linked against cargo's output.
+/// The directory of the programs that are built from references. These programs link the libraries
+/// that cargo built.
 const BASELINES: &str = "baselines";
 
-/// Removes damaged files and their hard links in cargo's target, so that cargo rebuilds them and
-/// their dependents.
+/// Removes the `damaged` files of the kit in the directory `kit`, and their hard links in cargo's
+/// target directory, so that cargo rebuilds these files and their dependents.
 pub(super) fn remove(damaged: &[PathBuf], kit: &Path) -> Result<(), KitError> {
     let links = hard_links(damaged, &kit.join(TARGET));
     for path in links.iter().chain(damaged) {
@@ -26,7 +27,7 @@ pub(super) fn remove(damaged: &[PathBuf], kit: &Path) -> Result<(), KitError> {
     }
 
     if !links.is_empty() {
-        // Other exercises may have been built with them since.
+        // Programs of other exercises may have been built with the damaged libraries.
         discard(kit, BASELINES)?;
     }
     Ok(())
@@ -53,14 +54,15 @@ fn hard_links(files: &[PathBuf], folder: &Path) -> Vec<PathBuf> {
     links
 }
 
-/// Removes all compiled files from the `kit`: cargo's target, and the programs that were built from
-/// references.
+/// Removes all compiled files from the directory `kit`: cargo's target directory, and the programs
+/// that were built from references.
 pub(super) fn remove_all(kit: &Path) -> Result<(), KitError> {
     discard(kit, TARGET)?;
     discard(kit, BASELINES)
 }
 
-/// Removes `folder` and every completion stamp, so that cargo checks each exercise again.
+/// Removes the subfolder `folder` of `kit`, and the JSON files that mark each exercise's kit as
+/// complete. Cargo then checks each exercise again.
 fn discard(kit: &Path, folder: &str) -> Result<(), KitError> {
     for entry in fs::read_dir(kit)?.flatten() {
         let path = entry.path();

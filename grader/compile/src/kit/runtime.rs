@@ -9,13 +9,14 @@ use std::borrow::Cow;
 use moulinette_course::Course;
 use moulinette_course::manifest::{Manifest, TargetList};
 
-/// The folders of the two crates in a course.
+/// The folders of the crates `runner` and `judge` in a course.
 pub(super) const CRATES: [&str; 2] = ["grader/runner", "grader/judge"];
 
-/// The start of a test module that is written in the file that it tests.
+/// The text that starts an inline module of unit tests.
 const INLINE_TESTS: &str = "\n#[cfg(test)]\nmod tests {";
 
-/// Returns the files of the two crates without their tests and examples, by path in the course.
+/// Returns the path in the course and the content of each file of the crates `runner` and `judge`.
+/// Tests and examples are left out.
 pub(super) fn files(course: &Course) -> Vec<(&str, Cow<'_, [u8]>)> {
     let mut files = Vec::new();
     for folder in CRATES {
@@ -28,8 +29,8 @@ pub(super) fn files(course: &Course) -> Vec<(&str, Cow<'_, [u8]>)> {
     files
 }
 
-/// Returns whether `path` is a `tests.rs`, is below a folder `tests`, or is below a package's
-/// folder `examples`.
+/// Returns whether `path` is a `tests.rs`, is below a folder `tests`, or is below the folder
+/// `examples` of a Cargo package.
 fn is_test_or_example(path: &str) -> bool {
     let is_test = path
         .split('/')
@@ -56,7 +57,8 @@ fn without_tests<'a>(path: &str, bytes: &'a [u8]) -> Cow<'a, [u8]> {
     }
 }
 
-/// Removes the inline test module if it is the last item, so that no other code is lost with it.
+/// Returns `source` without its inline test module. The module is removed only if it is the last
+/// item, so that no other code is lost.
 fn without_inline_tests(source: &str) -> &str {
     let Some((code, from_module)) = source.split_once(INLINE_TESTS) else {
         return source;
@@ -69,8 +71,8 @@ fn without_inline_tests(source: &str) -> &str {
     }
 }
 
-/// Removes the `[[bin]]` targets whose source is left out. Returns `None` for a manifest that has
-/// no `[[bin]]` or is invalid.
+/// Returns the manifest `text` without the `[[bin]]` targets whose source is a test or an example.
+/// Returns `None` for a manifest that has no `[[bin]]` or is invalid.
 fn without_test_programs(text: &str) -> Option<String> {
     let mut manifest = Manifest::parse(text).ok()?;
     if manifest.targets(TargetList::Programs).is_empty() {

@@ -18,9 +18,10 @@ struct Lockfile {
 struct Locked {
     name: String,
     version: String,
-    /// `None` for workspace members.
+    /// The registry or repository that the crate comes from. `None` for a member of the workspace.
     source: Option<String>,
-    /// Each is `NAME`, or `NAME VERSION` if several versions are locked.
+    /// The crate's dependencies, each written as `NAME`, or as `NAME VERSION` if several versions
+    /// are locked.
     dependencies: Vec<String>,
 }
 
@@ -29,10 +30,11 @@ struct Allowed {
     crates: Vec<String>,
 }
 
-/// Returns a text that changes whenever the versions or features of the crates in a kit do.
+/// Returns a text that changes whenever the versions or features of the crates in a kit change. The
+/// text tells when a kit must be rebuilt, and is not meant to be read.
 ///
-/// It covers the crates that the runner, the judge and the exercises use or allow, and the
-/// workspace settings that those inherit.
+/// The text covers the crates that the runner, the judge and the exercises use or allow, and the
+/// workspace settings that these crates inherit.
 pub(super) fn describe(course: &Course) -> String {
     let Lockfile { package: locked } = parse(course, "Cargo.lock");
 
@@ -68,8 +70,9 @@ pub(super) fn describe(course: &Course) -> String {
     format!("{package}{lints}{dependencies}{third_party:?}")
 }
 
-/// Returns the names of the crates that a kit may build directly: the two runtimes, each exercise's
-/// checks with its reference, and the crates that exercises allow.
+/// Returns the names of the crates that a kit may build directly: the runner and the judge, each
+/// exercise's checks and reference, and the crates that exercises allow. `locked` has the contents
+/// of the course's Cargo.lock.
 fn root_crates(course: &Course, locked: &[Locked]) -> Vec<String> {
     let mut roots = vec![
         "moulinette-runner".to_owned(),
@@ -88,7 +91,8 @@ fn root_crates(course: &Course, locked: &[Locked]) -> Vec<String> {
     roots
 }
 
-/// Returns the locked packages that are among the `roots`, or that those depend on at any depth.
+/// Returns the Cargo packages of the lockfile, `locked`, that `roots` names, together with their
+/// transitive dependencies.
 fn reachable<'a>(roots: &[String], locked: &'a [Locked]) -> Vec<&'a Locked> {
     let mut pending = roots.to_vec();
     let mut seen = BTreeSet::new();

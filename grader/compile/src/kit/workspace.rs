@@ -17,11 +17,11 @@ use moulinette_host::cache;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
-/// The version of the kit's layout. Changing it invalidates all existing kits.
+/// The version of the kit's layout. Changing this value invalidates all existing kits.
 pub(super) const LAYOUT: &str = "9";
 
-/// Writes the workspace of the runner and judge crates into `root`, from the same files that the
-/// kit's key covers.
+/// Writes the Cargo workspace of the crates `runner` and `judge` into `root`. The files are the
+/// same files from which the kit's cache key is computed.
 pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError> {
     let root_manifest = workspace_manifest(course, &runtime::CRATES, "")?;
     write(
@@ -35,13 +35,13 @@ pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError
     Ok(())
 }
 
-/// Writes the workspace of one exercise into `root`. Returns whether submissions or their tests may
-/// use any crate besides the standard library.
+/// Writes into `root` the Cargo workspace from which one exercise's kit is built. Returns whether
+/// submissions or their tests may use any crate besides the standard library.
 ///
-/// The workspace has two packages without code: `allowed` depends on the crates that submissions
-/// may use, and `dev` on the crates of the tests. The judge and the reference are members too if
-/// cargo must build them. `runtime` names the folder, next to `root`, that has the runner and judge
-/// crates.
+/// The workspace has two Cargo packages without code: `allowed` depends on the crates that
+/// submissions may use, and `dev` on the crates of the tests. The judge and the reference are
+/// members too if cargo must build them. `runtime` names the folder, next to `root`, that has the
+/// runner and judge crates.
 pub(super) fn write_exercise(
     root: &Path,
     runtime: &str,
@@ -56,12 +56,16 @@ pub(super) fn write_exercise(
         members.push(&checks);
     }
 
-    // With `generated`, the reference has a build script whose output submissions need.
+    // A judge links the reference. With the setting `generated`, the reference has a build script
+    // whose output submissions need.
     if course.has_judge(id) || exercise.generated {
         members.push(&reference);
     }
     let root_manifest = workspace_manifest(course, &members, &format!("../{runtime}/"))?;
     write_root(root, root_manifest, course, exercise, &members)?;
+
+    // The protocol gets a Cargo package of its own, so that it can be optimised even if the judge
+    // is not.
     if course.has_judge(id) {
         separate_protocol(root, course, id)?;
     }
@@ -74,13 +78,15 @@ pub(super) fn write_exercise(
     Ok(has_dependencies)
 }
 
-/// Moves the protocol of exercise `id` out of the package of its checks; see [`judge_build`].
+/// Moves the protocol of exercise `id` into a Cargo package of its own, in the workspace at `root`.
+/// The protocol can then be optimised even if the judge is not; see [`judge_build`].
 fn separate_protocol(root: &Path, course: &Course, id: &ExerciseId) -> Result<(), KitError> {
     let checks = format!("exercises/{id}");
     let protocol = judge_build::protocol_folder(id);
 
-    // Cargo remembers a source outside its package by the absolute path. It would then look for
-    // changes in the workspace of an earlier version, and reuse that version's protocol.
+    // Copy the sources, because cargo remembers a source outside its Cargo package by the absolute
+    // path. Cargo would then look for changes in the workspace of an earlier version, and reuse
+    // that version's protocol.
     for (path, bytes) in course.below(&checks) {
         let copy = path.replacen(&checks, &protocol, 1);
         overwrite(&root.join(copy), bytes)?;
@@ -94,8 +100,8 @@ fn separate_protocol(root: &Path, course: &Course, id: &ExerciseId) -> Result<()
     overwrite_manifest(&root.join(protocol), separate.protocol)
 }
 
-/// Writes into `folder` a package called `name` that has no code. Its `manifest` has no `[package]`
-/// yet.
+/// Writes into `folder` a Cargo package called `name` that has no code. `manifest` holds the
+/// package's dependencies, and has no `[package]` table yet.
 fn write_empty_package(
     folder: &Path,
     name: String,
@@ -108,8 +114,9 @@ fn write_empty_package(
     write(&folder.join("src/lib.rs"), b"")
 }
 
-/// Writes into `root` a workspace in which cargo can test the reference with `profile`. The
-/// reference gets the course's tests and data, and all crates that the tests may use.
+/// Writes into `root` a Cargo workspace in which `cargo test` can run on the reference of the
+/// exercise `package`. `profile` names the Cargo profile that will be used. The reference gets the
+/// course's tests and data, and all crates that the tests may use.
 pub(super) fn write_reference(
     root: &Path,
     course: &Course,
@@ -143,12 +150,15 @@ pub(super) fn write_reference(
 
     // The reference becomes a member, so it loses the tables that only a workspace's root may have.
     reference_manifest.remove_root_tables();
+
+    // Add the dependencies with which grading compiles the reference and its tests.
     dependencies::complete(&mut reference_manifest, course, exercise);
     overwrite_manifest(&root.join(folder), reference_manifest)
 }
 
-/// Returns the contents of `[profile.NAME.package.REFERENCE]`: the settings in the `reference`'s
-/// own manifest that change its behaviour, and no optimisation, which would not pay off.
+/// Returns the contents of `[profile.NAME.package.REFERENCE]` for testing a reference. The table
+/// copies `overflow-checks` and `debug-assertions` from the reference's manifest, `reference`. It
+/// also turns off optimisation, which would not pay off.
 fn profile_override(reference: &Manifest) -> Table {
     let mut settings = toml::toml! { opt-level = 0 };
     for flag in ["overflow-checks", "debug-assertions"] {
@@ -181,6 +191,7 @@ fn write_root(
         write(&root.join("Cargo.lock"), lock)?;
     }
 
+    // `exercise.cargo` is the exercise's table `[cargo]`, which becomes cargo's configuration file.
     if !exercise.cargo.is_empty() {
         let config = cargo_config::render(&exercise.cargo, &reference);
         write(&root.join(cargo_config::FILE), config.as_bytes())?;
@@ -209,8 +220,9 @@ fn copy_member(root: &Path, course: &Course, folder: &str) -> Result<(), KitErro
     Ok(())
 }
 
-/// Returns the root manifest of a workspace with these `members`. The manifest has the kit's
-/// profile, and the settings and versions that the course's own workspace lets members inherit.
+/// Returns the root manifest of a kit's Cargo workspace, whose members are the folders `members`.
+/// The manifest has the Cargo profile that kits are built with, and the settings and versions that
+/// the course's own workspace lets members inherit.
 ///
 /// `runtime` is the path from the workspace to the folder that has `grader/runner` and
 /// `grader/judge`. It is empty or ends with `/`.
@@ -248,7 +260,7 @@ fn workspace_manifest(course: &Course, members: &[&str], runtime: &str) -> Resul
     Ok(manifest)
 }
 
-/// Returns the tables of the course's `[workspace]` that its members can inherit.
+/// Returns the tables of the course's `[workspace]` that workspace members can inherit.
 fn inherited_settings(course: &Course) -> Result<Table, ManifestError> {
     let text = course.text("Cargo.toml").ok_or(ManifestError::Missing)?;
     let manifest =
@@ -281,7 +293,7 @@ fn write(path: &Path, bytes: &[u8]) -> Result<(), KitError> {
 }
 
 /// Writes a file with a new modification time. All versions of an exercise share their paths in
-/// cargo's target, so with an old time cargo would reuse the output of another version.
+/// cargo's target directory, so with an old time cargo would reuse the output of another version.
 fn overwrite(path: &Path, bytes: &[u8]) -> Result<(), KitError> {
     if let Some(parent) = path.parent() {
         fs::create_dir_all(parent)?;

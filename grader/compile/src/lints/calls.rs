@@ -13,26 +13,29 @@ use crate::diagnostics::Span;
 use crate::rustc::BuildError;
 use moulinette_submission::outline::Definition;
 
-/// The start of the note in each inserted `deprecated` attribute. The number of the function
-/// follows.
+/// The start of the note in each `deprecated` attribute that the grader inserts to find the calls
+/// of a function. The number of the function follows.
 const NOTE: &str = "moulinette-function-";
 
 /// One use of a function, as a call or as a value.
 pub(super) struct Call<'a> {
-    /// The definition that contains the use, or `None` if the use is outside all definitions.
+    /// The function, macro or constant that contains the use, or `None` if the use is outside all
+    /// such items.
     pub(super) caller: Option<&'a Definition>,
     /// The function that is used.
     pub(super) callee: &'a Definition,
 }
 
-/// The offsets in one file at which a [`deprecation`] was inserted, in ascending order.
+/// The byte offsets in one submitted file at which a [`deprecation`] was inserted, in ascending
+/// order.
 type Insertions = Vec<usize>;
 
 /// A copy of the submission in which each function that the student has added is deprecated.
 struct DeprecatedCopy<'a> {
     /// The text of each file, by path.
     texts: BTreeMap<String, String>,
-    /// The deprecated functions. The note of each has its index in this list.
+    /// The deprecated functions. The note of each function's attribute has the function's index in
+    /// this list.
     functions: Vec<&'a Definition>,
     /// The places of the inserted attributes, by path.
     insertions: BTreeMap<&'a str, Insertions>,
@@ -41,6 +44,9 @@ struct DeprecatedCopy<'a> {
 impl Linter<'_> {
     /// Returns the uses of the functions that the student has added, except for methods of traits.
     /// The inner error is the outcome of a compiler call that has failed.
+    ///
+    /// To find the uses, this type-checks a copy of the submission in which each added function is
+    /// deprecated. The compiler then warns about every use.
     pub(super) fn find_calls(&self) -> Result<Result<Vec<Call<'_>>, Outcome>, BuildError> {
         let copy = self.deprecate_added_functions();
         if copy.functions.is_empty() {
@@ -69,8 +75,11 @@ impl Linter<'_> {
         Ok(Ok(calls))
     }
 
-    /// Inserts a [`deprecation`] at the start of the body of each function that the starter lacks.
+    /// Returns a copy of the submission with a [`deprecation`] at the start of the body of each
+    /// function that the starter lacks. The compiler's warnings on this copy show where these
+    /// functions are used.
     fn deprecate_added_functions(&self) -> DeprecatedCopy<'_> {
+        // With `true`, the copy keeps the student's attributes, such as `#[allow]`.
         let mut copy = DeprecatedCopy {
             texts: self.prepare_copy(true).texts,
             functions: Vec::new(),
@@ -82,6 +91,8 @@ impl Linter<'_> {
             let mut text = String::new();
             let mut copied_up_to = 0;
             for definition in &file.outline.definitions {
+                // `body` is the offset after the opening brace. Only a function that belongs to no
+                // trait has this offset.
                 if let Some(body_start) = definition.body
                     && !self.code.starter.declares(&definition.path())
                 {
@@ -99,8 +110,12 @@ impl Linter<'_> {
         copy
     }
 
-    /// Returns the definition that contains `span`, and the definition around each macro call that
-    /// produced the code at `span`. An entry is `None` for a place outside all definitions.
+    /// Returns the item, such as a function, that contains `span`, and the item around each macro
+    /// call that produced the code at `span`. An element is `None` for a place outside all
+    /// definitions.
+    ///
+    /// `span` is in the copy with deprecated functions, and `insertions` has the offsets of the
+    /// attributes that were added to that copy, by file.
     fn find_callers(
         &self,
         span: &Span,
@@ -124,7 +139,9 @@ fn deprecation(number: usize) -> String {
     format!("#![deprecated = \"{NOTE}{number:08}\"]")
 }
 
-/// Converts a byte `offset` in the deprecated copy of a file to the offset in the submitted file.
+/// Converts a byte `offset` in the copy of a file with deprecated functions to the offset in the
+/// submitted file. `insertions` has the offsets in the submitted file at which attributes were
+/// added.
 fn original_offset(mut offset: usize, insertions: &[usize]) -> usize {
     let length = deprecation(0).len();
     for inserted_at in insertions {

@@ -22,18 +22,19 @@ const LINTS_OF_BODIES: [&str; 4] = [
     "too_many_lines",
 ];
 
-/// The result of one run of clippy, with what is needed to assign its messages to lints.
+/// The result of one run of clippy, with the data needed to assign clippy's messages to the
+/// exercise's lints.
 pub(super) struct Report {
     pub(super) checked: Checked,
     /// The lints and groups of the installed clippy. Empty if only the compiler was run.
     names: Names,
-    /// The paths that any of the lints forbids.
+    /// The Rust paths, such as `std::vec::Vec::sort`, that any of the exercise's lints forbids.
     forbidden: Vec<String>,
-    /// The bytes of the attributes that were disabled, by file.
+    /// The byte ranges of the attributes, such as `#[allow]`, that the grader disabled, by file.
     disabled: BTreeMap<String, Vec<Range<usize>>>,
 }
 
-/// A range of a submitted file.
+/// A byte range in a submitted file.
 struct Place<'a> {
     path: &'a str,
     file: &'a File,
@@ -41,7 +42,12 @@ struct Place<'a> {
 }
 
 impl Linter<'_> {
-    /// Type-checks the submission, with clippy if one of `lints` needs it.
+    /// Type-checks a copy of the submission, with clippy if one of `lints` needs clippy, and
+    /// otherwise with the compiler. Returns the messages and the list of compiled files, which all
+    /// `lints` share.
+    ///
+    /// If `may_suppress` is set, the student may silence findings with `#[allow]` or in the
+    /// manifest. Otherwise, the student's suppressions are disabled in the copy.
     pub(super) fn run_clippy(
         &self,
         lints: &[Lint],
@@ -54,6 +60,7 @@ impl Linter<'_> {
         let mut names = Names::default();
         let mut options = None;
         if Tool::needed_by(lints).contains(&Tool::Clippy) {
+            // `names` maps each lint or group of the installed clippy to its lints.
             names = Names::parse(&self.builder.toolchain.clippy_help()?);
 
             // Enable every lint of clippy that one of the exercise's lints needs.
@@ -61,9 +68,13 @@ impl Linter<'_> {
             for lint in lints {
                 enabled.extend(names.selected_by(lint));
             }
+
+            // Clippy finds the uses of forbidden paths with its `disallowed_*` lints.
             if !forbidden.is_empty() {
                 enabled.extend(DISALLOWING_LINTS.map(str::to_owned));
             }
+
+            // Leave out the lints that the student's `[lints.clippy]` allows.
             if may_suppress {
                 enabled = &enabled - &self.allowed_by_manifest(&names);
             }
@@ -78,6 +89,8 @@ impl Linter<'_> {
             let flags = enabled
                 .iter()
                 .map(|name| format!("--{level}=clippy::{name}"));
+
+            // `disallow` adds the forbidden paths to the text of the course's `clippy.toml`.
             options = Some(ClippyOptions {
                 settings: lints::disallow(&self.settings(Tool::Clippy), &forbidden),
                 flags: flags.collect(),
@@ -98,7 +111,8 @@ impl Linter<'_> {
         lints::settings(&self.context.env.course, self.builder.exercise, tool)
     }
 
-    /// Returns the paths that any of the `lints` forbids, as absolute paths for clippy's settings.
+    /// Returns the Rust paths of the items that any of the `lints` forbids, in the absolute form
+    /// that clippy's settings need.
     pub(super) fn forbidden_paths(&self, lints: &[Lint]) -> Vec<String> {
         let written = lints.iter().flat_map(Lint::forbidden_paths);
         let crate_name = &self.builder.suite.crate_name;
@@ -108,7 +122,7 @@ impl Linter<'_> {
         paths.into_iter().collect()
     }
 
-    /// Returns the lints that the submission's `[lints.clippy]` allows.
+    /// Returns the names of clippy's lints that the submission's `[lints.clippy]` sets to `allow`.
     fn allowed_by_manifest(&self, names: &Names) -> BTreeSet<String> {
         let mut allowed = BTreeSet::new();
         for (name, is_allowed) in self.admitted.manifest().clippy_lints() {
@@ -124,13 +138,15 @@ impl Linter<'_> {
     }
 
     /// Returns a finding for each of clippy's messages in `report` that `lint` asks for, and that
-    /// is about the student's own code in `scope`.
+    /// is about the student's own code. `scope` is the code that the lint applies to. All lints of
+    /// an exercise share one run of clippy, so `report` also has messages for other lints.
     pub(super) fn select_findings(
         &self,
         lint: &Lint,
         scope: &Scope<'_>,
         report: &Report,
     ) -> Vec<LintFinding> {
+        // `selected` has the names of clippy's lints that `lint` enables, with groups expanded.
         let selected = report.names.selected_by(lint);
 
         let mut findings = Vec::new();
@@ -142,7 +158,8 @@ impl Linter<'_> {
                 continue;
             };
 
-            // The first place is the code itself, and the others are the macro calls around it.
+            // Keep the places of the span that are in the submission. The first place is the code
+            // itself, and the others are the macro calls around that code.
             let places = self.own_places(span);
             let Some(place) = places.first() else {
                 continue;
@@ -150,12 +167,16 @@ impl Linter<'_> {
             let is_in_scope = places
                 .iter()
                 .any(|place| scope.contains(place.file, &place.bytes));
+
+            // A message is excused if it is about code that the starter supplied, or about an
+            // attribute that the grader edited.
             if !is_in_scope || self.is_excused(name, place, report) {
                 continue;
             }
 
             // A message reports either the use of a forbidden path, or an ordinary lint of clippy.
             if let Some(path) = disallowed_path(name, message, &report.forbidden) {
+                // A use does not count if a derive or another crate's macro generated it.
                 if self.is_written(span, place) {
                     findings.extend(self.forbidden_finding(lint, path, place));
                 }
@@ -166,7 +187,8 @@ impl Linter<'_> {
         findings
     }
 
-    /// Returns the places of `span` that are in the submission.
+    /// Returns the places of `span` that are in the submission: the code itself, then the macro
+    /// calls that produced the code.
     fn own_places(&self, span: &Span) -> Vec<Place<'_>> {
         let mut places = Vec::new();
         for place in span.places() {
@@ -185,7 +207,8 @@ impl Linter<'_> {
         Some((path, file))
     }
 
-    /// Returns whether a finding of the lint `name` is about code that the student did not write.
+    /// Returns whether a message of clippy's lint `name` at `place` is about code that the student
+    /// did not write.
     fn is_excused(&self, name: &str, place: &Place<'_>, report: &Report) -> bool {
         let Place { path, file, bytes } = place;
         // The finding may be about the grader's own edit of an attribute.
@@ -194,7 +217,8 @@ impl Linter<'_> {
             return true;
         }
 
-        // For these lints, the starter must have supplied the whole function.
+        // These lints point to a signature but judge the body, so the starter must have supplied
+        // the whole function.
         if LINTS_OF_BODIES.contains(&name) {
             let function = file.outline.definition_at(bytes);
             return file.is_supplied(function.map_or(bytes, |function| &function.bytes));
@@ -217,7 +241,8 @@ impl Linter<'_> {
         span.expanded_at.is_empty() || may_be_in_own_macro
     }
 
-    /// Returns the finding for a use of `path`, if `lint` forbids it.
+    /// Returns the finding for a use of the item with the Rust path `path`, if `lint` forbids that
+    /// item.
     fn forbidden_finding(&self, lint: &Lint, path: &str, place: &Place<'_>) -> Option<LintFinding> {
         let crate_name = &self.builder.suite.crate_name;
         let mut entries = lint.forbidden_paths();
@@ -231,7 +256,7 @@ impl Linter<'_> {
         )
     }
 
-    /// Converts a message of one of clippy's own lints to a finding at `place`, with clippy's
+    /// Converts a `message` of one of clippy's own lints to a finding at `place`, with clippy's
     /// advice and suggested edit.
     fn finding(&self, message: &Message, place: &Place<'_>) -> LintFinding {
         let text = message.text.as_str().into();
@@ -240,6 +265,8 @@ impl Linter<'_> {
             .finding(place.path, &place.bytes, &message.code, text);
 
         if let Some(suggested) = &message.suggestion {
+            // The suggestion is shown as a diff of one file, so keep only the edits in the
+            // finding's file.
             let mut edits = Vec::new();
             for (span, replacement) in &suggested.edits {
                 if self

@@ -12,9 +12,9 @@ use moulinette_submission::cfg::Cfg;
 use moulinette_submission::outline::{FragmentKind, Outline};
 use moulinette_submission::policy::Admitted;
 
-/// The code of a submission.
+/// The source files of a submission, together with the starter that they are compared with.
 pub(super) struct Code {
-    /// The files that may be code, by path. Some may not be part of any crate.
+    /// The files that may be code, by path. Some of these files may not be part of any crate.
     pub(super) files: BTreeMap<String, File>,
     pub(super) starter: Starter,
 }
@@ -45,7 +45,8 @@ impl Code {
         Self { files, starter }
     }
 
-    /// Returns a finding without a suggestion at these `bytes` of the file `path`.
+    /// Returns a finding without a suggestion at these `bytes` of the file `path`. `rule` names the
+    /// rule that was broken, such as `forbid` or a lint of clippy.
     pub(super) fn finding(
         &self,
         path: &str,
@@ -120,7 +121,7 @@ impl File {
         first..end.max(first)
     }
 
-    /// Returns the line and the column, both from 1, of the byte at `offset`.
+    /// Returns the line and the column of the byte at `offset`. Both count from 1.
     pub(super) fn position(&self, offset: usize) -> (u32, u32) {
         let offset = self.text.floor_char_boundary(offset);
         let line = self.line_starts.partition_point(|start| *start <= offset);

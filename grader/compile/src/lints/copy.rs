@@ -13,7 +13,7 @@ use moulinette_submission::suppressions;
 pub(super) struct SourceCopy {
     /// The text of each file, by path.
     pub(super) texts: BTreeMap<String, String>,
-    /// The bytes of the attributes that were disabled, by path.
+    /// The byte ranges of the attributes that were disabled, by path.
     pub(super) disabled: BTreeMap<String, Vec<Range<usize>>>,
     /// Whether the copy may still have suppressions that could not be disabled.
     pub(super) has_suppressions: bool,
@@ -21,7 +21,8 @@ pub(super) struct SourceCopy {
 
 impl Linter<'_> {
     /// Returns the copy of the submission for clippy. If the student `may_suppress` findings, all
-    /// attributes stay in force. Otherwise, only the attributes that the starter supplied do.
+    /// attributes such as `#[allow]` stay in force. Otherwise, only the starter's attributes stay
+    /// in force.
     pub(super) fn prepare_copy(&self, may_suppress: bool) -> SourceCopy {
         let mut files = self.code.files.values();
         let has_macros = !may_suppress && files.any(|file| suppressions::has_macros(&file.text));

@@ -6,12 +6,14 @@ use moulinette_submission::cfg::Cfg;
 use moulinette_submission::outline::Outline;
 use moulinette_submission::sources::Sources;
 
-/// Returns the text and the outline of each file that holds code, by path. These are all Rust
-/// files, and every other file that they may include as code.
+/// Returns the text and the outline of each file that holds code, by path. The result has all Rust
+/// files, and every other file that an `include!` or a `#[path]` may turn into code. Outlines leave
+/// out the code that `cfg` disables.
 pub(super) fn outline_files<'s>(
     sources: &'s Sources,
     cfg: &Cfg,
 ) -> BTreeMap<&'s str, (&'s str, Outline)> {
+    // `others` has the text files that are not known to be code yet.
     let mut others = Vec::new();
     for (path, bytes) in &sources.assets {
         if let Ok(text) = str::from_utf8(bytes) {

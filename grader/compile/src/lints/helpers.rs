@@ -14,7 +14,8 @@ use super::code::File;
 use super::starter::Starter;
 use moulinette_submission::outline::{Definition, Invocation, TypeDeclaration};
 
-/// The longest chain of helpers and types that is followed.
+/// The most steps that are followed from a lint's functions to the added code and the types that
+/// they use.
 const MAX_DEPTH: usize = 64;
 
 /// The words that show that code formats values. Code without these words calls an `impl` of
@@ -34,21 +35,23 @@ const FORMATTING: [&str; 12] = [
     "catch_unwind",
 ];
 
-/// The code that a lint with `functions` applies to: those functions and their helpers.
+/// The code that a lint with the setting `functions` applies to: the named functions, and the code
+/// that the student has added and that these functions may use.
 #[derive(Default)]
 pub(super) struct Covered {
     /// The paths of the covered definitions, such as `Stack::push`.
     paths: BTreeSet<String>,
     /// Whether a covered definition has an `include!`. Included code lies outside all definitions,
-    /// so all such code is then covered.
+    /// so the lint then applies to all code outside definitions.
     has_included_code: bool,
 }
 
-/// The names that a submission declares, and those that the covered code can reach.
+/// The names that a submission declares, and the names that can be reached from the code which a
+/// lint applies to (the *covered* code).
 #[derive(Default)]
 struct Reach<'a> {
-    /// The words in the covered code and in the declarations of the types that it names. A method's
-    /// name has no leading dot here.
+    /// The words in the code that the lint applies to, and in the declarations of the types that
+    /// this code names. A method's name has no leading dot here.
     words: BTreeSet<&'a str>,
     /// The traits that the student has added.
     own_traits: BTreeSet<&'a str>,
@@ -59,8 +62,11 @@ struct Reach<'a> {
 }
 
 impl Covered {
-    /// Finds the `functions` in `files`, and every definition that the student has added and that
-    /// they may use, directly or through other helpers.
+    /// Finds the code that a lint applies to if the lint is limited to the named `functions`. This
+    /// *covered* code consists of these functions and their *helpers*: each definition (function,
+    /// macro, constant or alias) that the student has added and that the functions may use,
+    /// directly or indirectly. `calls` are the uses of added functions that the compiler has
+    /// reported.
     ///
     /// Without the helpers, a student could get around the lint by moving a call into a new
     /// function.
@@ -82,8 +88,9 @@ impl Covered {
             }
         }
 
-        // The student's macro calls outside definitions are always covered, since a macro may
-        // define any function, even one of `functions`.
+        // The student's macro calls outside definitions (invocations) are always covered, since a
+        // macro may define any function, even one of `functions`. `reach` collects the words of the
+        // covered code.
         let mut reach = Reach::new(files, starter);
         let mut has_invocations = false;
         for invocation in files.iter().flat_map(|file| own_invocations(file, starter)) {
@@ -99,16 +106,25 @@ impl Covered {
                 covered.paths.insert(definition.path());
                 covered.has_included_code |= definition.mentions.contains("include");
                 reach.add(&definition.mentions);
+
+                // A method can reach its `owner`, the type or trait that it belongs to, through
+                // `self`.
                 reach.words.extend(definition.owner.as_deref());
             }
+
+            // A type that the covered code names adds the words of its declaration, such as the
+            // types of its fields.
             let has_new_types = reach.add_named_types(&mut types);
 
             let called = covered.callees(calls, has_invocations);
             let is_used = |candidate: &mut &Definition| match candidate.body {
                 // An `impl` applies everywhere, even if nothing uses the item around it.
                 _ if candidate.has_impl => true,
-                // The compiler has reported every use of a plain function.
+                // Only a function outside traits has a `body` here. The compiler has reported every
+                // use of such a function.
                 Some(_) => called.contains(&candidate.path()),
+                // For trait methods, macros, constants and aliases, guess from the words in
+                // `reach`.
                 None => reach.may_use(candidate, starter),
             };
 
@@ -120,9 +136,11 @@ impl Covered {
         covered
     }
 
-    /// Returns the paths of the functions that the covered code uses, according to `calls`.
+    /// Returns the paths of the functions that are used, according to `calls`, by the code that the
+    /// lint is known to apply to so far.
     ///
-    /// If the student `has_invocations` of macros, each use outside all definitions counts too.
+    /// `has_invocations` says whether the student has added macro calls outside all definitions.
+    /// Each use outside all definitions then counts too.
     fn callees(&self, calls: &[Call<'_>], has_invocations: bool) -> BTreeSet<String> {
         let mut paths = BTreeSet::new();
         for call in calls {
@@ -134,8 +152,9 @@ impl Covered {
         paths
     }
 
-    /// Returns whether these `bytes` of `file` are in a covered definition, or in a macro call that
-    /// the student has added outside all definitions.
+    /// Returns whether the lint applies to these `bytes` of `file`. They must be in one of the
+    /// lint's functions or in added code that these use, or in a macro call that the student has
+    /// added outside all definitions.
     pub(super) fn contains(&self, file: &File, bytes: &Range<usize>, starter: &Starter) -> bool {
         let definition = file.outline.definition_at(bytes);
         if self.has_definition(definition) {
@@ -147,7 +166,8 @@ impl Covered {
             && invocation.is_some_and(|invocation| is_own(invocation, file, starter))
     }
 
-    /// Returns whether `definition` is covered. `None` stands for the code outside all definitions.
+    /// Returns whether the lint applies to `definition`. `None` stands for the code outside all
+    /// definitions.
     fn has_definition(&self, definition: Option<&Definition>) -> bool {
         match definition {
             Some(definition) => self.paths.contains(&definition.path()),
@@ -180,8 +200,8 @@ impl<'a> Reach<'a> {
         self.words.extend(words);
     }
 
-    /// Removes from `types` each type that the covered code names, directly or by a variant, and
-    /// adds the words of its declaration. Returns whether any type was removed.
+    /// Removes from `types` each type whose name or variant is among the reachable words, and adds
+    /// the words of the type's declaration. Returns whether any type was removed.
     fn add_named_types(&mut self, types: &mut Vec<&'a TypeDeclaration>) -> bool {
         let is_named = |declared: &mut &TypeDeclaration| {
             let mut names = declared.variants.iter().chain([&declared.name]);
@@ -195,7 +215,9 @@ impl<'a> Reach<'a> {
         !named.is_empty()
     }
 
-    /// Returns whether the covered code may use `helper`, whose uses the compiler cannot report.
+    /// Returns whether the code that a lint applies to may use `helper`. `helper` is a trait
+    /// method, macro, constant or alias that the student has added, so the compiler does not report
+    /// its uses.
     fn may_use(&self, helper: &Definition, starter: &Starter) -> bool {
         let has_name = self.words.contains(helper.name.as_str());
         match (helper.trait_name.as_deref(), &helper.owner) {
@@ -215,11 +237,11 @@ impl<'a> Reach<'a> {
         FORMATTING.iter().any(|word| self.words.contains(word))
     }
 
-    /// Returns whether the covered code may have a value of the type that `method` is implemented
-    /// for.
+    /// Returns whether the code that a lint applies to may have a value of the type that `method`
+    /// is implemented for.
     ///
     /// The answer is `false` only if the header of the `impl` names types of the submission, and
-    /// the covered code reaches none of them.
+    /// that code reaches none of these types.
     fn may_have_type_of(&self, method: &Definition) -> bool {
         let mut has_other_type = false;
         for word in method.header.iter().map(String::as_str) {
@@ -233,8 +255,8 @@ impl<'a> Reach<'a> {
     }
 }
 
-/// Returns whether `name`, an entry of a lint's `functions`, names `definition`. An entry has the
-/// form `push`, `Stack::push` or `Iterator::next`.
+/// Returns whether `name`, an element of a lint's setting `functions`, names `definition`. A name
+/// has the form `push`, `Stack::push` or `Iterator::next`.
 pub(super) fn is_named(definition: &Definition, name: &str) -> bool {
     let of_trait = definition.trait_name.as_ref();
     definition.name == name
@@ -251,7 +273,8 @@ fn own_invocations<'f>(
     invocations.filter(move |invocation| is_own(invocation, file, starter))
 }
 
-/// Returns whether the student wrote a macro call, because the starter lacks its text.
+/// Returns whether the student wrote the macro call `invocation`, which is assumed if the starter
+/// lacks the call's text.
 fn is_own(invocation: &Invocation, file: &File, starter: &Starter) -> bool {
     !starter.has_text(&file.text[invocation.bytes.clone()])
 }

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use moulinette_course::lints::clippy_name;
 use moulinette_model::lint::Lint;
 
-/// Maps the name of each lint or group of clippy to its lints. A lint maps to itself. Names lack
-/// the prefix `clippy::`.
+/// Maps the name of each group of clippy to the group's lints, and the name of each lint to itself.
+/// Names lack the prefix `clippy::`.
 #[derive(Debug, Default)]
 pub(super) struct Names(BTreeMap<String, Vec<String>>);
 
@@ -38,7 +38,8 @@ impl Names {
         self.0.get(&clippy_name(name)).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the lints of clippy that `lint` selects.
+    /// Returns the names of clippy's lints that the exercise's `lint` selects: its `clippy` list
+    /// without its `except` list, with groups expanded.
     pub(super) fn selected_by(&self, lint: &Lint) -> BTreeSet<String> {
         let mut selected = BTreeSet::new();
         for name in &lint.clippy {

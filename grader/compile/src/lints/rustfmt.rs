@@ -22,19 +22,20 @@ struct Hunk<'a> {
     changes: Vec<Change<'a>>,
 }
 
-/// Consecutive lines of a hunk that start with `-` or `+`.
+/// Consecutive lines of rustfmt's diff that start with `-` or `+`.
 #[derive(Debug, PartialEq, Eq)]
 struct Change<'a> {
     /// The numbers of the lines that the change removes, counted from 1. If the change only adds
     /// lines, this is an empty range at their place.
     removed: Range<usize>,
-    /// The removed and added lines, each with its sign.
+    /// The removed and added lines, each with its leading `-` or `+`.
     lines: Vec<&'a str>,
 }
 
 impl Linter<'_> {
-    /// Runs rustfmt, and returns the findings of `lint`. The inner error is the outcome of a
-    /// rustfmt that has failed. `compiled` are the files that the compiler read.
+    /// Runs `rustfmt --check` on the submission, and returns the findings of `lint`. The inner
+    /// error is the outcome of a rustfmt that has failed. `scope` is the code that the lint applies
+    /// to, and `compiled` has the paths of the files that the compiler read.
     pub(super) fn run_rustfmt(
         &self,
         lint: &Lint,
@@ -50,7 +51,8 @@ impl Linter<'_> {
         let outcome = self
             .builder
             .check_format(self.admitted, &paths, &settings)?;
-        // rustfmt prints differences to standard output, and errors to standard error.
+        // rustfmt prints differences to standard output, and errors to standard error. `prefix` is
+        // the folder of the submission's copy, which is removed from the printed paths.
         let prefix = format!("{}/", self.builder.directory.join(CRATE).display());
         let printed = String::from_utf8_lossy(&outcome.stdout);
         let complaints = String::from_utf8_lossy(&outcome.stderr);
@@ -66,19 +68,22 @@ impl Linter<'_> {
             return Ok(Err(outcome));
         }
 
+        // Each hunk of the diff that changes the student's own lines in `scope` is one finding.
         let mut findings = Vec::new();
         for hunk in &hunks {
             findings.extend(self.unformatted(hunk, scope));
         }
-        // An included file may hold an expression, which rustfmt cannot parse.
+        // An error is a finding only in the file of a module. A file that `include!` reads may hold
+        // an expression, which rustfmt cannot parse.
         for error in errors.iter().filter(|error| modules.contains(error.path)) {
             findings.extend(self.unformattable(error, scope));
         }
         Ok(Ok(findings))
     }
 
-    /// Writes the submission's code files that are among `wanted`, and returns their paths. The
-    /// student's `rustfmt::skip` attributes are disabled, unless `lint` allows them.
+    /// Writes the submission's code files whose paths are in `wanted` into the working directory,
+    /// and returns their paths. The student's `rustfmt::skip` attributes are disabled, unless
+    /// `lint` allows them.
     fn write_for_rustfmt(
         &self,
         lint: &Lint,
@@ -113,7 +118,8 @@ impl Linter<'_> {
         files
     }
 
-    /// Returns the finding for the changes of `hunk` to the student's lines, if it has any.
+    /// Returns one finding for the changes that `hunk`, a section of rustfmt's diff, makes to the
+    /// student's own lines in `scope`. Returns `None` if the hunk changes no such line.
     fn unformatted(&self, hunk: &Hunk<'_>, scope: &Scope<'_>) -> Option<LintFinding> {
         let file = self.code.files.get(hunk.path)?;
         let mut changes = Vec::from_iter(&hunk.changes);
@@ -122,6 +128,8 @@ impl Linter<'_> {
         });
         let bytes = changes.first()?.bytes(file).start..changes.last()?.bytes(file).end;
 
+        // Show the changes as a diff. `restore` undoes the grader's edit that disabled
+        // `rustfmt::skip`.
         let mut lines = Vec::new();
         for change in changes {
             if !lines.is_empty() {
@@ -139,8 +147,9 @@ impl Linter<'_> {
         })
     }
 
-    /// Returns whether a change only reformats lines that the starter has with the same layout. The
-    /// student is not to blame for such lines.
+    /// Returns whether `change`, a run of `-` and `+` lines in rustfmt's diff of `file`, only
+    /// reformats lines that the starter has with the same layout. The student is not to blame for
+    /// such lines.
     fn is_of_starter(&self, change: &Change<'_>, file: &File) -> bool {
         let starter = &self.code.starter;
 
@@ -154,6 +163,8 @@ impl Linter<'_> {
             let code: Vec<&str> = signed
                 .filter(|line| line.contains(char::is_alphanumeric))
                 .collect();
+
+            // `restore` undoes the grader's edit that disabled `rustfmt::skip`.
             if !code.is_empty() {
                 return code.iter().all(|line| starter.has_line(&restore(line)));
             }
@@ -175,7 +186,8 @@ impl Linter<'_> {
         !has_removed_line_break
     }
 
-    /// Returns the finding for an error of rustfmt, unless it is in a line of the starter.
+    /// Returns the finding for an `error` of rustfmt, unless the error is outside `scope` or in a
+    /// line that the starter supplied.
     fn unformattable(&self, error: &FormatError<'_>, scope: &Scope<'_>) -> Option<LintFinding> {
         let file = self.code.files.get(error.path)?;
         let bytes = file.line(error.line);
@@ -210,8 +222,9 @@ struct FormatError<'a> {
     reason: &'a str,
 }
 
-/// Parses the standard output of `rustfmt --check`. `prefix` is the folder that is removed from the
-/// start of each path.
+/// Parses `printed`, the standard output of `rustfmt --check`, into hunks. A hunk starts with `Diff
+/// in PATH:LINE:`, and each run of `-` and `+` lines in a hunk is one change. `prefix` is the
+/// folder that is removed from the start of each path.
 fn parse_hunks<'a>(printed: &'a str, prefix: &str) -> Vec<Hunk<'a>> {
     let mut hunks: Vec<Hunk<'a>> = Vec::new();
     // The line of the submitted file that the diff has reached.
@@ -282,7 +295,8 @@ fn parse_errors<'a>(printed: &'a str, prefix: &str) -> Vec<FormatError<'a>> {
     errors
 }
 
-/// Undoes the edit that disables `rustfmt::skip`.
+/// Returns `line` as the student wrote it, by undoing the grader's edit that disables
+/// `rustfmt::skip`.
 fn restore(line: &str) -> String {
     line.replace(DISABLED_RUSTFMT, "rustfmt")
 }

@@ -15,14 +15,15 @@ pub(super) struct Scope<'a> {
     code: &'a Code,
     /// The compiled files, by path.
     files: Vec<(&'a str, &'a File)>,
-    /// The functions and helpers that the lint is limited to, or `None` if it applies to all
-    /// compiled code.
+    /// The functions that the lint is limited to, with the added code that they use. `None` if the
+    /// lint applies to all compiled code.
     covered: Option<Covered>,
 }
 
 impl<'a> Scope<'a> {
-    /// Returns the scope of `lint`. `compiled` are the files that the compiler read. Only a lint
-    /// with `functions` needs the `calls`.
+    /// Returns the code that `lint` applies to. `compiled` has the paths of the files that the
+    /// compiler read. `calls` are the uses of the functions that the student has added, and matter
+    /// only if the lint is limited to some `functions`.
     pub(super) fn of(
         lint: &Lint,
         code: &'a Code,

@@ -15,30 +15,37 @@ use moulinette_submission::student_manifest::StudentManifest;
 /// has moved it to.
 #[derive(Debug, Default)]
 pub(super) struct Starter {
-    /// How many fragments the starter has with each key. A fragment is a small piece of code, such
-    /// as a statement or a signature.
+    /// The number of the starter's fragments with each key. A fragment is a small piece of code,
+    /// such as a statement or a signature. Its key is its text and enclosing definition, without
+    /// layout and parameter names.
     pub(super) counts: BTreeMap<String, usize>,
     /// The `rust-version` in the starter's manifest; may be empty.
     pub(super) rust_version: String,
-    /// The exact form of each fragment, which tells whether the student has changed it.
+    /// The tokens of each of the starter's fragments, including parameter names. A submitted
+    /// fragment that is not in this set is new or changed.
     exact: BTreeSet<String>,
     /// The paths of the starter's definitions, and the names of its traits.
     names: BTreeSet<String>,
     /// The names of the starter's structs, enums and unions.
     types: BTreeSet<String>,
-    /// The text of each file, in each language.
+    /// The text of each file of the starter, in each human language that the starter is translated
+    /// into.
     texts: Vec<String>,
     /// Every line of `texts`.
     lines: BTreeSet<String>,
 }
 
 impl Starter {
-    /// Reads the starter of an exercise. The result is empty if the exercise has no starter.
+    /// Reads the starter of an exercise, so that lints can tell supplied code from the student's
+    /// code. Code that `cfg` disables is ignored. The result is empty if the exercise has no
+    /// starter.
     pub(super) fn read(context: &Context, cfg: &Cfg) -> Self {
         let course = &context.env.course;
         let sources = reference::starter(course, &context.package);
 
         let mut starter = Self::default();
+
+        // Take the manifest's `rust-version` from the environment variables that cargo would set.
         for (name, value) in StudentManifest::read(&sources).environment("") {
             if name == "CARGO_PKG_RUST_VERSION" {
                 starter.rust_version = value;
@@ -48,11 +55,14 @@ impl Starter {
         for (path, (text, _)) in outline_files(&sources, cfg) {
             files.insert(path, text);
         }
+
+        // `add_version` records the code of the starter in one human language, here the original.
         starter.add_version(files.values().map(ToString::to_string).collect(), cfg);
 
-        // A student may have started from a translated starter.
+        // A student may have started from a starter that was translated into another human
+        // language.
         for language in Language::ALL {
-            // `verify` reports an invalid translation.
+            // An invalid translation is skipped, since the command `verify` reports it.
             let id = context.package.exercise.id.as_str();
             if let Ok(translation) = Translation::read(course, id, language)
                 && translation.entries().next().is_some()
@@ -66,7 +76,7 @@ impl Starter {
         starter
     }
 
-    /// Adds the files of the starter in one language.
+    /// Records the code of the starter in one human language. `texts` has the text of each file.
     fn add_version(&mut self, texts: Vec<String>, cfg: &Cfg) {
         let mut counts: BTreeMap<String, usize> = BTreeMap::new();
         for text in &texts {

@@ -11,8 +11,9 @@ const MAX_LINES: usize = 16;
 /// The most characters that a suggestion shows of each line.
 const MAX_LINE_CHARS: usize = 200;
 
-/// Returns the lines of a diff that shows the `edits` of `file`. Each edit is a byte range and its
-/// replacement. Without edits, the diff has no lines.
+/// Returns the lines of a diff that shows a tool's suggested `edits` of `file`. Each edit is a byte
+/// range and its replacement. The diff is shortened for display. Without edits, the diff has no
+/// lines.
 pub(super) fn of_edits(file: &File, mut edits: Vec<(Range<usize>, &str)>) -> Vec<String> {
     edits.sort_by_key(|(bytes, _)| bytes.start);
     let Some(last_byte) = edits.iter().map(|(bytes, _)| bytes.end).max() else {
@@ -26,7 +27,8 @@ pub(super) fn of_edits(file: &File, mut edits: Vec<(Range<usize>, &str)>) -> Vec
     let mut new = String::new();
     let mut copied = old_lines.start;
     for (bytes, replacement) in edits {
-        // An edit that overlaps an earlier one is an alternative to it.
+        // Skip an edit that overlaps an earlier edit, since the two are alternatives. The range is
+        // then reversed, so `get` returns `None`.
         if let Some(unchanged) = file.text.get(copied..bytes.start) {
             new += unchanged;
             new += replacement;

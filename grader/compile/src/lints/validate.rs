@@ -13,11 +13,13 @@ use moulinette_course::lints::{self, DISALLOWING_LINTS};
 use moulinette_model::lint::{Lint, Tool};
 use moulinette_model::text::plain;
 
-/// The last segment of a path that exists in no crate.
+/// A name that no crate defines. Forbidding it shows whether clippy reports unknown paths at all.
 const ABSENT_ITEM: &str = "moulinette_absent_item";
 
 impl Linter<'_> {
-    /// Checks the names and the settings that `lints` use. The submission must be the reference.
+    /// Checks that the clippy lints, paths and functions that `lints` name exist, and that the
+    /// tools accept the course's settings. A misspelt name would otherwise make a lint that nobody
+    /// can fail. The submission must be the reference.
     ///
     /// # Errors
     ///
@@ -48,7 +50,7 @@ impl Linter<'_> {
         Err(BuildError::Lints { exercise, problems })
     }
 
-    /// Returns a problem if clippy rejects the course's `clippy.toml`.
+    /// Returns an error message if clippy rejects the course's `clippy.toml`.
     fn validate_clippy_settings(&self) -> Result<Option<String>, BuildError> {
         let options = ClippyOptions {
             settings: self.settings(Tool::Clippy),
@@ -63,7 +65,7 @@ impl Linter<'_> {
         Ok(error.map(|error| self.describe_invalid(Tool::Clippy, &error.text)))
     }
 
-    /// Returns a problem if rustfmt rejects the course's `rustfmt.toml`.
+    /// Returns an error message if rustfmt rejects the course's `rustfmt.toml`.
     fn validate_rustfmt_settings(&self) -> Result<Option<String>, BuildError> {
         let settings = self.settings(Tool::Rustfmt);
         if settings.is_empty() {
@@ -96,7 +98,8 @@ impl Linter<'_> {
         )
     }
 
-    /// Returns a problem for each entry of the lint's `functions` that the reference lacks.
+    /// Returns an error message for each name in the lint's setting `functions` that the reference
+    /// does not define.
     fn validate_functions(&self, lint: &Lint) -> Vec<String> {
         let files = self.code.files.values();
         let definitions = Vec::from_iter(files.flat_map(|file| &file.outline.definitions));
@@ -118,7 +121,8 @@ impl Linter<'_> {
         problems
     }
 
-    /// Returns a problem for each forbidden path that names no function, type or macro.
+    /// Returns an error message for each Rust path that `lints` forbid, but that names no function,
+    /// type or macro.
     fn validate_paths(&self, lints: &[Lint]) -> Result<Vec<String>, BuildError> {
         // Clippy needs a separate run for each first segment of the paths, such as `std`.
         let mut paths_by_root: BTreeMap<String, Vec<String>> = BTreeMap::new();
@@ -170,6 +174,8 @@ impl Linter<'_> {
             path_by_line.push(None);
         }
 
+        // `resolve_paths` runs clippy with these settings. A warning about a path points to the
+        // path's line in `clippy.toml`.
         let mut reported_lines = BTreeSet::new();
         for message in self.resolve_paths(root, settings)? {
             if let Some(span) = message.spans.first()
@@ -184,7 +190,8 @@ impl Linter<'_> {
             reports.count() == DISALLOWING_LINTS.len()
         };
 
-        // If clippy misses even the absent item, it has resolved nothing below `root`.
+        // If clippy misses even the absent item, it has resolved nothing below `root`, so all paths
+        // count as unknown.
         let has_resolved_root = paths.last().is_some_and(is_unknown);
         if !has_resolved_root {
             return Ok(paths);
@@ -220,7 +227,8 @@ impl Linter<'_> {
     }
 }
 
-/// Returns a problem for each name in `clippy` or `except` that cannot be used.
+/// Returns an error message for each name in the lint's settings `clippy` and `except` that cannot
+/// be used. `names` has the lints and groups of the installed clippy.
 fn validate_names(lint: &Lint, names: &Names) -> Vec<String> {
     let id = lint.check_id();
     let mut problems = Vec::new();

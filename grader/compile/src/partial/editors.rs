@@ -21,10 +21,11 @@ pub struct Editable<'a> {
     pub(crate) folder: &'a str,
     /// The path below `folder` and the text of each file.
     pub(crate) files: &'a [(String, String)],
-    /// The file that is the crate's root, if it is known. `files` may then also hold the files of
-    /// other crates.
+    /// The path of the crate's root file, if known. With a root file, `files` may also hold the
+    /// files of other crates.
     pub(crate) entry: Option<&'a str>,
-    /// The path of the function that disabled code calls. It takes a message and does not return.
+    /// The Rust path of the function that disabled code calls. The function takes a message and
+    /// does not return.
     pub(crate) stub: &'a str,
     /// Whether the files hold tests or a driver.
     pub(crate) role: Role,
@@ -38,13 +39,14 @@ impl Editable<'_> {
     }
 }
 
-/// The editors of a program's files.
+/// Edits all source files of one program of checks during partial compilation, with one `Editor`
+/// for each file.
 #[derive(Debug)]
 pub struct Editors<'a> {
     sources: Editable<'a>,
     editors: Vec<Editor>,
     scopes: Scopes,
-    /// The macros that the open files define.
+    /// The `macro_rules!` definitions in the files that have an editor.
     macros: Vec<Definition>,
 }
 
@@ -59,11 +61,14 @@ impl<'a> Editors<'a> {
         }
     }
 
-    /// Disables the parts that the errors among `messages` point to. With `everything`, disables
-    /// all parts of the files that have errors.
+    /// Runs one round of partial compilation: disables the items, methods and fields of the checks
+    /// that have errors among the compiler's `messages`. With `everything`, disables all code that
+    /// can be disabled in the files that have errors.
     ///
     /// Returns the path and the new text of each file that changed.
     pub(crate) fn apply(&mut self, messages: &[Message], everything: bool) -> Vec<(&str, &str)> {
+        // Create an editor for each file that may need edits. An editor holds one file's current
+        // text.
         self.open_files(messages);
         let old_texts: Vec<String> = self
             .editors
@@ -99,7 +104,7 @@ impl<'a> Editors<'a> {
         changed
     }
 
-    /// Returns the parts that were disabled.
+    /// Returns the code that was disabled in all files, with the reasons.
     pub(crate) fn finish(self) -> Losses {
         let mut losses = Losses::default();
         for editor in self.editors {

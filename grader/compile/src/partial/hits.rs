@@ -9,7 +9,7 @@ use std::ops::Range;
 use super::Editor;
 use crate::diagnostics::{Message, Place, Span};
 
-/// A compiler error located in one file.
+/// A compiler error, with the bytes of one source file of the checks that the error is about.
 pub(super) struct Hit<'m> {
     /// The compiler's message.
     pub(super) message: &'m Message,
@@ -19,7 +19,7 @@ pub(super) struct Hit<'m> {
     pub(super) mentioned: Vec<Range<usize>>,
 }
 
-/// A span that lies in the editor's file.
+/// A span of a compiler message that lies in the file being edited.
 #[derive(Clone)]
 struct OwnPlace<'m> {
     /// The folder of the check sources, as the compiler spells it in this span.
@@ -33,10 +33,12 @@ impl Editor {
         !self.locate(message, &[]).places.is_empty()
     }
 
-    /// Locates `message` in this file, preferring primary spans, then secondary spans, then notes.
+    /// Finds the bytes of this file of the checks that a compiler `message` is about. Primary spans
+    /// are preferred, then secondary spans, then the spans of notes.
     ///
-    /// A message whose primary span is in another file of the checks gets no place here. For a span
-    /// inside one of the macro `definitions`, the place is the call of that macro.
+    /// A message whose primary span is in another file of the checks gets no place here.
+    /// `definitions` are the byte ranges of macro definitions. For a span inside one of these
+    /// ranges, the place is the call of that macro.
     pub(super) fn locate<'m>(&self, message: &'m Message, definitions: &[Range<usize>]) -> Hit<'m> {
         let [primary_spans, secondary_spans, note_spans] = message.spans_by_weight();
         let secondary = self.places(&secondary_spans, definitions);
@@ -49,8 +51,9 @@ impl Editor {
                 secondary.clone()
             };
 
-            // No primary span is in this file. If one is below `place.folder`, the folder of all
-            // the checks, the error is in another of their files, and is handled there.
+            // No primary span is in this file. If a primary span is below `place.folder`, the
+            // folder of all the checks, the error is in another file of the checks, and is handled
+            // there.
             let is_in_other_file = fallback
                 .iter()
                 .any(|place| points_into(&primary_spans, place.folder));
@@ -97,8 +100,8 @@ impl Editor {
         None
     }
 
-    /// If the compiler's `path` names this file, returns its prefix up to and including the folder
-    /// of the checks: `/tmp/runner/` for `/tmp/runner/driver/keys.rs`.
+    /// If the compiler's `path` names this file, returns the start of `path` up to and including
+    /// the folder of the checks: `/tmp/runner/` for `/tmp/runner/driver/keys.rs`.
     fn folder_of<'p>(&self, path: &'p str) -> Option<&'p str> {
         let folder = path.strip_suffix(&self.file)?;
         let above = folder.strip_suffix('/')?.strip_suffix(&self.folder)?;

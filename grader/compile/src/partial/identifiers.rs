@@ -10,7 +10,7 @@ use proc_macro2::{TokenStream, TokenTree};
 
 use super::token_text::words;
 
-/// The identifiers of a text, in order.
+/// All identifiers of a source text, in order of appearance.
 #[derive(Debug)]
 pub(super) struct Identifiers(Vec<Identifier>);
 
@@ -80,9 +80,14 @@ impl Identifiers {
     }
 }
 
-/// Appends the identifiers in `stream`, and in the groups nested in it, to `identifiers`.
+/// Appends the identifiers in `stream`, and in the groups nested in `stream`, to `identifiers`. The
+/// role of each identifier is guessed from its neighbours, because macro arguments have no syntax
+/// tree. `context` says whether `stream` is inside a pattern or a call of `matches!`.
 fn collect(stream: TokenStream, context: Context, identifiers: &mut Vec<Identifier>) {
     let tokens = Vec::from_iter(stream);
+
+    // `words` has the text of each token, and `word_near` returns the word at a distance from a
+    // token.
     let words = words(&tokens);
     let is_pattern = mark_patterns(&words, context);
 
@@ -112,7 +117,8 @@ fn collect(stream: TokenStream, context: Context, identifiers: &mut Vec<Identifi
     }
 }
 
-/// Guesses the role of the identifier `words[at]` from its neighbours.
+/// Guesses the role of the identifier `words[at]` from its neighbours. `words` has the text of each
+/// token, and `in_pattern` says whether the identifier is known to be in a pattern.
 fn guess_usage(words: &[String], at: usize, in_pattern: bool) -> Usage {
     let previous = word_near(words, at, -1);
     let next = word_near(words, at, 1);
@@ -133,7 +139,7 @@ fn guess_usage(words: &[String], at: usize, in_pattern: bool) -> Usage {
     }
 }
 
-/// Returns the word at a distance from `at`, or an empty string if there is none.
+/// Returns the word at index `at + distance`, or an empty string if there is no such word.
 fn word_near(words: &[String], at: usize, distance: isize) -> &str {
     match words.get(at.wrapping_add_signed(distance)) {
         Some(word) => word,
@@ -141,10 +147,11 @@ fn word_near(words: &[String], at: usize, distance: isize) -> &str {
     }
 }
 
-/// Returns for each word whether it is part of a pattern: it follows `let`, precedes the `=>` of a
-/// match arm, or is the second argument of `matches!`.
+/// Returns for each of the `words` whether the word is part of a pattern. A pattern follows `let`,
+/// precedes the `=>` of a match arm, or is the second argument of `matches!`.
 ///
-/// There is one word for each token. A whole group in braces is the single word `{`.
+/// `words` has the text of each token. A whole group in braces is the single word `{`. `context`
+/// says whether the tokens are the arguments of `matches!`.
 fn mark_patterns(words: &[String], context: Context) -> Vec<bool> {
     let mut is_pattern = vec![false; words.len()];
     let mut in_pattern = false;
@@ -154,6 +161,7 @@ fn mark_patterns(words: &[String], context: Context) -> Vec<bool> {
     for (at, word) in words.iter().enumerate() {
         match word.as_str() {
             "let" => in_pattern = true,
+            // A pattern ends at an initializer, a type or a guard.
             "=" | ":" | "if" => in_pattern = false,
             "=>" => is_pattern[arm_start..at].fill(true),
             "," | ";" => {

@@ -42,9 +42,9 @@ struct Node {
 /// A name that a `use` item brings into scope.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Leaf {
-    /// The name in this file; empty for a glob or `_`.
+    /// The name that the import has in the importing file. Empty for a glob or `as _`.
     pub(super) name: String,
-    /// The whole path of what is imported, such as `demo::extra::Flat` or `demo::*`.
+    /// The whole path of the imported item, such as `demo::extra::Flat` or `demo::*`.
     pub(super) path: String,
 }
 
@@ -91,12 +91,14 @@ impl Import {
         self.tree.leaves()
     }
 
-    /// Marks the subtrees at `bytes` as unresolved, and returns their names.
+    /// Marks the branches of this `use` item at `bytes` as unresolved, so that they will be
+    /// removed. Returns the names that these branches import.
     pub(crate) fn mark_lost(&mut self, bytes: &Range<usize>) -> Vec<Leaf> {
         self.tree.mark_lost(bytes)
     }
 
-    /// Returns the patches that remove the marked subtrees from `text`, the item's file.
+    /// Returns the edits that erase the unresolved branches of this `use` item from `text`, the
+    /// source of the item's file.
     pub(super) fn patches(&self, text: &str) -> Vec<Patch> {
         if self.tree.is_lost() {
             return vec![(self.whole.clone(), blank(&text[self.whole.clone()]))];
@@ -106,10 +108,12 @@ impl Import {
 }
 
 impl Node {
-    /// Converts `tree` to a node, with a child for each member if it ends in braces.
+    /// Converts the `use` tree `tree` to a node, so that single imported names can be removed
+    /// later. If the tree ends in braces, as in `demo::{A, B}`, the node has a child for each
+    /// member.
     ///
-    /// If `tree` is itself inside braces, `prefix` is the path in front of them, and `comma` is the
-    /// byte range of the comma after `tree`, if there is one.
+    /// If `tree` is itself inside braces, `prefix` is the path in front of these braces, and
+    /// `comma` is the byte range of the comma after `tree`, if there is one.
     fn of(tree: &UseTree, comma: Option<Range<usize>>, prefix: &[String]) -> Self {
         let mut path = prefix.to_vec();
         let mut end = tree;
@@ -172,8 +176,8 @@ impl Node {
         }
     }
 
-    /// Marks the innermost nodes that overlap `bytes`, or this one if no child does. Returns the
-    /// leaves of the nodes that were not lost before.
+    /// Marks as unresolved the innermost nodes that overlap `bytes`, or this node if no child
+    /// overlaps. Returns the imported names of the nodes that were not unresolved before.
     fn mark_lost(&mut self, bytes: &Range<usize>) -> Vec<Leaf> {
         let mut lost = Vec::new();
         let mut is_in_child = false;
@@ -192,12 +196,14 @@ impl Node {
         lost
     }
 
-    /// Returns whether this node is marked, or is a group whose members are all lost.
+    /// Returns whether this node is to be removed: the node is marked as unresolved, or all members
+    /// of its braces are to be removed.
     fn is_lost(&self) -> bool {
         self.is_marked || (!self.children.is_empty() && self.children.iter().all(Self::is_lost))
     }
 
-    /// Returns the patches that blank the lost nodes of this subtree, and their commas.
+    /// Returns the edits of `text` that replace the unresolved nodes of this subtree, and their
+    /// commas, with spaces.
     fn patches(&self, text: &str) -> Vec<Patch> {
         let mut patches = Vec::new();
         if self.is_lost() {

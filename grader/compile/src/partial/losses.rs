@@ -10,7 +10,7 @@ use crate::diagnostics::{Message, plain};
 /// Maximum length of a [`Loss`] message, in characters.
 pub(super) const MAX_MESSAGE_CHARS: usize = 300;
 
-/// The reason why a part of a source file was disabled.
+/// The compiler error for which partial compilation disabled a piece of the checks.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Loss {
     /// The compiler's original error message.
@@ -20,7 +20,7 @@ pub struct Loss {
 }
 
 impl Loss {
-    /// Creates a loss from a compiler error.
+    /// Creates the reason to report for code that is disabled because of the compiler's `error`.
     pub(super) fn of(error: &Message) -> Self {
         let labelled = error
             .spans
@@ -58,17 +58,20 @@ impl fmt::Display for Loss {
     }
 }
 
-/// The parts of a program that were disabled so that it compiles with a submission.
+/// The code of a program of checks that was disabled so that the program compiles with a
+/// submission.
 #[derive(Debug, Clone, Default)]
 pub struct Losses {
-    /// The parts that were disabled, by file and then by round. Imports are not among them.
+    /// The items, methods, fields and test inputs that were disabled, by file and then by round.
+    /// Imports are not listed.
     pub parts: Vec<Disabled>,
     /// The first compiler error that led to an edit, or `None` if the program compiled unchanged.
     pub first: Option<Loss>,
 }
 
 impl Losses {
-    /// Returns why the part `name` of `file` was disabled, if it was.
+    /// Returns why the item, method or field `name` of `file` was disabled, or `None` if it was not
+    /// disabled.
     pub fn get(&self, file: &str, name: &str) -> Option<&Loss> {
         let part = self
             .parts
@@ -79,8 +82,8 @@ impl Losses {
 
     /// Returns the likeliest reason why the program lacks the test with the path `test`.
     ///
-    /// Macros make up the names of tests, so there may be no disabled part with exactly that name.
-    /// The reason then comes from the part that resembles the test most.
+    /// Macros make up the names of tests, so no disabled item may have exactly that name. The
+    /// reason then comes from the disabled item that resembles the test most.
     pub(crate) fn reason(&self, test: &str) -> Option<&Loss> {
         // `max_by_key` returns the last of equals, and the earliest part is wanted.
         let closest = self
@@ -95,45 +98,55 @@ impl Losses {
     }
 }
 
-/// One part that was disabled.
+/// An item, method, field or test input that partial compilation disabled.
 #[derive(Debug, Clone)]
 pub struct Disabled {
-    /// The file's path.
+    /// The path of the source file, below the folder of the checks.
     pub(crate) file: String,
-    /// The part's name, which may be empty. Methods and fields have names such as `Clocks::tick`.
+    /// The name of the disabled code, which may be empty. Methods and fields have names such as
+    /// `Clocks::tick`.
     pub(crate) name: String,
-    /// The reason.
+    /// The compiler error for which the code was disabled.
     pub loss: Loss,
-    /// Whether the part exists only to be compiled, like `const _: () = ..` or a function without
-    /// callers.
+    /// Whether the disabled item exists only to be compiled, like `const _: () = ..` or a function
+    /// without callers.
     pub is_assertion: bool,
-    /// Whether the program may list fewer tests without the part.
+    /// Whether the program may list fewer tests without the disabled code.
     pub(crate) may_hide_tests: bool,
     module: Module,
-    /// The position of a case in its list.
+    /// For one input of a parameterized test, such as a `#[case(..)]`, the position of the input in
+    /// its list, from 1.
     case: Option<usize>,
-    /// The words in the part's identifiers, from which a macro may have made the names of tests.
+    /// The words in the disabled code's identifiers, from which a macro may have made the names of
+    /// tests.
     words: BTreeSet<String>,
 }
 
-/// The signs that a test came from a disabled part. An earlier field outweighs all later ones.
+/// The signs that a missing test came from a certain piece of disabled code. In comparisons, an
+/// earlier field outweighs all later fields.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Resemblance {
-    /// Whether the part's name is in the test's path, or the part has no name, like a macro call.
+    /// Whether the disabled code's name is in the test's path, or the code has no name, like a
+    /// macro call.
     name_is_possible: bool,
-    /// The number of the part's modules that are in the test's path.
+    /// The number of the modules around the disabled code that are in the test's path.
     shared_modules: usize,
-    /// Whether the part's name is in the test's path.
+    /// Whether the disabled code's name is in the test's path.
     name_is_in_path: bool,
-    /// Whether the test's path has the number of the case, or the part is not a case.
+    /// Whether the test's path has the number of the disabled test input, as in `case_2`. Always
+    /// true if the disabled code is no input of a parameterized test.
     case_is_possible: bool,
-    /// The number of words of the test's path that the part's code has too.
+    /// The number of words of the test's path that also occur in the disabled code.
     shared_words: usize,
 }
 
 impl Disabled {
-    /// Creates the record of a disabled `part` of `outline`, such as a function or a field.
-    /// `is_replaced` says whether it got a stub or was removed, and `loss` gives the reason.
+    /// Creates the record of a `part` of the checks that partial compilation has disabled. A part
+    /// is an item, a method, a field or one input of a parameterized test. `outline` describes the
+    /// source file at the path `file`.
+    ///
+    /// `is_replaced` is true if the part got a replacement, such as a stub for a function's body,
+    /// and false if the part was removed. `loss` is the compiler error to report.
     pub(super) fn of(
         file: &str,
         outline: &Outline,
@@ -158,7 +171,8 @@ impl Disabled {
 
         // An item that nothing uses, such as `const _: () = ..`, is a compile-time assertion.
         let is_assertion = is_item && !part.is_test && is_unused(outline, part);
-        // A function with a stub for its body is still there, and so is a test in its list.
+        // A removed test or macro call can make tests vanish from the program's list. A function
+        // whose body became a stub is still listed.
         let may_hide_tests = !is_replaced && (part.is_test || part.is_call());
 
         Self {
@@ -173,8 +187,11 @@ impl Disabled {
         }
     }
 
-    /// Rates how likely it is that this part defined the `test`, given as a path such as
-    /// `stack::pushes::case_2_empty`. A greater result means a likelier part.
+    /// Rates how likely it is that this disabled piece of code (a part) defined the missing `test`,
+    /// given as a path such as `stack::pushes::case_2_empty`. A greater result means a likelier
+    /// part.
+    ///
+    /// The rating is a guess, because macros make up the names of tests.
     fn resemblance_to(&self, test: &str) -> Resemblance {
         let segments: Vec<&str> = test.split("::").collect();
         let name_position = segments.iter().position(|segment| *segment == self.name);
@@ -210,8 +227,8 @@ impl Disabled {
     }
 }
 
-/// Returns whether no code can refer to `part`: it is a macro call, is named `_`, or is private and
-/// its name occurs only in its declaration.
+/// Returns whether no code can refer to the item `part`, because the item is a macro call, is named
+/// `_`, or is private and its name occurs only in its declaration.
 fn is_unused(outline: &Outline, part: &Part) -> bool {
     if part.is_call() || part.name == "_" {
         return true;

@@ -46,7 +46,7 @@ pub(super) struct Definition {
     line: usize,
     /// Whether the definition has a `#[cfg]`, so that it may not exist in this build.
     is_conditional: bool,
-    /// The text between the definition's braces.
+    /// The macro's rules: the text between the definition's braces, on one line.
     rules: String,
 }
 
@@ -62,7 +62,7 @@ impl Definition {
         }
     }
 
-    /// Returns whether `path` may name this macro, rather than one of another crate.
+    /// Returns whether a call of `path` may mean this macro, rather than a macro of another crate.
     fn may_be_named_by(&self, path: &syn::Path) -> bool {
         if last_segment(path) != self.name {
             return false;
@@ -73,8 +73,8 @@ impl Definition {
             || self.module.contains(&root)
     }
 
-    /// Returns whether a call at `line` of `module` can see this definition. It can if the
-    /// definition is earlier in the same module, or is in a module around it.
+    /// Returns whether a macro call at `line` of `module` can see this definition. The definition
+    /// must be earlier in the same module, or in an enclosing module.
     fn is_in_scope_at(&self, module: &Module, line: usize) -> bool {
         if self.module == *module {
             self.line <= line
@@ -84,8 +84,9 @@ impl Definition {
     }
 }
 
-/// Expands the call `text` at `line` of `module` to one line. Returns `None` if the macro is not
-/// among `definitions`, or if the result is not a list of items.
+/// Returns the expansion of a `macro_rules!` call as one line of code. `text` is the call, which is
+/// at `line` of `module`. Returns `None` if the macro is not among `definitions`, or if the
+/// expansion is not a list of items.
 pub(super) fn expand(
     definitions: &[Definition],
     text: &str,
@@ -109,13 +110,14 @@ struct Expander<'a> {
     module: &'a Module,
     /// The line of the outermost call.
     line: usize,
-    /// The number of calls so far.
+    /// The number of macro calls expanded so far.
     calls: usize,
 }
 
 impl Expander<'_> {
-    /// Returns the items that `call` generates, with the calls among them expanded too. `depth` is
-    /// the number of calls around this one. Returns `None` if the call cannot be expanded.
+    /// Returns the source text of the items that the macro `call` generates, with nested macro
+    /// calls expanded too. `depth` is the number of calls around `call`. Returns `None` if the call
+    /// cannot be expanded.
     fn expand_call(&mut self, call: &ItemMacro, depth: usize) -> Option<String> {
         self.calls += 1;
         if depth > MAX_DEPTH || self.calls > MAX_CALLS {
@@ -136,8 +138,8 @@ impl Expander<'_> {
         Some(patch(&expansion, patches))
     }
 
-    /// Returns the text of `item`, which was parsed from `text`. If it is a macro call, or a module
-    /// with such calls, they are expanded where possible.
+    /// Returns the source text of `item`, which was parsed from `text`. If the item is a macro
+    /// call, or a module with macro calls, these calls are expanded where possible.
     fn expand_item(&mut self, item: &Item, text: &str, depth: usize) -> String {
         if let Item::Macro(call) = item
             && let Some(expansion) = self.expand_call(call, depth + 1)
@@ -159,8 +161,8 @@ impl Expander<'_> {
         patch(&text[whole], patches)
     }
 
-    /// Returns the definition that a call of `path` means, or `None` if that is not certain. The
-    /// call is in `self.module`, at `self.line`.
+    /// Returns the `macro_rules!` definition that a macro call with this `path` refers to, or
+    /// `None` if that is not certain. The call is in `self.module`, at `self.line`.
     fn find_definition(&self, path: &syn::Path) -> Option<&Definition> {
         let mut candidates: Vec<&Definition> = self
             .definitions
@@ -168,8 +170,8 @@ impl Expander<'_> {
             .filter(|definition| definition.may_be_named_by(path))
             .collect();
 
-        // Of several candidates, keep those whose textual scope includes the call. Give up if the
-        // call has a path, as in `a::table!`, or if a `#[cfg]` may disable one of them.
+        // Of several candidates, keep the definitions whose textual scope includes the call. Give
+        // up if the call has a path, as in `a::table!`, or if a `#[cfg]` may disable a candidate.
         if candidates.len() > 1 {
             candidates.retain(|definition| definition.is_in_scope_at(self.module, self.line));
             let is_conditional = candidates
@@ -185,8 +187,8 @@ impl Expander<'_> {
             .iter()
             .max_by_key(|definition| (definition.module.len(), definition.line))?;
 
-        // Give up if that definition is in an outer module, and is one of several there. The call
-        // may be in another file, so line numbers cannot tell which of them precede it.
+        // Give up if that definition is in an outer module that has several candidates. The call
+        // may be in another file, so line numbers cannot tell which candidates precede the call.
         let definitions_in_its_module = candidates
             .iter()
             .filter(|definition| definition.module == innermost.module)
@@ -204,14 +206,16 @@ impl Expander<'_> {
 fn expand_once(definition: &Definition, arguments: &TokenStream) -> Option<String> {
     let (template, captures) = select_rule(definition.rules.parse().ok()?, arguments)?;
 
-    // Only the expansion shows which names are variables, so a first one is made without renaming.
+    // Local variables of the macro that clash with the caller's are renamed. Only the expansion
+    // shows which names are variables, so first expand without renaming.
     let unhygienic = transcribe(&template, &captures, &BTreeSet::new())?;
     let clashes = clashing_variables(&template, arguments, unhygienic.parse().ok()?);
     transcribe(&template, &captures, &clashes)
 }
 
-/// Returns the variables of `expansion` that both the macro's `template` and the call's `arguments`
-/// name. Hygiene keeps those apart, so the macro's must be renamed.
+/// Returns the names of the local variables of `expansion` that occur both in `template`, the right
+/// side of the macro's rule, and in the call's `arguments`. Macro hygiene keeps such variables
+/// apart, so the macro's own variables must be renamed.
 ///
 /// An example is `x` in the template `let x = 1; assert_eq!(x, $value)` with the argument `x + 1`.
 fn clashing_variables(
@@ -228,7 +232,8 @@ fn clashing_variables(
     bound
 }
 
-/// Returns the names in `tokens` that have one of the `usages` and could be those of variables.
+/// Returns the identifiers in `tokens` that are used in one of the ways in `usages`, and that could
+/// name local variables.
 fn possible_variables(tokens: TokenStream, usages: &[Usage]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for identifier in Identifiers::of(tokens).all() {
@@ -248,7 +253,8 @@ fn is_keyword(word: &str) -> bool {
     syn::parse_str::<Ident>(word).is_err()
 }
 
-/// Prints the `#[cfg(..)]` attributes of `call` on one line. Returns `None` if one is malformed.
+/// Returns the `#[cfg(..)]` attributes of the macro `call` as one line of text. Returns `None` if
+/// an attribute is malformed.
 fn cfg_attributes(call: &ItemMacro) -> Option<String> {
     let mut text = String::new();
     for attribute in &call.attrs {

@@ -33,14 +33,16 @@ pub(super) use cases::{Case, DISABLED_CASE};
 use driver_parts::Initializer;
 pub(super) use stubs::Stub;
 
-/// The parts of a source file.
+/// The items, methods, fields and imports of one source file of the checks, which partial
+/// compilation can disable separately.
 #[derive(Debug)]
 pub(super) struct Outline {
-    /// All parts except imports. A parent comes before its children.
+    /// The items, methods, fields and test inputs, without imports. A parent comes before its
+    /// children.
     pub(super) parts: Vec<Part>,
     /// The `use` items.
     pub(super) imports: Vec<Import>,
-    /// Every identifier.
+    /// Every identifier in the file, including the identifiers in macro arguments.
     pub(super) identifiers: Identifiers,
     /// The field initializers in a hand-written `impl Default for Driver`.
     pub(super) initializers: Vec<Initializer>,
@@ -50,12 +52,14 @@ pub(super) struct Outline {
     file_modules: Vec<String>,
 }
 
-/// An item, method or field.
+/// A piece of the checks that can be disabled on its own: an item, a method, a field, or one input
+/// of a parameterized test.
 #[derive(Debug)]
 pub(super) struct Part {
     /// The kind of syntax.
     pub(super) kind: Kind,
-    /// The identifier. Empty for an `impl`, a macro call, a case and a [`Kind::Member`].
+    /// The part's identifier. Empty for an `impl`, a macro call, a test input and a
+    /// [`Kind::Member`].
     pub(super) name: String,
     /// The name in reports: `clock`, `Driver::clock`, `Clocks::tick`.
     pub(super) qualified_name: String,
@@ -63,11 +67,12 @@ pub(super) struct Part {
     pub(super) whole: Range<usize>,
     /// The index of the enclosing part.
     pub(super) parent: Option<usize>,
-    /// Whether generated code refers to this part of a driver, so that it cannot be removed.
+    /// Whether generated code refers to this part of a driver. Such a part cannot be removed.
     pub(super) is_required: bool,
     /// The module that contains the part.
     pub(super) module: Module,
-    /// Whether the part is a test, or generates tests from cases.
+    /// Whether the part is a test, a parameterized test or an input of such a test, or is a macro
+    /// call that contains tests.
     pub(super) is_test: bool,
 }
 
@@ -76,14 +81,14 @@ pub(super) struct Part {
 pub(super) enum Kind {
     /// A function or method.
     Function {
-        /// The block, braces included. A method of a trait may have none.
+        /// The byte range of the body, braces included. A method of a trait may have no body.
         body: Option<Range<usize>>,
-        /// The stub that can replace the body.
+        /// The kind of replacement that can stand in for the body when the function is disabled.
         stub: Stub,
     },
     /// A field of a struct or of a variant.
     Field {
-        /// The byte range of its type.
+        /// The byte range of the field's type.
         ty: Range<usize>,
     },
     /// A struct, enum or union.
@@ -96,13 +101,15 @@ pub(super) enum Kind {
     Macro,
     /// A macro call.
     Call {
-        /// The text that ends this call and starts another call of the same macro. It can be
-        /// inserted after any child, and is empty if the call is never split.
+        /// The text that ends this macro call and starts another call of the same macro. Inserting
+        /// the text after an item inside the call splits the call. Empty if the call is never
+        /// split.
         divider: String,
     },
-    /// A case of a parameterized test.
+    /// One input of a parameterized test, such as a `#[case(..)]` of rstest.
     Case(Case),
-    /// Another item: a constant, an alias, a trait, an inherent implementation, an item in a call.
+    /// Any other item: a constant, an alias, a trait, an inherent `impl`, or an item inside a macro
+    /// call.
     Other,
 }
 
@@ -126,7 +133,8 @@ impl Part {
 }
 
 impl Outline {
-    /// Parses `text`, the contents of `module`, into parts.
+    /// Splits `text`, the source of `module`, into the items, methods and fields that can be
+    /// disabled separately. `role` says whether the file holds tests or a driver.
     pub(super) fn of(text: &str, module: &Module, role: Role) -> syn::Result<Self> {
         let tokens: TokenStream = text.parse()?;
         let file: syn::File = syn::parse_str(text)?;
@@ -146,7 +154,7 @@ impl Outline {
         Ok(outline)
     }
 
-    /// Returns the index of the innermost part that contains the start of `bytes`.
+    /// Returns the index of the innermost item, method or field that contains the start of `bytes`.
     pub(crate) fn part_at(&self, bytes: &Range<usize>) -> Option<usize> {
         (0..self.parts.len())
             .filter(|&index| self.parts[index].whole.contains(&bytes.start))
@@ -160,14 +168,15 @@ impl Outline {
             .position(|import| import.contains(bytes))
     }
 
-    /// Returns the indices of the direct children of `parent`.
+    /// Returns the indices of the parts directly inside the part `parent`, such as the methods of
+    /// an `impl` or the fields of a struct.
     pub(super) fn children(&self, parent: usize) -> Vec<usize> {
         (0..self.parts.len())
             .filter(|&index| self.parts[index].parent == Some(parent))
             .collect()
     }
 
-    /// Returns the part that encloses `part`.
+    /// Returns the item that encloses `part`, such as the `impl` around a method.
     pub(crate) fn parent_of(&self, part: &Part) -> Option<&Part> {
         Some(&self.parts[part.parent?])
     }

@@ -26,19 +26,21 @@ mod resolve;
 
 pub(super) use finish::Edited;
 
-/// One round of editing a file.
+/// The edits that one round of partial compilation plans for one source file. A *part* is an item,
+/// a method, a field or a test input, and is identified by its index in the outline.
 pub(super) struct Round<'a> {
-    /// The state after the earlier rounds.
+    /// The file's editor, which holds the results of the earlier rounds.
     editor: &'a Editor,
     /// The text at the start of this round.
     text: &'a str,
-    /// The parts of `text`. Unresolved imports are marked in it.
+    /// The outline of `text`. Unresolved imports are marked in this outline.
     outline: &'a mut Outline,
-    /// The edits to make, by part.
+    /// The edits to make, by the index of the item, method or field in the outline.
     edits: BTreeMap<usize, Edit>,
-    /// The macro calls to turn into smaller parts.
+    /// The macro calls to expand or split, by their index in the outline.
     divisions: BTreeMap<usize, Division>,
-    /// Empty initializers of missing fields, to be removed.
+    /// The byte ranges of initializers such as `parent: None`, which are removed because the
+    /// submission lacks the field.
     omitted_initializers: Vec<Range<usize>>,
     /// The reason for each name that this round removes, including those of methods and fields.
     causes: BTreeMap<String, Loss>,
@@ -50,32 +52,35 @@ pub(super) struct Round<'a> {
     first_loss: Option<Loss>,
 }
 
-/// The edit to make to a part, and its reason.
+/// The way in which one item, method or field is disabled, with the compiler error that is the
+/// reason.
 #[derive(Debug, Clone)]
 struct Edit {
     action: Action,
     loss: Loss,
 }
 
-/// A way to disable a part. If a round asks for both actions on one part, `Remove` wins.
+/// A way to disable an item, method or field. If a round asks for both actions on the same code,
+/// `Remove` wins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Action {
-    /// Replace a function's body, a field's type or a case.
+    /// Replace a function's body, a field's type or an input of a parameterized test.
     Replace,
-    /// Remove the whole part.
+    /// Remove the whole item, method or field.
     Remove,
 }
 
-/// A way to turn a macro call into smaller parts.
+/// A way to divide a macro call, so that the items that the call generates can be disabled
+/// separately.
 #[derive(Debug)]
 enum Division {
     /// Replace the call with this expansion.
     Expand(String),
-    /// Give each item in the call a call of its own.
+    /// Give each item inside the macro call a separate call of the same macro.
     Split,
 }
 
-/// The facts about an error that decide how its part is disabled.
+/// The facts about a compiler error that decide how the item with the error is disabled.
 #[derive(Debug, Clone, Copy)]
 struct Fault {
     /// Whether the error is in the body of a function.
@@ -91,7 +96,7 @@ impl Fault {
         is_undeclared_member: false,
     };
 
-    /// An error in the signature of a function, or anywhere in another kind of part.
+    /// An error in the signature of a function, or anywhere in code that is not a function.
     const DECLARATION: Self = Self {
         is_in_body: false,
         is_undeclared_member: false,
@@ -99,7 +104,7 @@ impl Fault {
 }
 
 impl<'a> Round<'a> {
-    /// Starts a round without edits. `outline` must be that of the editor's current text.
+    /// Starts a round without edits. `outline` must be the outline of the editor's current text.
     pub(super) fn new(editor: &'a Editor, outline: &'a mut Outline) -> Self {
         Self {
             editor,
@@ -120,8 +125,9 @@ impl<'a> Round<'a> {
         &self.text[bytes.clone()]
     }
 
-    /// Records an edit of the part `index`, and the names that are lost with it. A part that
-    /// already has an edit keeps its first reason.
+    /// Plans to disable the item, method or field `index` with `action`, because of the compiler
+    /// error `loss`. Also records the names that become unusable. Code that already has an edit
+    /// keeps its first reason.
     fn record(&mut self, index: usize, action: Action, loss: &Loss) {
         let edit = self.edits.entry(index).or_insert_with(|| Edit {
             action,
@@ -142,7 +148,8 @@ impl<'a> Round<'a> {
         }
     }
 
-    /// Records why `name` is lost, and queues it so that its users are disabled.
+    /// Records that `name` is removed because of the compiler error `loss`, and queues the name so
+    /// that its users are disabled.
     fn record_cause(&mut self, name: String, loss: &Loss) {
         if !self.causes.contains_key(&name) {
             self.causes.insert(name.clone(), loss.clone());
@@ -150,7 +157,8 @@ impl<'a> Round<'a> {
         }
     }
 
-    /// Records why the methods, fields or items of the removed part `parent` are lost.
+    /// Records the compiler error `loss` as the reason why the methods, fields or items inside the
+    /// removed item `parent` are gone.
     fn record_causes_of_children(&mut self, parent: usize, loss: &Loss) {
         for index in self.outline.children(parent) {
             let child = &self.outline.parts[index];
@@ -161,14 +169,15 @@ impl<'a> Round<'a> {
         }
     }
 
-    /// Keeps `loss` if it is the first of this round.
+    /// Stores the compiler error `loss` if it is the first error of this round.
     fn record_first_loss(&mut self, loss: &Loss) {
         if self.first_loss.is_none() {
             self.first_loss = Some(loss.clone());
         }
     }
 
-    /// Returns whether this round removes the part `index`, alone or with its parent.
+    /// Returns whether this round removes the item, method or field `index`, alone or with the item
+    /// around it.
     fn is_gone(&self, index: usize) -> bool {
         let parent = self.outline.parts[index].parent;
         self.is_removed(index) || parent.is_some_and(|parent| self.is_removed(parent))

@@ -32,7 +32,7 @@ pub(super) struct Removed {
     pub(super) name: String,
     /// The module that had the name. `None` for a macro, whose scope is textual.
     pub(super) module: Option<Module>,
-    /// The reason.
+    /// The compiler error for which the name was removed.
     pub(super) loss: Loss,
 }
 
@@ -48,7 +48,7 @@ pub(super) struct Scopes {
     import_roots: BTreeSet<String>,
 }
 
-/// The contents of one module.
+/// The names that one module of a test program declares and imports.
 #[derive(Debug, Default)]
 struct Scope {
     /// The names that the module declares, or imports by name.
@@ -57,18 +57,18 @@ struct Scope {
     globs: Vec<String>,
 }
 
-/// The result of looking for a removed name from one module.
+/// The result of looking up a removed name from one module of a test program.
 #[derive(Debug, Clone, Copy, Default)]
 struct Lookup {
-    /// Whether the name was in scope.
+    /// Whether the removed item was in scope before its removal.
     was_visible: bool,
     /// Whether another item of that name may be in scope.
     has_other: bool,
 }
 
 impl Scopes {
-    /// Replaces the known modules with those of `outlines`. The facts about how names were used
-    /// accumulate over all updates.
+    /// Replaces the known modules with the modules in `outlines`. The facts about how names were
+    /// used accumulate over all updates.
     pub(super) fn update<'o>(&mut self, outlines: impl IntoIterator<Item = &'o Outline>) {
         self.modules.clear();
         for outline in outlines {
@@ -109,10 +109,12 @@ impl Scopes {
         }
     }
 
-    /// Returns whether `identifier`, in the module `from`, may still compile but mean something
-    /// else now that the `removed` name is gone.
+    /// Returns whether `identifier`, in the module `from` of a test program, may still compile but
+    /// mean something else now that the `removed` name is gone. Such a test could pass without
+    /// testing the submission, and must be disabled. For example, without `use demo::drop`,
+    /// `drop(x)` calls the prelude's function.
     ///
-    /// `is_variable` tells whether the surrounding item declares a variable of that name.
+    /// `is_variable` tells whether the item around the identifier declares a variable of that name.
     pub(crate) fn may_change(
         &self,
         removed: &Removed,
@@ -126,7 +128,8 @@ impl Scopes {
             return name == removed.name && identifier.usage == Usage::Macro;
         };
 
-        // A glob import was removed, such as `use Color::*`.
+        // A glob import was removed, such as `use Color::*`. A pattern such as `Red` may now be a
+        // variable that matches everything.
         if removed.name == GLOB {
             return self.may_be_pattern_from_glob(identifier, from, removed_from);
         }
@@ -134,6 +137,8 @@ impl Scopes {
             return false;
         }
 
+        // Find out whether the removed item was visible here, and whether another item of that name
+        // may be visible.
         let lookup = self.lookup(from, name, removed_from);
         if !lookup.was_visible {
             return false;
@@ -161,8 +166,8 @@ impl Scopes {
     }
 
     /// Returns whether `identifier`, in the module `from`, may be a constant or variant in a
-    /// pattern that came from a glob import which `removed_from` has lost. It would now match
-    /// everything, like `Red` without `use Color::*`.
+    /// pattern that came from a glob import which was removed from the module `removed_from`. The
+    /// pattern would now match everything, like `Red` without `use Color::*`.
     fn may_be_pattern_from_glob(
         &self,
         identifier: &Identifier,
@@ -184,11 +189,13 @@ impl Scopes {
             .is_some_and(|scope| scope.names.contains(name))
     }
 
-    /// Looks for `name` in the module `start` and in those that it reaches through glob imports.
-    /// An item of that name was removed from the module `removed_from`.
+    /// Looks for `name` in the module `start` of a test program, and in the modules that `start`
+    /// reaches through glob imports. Partial compilation has removed an item of that name from the
+    /// module `removed_from`.
     ///
     /// The result tells whether the removed item was visible in `start`, and whether another item
-    /// of that name may be visible there.
+    /// of that name may be visible there. If both are true, a use of the name may silently change
+    /// its meaning.
     fn lookup(&self, start: &Module, name: &str, removed_from: &Module) -> Lookup {
         let mut lookup = Lookup::default();
         let mut visited = BTreeSet::new();
@@ -261,7 +268,7 @@ fn join(mut module: Module, path: &str) -> Option<Module> {
 }
 
 /// Returns whether `module` stands for the top level of a file that is pulled in by `include!`. The
-/// real module of such a file is unknown, so it is named after the file.
+/// real module of such a file is unknown, so the module is named after the file.
 fn is_included(module: &Module) -> bool {
     matches!(&module[..], [file] if file.ends_with(".rs"))
 }

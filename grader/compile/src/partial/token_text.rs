@@ -6,7 +6,7 @@ use syn::Lit;
 /// The operators of two tokens that must not be mistaken for `:`, `.`, `=` or `!`.
 const JOINED: [&str; 5] = ["::", "..", "=>", "==", "!="];
 
-/// Returns one word for each token, so that code can be matched as a list of strings.
+/// Returns the text of each token, so that code can be matched as a list of strings.
 ///
 /// A group is its opening delimiter, and both halves of a [`JOINED`] operator get the whole
 /// operator: `a::b(1)` is `["a", "::", "::", "b", "("]`.
@@ -39,7 +39,8 @@ fn word(token: &TokenTree) -> String {
     }
 }
 
-/// Prints `tokens` on one line, with a space after each token that may have one.
+/// Returns the text of `tokens` on one line, with a space after each token unless the space would
+/// split an operator.
 pub(super) fn one_line(tokens: TokenStream) -> String {
     let mut line = String::new();
     for token in tokens {

@@ -20,8 +20,10 @@ const MAX_MESSAGE: usize = 600;
 /// The errors for an import, a path or an `extern crate` that cannot be resolved.
 const UNRESOLVED: [&str; 3] = ["E0432", "E0433", "E0463"];
 
-/// Returns the `shown` errors, with each known cause inserted before the first error that the cause
-/// explains.
+/// Returns the `shown` compile errors of a submission, with explanations inserted where an error
+/// results from a difference between the grader and cargo. Such a *cause* is, for example, a build
+/// script that is not run. Each cause has the form of an error, and is inserted once, before the
+/// first error that it explains.
 ///
 /// `shown` are the first errors among the compiler's `messages`, in the same order. `allowed` are
 /// the prebuilt crates that the submission may use, and the target `triple` selects its
@@ -55,7 +57,8 @@ pub(super) fn insert(
     explained
 }
 
-/// Reports that the manifest names no edition, although the code needs the course's `edition`.
+/// Returns an error that tells the student to set an edition: the manifest names none, although the
+/// code needs the course's `edition`.
 pub(super) fn unset_edition(admitted: &Admitted, edition: &str) -> CompileError {
     let message =
         format!("no edition is set, which means Rust 2015; add `edition = \"{edition}\"`");
@@ -68,7 +71,8 @@ fn statements(error: &Message) -> impl Iterator<Item = &String> {
     [&error.text].into_iter().chain(labels).chain(&error.help)
 }
 
-/// Reports a file that was submitted but not loaded, and that the compiler could not find.
+/// Returns an explanation if the compiler's `error` mentions a file that was submitted, but that
+/// the grader did not load.
 fn skipped_file(admitted: &Admitted, error: &Message) -> Option<CompileError> {
     for (path, reason) in &admitted.sources().skipped {
         if path != BUILD_SCRIPT && statements(error).any(|text| text.contains(path)) {
@@ -79,7 +83,8 @@ fn skipped_file(admitted: &Admitted, error: &Message) -> Option<CompileError> {
     None
 }
 
-/// Reports a build script, if the error is about a variable that it could have set.
+/// Returns the explanation that build scripts are not run, if the submission has a build script and
+/// `error` is about an environment variable that the script could have set.
 fn build_script(admitted: &Admitted, error: &Message) -> Option<CompileError> {
     if admitted.exercise().generated || !error.text.contains("environment variable") {
         return None;
@@ -97,7 +102,8 @@ fn build_script(admitted: &Admitted, error: &Message) -> Option<CompileError> {
     Some(cause(BUILD_SCRIPT, 0, &reason.text))
 }
 
-/// Reports a dependency that the error is about, and that differs from the prebuilt crate.
+/// Returns an explanation if `error` is about one of the submission's `dependencies` that is not
+/// among the prebuilt `allowed` crates, or that differs from the prebuilt crate.
 fn mismatched_dependency(
     admitted: &Admitted,
     dependencies: &[ActiveDependency<'_>],
@@ -137,8 +143,8 @@ fn is_unresolved(error: &Message, name: &str) -> bool {
 
 /// Returns whether the error is about an item of `library`, which the submission imports as `name`.
 ///
-/// That is so if the error names the crate, points into the crate's source, or has a note on a line
-/// that imports from the crate.
+/// This is the case if the error names the crate, points into the crate's source, or has a note on
+/// a line that imports from the crate.
 fn concerns(error: &Message, name: &str, library: &Library, sources: &Sources) -> bool {
     let prefix = format!("{name}::");
     let mut code = statements(error).flat_map(|text| quoted(text));
@@ -156,7 +162,8 @@ fn concerns(error: &Message, name: &str, library: &Library, sources: &Sources) -
     is_named || points_into_crate || has_note_on_import
 }
 
-/// Reports an edition that is inherited from a missing workspace, if the error is about editions.
+/// Returns an explanation if `error` is about editions, and the submission inherits its edition
+/// from a workspace whose manifest is missing.
 fn missing_workspace(admitted: &Admitted, error: &Message) -> Option<CompileError> {
     let manifest = admitted.manifest();
     let mut own_words = statements(error).flat_map(|text| words(text));
@@ -179,7 +186,9 @@ fn cause(file: &str, line: u32, message: &str) -> CompileError {
     }
 }
 
-/// Describes how a dependency differs from the prebuilt `library`, and what to write instead.
+/// Describes how a `dependency` in the student's manifest differs from the grader's prebuilt
+/// `library` in version, source or features, and what to write instead. Returns `None` if there is
+/// no such difference.
 fn mismatch(dependency: &ActiveDependency<'_>, library: &Library) -> Option<String> {
     let ActiveDependency { package, entry, .. } = dependency;
     let version = &library.version;
@@ -191,7 +200,7 @@ fn mismatch(dependency: &ActiveDependency<'_>, library: &Library) -> Option<Stri
         ));
     }
 
-    // The entry is a table that names another source, such as `git` or `path`.
+    // The dependency is a table that names another source, such as `git` or `path`.
     let has_own_source = entry.detail().is_some() && !entry.is_crates_io();
     if has_own_source && !library.has_own_source {
         return Some(format!(

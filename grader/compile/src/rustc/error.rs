@@ -18,7 +18,7 @@ pub enum BuildError {
     /// A source file could not be written.
     #[error("cannot write `{path}`: {source}")]
     Write {
-        /// The file.
+        /// The path of the file that could not be written.
         path: PathBuf,
         /// The cause.
         source: io::Error,
@@ -29,10 +29,10 @@ pub enum BuildError {
     /// A working directory could not be created.
     #[error(transparent)]
     Workdir(#[from] WorkdirError),
-    /// This file of the kit changed after the kit was validated.
+    /// A file of the kit changed after the kit was validated. The variant holds the file's path.
     #[error("`{0}` of the kit is damaged, so no mark is given; try again, it will be rebuilt")]
     DamagedKit(PathBuf),
-    /// The compiler succeeded, but this output is shorter than its headers say.
+    /// The compiler succeeded, but the output file at this path is shorter than its headers say.
     #[error(
         "the compiler's output `{0}` is incomplete, so no mark is given; check that disk, or set TMPDIR"
     )]
@@ -45,18 +45,18 @@ pub enum BuildError {
     Control {
         /// The exercise whose kit and limits were used.
         exercise: ExerciseId,
-        /// How the control program failed.
+        /// The description of how the control program failed.
         reason: String,
     },
-    /// The checks do not compile, even in part. This is the submission's fault only if they compile
-    /// with the reference.
+    /// The checks do not compile, even in part. This is the submission's fault only if the checks
+    /// compile with the reference.
     #[error("the checks of {exercise} do not compile:\n{text}\nrun `{verify}`", verify = advise!("verify {}", exercise))]
     Checks {
-        /// The exercise.
+        /// The exercise whose checks do not compile.
         exercise: ExerciseId,
-        /// The compiler's errors.
+        /// The text of the compiler's errors, or another description of the failure.
         text: String,
-        /// The same errors, trimmed for the student.
+        /// The compiler's errors, trimmed for the student.
         errors: Vec<CompileError>,
         /// The policy's findings, if the cause is that the policy refuses the course's own code.
         refusals: Vec<Finding>,
@@ -64,33 +64,33 @@ pub enum BuildError {
     /// A lint names something that does not exist, or the settings of its tool are invalid.
     #[error("the course is broken: the lints of {exercise} cannot run, so no mark is given\n  {}", problems.join("\n  "))]
     Lints {
-        /// The exercise.
+        /// The exercise whose lints cannot run.
         exercise: ExerciseId,
-        /// Each problem, with its remedy.
+        /// A message for each problem, with the remedy.
         problems: Vec<String>,
     },
-    /// A tool that lints need does not answer.
+    /// A tool that lints need, such as clippy, does not answer.
     #[error(transparent)]
     Tool(#[from] ToolchainError),
-    /// Code that only unit tests compile is against the policy. The build stage turns this into a
-    /// result.
+    /// Code that only unit tests compile is against the policy. The build stage turns this error
+    /// into a refusal of the submission.
     #[error("the policy refuses code under `cfg(test)`")]
     Refused(Vec<Finding>),
     /// The program could not be moved out of the writable output directory.
     #[error("cannot keep the compiled program `{path}`: {source}")]
     Keep {
-        /// The program.
+        /// The path of the compiled program.
         path: PathBuf,
         /// The cause.
         source: io::Error,
     },
 }
 
-/// The reason why a test program or a bench could not be built with a submission. It costs the
-/// checks of that program, and no others.
+/// The reason why a test program or a bench could not be built with a submission. Only the checks
+/// of that program lose their points.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum NotCompiled {
-    /// The compiler reported errors, of which this is the first.
+    /// The compiler reported errors. The variant holds the first error.
     #[error("{}", .0.message)]
     FirstError(CompileError),
     /// The build for budgets was rejected without a compiler error.

@@ -33,7 +33,8 @@ pub(super) struct Call {
 }
 
 impl Call {
-    /// Wraps an `outcome`, which is in doubt unless it `is_final`.
+    /// Wraps the `outcome` of a compiler call. Unless `is_final` is set, the host may have caused
+    /// the outcome, so the call is in doubt.
     pub(super) fn new(outcome: Outcome, is_final: bool) -> Self {
         let doubt = (!is_final).then(|| retry::cause_of_failure(&outcome, false));
         Self { outcome, doubt }
@@ -50,8 +51,9 @@ impl retry::Run for Call {
     }
 }
 
-/// Returns whether a failed compiler call shows that the code is at fault. It does if all its
-/// errors point into the code, or if the call has reached one of the limits of its `job`.
+/// Returns whether the `outcome` of a failed compiler call shows that the code is at fault, and not
+/// the host. This is the case if all errors point into the code, or if the call has reached one of
+/// the limits of its `job`.
 pub(super) fn has_evidence(outcome: &Outcome, job: &Job, sandbox: &dyn Sandbox) -> bool {
     match outcome.termination {
         Termination::Exited(1) => {
@@ -123,9 +125,11 @@ pub(super) fn errors(
     errors
 }
 
-/// Describes how the compiler ended, with the cause if it printed one outside its diagnostics.
+/// Describes how the compiler ended. If the compiler printed a cause outside its JSON diagnostics,
+/// the cause is quoted.
 ///
-/// The text starts with "it", for the compiler, and is meant to continue the caller's sentence.
+/// The text starts with the word "it", which stands for the compiler, and is meant to continue the
+/// caller's sentence.
 pub(super) fn describe(outcome: &Outcome) -> String {
     let termination = outcome.termination;
     let is_crash = match termination {

@@ -26,7 +26,7 @@ pub enum Compiled {
     Built {
         /// The compiled files.
         crates: Crates,
-        /// Policy violations, warnings and missing documentation.
+        /// The policy violations, compiler warnings and missing documentation that were found.
         findings: Vec<Finding>,
     },
     /// The submission does not compile.
@@ -35,16 +35,16 @@ pub enum Compiled {
     Refused(Vec<Finding>),
 }
 
-/// The output of compiling a submission.
+/// The kind of output that compiling a submission should produce.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Emit {
-    /// Libraries and programs.
+    /// The compiler generates libraries and executables.
     Code,
-    /// Only diagnostics and metadata, like `cargo check`.
+    /// The compiler produces only diagnostics and metadata, like `cargo check`.
     Metadata,
 }
 
-/// One crate of a submission.
+/// One crate of a submission that is to be compiled: the library or a program.
 #[derive(Clone, Copy)]
 pub(super) struct Unit<'a> {
     /// The name of the program, or `None` for the library.
@@ -58,9 +58,12 @@ pub(super) struct Unit<'a> {
 }
 
 impl Builder<'_> {
-    /// Compiles the submission and applies the policy to the files that the compiler read.
+    /// Compiles the library and the programs of the submission `admitted`, and applies the policy
+    /// to the files that the compiler read. `emit` says whether to generate code or only to
+    /// type-check.
     ///
-    /// A program whose root file is missing is left out, so only the tests that start it fail.
+    /// A program whose root file is missing is left out, so only the tests that start that program
+    /// fail.
     ///
     /// # Errors
     /// Fails only on a fault of the host or the sandbox.
@@ -91,14 +94,17 @@ impl Builder<'_> {
             self.add_output(unit, &mut crates)?;
         }
 
-        // Shims give the checks access to private fields. The library is always the first unit.
+        // Compile the library again with the exercise's shims, which give the checks access to
+        // private fields. The library is always the first unit.
         if crates.library.is_some() {
             self.rebuild_with_shims(admitted, units[0])?;
         }
         Ok(Compiled::Built { crates, findings })
     }
 
-    /// Lists the crates to compile: the library, and then the programs, which may import it.
+    /// Lists the crates of the submission `admitted` to compile: the library, and then the
+    /// programs, which may import the library. `root` is the folder with the sources, and `emit`
+    /// says whether to generate code or only to type-check.
     pub(super) fn units<'u>(
         &self,
         admitted: &'u Admitted,
@@ -117,8 +123,9 @@ impl Builder<'_> {
         let mut units = Vec::new();
         if let Some(entry) = &targets.library {
             let mut library = unit(None, entry.as_str());
-            // A caller that asks only for metadata cannot know that the unit tests of a program
-            // will be linked with a library that the student has added.
+            // If the reference has no library, the student has added this one. The unit tests of a
+            // program are then linked with it, so generate its code even if the caller asked only
+            // for metadata.
             if self.suite.library().is_none() {
                 library.emit = Emit::Code;
             }
@@ -128,7 +135,8 @@ impl Builder<'_> {
             units.push(unit(Some(program.name.as_str()), program.path.as_str()));
         }
 
-        // Without its entry file, the compiler reports that file as missing.
+        // The submission has no root file at all. Compile the path that the exercise expects, so
+        // that the compiler reports that file as missing.
         if targets.entry.is_none() {
             units = vec![unit(None, admitted.exercise().entry.as_str())];
         }
@@ -149,8 +157,9 @@ impl Builder<'_> {
         Ok(())
     }
 
-    /// Like [`Self::submission`], but adds the findings of the policy stage. The inner error is the
-    /// final result of a submission that is refused or does not compile.
+    /// Like [`Self::submission`], but returns the compiled crates with all findings, including the
+    /// findings of the policy stage. The inner error is the final result of a submission that is
+    /// refused or does not compile.
     pub(crate) fn crates(
         &self,
         admitted: &Admitted,
@@ -167,7 +176,9 @@ impl Builder<'_> {
         })
     }
 
-    /// Compiles one crate and returns its findings.
+    /// Compiles `unit`, the library or one program of the submission `admitted`, and returns the
+    /// policy's findings and the compiler's warnings. `crates` has the submission's library if that
+    /// is already compiled.
     ///
     /// The inner error is [`Compiled::Refused`] if the crate reads a file outside the submission or
     /// has forbidden unsafe code, and [`Compiled::Rejected`] if it does not compile.
@@ -180,6 +191,9 @@ impl Builder<'_> {
         let Unit { entry, root, .. } = unit;
         let output = self.output(unit);
         let job = self.unit_job(admitted, unit, crates);
+
+        // If only lints that the student has allowed make the build fail, this compiles again with
+        // these lints as warnings.
         let (outcome, mut messages) = self.run_lowering_lints(job, admitted.sources(), &output)?;
 
         // Drop the warnings that the exercise tolerates.
@@ -205,7 +219,8 @@ impl Builder<'_> {
             return Ok(Ok(findings));
         }
 
-        // The crate does not compile. Explain the errors that are due to a difference from cargo.
+        // The crate does not compile. Explain the errors that are due to a missing edition, or to a
+        // difference from cargo such as a build script that is not run.
         let mut reasons = errors(&messages, &outcome, root, entry);
         if self.is_due_to_edition(admitted, unit, crates, &messages)? {
             reasons.insert(0, causes::unset_edition(admitted, self.course_edition()));
@@ -216,8 +231,9 @@ impl Builder<'_> {
         Ok(Err(Compiled::Rejected(reasons)))
     }
 
-    /// Returns whether the manifest names no edition, and the first error among `messages` goes
-    /// away with the course's edition.
+    /// Returns whether the submission fails to compile because its manifest names no edition, which
+    /// means Rust 2015. To find out, this type-checks the crate `unit` again with the course's
+    /// edition, and tests whether the first error among the compiler's `messages` goes away.
     fn is_due_to_edition(
         &self,
         admitted: &Admitted,
@@ -226,6 +242,8 @@ impl Builder<'_> {
         messages: &[Message],
     ) -> Result<bool, BuildError> {
         let manifest = admitted.manifest();
+
+        // `line` returns 0 for a key that the manifest lacks.
         let is_unset = manifest.has_package() && manifest.line(&["package", "edition"]) == 0;
         if !is_unset {
             return Ok(false);
@@ -251,9 +269,9 @@ impl Builder<'_> {
         Ok(!errors.any(|error| line_of(error) == line_of(first_error)))
     }
 
-    /// Returns the policy's findings for one compiled crate. If the compiler has reported unsafe
-    /// code, returns only those findings. Otherwise scans `files_read`, the files that the compiler
-    /// read.
+    /// Returns the policy's findings for one compiled crate. If the compiler's `messages` report
+    /// unsafe code, returns only the findings about unsafe code. Otherwise scans `files_read`, the
+    /// files that the compiler read.
     fn policy_findings(
         &self,
         admitted: &Admitted,
@@ -271,13 +289,14 @@ impl Builder<'_> {
         admitted.scan_code(files_read, &cfg)
     }
 
-    /// Compiles the library again with the [`shims`] that the submission lacks, if there are any. A
-    /// shim is a `pub` or an accessor that lets the checks read a private field.
+    /// Compiles the submission's library, `unit`, again with the [`shims`] that the submission
+    /// lacks, if there are any. A shim is a `pub` or an accessor that lets the checks read a
+    /// private field.
     ///
-    /// A failed call writes no library, so the previous one stays in place.
+    /// A failed compiler call writes no library, so the library without shims then stays in place.
     fn rebuild_with_shims(&self, admitted: &Admitted, unit: Unit<'_>) -> Result<(), BuildError> {
-        // Use a separate folder for rustc's incremental state. In a shared one, the builds with and
-        // without shims would invalidate each other.
+        // Use a separate folder for rustc's incremental state. In a shared folder, the builds with
+        // and without shims would invalidate each other.
         let incremental_folder = self.incremental.map(|folder| folder.join("shims"));
         let builder = Builder {
             incremental: incremental_folder.as_deref(),
@@ -303,7 +322,8 @@ impl Builder<'_> {
         .map(drop)
     }
 
-    /// Returns the path of the library that is compiled in this directory.
+    /// Returns the path at which the submission's compiled library is written in this working
+    /// directory.
     pub fn library(&self) -> PathBuf {
         self.out()
             .join(format!("lib{}.rlib", self.suite.crate_name))
@@ -321,7 +341,8 @@ impl Builder<'_> {
         }
     }
 
-    /// Returns the compiler job for one crate, which may import the library in `crates`.
+    /// Returns the sandboxed call of rustc that compiles `unit`, the library or one program of the
+    /// submission `admitted`. A program may import the submission's library, which is in `crates`.
     pub(super) fn unit_job(&self, admitted: &Admitted, unit: Unit<'_>, crates: &Crates) -> Job {
         let exercise = admitted.exercise();
         let is_library = unit.program.is_none();
@@ -330,6 +351,8 @@ impl Builder<'_> {
             Some(name) => name.replace('-', "_"),
         };
         let mut job = self.job(&crate_name, unit.root);
+
+        // If the exercise has race checks, let the runner preempt threads in this code.
         self.instrument(&mut job);
 
         // Optimise if the exercise asks for it, except in a build for debugging.
@@ -340,10 +363,12 @@ impl Builder<'_> {
             job.args.push(flags::OPTIMISED.into());
         } else if is_library && has_runner && is_async(admitted.sources()) {
             // Generate the code of each `async fn` once, in the library. Otherwise, the runner and
-            // every other program that calls one would generate it again.
+            // every other program that calls such a function would generate the code again.
             job.args.push(flags::EAGER_CODEGEN.into());
         }
 
+        // Link each program with the object file that reports when the program reaches the memory
+        // or process limit.
         if !is_library {
             job.args
                 .extend(crate::child_limits::flags(&self.kit.dependencies));
@@ -370,6 +395,7 @@ impl Builder<'_> {
             }
         }
 
+        // A program may have an edition of its own, so pass the root file if the unit is a program.
         let manifest = admitted.manifest();
         let own_edition = self.edition(manifest, unit.program.and(Some(unit.entry)));
         let edition = unit.edition.unwrap_or(&own_edition);

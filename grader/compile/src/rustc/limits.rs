@@ -8,13 +8,14 @@ use sandbox::{Outcome, Resource, Termination};
 
 use super::Builder;
 
-/// The disk space that each test program adds to the limit of a build, in bytes.
+/// The disk space, in bytes, by which each test program raises the disk limit of a build.
 const BYTES_PER_PROGRAM: u64 = 16 << 20;
 
 const OUT_OF_DISK: Termination = Termination::Exhausted(Resource::Disk);
 
 impl Builder<'_> {
-    /// Turns `outcome` into a failure if the outputs of all calls so far are too large.
+    /// Turns the `outcome` of a compiler call into a failure if the outputs of all calls so far
+    /// exceed the build's disk limit.
     pub(super) fn limit_total_output(&self, outcome: &mut Outcome) {
         // The listing is empty while the reference is built to list its tests. The number of targets
         // then stands in for the number of programs.
@@ -30,8 +31,8 @@ impl Builder<'_> {
     }
 
     /// Returns whether a compiler call was ended for lack of disk space, and the outputs really
-    /// reach the build's disk limit. If they do not, the call may have met a lower limit of the
-    /// host.
+    /// reach the build's disk limit. If the outputs are smaller, the call may have met a lower
+    /// limit of the host.
     pub(super) fn has_filled_disk(&self, outcome: &Outcome) -> bool {
         outcome.termination == OUT_OF_DISK && disk::usage(&self.out()) >= self.limits.disk
     }

@@ -19,8 +19,8 @@ pub(crate) const CRATE: &str = "crate";
 /// tools ignore the submission's own settings.
 const SETTINGS: &str = "settings";
 
-/// The variable by which cargo tells clippy the package's `rust-version`. Clippy suggests nothing
-/// that needs a newer Rust.
+/// The environment variable by which cargo tells clippy the manifest's `rust-version`. Clippy
+/// suggests nothing that needs a newer Rust.
 const RUST_VERSION: &str = "CARGO_PKG_RUST_VERSION";
 
 /// The settings of one run of clippy.
@@ -30,7 +30,7 @@ pub(crate) struct ClippyOptions {
     pub(crate) settings: String,
     /// The flags that enable clippy's lints, such as `--warn=clippy::len_zero`.
     pub(crate) flags: Vec<String>,
-    /// The `rust-version` of the package; may be empty.
+    /// The `rust-version` that clippy should assume. May be empty.
     pub(crate) rust_version: String,
 }
 
@@ -41,7 +41,7 @@ pub(crate) struct Checked {
     pub(crate) messages: Vec<Message>,
     /// The submitted files that the compiler read.
     pub(crate) files: BTreeSet<String>,
-    /// The outcome of the call that failed, if one did. The other fields are then incomplete.
+    /// The outcome of the compiler call that failed, if any. The other fields are then incomplete.
     pub(crate) failure: Option<Outcome>,
 }
 
@@ -52,11 +52,12 @@ impl Builder<'_> {
         self.cfg(manifest, &self.features(manifest))
     }
 
-    /// Type-checks the library and the programs in the folder [`CRATE`], and stops at the first
-    /// crate that fails.
+    /// Type-checks the submission's library and programs, which must have been written to the
+    /// folder [`CRATE`], and stops at the first crate that fails. Returns the messages and the
+    /// submitted files that were read.
     ///
-    /// With `options`, this runs clippy. Without, it runs the compiler, which then reports every
-    /// use of a deprecated item.
+    /// With `options`, this function runs clippy. Without, it runs the compiler, which then reports
+    /// every use of a deprecated item. Lints use these reports to find the calls of functions.
     pub(crate) fn check_crates(
         &self,
         admitted: &Admitted,
@@ -67,7 +68,8 @@ impl Builder<'_> {
         let mut checked = Checked::default();
 
         for mut unit in self.units(admitted, &root, Emit::Metadata) {
-            // `units` asks for the code of a library that the student has added. Lints need none.
+            // A unit is one crate. `units` asks for machine code if the student has added a
+            // library, but lints only need metadata.
             unit.emit = Emit::Metadata;
             let mut job = self.unit_job(admitted, unit, &crates);
             self.configure_lints(&mut job, options)?;
@@ -122,7 +124,8 @@ impl Builder<'_> {
     }
 
     /// Runs clippy on an empty crate called `name` that loads all allowed crates, and returns
-    /// clippy's messages. They can only be about the settings in `options`.
+    /// clippy's messages. The messages can only be about the settings in `options`, so this
+    /// validates the settings.
     pub(crate) fn check_empty_crate(
         &self,
         name: &str,
@@ -149,6 +152,9 @@ impl Builder<'_> {
         self.use_clippy(&mut job, options)?;
 
         let outcome = self.run(&job, &output)?;
+
+        // A failure with error messages means invalid settings, which the caller reports. A failure
+        // without any is a fault of clippy.
         if outcome.termination.success() || !failed_call::error_messages(&outcome).is_empty() {
             return Ok(diagnostics::read(&outcome.stderr));
         }
@@ -181,8 +187,9 @@ impl Builder<'_> {
         Ok(())
     }
 
-    /// Runs `rustfmt --check` on `files`, which are paths in the folder [`CRATE`]. rustfmt does not
-    /// follow their `mod` items. `settings` is the text of the course's `rustfmt.toml`.
+    /// Runs `rustfmt --check` in the sandbox on `files`, which are paths in the folder [`CRATE`],
+    /// and returns how rustfmt ended and what it printed. rustfmt does not follow the `mod` items
+    /// of these files. `settings` is the text of the course's `rustfmt.toml`.
     pub(crate) fn check_format(
         &self,
         admitted: &Admitted,
@@ -200,7 +207,8 @@ impl Builder<'_> {
             "--color=never".into(),
             format!("--edition={edition}").into(),
             flag("--config-path=", &settings_file),
-            // A module may be missing from the upload, and loading has converted all line endings.
+            // A module may be missing from the upload, and the grader has already converted all
+            // line endings to `\n`.
             "--config=skip_children=true,newline_style=Auto".into(),
         ];
         job.args
@@ -222,7 +230,8 @@ impl Builder<'_> {
         self.with_retries(|| Ok(self.sandbox.run(&job)?), is_final)
     }
 
-    /// Writes the course's settings of `tool`, and returns their path.
+    /// Writes `text` as the settings file of `tool`, such as `clippy.toml`, and returns the file's
+    /// path.
     fn write_settings(&self, tool: Tool, text: &str) -> Result<PathBuf, BuildError> {
         let path = self.directory.join(SETTINGS).join(tool.settings_file());
         write(&path, text)?;

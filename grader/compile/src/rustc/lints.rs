@@ -10,7 +10,8 @@ use super::{BuildError, Builder, flags};
 use crate::diagnostics::{self, Message};
 use moulinette_submission::sources::{Sources, words};
 
-/// Maximum number of rebuilds with lints lowered to warnings. rustc lints in several passes.
+/// The most times that a crate is compiled again with denied lints turned into warnings. Several
+/// builds may be needed, because rustc lints in several passes.
 const MAX_RETRIES: usize = 3;
 
 /// The codes of errors that generating code can cause: none, a failed constant, and an overflow
@@ -18,10 +19,11 @@ const MAX_RETRIES: usize = 3;
 const CODEGEN_ERRORS: [&str; 3] = ["", "E0080", "E0275"];
 
 impl Builder<'_> {
-    /// Runs the compiler, and returns the last outcome and its diagnostics.
+    /// Runs the compiler `job`, which builds a crate of the submission `sources` into the file
+    /// `output`. Returns the last outcome and its diagnostics.
     ///
-    /// If all errors are lints whose names occur in the submission, as in `#[allow(..)]`, compiles
-    /// again with those lints as warnings.
+    /// If all errors are lints of rustc whose names occur in the submission, as in `#[allow(..)]`,
+    /// compiles again with these lints as warnings.
     ///
     /// The reason is that the grader ignores a submission's lint attributes and the `[lints]` of
     /// its manifest. Code that allows a deny-by-default lint would otherwise build with cargo but
@@ -68,8 +70,8 @@ impl Builder<'_> {
     }
 }
 
-/// Returns whether `code` is a lint that the submission names in its code or its manifests, and
-/// that the policy does not rely on.
+/// Returns whether the error `code` may be turned into a warning. The code must be a lint of rustc
+/// that the submission names in its sources or manifests, and that the policy does not rely on.
 fn may_lower(code: &str, sources: &Sources) -> bool {
     // Other errors have a code such as `E0308`, or none.
     let is_lint = code.starts_with(char::is_lowercase);

@@ -37,7 +37,8 @@ impl Builder<'_> {
         }
     }
 
-    /// Adds the features, profile and dependencies of a submission's manifest to a job.
+    /// Adds to the compiler `job` the features, profile settings and dependencies of a submission's
+    /// `manifest`. `crates` has the submission's library if that is already compiled.
     pub(super) fn add_manifest_settings(
         &self,
         job: &mut Job,
@@ -88,7 +89,7 @@ impl Builder<'_> {
     }
 
     /// Returns the prebuilt crates that a submission with this `manifest` can import, under the
-    /// names that it gives them.
+    /// names that the manifest gives them.
     fn importable_libraries(&self, manifest: &StudentManifest) -> Vec<Library> {
         let allowed = &self.kit.allowed;
         let mut libraries = Vec::new();
@@ -113,7 +114,8 @@ impl Builder<'_> {
         libraries
     }
 
-    /// Lets a job read the package in `root`, and sets the variables that cargo would for `env!`.
+    /// Lets a compiler job read the Cargo package in `root`, and sets the environment variables
+    /// that cargo would set for `env!`.
     pub(super) fn add_cargo_variables(
         &self,
         job: &mut Job,
@@ -132,7 +134,8 @@ impl Builder<'_> {
     }
 }
 
-/// Sets the variables that cargo gives only to the program `name`.
+/// Sets on `job` the environment variables that cargo sets only when it compiles the program
+/// `name`.
 pub(super) fn add_program_variables(job: &mut Job, name: &str) {
     job.env
         .retain(|(variable, _)| variable != "CARGO_CRATE_NAME");
@@ -141,8 +144,9 @@ pub(super) fn add_program_variables(job: &mut Job, name: &str) {
     job.env.push(("CARGO_BIN_NAME".into(), name.into()));
 }
 
-/// Returns the crate among `allowed` that a dependency asks for. Both the course and the submission
-/// may have renamed the package, so a crate matches by its package or by its name.
+/// Returns the prebuilt crate among `allowed` that a `dependency` of the submission asks for. Both
+/// the course and the submission may have renamed the crate, so a crate matches by the name of its
+/// Cargo package or by its import name.
 pub(super) fn find_prebuilt<'l>(
     dependency: &ActiveDependency<'_>,
     allowed: &'l [Library],
@@ -156,7 +160,8 @@ pub(super) fn find_prebuilt<'l>(
     (resemblance(closest) != (false, false)).then_some(closest)
 }
 
-/// Returns whether `cargo test` would compile the package with debug assertions.
+/// Returns whether `cargo test` would compile the submission with debug assertions, according to
+/// its `manifest`.
 pub(super) fn has_debug_assertions(manifest: &StudentManifest) -> bool {
     manifest
         .test_setting(|profile| profile.debug_assertions)

@@ -16,23 +16,31 @@ use moulinette_course::suite::Target;
 use moulinette_submission::modules;
 use moulinette_submission::policy::Admitted;
 
-/// The search for the best merge of one program of unit tests.
+/// The search for the way of inserting the course's unit tests into one crate of a submission with
+/// which the most tests compile. Each such insertion is a *merge*.
 struct MergeSearch<'a> {
     builder: &'a Builder<'a>,
     /// The root file and the merged sources of each merge that was compiled so far.
     tried: Vec<(String, Merged)>,
-    /// The program that has lost the fewest tests. Until a merge compiles, this is the latest
-    /// error.
+    /// The test program that lacks the fewest tests so far. Until a merge compiles, this field
+    /// holds the latest error.
     best: Result<TestProgram, BuildError>,
 }
 
 impl Builder<'_> {
-    /// Compiles `target` with the unit tests of `listed` in place of the submission's own.
+    /// Builds the test program of the library or program `target`, with the course's unit tests in
+    /// place of the submission's own tests. `listed` is the program's record in the listing, which
+    /// holds the code of these tests.
+    ///
+    /// The student may have moved code to other modules, so several placements of the tests are
+    /// tried. The result is the program in which the fewest tests are *lost*, because they do not
+    /// compile or have no module to go into.
     ///
     /// # Errors
     ///
-    /// Returns [`BuildError::Checks`] if no part of it compiles, and [`BuildError::Refused`] if
-    /// code of the submission that only this build compiles is against the policy.
+    /// Returns [`BuildError::Checks`] if no part of the program compiles, and
+    /// [`BuildError::Refused`] if code of the submission that only this build compiles is against
+    /// the policy.
     pub(crate) fn unit_test_program(
         &self,
         admitted: &Admitted,
@@ -44,6 +52,9 @@ impl Builder<'_> {
         let library = targets.library.as_deref();
         // The code of a program, and its tests, may have moved to a library that the student added.
         let added_library = library.filter(|_| self.suite.library().is_none());
+
+        // `own_root` is the submission's root file for the target. `subject` bundles the inputs for
+        // compiling the crate with a given root file.
         let own_root = match target.kind {
             TargetKind::Lib => library,
             _ => targets.program(&target.name),
@@ -68,7 +79,8 @@ impl Builder<'_> {
             search.try_placement(subject(entry), &unchanged)?;
         }
 
-        // If tests are lost, put them into the modules that have the student's copy of them.
+        // If tests are lost, put the tests into the modules where the student keeps their own copy
+        // of them. `follow` returns that placement.
         let cfg = self.unit_cfg(admitted);
         for entry in own_root.into_iter().chain(added_library) {
             if search.is_complete() {
@@ -84,14 +96,19 @@ impl Builder<'_> {
 }
 
 impl MergeSearch<'_> {
-    /// Returns whether a merge has compiled all the tests.
+    /// Returns whether one of the programs built so far has all the course's unit tests.
     fn is_complete(&self) -> bool {
         let best = self.best.as_ref();
         best.is_ok_and(|program| count_losses(program) == 0)
     }
 
-    /// Compiles the course's tests in the modules that `placement` gives, without the submission's
-    /// own test code. If a test is lost, compiles them again with the submission's test helpers.
+    /// Inserts the course's unit tests into the modules of the submission that `placement` gives,
+    /// and compiles the result. `subject` names the submission and the root file of the crate. The
+    /// program is stored in `self.best` if it lacks fewer tests than earlier programs.
+    ///
+    /// The first try removes all the student's own test code. If a test of the course is then
+    /// missing or does not compile, a second try keeps the student's test helpers: the test-only
+    /// code other than the tests themselves.
     fn try_placement(
         &mut self,
         subject: Subject<'_>,
@@ -107,6 +124,9 @@ impl MergeSearch<'_> {
 
         let name = format!("unit-{:?}-{}", target.kind, target.name);
         let library_name = builder.own_library_name(admitted.manifest());
+
+        // A `Merge` describes how to insert the tests into the submission's files, and `apply`
+        // returns the edited sources.
         let original = Merge {
             tests: &placement.tests,
             files: &admitted.sources().files,
@@ -137,6 +157,9 @@ impl MergeSearch<'_> {
             }
 
             let output = builder.out().join(format!("{name}-{}", self.tried.len()));
+
+            // `restore_paths` makes the program list its tests by their paths in the reference.
+            // `explain` clarifies the error if a `#![cfg]` has removed the whole crate.
             let built = match builder.compile_merged(subject, &merge, &candidate.1, &output) {
                 Ok(program) => Ok(restore_paths(program, &placement, merge.alias)),
                 Err(error) => Err(self.explain(error, &merge)),
@@ -147,8 +170,9 @@ impl MergeSearch<'_> {
         Ok(())
     }
 
-    /// Replaces a compile error by its real cause if a `#![cfg]` removes the whole crate. The only
-    /// error is then the linker's, about a missing `main`. Any other error is returned unchanged.
+    /// Replaces a compile `error` by its real cause if a `#![cfg]` removes the whole crate. The
+    /// only message is then the linker's, about a missing `main`. Any other error is returned
+    /// unchanged.
     fn explain(&self, error: BuildError, merge: &Merge<'_>) -> BuildError {
         let entry = merge.entry;
         let is_compile_error = matches!(error, BuildError::Checks { .. });
@@ -161,12 +185,13 @@ impl MergeSearch<'_> {
         self.builder.checks_error(&text, Vec::new())
     }
 
-    /// Keeps the result of a merge if it is the best so far.
+    /// Keeps the newly `built` program of unit tests if it lacks fewer tests than the best program
+    /// so far.
     ///
     /// # Errors
     ///
-    /// Returns a fault of the host. Also returns a refusal by the policy, unless an earlier merge
-    /// has produced a program without the refused code.
+    /// Returns a fault of the host. Also returns a refusal by the policy, unless an earlier try has
+    /// produced a program without the refused code.
     fn record(&mut self, built: Result<TestProgram, BuildError>) -> Result<(), BuildError> {
         let is_better = match (&built, &self.best) {
             (Ok(program), Ok(best)) => count_losses(program) < count_losses(best),
@@ -181,15 +206,20 @@ impl MergeSearch<'_> {
     }
 }
 
-/// Returns the number of tests and other parts that a program lacks. Any compile error adds one, so
-/// that a program which has lost only an import does not count as complete.
+/// Returns the number of tests and other items that a test program lacks, because they did not
+/// compile or had no module. Any compile error adds one, so that a program which has lost only an
+/// import does not count as complete.
 fn count_losses(program: &TestProgram) -> usize {
     let has_error = program.lost.first.is_some();
     program.absent.len() + program.lost.parts.len() + usize::from(has_error)
 }
 
-/// Makes `program` list its tests by their paths in the reference. A test whose module the
-/// submission lacks is recorded as absent instead.
+/// Makes a `program` of unit tests list its tests by their paths in the reference, which the checks
+/// use. `placement` says into which of the submission's modules the tests were put. A test whose
+/// module the submission lacks is recorded as absent instead.
+///
+/// `alias` is the name of the sentinel tests, which the grader inserts with the course's tests to
+/// learn whether a module was compiled.
 fn restore_paths(mut program: TestProgram, placement: &Placement, alias: &str) -> TestProgram {
     // `test` is the path of a test in the reference, and `path` is its path in this program.
     let mut present = BTreeSet::new();
@@ -209,8 +239,8 @@ fn restore_paths(mut program: TestProgram, placement: &Placement, alias: &str) -
         }
     }
 
-    // Replace the course's tests by the ones that are present, and drop the sentinel tests named
-    // `alias`. Any other test stays in the list, where it reveals that `tests.lock` is out of date.
+    // Replace the course's tests by the tests in `present`, and drop the sentinel tests. Any other
+    // test stays in the list, where it reveals that `tests.lock` is out of date.
     program.listed.retain(|path| {
         let is_course_test = placement.paths.contains_key(path);
         !is_course_test && !path.contains(alias)

@@ -8,8 +8,9 @@ use crate::diagnostics::{self, Message};
 const WIDTH_FLAG: &str = "--diagnostic-width=";
 
 impl Builder<'_> {
-    /// Type-checks the crate `source`, which imports the library in `crates`, and returns the
-    /// compiler's messages.
+    /// Type-checks a generated probe crate, whose code is `source`, and returns the compiler's
+    /// messages. The probe imports the submission's library from `crates`, and the messages show
+    /// where the submission's signatures differ from the starter's.
     pub(crate) fn check_probe(
         &self,
         source: &str,

@@ -24,19 +24,19 @@ const MAX_QUOTED_ERRORS: usize = 3;
 /// A program built from a submission.
 #[derive(Debug)]
 pub struct Program {
-    /// The executable.
+    /// The path of the executable.
     pub path: PathBuf,
-    /// The functions removed because they did not compile.
+    /// The code of the checks that was disabled because it did not compile with the submission.
     pub lost: Losses,
 }
 
-/// A compiled program with the directory that holds it. The directory is deleted when its last user
-/// drops it.
+/// A compiled program with the working directory that holds it. The directory is deleted when the
+/// last reference to the directory is dropped.
 #[derive(Debug)]
 pub struct Executable {
-    /// The program.
+    /// The compiled program.
     pub program: Program,
-    /// The directory that it was built in.
+    /// The directory that the program was built in.
     pub workdir: Arc<Workdir>,
 }
 
@@ -50,6 +50,8 @@ impl Builder<'_> {
 
         let output = self.out().join(scaffold.name);
         let mut job = self.job(scaffold.name, self.directory);
+
+        // If the exercise has race checks, let the runner preempt threads in this code.
         self.instrument(&mut job);
         job.args.extend(
             ["--crate-type=bin", "--edition=2024", "--cap-lints=allow"].map(OsString::from),
@@ -78,12 +80,14 @@ impl Builder<'_> {
         };
         let lost = self.compile_editing(&sources, || self.run(&job, &output))?;
 
+        // Move the program to a folder that no sandboxed job can write to.
         let path = self.keep(&output, "bin")?;
         Ok(Program { path, lost })
     }
 
-    /// Writes `sources` and calls `compile` until it succeeds, disabling the parts that its errors
-    /// point to. Returns those parts.
+    /// Runs partial compilation: writes the files of the checks, `sources`, and calls `compile`
+    /// until it succeeds. After each failed round, the items that the compiler's errors point to
+    /// are disabled in the files. Returns the disabled items with the reasons.
     pub(super) fn compile_editing(
         &self,
         sources: &Editable<'_>,
@@ -136,7 +140,8 @@ impl Builder<'_> {
         self.checks_error(&text, errors(messages, outcome, root, "src/lib.rs"))
     }
 
-    /// Returns the rules for editing this exercise's tests.
+    /// Returns the role that partial compilation gives this exercise's tests, which decides the
+    /// edits that are allowed.
     pub(super) fn test_role(&self) -> Role {
         if self.suite.optional_fields {
             Role::LenientTests
@@ -145,7 +150,8 @@ impl Builder<'_> {
         }
     }
 
-    /// Moves a program to `folder`, which no sandboxed job can write to.
+    /// Moves a compiled `program` to the subfolder `folder` of the working directory, which no
+    /// sandboxed job can write to. Returns the new path.
     pub(super) fn keep(&self, program: &Path, folder: &str) -> Result<PathBuf, BuildError> {
         let name = program.file_name().unwrap_or_default();
         let kept = self.directory.join(folder).join(name);

@@ -18,11 +18,11 @@ use moulinette_submission::sources::{Sources, normalize};
 /// before 2024.
 pub(super) const UNSAFE_LINTS: [&str; 2] = ["unsafe_code", "missing_unsafe_on_extern"];
 
-/// Maximum number of uses of unsafe code that are reported.
+/// The most uses of unsafe code that are reported for one crate.
 const MAX_REFUSALS: usize = 20;
 
-/// Writes a submission below `root`, with its lint attributes disabled. Inline assembly is disabled
-/// too, unless the exercise allows unsafe code.
+/// Writes a submission's files below `root`, with lint attributes such as `#[allow]` disabled.
+/// Inline assembly is disabled too, unless the exercise allows unsafe code.
 pub(super) fn write_sources(
     root: &Path,
     sources: &Sources,
@@ -49,7 +49,8 @@ pub(super) fn write_sources(
 }
 
 impl Builder<'_> {
-    /// Returns the submitted files in the compiler's dep-info output, relative to `root`.
+    /// Returns the paths, relative to `root`, of the submitted files that a compiler call has read.
+    /// The paths come from the dep-info that the call, `outcome`, printed to standard output.
     ///
     /// Returns `None` if the compiler read a file that is neither submitted nor generated.
     pub(super) fn files_read(&self, outcome: &Outcome, root: &Path) -> Option<Vec<String>> {
@@ -76,7 +77,7 @@ impl Builder<'_> {
     }
 }
 
-/// Returns `path` relative to `folder`, or `None` if it leads outside.
+/// Returns `path` relative to `folder`, or `None` if the path leads outside the folder.
 fn relative_to(folder: &Path, path: &str) -> Option<String> {
     let relative = Path::new(path).strip_prefix(folder).ok()?;
     normalize(relative.to_str()?)

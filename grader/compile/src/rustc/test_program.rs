@@ -16,17 +16,18 @@ use moulinette_submission::policy::Admitted;
 /// A test program that was built with a submission.
 #[derive(Debug, Clone, Default)]
 pub struct TestProgram {
-    /// The executable.
+    /// The path of the executable.
     pub path: PathBuf,
-    /// The copy of the package that the program was compiled in. Its tests may read this folder.
+    /// The folder in which the program was compiled, a copy of the submission with the course's
+    /// tests. The tests may read this folder.
     pub root: PathBuf,
     /// The paths of the tests that the program has.
     pub(crate) listed: BTreeSet<String>,
-    /// For each unit test that is in another module than in the reference, its path in this
-    /// program, by its path in the reference.
+    /// Maps the path that a unit test has in the reference to the test's path in this program. Only
+    /// tests that were put into another module are listed.
     pub(super) moved: BTreeMap<String, String>,
-    /// For each unit test whose module the submission lacks, a message that says so, by the test's
-    /// path in the reference.
+    /// Maps the path of each unit test whose module the submission lacks to a message that says so.
+    /// The paths are the paths in the reference.
     pub(super) absent: BTreeMap<String, String>,
     /// The items that were disabled because they did not compile.
     pub lost: Losses,
@@ -35,9 +36,9 @@ pub struct TestProgram {
 /// The compiled crates of a submission.
 #[derive(Debug, Clone, Default)]
 pub struct Crates {
-    /// The library, if the submission has one.
+    /// The path of the compiled library, if the submission has a library.
     pub(super) library: Option<PathBuf>,
-    /// The executables of its programs, by name.
+    /// The paths of the submission's executables, by program name.
     pub programs: BTreeMap<String, PathBuf>,
 }
 
@@ -47,7 +48,8 @@ impl TestProgram {
         self.moved.get(name).map_or(name, String::as_str)
     }
 
-    /// Returns the reason why the program lacks the test `name`, if it does.
+    /// Returns the reason why the program lacks the test `name`, or `None` if the program has that
+    /// test.
     pub fn missing(&self, name: &str) -> Option<String> {
         if let Some(reason) = self.absent.get(name) {
             return Some(reason.clone());
@@ -63,11 +65,12 @@ impl TestProgram {
 }
 
 impl Builder<'_> {
-    /// Compiles the integration test `target`, and disables the tests that need missing items.
+    /// Compiles the course's integration test `target` against the submission's compiled `crates`.
+    /// Tests that need an item which the submission lacks are disabled.
     ///
     /// # Errors
     ///
-    /// Returns [`BuildError::Checks`] if no part of it compiles.
+    /// Returns [`BuildError::Checks`] if no part of the test program compiles.
     pub(crate) fn test_program(
         &self,
         admitted: &Admitted,
@@ -77,6 +80,8 @@ impl Builder<'_> {
         // Tests import the grader's harness crate under this name, which no submission can shadow.
         let alias = harness::alias(admitted.sources());
         let is_secret = self.suite.secret.contains(&target.path);
+
+        // `root` is a folder with the submission's files and the course's tests and data.
         let root = self.write_test_root(admitted, is_secret)?;
 
         let output = self.out().join(format!("test-{}", target.crate_name()));
@@ -106,11 +111,13 @@ impl Builder<'_> {
         // removed even if the build has failed.
         self.remove_secret_sources(&root, is_secret)?;
 
+        // Move the executable to a protected folder, and ask it for the list of its tests.
         self.finish_test_program(&output, root, disabled_parts?)
     }
 
-    /// Returns the course's Rust files in `folder`, by path relative to it. The root file of
-    /// `target` imports the harness as `alias`.
+    /// Returns the path below `folder` and the text of each of the course's Rust files in `folder`,
+    /// such as `tests`. Secret files are included if `is_secret` is set. The root file of the
+    /// integration test `target` gets an import of the harness as `alias`.
     fn test_sources(
         &self,
         target: &Target,
@@ -157,7 +164,9 @@ impl Builder<'_> {
         Ok(())
     }
 
-    /// Keeps the executable `output`, which was compiled in `root`, and asks it for its tests.
+    /// Moves the test executable `output` out of the compiler's writable folder, and asks the
+    /// executable for the list of its tests. `root` is the folder of its sources, and `lost` is the
+    /// code that was disabled to make it compile.
     pub(super) fn finish_test_program(
         &self,
         output: &Path,
@@ -174,7 +183,8 @@ impl Builder<'_> {
         })
     }
 
-    /// Writes the submission with the course's tests and data, and returns the folder.
+    /// Writes the submission with the course's tests and data into a folder of the working
+    /// directory, and returns that folder. Secret files are included if `is_secret` is set.
     pub(super) fn write_test_root(
         &self,
         admitted: &Admitted,
@@ -214,7 +224,8 @@ impl Builder<'_> {
         job
     }
 
-    /// Returns the tests that `program` lists with the further `arguments`. No test runs.
+    /// Runs the test executable `program` in the sandbox to list its tests, and returns their
+    /// paths. `arguments` are further options for libtest, such as `--ignored`. No test runs.
     pub(crate) fn list_tests(
         &self,
         program: &Path,
@@ -246,7 +257,8 @@ impl Builder<'_> {
 }
 
 impl Crates {
-    /// Returns the variables `CARGO_BIN_EXE_*` and `CARGO`.
+    /// Returns the names and values of the environment variables `CARGO_BIN_EXE_*` and `CARGO`,
+    /// through which tests start the submission's programs.
     pub fn variables(&self) -> impl Iterator<Item = (OsString, OsString)> {
         let programs = self.programs.iter();
         let cargo = self.cargo().map(|path| ("CARGO".into(), path.into()));
@@ -258,8 +270,9 @@ impl Crates {
 
 /// Returns whether the course's file at `path` replaces a submitted file at that path.
 ///
-/// The course's version is used for files in `tests/`, for the exercise's `data` and for snapshots.
-/// A file in `own_files` is the student's work, and is replaced only if `data` names it too.
+/// The course's version is used for files in `tests/`, for the paths in the setting `tests.data`,
+/// and for `.snap` snapshots. A file in the setting `tests.own_files` is the student's to write,
+/// and is replaced only if `tests.data` names the file too.
 pub(super) fn is_test_data(admitted: &Admitted, path: &str) -> bool {
     let settings = &admitted.exercise().tests;
     let is_among = |paths: &[String]| paths.iter().any(|other| other == path);
@@ -274,10 +287,11 @@ pub(super) fn is_test_data(admitted: &Admitted, path: &str) -> bool {
     is_snapshot || data.chain(["tests"]).any(|place| path.starts_with(place))
 }
 
-/// Returns the contents of the files that tests see, by path.
+/// Returns the contents of the files that the tests of the submission `admitted` see, by path.
 ///
 /// These are the course's files, `given`, overlaid with the submission's files in `src/` and with
-/// the submitted versions of the exercise's `own_files`. The data of tests is never overlaid.
+/// the submitted versions of the files in the setting `tests.own_files`. The course's test data,
+/// such as the paths in `tests.data`, is never overlaid.
 pub fn test_files<'a>(
     admitted: &'a Admitted,
     given: impl Iterator<Item = (&'a str, &'a [u8])>,
@@ -296,8 +310,8 @@ pub fn test_files<'a>(
         }
     }
 
-    // `own_files` are the student's work outside `src/`, and the files that the solution opens of
-    // its own accord.
+    // `own_files` are the files outside `src/` that the student must write, and the files that the
+    // solution opens of its own accord.
     let settings = &admitted.exercise().tests;
     for path in &settings.own_files {
         let is_given = settings.data.contains(path) && files.contains_key(path.as_str());

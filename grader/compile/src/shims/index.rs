@@ -8,7 +8,7 @@ use std::ops::Range;
 use proc_macro2::TokenTree::{Group, Ident, Punct};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
-/// The declarations in a set of files, including those in inline modules.
+/// The structs and `impl` blocks in a submission's files, including inline modules.
 #[derive(Default)]
 pub(super) struct Index<'a> {
     structs: Vec<Struct<'a>>,
@@ -17,7 +17,7 @@ pub(super) struct Index<'a> {
 
 /// An inherent or trait `impl` block.
 struct Impl {
-    /// The identifiers before its body, among them the type's name.
+    /// The identifiers before the block's body, which include the type's name.
     header: BTreeSet<String>,
     methods: BTreeSet<String>,
 }
@@ -74,7 +74,8 @@ impl<'a> Index<'a> {
         }
     }
 
-    /// Adds the tokens of one `item` of `file`, if it is a struct or an `impl` block.
+    /// Adds `item`, the tokens of one item of `file`, to the index if the item is a struct or an
+    /// `impl` block.
     fn add_item(&mut self, file: &'a str, item: &[TokenTree]) {
         match item {
             // `struct Name { .. }` ends with its body, and `struct Name(..);` with a semicolon.
@@ -168,8 +169,9 @@ fn skip_attributes(mut tokens: &[TokenTree]) -> &[TokenTree] {
     tokens
 }
 
-/// Returns the byte range of the visibility of a `field`, and the token after it. The range covers
-/// a restriction such as `pub(crate)`, or is empty. Returns `None` for a public or empty field.
+/// Returns the byte range of the visibility of a struct's `field`, and the token after the
+/// visibility. The range covers a restriction such as `pub(crate)`, or is empty if no visibility is
+/// written. Returns `None` for a `pub` field, or if `field` has no tokens.
 fn restricted_visibility(field: &[TokenTree]) -> Option<(Range<usize>, &TokenTree)> {
     let first = field.first()?;
     let start = first.span().byte_range().start;

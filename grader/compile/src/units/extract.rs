@@ -41,9 +41,12 @@ pub enum ExtractError {
     },
 }
 
-/// Returns the code that exists only for tests in the crate of `sources` whose root is `entry`.
+/// Copies the unit tests out of the reference `sources`, so that they can be inserted into
+/// submissions. Returns all code that exists only for tests in the crate whose root file is
+/// `entry`, under the conditions `cfg`.
 ///
-/// `is_provided` tells which files reach the tests in another way, and need no copy.
+/// `is_provided` takes the path of a file that the tests include, and tells whether the tests get
+/// that file in another way. Such a file needs no copy.
 ///
 /// # Errors
 /// Fails if the tests include a binary file.
@@ -64,7 +67,8 @@ pub fn extract(
         }
     }
 
-    // A file that holds only test modules is copied whole, with a `#[path]` on each `mod name;`.
+    // A file that holds only test modules is copied whole. Each `mod name;` in the copy gets a
+    // `#[path]`, because the copy is compiled from another place.
     for Module { file, .. } in &modules {
         let holds_only_tests = !solution.contains_key(file);
         let is_copied = tests.modules.contains_key(file);
@@ -79,11 +83,13 @@ pub fn extract(
     let defined_by_solution = Macros::of(solution.values()).defined;
     tests.tested_macros = &called_by_tests & &defined_by_solution;
 
+    // Also copy the files that the tests read with `include!`, `include_str!` or `include_bytes!`.
     tests.included = copy_included_files(&tests, sources, &solution, is_provided)?;
     Ok(tests)
 }
 
-/// Returns the files that hold the solution, by path, with their test items cut out.
+/// Returns the text of each file that holds code of the solution, by path, with the test-only items
+/// cut out.
 fn solution_without_tests(sources: &Sources, modules: &[Module]) -> BTreeMap<String, String> {
     let mut cuts_by_file: BTreeMap<&String, Vec<Patch>> = BTreeMap::new();
     for module in modules.iter().filter(|module| !module.is_test) {
@@ -100,12 +106,15 @@ fn solution_without_tests(sources: &Sources, modules: &[Module]) -> BTreeMap<Str
     solution
 }
 
-/// Copies a test `item` of `module`, which is one of the crate's `modules`.
+/// Copies a test-only `item` of the reference, such as `#[cfg(test)] mod tests`, so that it can be
+/// inserted into a submission. `module` contains the item, and `modules` are all modules of the
+/// crate.
 fn copy_item(item: &Item, module: &Module, sources: &Sources, modules: &[Module]) -> TestItem {
     let file_text = &sources.files[&module.file];
     let item_start = item.bytes.start;
 
-    // Give each `mod name;` inside the item a `#[path]`, at an offset relative to the item.
+    // The copy is compiled from another file, so give each `mod name;` inside the item a `#[path]`,
+    // at an offset relative to the item.
     let mut insertions = Vec::new();
     for (in_file, attribute) in path_attributes(modules, &module.file) {
         if item.bytes.contains(&in_file.start) {
@@ -148,16 +157,19 @@ fn path_attributes(modules: &[Module], file: &str) -> Vec<Patch> {
     insertions
 }
 
-/// Returns the texts, by path, of the files that `tests` include and that they would otherwise lack
-/// in a submission. `solution` has the solution's files without their tests.
+/// Returns the texts, by path, of the reference's files that the unit `tests` read with `include!`,
+/// `include_str!` or `include_bytes!`, and that the tests would otherwise lack in a submission.
+///
+/// `solution` has the reference's source files without their tests. `is_provided` tells whether the
+/// tests get a file in another way.
 fn copy_included_files(
     tests: &UnitTests,
     sources: &Sources,
     solution: &BTreeMap<String, String>,
     is_provided: impl Fn(&str) -> bool,
 ) -> Result<BTreeMap<String, String>, ExtractError> {
-    // Students write their own versions of the solution's files, and of the files that those
-    // include. Such files are never copied.
+    // Students write their own versions of the solution's files, and of the files that the solution
+    // includes. Such files are never copied.
     let mut written_by_student: BTreeSet<String> = solution.keys().cloned().collect();
     for (file, text) in solution {
         written_by_student.extend(included_paths(file, text));
@@ -177,7 +189,8 @@ fn copy_included_files(
     Ok(copies)
 }
 
-/// Returns the text of the asset or Rust file at `path`, if there is one.
+/// Returns the text of the data file or Rust file at `path` in `sources`, or `None` if there is no
+/// such file. Fails if the file is binary.
 fn read_text(sources: &Sources, path: &str) -> Result<Option<String>, ExtractError> {
     let Some(bytes) = sources.assets.get(path) else {
         return Ok(sources.files.get(path).cloned());
@@ -238,8 +251,8 @@ pub fn check_complete<'t>(
     Ok(())
 }
 
-/// Returns the item that defines the test with the path `test`. An item with the right name is
-/// preferred to a macro call, and then an inner module to an outer one.
+/// Returns the copied test item that defines the test with the path `test`. An item with the right
+/// name is preferred to a macro call. Among equals, the item in the innermost module is preferred.
 pub(super) fn item_of<'u>(tests: &'u UnitTests, test: &str) -> Option<&'u TestItem> {
     tests
         .items

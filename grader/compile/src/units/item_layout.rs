@@ -16,28 +16,34 @@ use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 /// The text of a file with some of the course's test items.
 pub(super) struct Layout {
     pub(super) code: String,
-    /// Whether the submission has all the items unchanged and in the same order. If so, each is on
-    /// the same line as in the submission, and otherwise on the same line as in the reference.
+    /// Whether the submission has all the course's test items unchanged and in the same order. If
+    /// so, each item is on the same line as in the submission. Otherwise, each item is on the same
+    /// line as in the reference.
     pub(super) matches_submission: bool,
 }
 
 /// A name that a `use` item imports.
 struct ImportedName {
     name: String,
-    /// The edit that imports it as `_` instead.
+    /// The edit that imports the name as `_` instead, so that the name cannot clash.
     anonymize: Patch,
 }
 
-/// Joins the course's `items` for the submission's `module`, whose file has this `text`. An import
-/// of a name that is `taken` by the submission becomes anonymous.
+/// Joins `items`, the course's test-only items for one module, into the text of a file that the
+/// submission's `module` will include. Blank lines are added so that line numbers in panics and
+/// errors are right.
+///
+/// `text` is the source of the submission's file. `taken` has the names that the submission's
+/// module already uses. An import of such a name becomes `use .. as _`, to avoid a clash.
 pub(super) fn lay_out(
     items: &[&TestItem],
     module: &Module,
     text: &str,
     taken: &BTreeSet<String>,
 ) -> Layout {
-    // If the student's file has all these items unchanged and in order, each keeps the line number
-    // that it has there. Otherwise this is `None`, and each keeps its line number in the reference.
+    // If the student's file has all these items unchanged and in order, each item keeps the line
+    // number that it has there. Otherwise this is `None`, and each item keeps its line number in
+    // the reference.
     let submitted_lines = lines_in_submission(items, module, text);
 
     let mut code = String::new();
@@ -65,7 +71,8 @@ pub(super) fn lay_out(
 fn lines_in_submission(items: &[&TestItem], module: &Module, text: &str) -> Option<Vec<usize>> {
     let mut lines = Vec::new();
     for item in items {
-        // Messages name the reference's file, so they must not have the lines of another.
+        // Messages name the reference's file, so they must not have the line numbers of another
+        // file.
         if item.file != module.file {
             return None;
         }
@@ -79,7 +86,8 @@ fn lines_in_submission(items: &[&TestItem], module: &Module, text: &str) -> Opti
     lines.is_sorted().then_some(lines)
 }
 
-/// Returns the text of `item`. If it is a `use` item, the names in `taken` are imported as `_`.
+/// Returns the text of the course's test `item`. In a `use` item, the names in `taken`, which the
+/// submission already uses, are imported as `_`.
 fn anonymize_imports(item: &TestItem, taken: &BTreeSet<String>) -> String {
     // The imports inside a named item, such as `mod tests`, have a scope of their own.
     if !item.name.is_empty() {
@@ -130,7 +138,8 @@ fn imported_names(text: &str) -> Vec<ImportedName> {
     })
 }
 
-/// Returns the token `at` of a `use` item in `text`, if it is the last word of a path.
+/// Returns the imported name at the token index `at` of a `use` item in `text`, or `None` if that
+/// token is not the last word of a path.
 fn imported_name(tokens: &Tokens, at: usize, text: &str) -> Option<ImportedName> {
     let name = tokens.word(at)?;
     let ends_path = matches!(

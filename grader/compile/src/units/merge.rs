@@ -28,46 +28,49 @@ use moulinette_submission::modules::{self, Item, Module};
 /// Source texts by path.
 type Files = BTreeMap<String, String>;
 
-/// The inputs of a merge.
+/// The inputs for replacing the unit tests of one crate of a submission with the course's unit
+/// tests. This replacement is called a *merge*.
 pub struct Merge<'a> {
-    /// The course's tests.
+    /// The course's unit tests.
     pub(crate) tests: &'a UnitTests,
     /// The submission's Rust files.
     pub(crate) files: &'a Files,
-    /// The root of the submission's crate.
+    /// The path of the root file of the submission's crate.
     pub(crate) entry: &'a str,
-    /// The configuration, without `test`.
+    /// The conditions that `#[cfg]` sees, without `test`.
     pub(crate) cfg: &'a Cfg,
-    /// The name under which the submission's programs import its library.
+    /// The name under which the submission's programs import the submission's library.
     pub(crate) library_name: &'a str,
     /// The name under which the harness is imported.
     pub(crate) alias: &'a str,
-    /// The folder that the result will be written to.
+    /// The folder that the merged sources will be written to.
     pub(crate) root: &'a Path,
 }
 
-/// The sources of a program of unit tests.
+/// The sources of a program of unit tests: a submission with the course's unit tests in place of
+/// its own.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Merged {
-    /// The submission's files, with their line numbers unchanged.
+    /// The submission's edited files by path, with their line numbers unchanged.
     pub(crate) submitted: Files,
-    /// The files with the course's code.
+    /// The files with the course's test code, by path.
     pub(crate) course: Files,
 }
 
-/// The macros that decide how the course's code and the submission's are rewritten.
+/// The names of the macros that must be qualified, redefined or renamed, so that a submission's
+/// macros cannot replace the macros that the course's unit tests call.
 struct MacroPlan {
     /// All macros that the tests call.
     called: BTreeSet<String>,
     /// The standard macros that must keep their usual meaning in the tests.
     standard: BTreeSet<String>,
-    /// Those among `standard` whose names the submission defines or imports.
+    /// The macros in `standard` whose names the submission defines or imports.
     shadowed: BTreeSet<String>,
-    /// The submission's macros that would replace one from the tests or from another crate.
+    /// The submission's macros that would replace a macro of the tests or of another crate.
     clashing: BTreeSet<String>,
 }
 
-/// One of the submission's modules, with the course's items that go into it.
+/// One of the submission's modules, with the course's test items that go into that module.
 struct Destination<'a> {
     module: &'a Module,
     course_items: Vec<&'a TestItem>,
@@ -75,11 +78,11 @@ struct Destination<'a> {
     taken: BTreeSet<String>,
 }
 
-/// The code that is added to one of the submission's modules.
+/// The code that is added to one of the submission's modules to include the course's unit tests.
 struct Additions {
-    /// The text before its first item.
+    /// The text before the module's first item.
     start: String,
-    /// The text after its last item.
+    /// The text after the module's last item.
     end: String,
 }
 
@@ -96,15 +99,18 @@ impl Merge<'_> {
         }
     }
 
-    /// Returns the submission's sources with the course's tests in place of its own.
+    /// Returns the submission's sources with the course's unit tests in place of the student's. The
+    /// course's code goes into separate files, which the submission's modules `include!`.
     ///
     /// With `keep_helpers`, the submission keeps the imports of its test modules, and its
-    /// `#[cfg(test)]` items that are neither tests nor duplicates of the course's items.
+    /// `#[cfg(test)]` items that are neither tests nor duplicates of the course's items. Otherwise
+    /// all the student's test code is removed.
     pub(crate) fn apply(&self, keep_helpers: bool) -> Merged {
-        // Find the macros of the submission that could replace those that the course's tests call.
+        // Find the submission's macros that could replace the macros which the course's tests call.
         let macro_plan = self.plan_macros();
 
-        // Copy the course's files that hold nothing but tests.
+        // Copy the course's files that hold nothing but tests. Calls of standard macros get a full
+        // path, so that the submission cannot shadow these macros.
         let mut course_files = Files::new();
         for (file, text) in &self.tests.modules {
             course_files.insert(
@@ -113,8 +119,8 @@ impl Merge<'_> {
             );
         }
 
-        // For each of the submission's modules, collect the edits that swap its tests for the
-        // course's.
+        // For each of the submission's modules, collect the edits that replace the student's tests
+        // with the course's. A patch is a byte range with its replacement.
         let mut patches: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
         let modules = self.modules(keep_helpers);
         for module in modules.iter().filter(|module| !module.is_test) {
@@ -129,8 +135,8 @@ impl Merge<'_> {
             file_patches.extend(module_patches);
         }
 
-        // Apply the edits, and rename the submission's macros that would shadow one that the tests
-        // call.
+        // Apply the edits, and rename the submission's macros that would shadow a macro that the
+        // tests call.
         let mut submitted = Files::new();
         for (file, text) in self.files {
             let merged = patch(text, patches.remove(file).unwrap_or_default());
@@ -143,7 +149,7 @@ impl Merge<'_> {
         }
     }
 
-    /// Compares the macros of the tests with those of the submission.
+    /// Finds the macros of the submission that could replace a macro which the course's tests call.
     fn plan_macros(&self) -> MacroPlan {
         let tested = &self.tests.tested_macros;
         let of_tests = macros_of(self.tests);
@@ -165,8 +171,13 @@ impl Merge<'_> {
         }
     }
 
-    /// Returns the patches that put the course's tests into the submission's `module` in place of
-    /// its own. Adds the files that the module then includes to `course_files`.
+    /// Returns the edits of the submission's file that put the course's unit tests into `module`,
+    /// in place of the student's tests. The course's code goes into new files, which are added to
+    /// `course_files` and which the module then includes.
+    ///
+    /// With `keep_helpers`, the student's test-only code stays, except for tests and duplicates of
+    /// the course's items. `macro_plan` names the macros that must be protected from the
+    /// submission's macros.
     fn merge_module(
         &self,
         module: &Module,
@@ -182,6 +193,8 @@ impl Merge<'_> {
             .iter()
             .filter(|item| item.module == module.path)
             .collect();
+
+        // `replaced` is the student's test code, which is blanked.
         let (replaced, kept): (Vec<&Item>, Vec<&Item>) = module
             .items
             .iter()
@@ -196,10 +209,13 @@ impl Merge<'_> {
             taken,
         };
 
-        // Build the text for both ends of the module. The closing items are the sentinel test and the
-        // `extern crate` items.
+        // Build the text for both ends of the module. The closing items are the `extern crate`
+        // items and the sentinel, an empty test that proves that the module was compiled with the
+        // course's code.
         let start = self.add_included_file(&destination, Position::Start, macro_plan, course_files);
         let mut end = self.add_included_file(&destination, Position::End, macro_plan, course_files);
+
+        // Keep the imports that the student has added to a test module that is replaced.
         if keep_helpers {
             end += &self.own_imports(all_modules, &destination.course_items);
         }
@@ -207,8 +223,11 @@ impl Merge<'_> {
         module_patches(module, text, &replaced, Additions { start, end })
     }
 
-    /// Adds a file to `course_files` with the course's items that belong at `position` of a module.
-    /// Returns the `include!` of that file, or an empty string if there are no such items.
+    /// Adds a file to `course_files` with the course's test items that belong at `position`, the
+    /// start or the end, of the submission's module `destination`. Returns the `include!` of that
+    /// file, or an empty string if there are no such items.
+    ///
+    /// `macro_plan` names the standard macros that must keep their meaning in these items.
     fn add_included_file(
         &self,
         destination: &Destination<'_>,
@@ -227,18 +246,21 @@ impl Merge<'_> {
             return String::new();
         };
 
+        // Join the items into one text, with each item on its original line. `taken` has the names
+        // that the module already uses, which the items must not import again.
         let layout = lay_out(&items, module, &self.files[&module.file], taken);
         let code = self.qualify_macros_and_paths(&layout.code, macro_plan);
 
-        // At the end of a module, the submission's macros are in scope. Define the standard macros
-        // that they shadow once more, so that the tests call the real ones.
+        // At the end of a module, the submission's macros are in scope. Define once more the
+        // standard macros that the submission shadows, so that the tests call the real macros.
         let restored_macros = match position {
             Position::End => macros::restore(macro_plan.shadowed.iter(), self.alias),
             Position::Start | Position::ExternCrate => String::new(),
         };
 
-        // The file is named after the one that the items came from. The name also records whether
-        // the submission has the same code on the same lines, which decides how messages show it.
+        // The new file is named after the reference's file that the items came from. The name also
+        // records whether the submission has the same code on the same lines, which decides how
+        // messages show the file.
         let unique_number = course_files.len() + 1;
         let file = self.course_file(&first.file, unique_number, layout.matches_submission);
         let path = self.root.join(&file);
@@ -246,8 +268,11 @@ impl Merge<'_> {
         format!("::{}::std::include!({path:?}); ", self.alias)
     }
 
-    /// Returns the last items of `module`: the sentinel test if it has `course_items`, the harness if
-    /// it is the crate's root, and the course's `extern crate` items.
+    /// Returns the code to add at the very end of the submission's `module`:
+    ///
+    /// - an empty sentinel test, if the module gets `course_items`
+    /// - the import of the harness, if the module is the crate's root
+    /// - the course's `extern crate` items
     fn closing_items(&self, module: &Module, course_items: &[&TestItem]) -> String {
         let alias = self.alias;
         let mut text = String::new();
@@ -277,15 +302,18 @@ impl Merge<'_> {
         prepared
     }
 
-    /// Returns the path for the copy of `file`, which holds nothing but the course's tests.
+    /// Returns the path for the copy of the reference's `file`, which holds nothing but tests.
     fn test_module_file(&self, file: &str) -> String {
         let matches_submission = self.files.get(file) == self.tests.modules.get(file);
         self.course_file(file, 0, matches_submission)
     }
 
-    /// Returns the path for the course's code from `file`. It is in the same folder, for the sake
-    /// of `include_str!`. Messages show it as `file` if the submission has the same code on the
-    /// same lines, and otherwise as `NAME.course.rs`. `number` keeps the paths distinct.
+    /// Returns the path of the file that holds the course's test code from the reference's `file`.
+    /// The new file is in the same folder, so that `include_str!` finds the same data. `number`
+    /// keeps the paths distinct.
+    ///
+    /// Messages show the new file as `file` if the submission has the same code on the same lines
+    /// (`matches_submission`), and otherwise as `NAME.course.rs`.
     fn course_file(&self, file: &str, number: usize, matches_submission: bool) -> String {
         let stem = file.trim_end_matches(".rs");
         let mark = if matches_submission { "" } else { ".course" };
@@ -293,8 +321,10 @@ impl Merge<'_> {
     }
 }
 
-/// Returns the patches that blank the `replaced` items of `module`, whose file has this `text`, and
-/// make the `additions` at both ends of its body.
+/// Returns the edits that put the course's unit tests into the submission's `module`, whose file
+/// has this `text`. The edits overwrite the student's `replaced` test items with spaces, and insert
+/// `additions`, the code that includes the course's tests, at both ends of the module's body. A
+/// patch is a byte range with its replacement.
 fn module_patches(
     module: &Module,
     text: &str,
@@ -308,7 +338,7 @@ fn module_patches(
     }
 
     // Insert `additions.start` at the start of the body. Two patches must not start at the same
-    // offset, so if another patch starts there, the text is prepended to that one instead. This
+    // offset, so if another patch starts there, the text is prepended to that patch instead. This
     // happens if the first item is blanked, or if the body is empty and so ends where it starts.
     let mut end = additions.end;
     let patch_at_start = patches
@@ -330,8 +360,9 @@ fn module_patches(
     patches
 }
 
-/// Returns whether the submission's `item`, from the file `text`, gives way to the `course_items`
-/// of its module. With `keep_helpers`, test code stays unless it holds tests or is a duplicate.
+/// Returns whether the submission's `item`, from the file `text`, is removed when the course's test
+/// items, `course_items`, are put into its module. All test-only code is removed, but with
+/// `keep_helpers` only tests and duplicates of the course's items are.
 fn is_replaced(item: &Item, text: &str, course_items: &[&TestItem], keep_helpers: bool) -> bool {
     let is_module = item.keyword == "mod";
     let holds_tests = item.is_test_function || (is_module && item.name.starts_with("test"));
@@ -354,12 +385,13 @@ fn is_duplicate(item: &Item, text: &str, course_item: &TestItem) -> bool {
     }
 }
 
-/// Returns the path of the module that `test` belongs in, if the course's code was not compiled
-/// into that module. `listed` are the tests that the compiled program lists.
+/// Returns the path of the module that the unit test `test` belongs in, if the course's code was
+/// not compiled into that module. Returns `None` if all is well. `tests` is the course's test code,
+/// and `listed` has the tests that the compiled program lists.
 ///
-/// A merge adds a sentinel test to each module, and only that sentinel proves that the module has
-/// the course's code. Otherwise, a student's macro could define a module with tests of the expected
-/// names.
+/// The grader adds an empty sentinel test named `alias` to each module that gets the course's code,
+/// and only that sentinel proves that the module has this code. Otherwise, a student's macro could
+/// define a module with tests of the expected names.
 pub fn missing_module<'u>(
     tests: &'u UnitTests,
     test: &str,
@@ -383,7 +415,8 @@ pub fn missing_module<'u>(
     }
 }
 
-/// Removes the traces of a merge from a message. With the alias `h`, the message
+/// Removes from a compiler or panic `message` the traces of inserting the course's unit tests.
+/// `alias` is the name under which the harness is imported. With the alias `h`, the message
 /// `::h::std::vec![] at src/lib.h_12.rs:3` becomes `vec![] at src/lib.rs:3`.
 pub fn clean(message: &str, alias: &str) -> String {
     let without_macro_traces = message

@@ -18,14 +18,16 @@ use moulinette_course::item_path::join;
 use moulinette_submission::modules::Module;
 
 impl Merge<'_> {
-    /// Returns code that keeps the imports which the student has added to their test modules. The
-    /// code is empty if there are no such imports.
+    /// Returns code that keeps the imports which the student has added to their test modules, since
+    /// the course's modules replace these modules. The code is a new module with the imports,
+    /// followed by a glob import of that module, and is empty if there are no such imports.
     ///
-    /// `modules` are all modules of the submission. Only the test modules that one of the
-    /// `course_items` replaces are searched.
+    /// `modules` are all modules of the submission. Only the test modules that one of the course's
+    /// test items, `course_items`, replaces are searched.
     pub(super) fn own_imports(&self, modules: &[Module], course_items: &[&TestItem]) -> String {
         let mut imports = String::new();
         for course_item in course_items {
+            // Find the student's copy of this test module.
             let path = join(&course_item.module, &course_item.name);
             let Some(copy) = modules
                 .iter()
@@ -36,6 +38,8 @@ impl Merge<'_> {
 
             for item in &copy.items {
                 let text = &self.files[&copy.file][item.bytes.clone()];
+
+                // Keep only the added imports of the submission's own items.
                 if self.imports_own_item(text) {
                     // The lines of the submission must not move.
                     imports += &format!("pub(super) {} ", text.replace('\n', " "));

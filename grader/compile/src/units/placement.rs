@@ -16,18 +16,18 @@ use moulinette_course::source_edit::{Patch, patch};
 use moulinette_submission::modules::Module;
 use moulinette_submission::tokens::{Tokens, with_lexer};
 
-/// The course's unit tests, arranged for one submission.
+/// The course's unit tests, with the module of one submission that each test goes into.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Placement {
-    /// The code, with the modules that it goes into.
+    /// The code of the tests, with the modules that the code goes into.
     pub(crate) tests: UnitTests,
-    /// The path of each test in the submission's crate, by its path in the reference.
+    /// Maps the path of each test in the reference to the test's path in the submission's crate.
     pub(crate) paths: BTreeMap<String, String>,
 }
 
 impl Placement {
-    /// Returns the placement that leaves all `tests` in the modules that have them in the
-    /// reference. `listed` are the paths of the tests.
+    /// Returns the placement that keeps all `tests` in the same modules as in the reference.
+    /// `listed` has the paths of the tests.
     pub(crate) fn unchanged(tests: &UnitTests, listed: &[String]) -> Self {
         let paths = listed.iter().map(|path| (path.clone(), path.clone()));
         Self {
@@ -36,8 +36,9 @@ impl Placement {
         }
     }
 
-    /// Returns a placement that moves the course's tests to wherever the student has moved their
-    /// own copy of them. The tests of one module of the reference move together.
+    /// Returns a placement that moves the course's unit tests to the modules where the student
+    /// keeps their own copy of these tests. A placement says which of the submission's modules each
+    /// test goes into. The tests of one module of the reference move together.
     ///
     /// Returns `None` if the submission's `modules` have no copy of any test.
     pub(crate) fn follow(&self, modules: &[Module]) -> Option<Self> {
@@ -59,6 +60,8 @@ impl Placement {
         let mut has_copy = false;
         for (module, group) in groups {
             let tails: Vec<&str> = group.iter().map(|(_, tail)| tail.as_str()).collect();
+
+            // Find the submission's module that has the most test functions with these tails.
             let Some(destination) = self.find_copy(module, &tails, &submitted) else {
                 continue;
             };
@@ -80,11 +83,13 @@ impl Placement {
         has_copy.then_some(moved)
     }
 
-    /// Returns the module of the submission that has the most copies of the course's tests in
-    /// `module`, or `None` if there is no copy. In a tie, `module` itself wins.
+    /// Returns the module of the submission that has the most copies of the course's unit tests
+    /// from the reference's `module`, or `None` if there is no copy. In a tie, `module` itself
+    /// wins.
     ///
-    /// `tails` are the paths of these tests below `module`, and `submitted` are the paths of the
-    /// submission's test functions. A function is a copy if its path ends with one of the tails.
+    /// `tails` are the paths of these tests below `module`, such as `tests::empty` for
+    /// `parser::tests::empty`. `submitted` are the paths of the submission's test functions. A
+    /// function is a copy if its path ends with one of the tails.
     fn find_copy<'s>(
         &self,
         module: &str,
@@ -101,7 +106,8 @@ impl Placement {
                     None => None,
                 };
 
-                // Another module of the course may have a test of the same name.
+                // A function that has the exact path of a course's test in another module is a copy
+                // of that test, and does not count here.
                 if let Some(owner) = owner
                     && (owner == module || !self.paths.contains_key(function))
                 {
@@ -139,13 +145,15 @@ impl Placement {
         renamed
     }
 
-    /// Renames all of the course's modules that are called `name`, since a path in the tests may
-    /// lead to any of them.
+    /// Appends `_ALIAS` to the name of each of the course's test modules that is called `name`,
+    /// because the submission has an ordinary module of that name. All such modules are renamed,
+    /// since a path in the tests may lead to any of them.
     fn rename_modules(&mut self, name: &str, alias: &str) {
         let new_name = format!("{name}_{alias}");
 
-        // Rename the module in the path of each test. The first `depth` segments are modules of the
-        // submission and the last segment is the function, so they keep their names.
+        // Rename the module in the path of each test. `item_of` finds the course's item that
+        // defines the test. The first `depth` segments are the submission's modules around that
+        // item, and the last segment is the function, so these segments keep their names.
         for path in self.paths.values_mut() {
             let Some(item) = item_of(&self.tests, path) else {
                 continue;
@@ -185,7 +193,7 @@ fn test_functions(modules: &[Module]) -> Vec<String> {
     paths
 }
 
-/// Returns whether the item `text` is `mod NAME`.
+/// Returns whether `text`, the source of one item, declares a module called `name`.
 fn declares_module(text: &str, name: &str) -> bool {
     with_lexer(|| {
         let tokens = Tokens::read(text);

@@ -54,7 +54,9 @@ pub(super) fn apply(case: &mut Case, label: &str, programs: &[&str]) -> Result<(
     Ok(())
 }
 
-/// Returns the program that `bin` names. The key may be left out if there is only one program.
+/// Returns the name of the program that a case runs, which must be one of `programs`. `bin` is the
+/// case's setting `bin`, which may be left out if there is only one program. `label` names the
+/// settings file in errors.
 fn choose_program(bin: Option<Bin>, label: &str, programs: &[&str]) -> Result<String, Diagnostic> {
     let message = match (bin, programs) {
         (None, [only]) => return Ok((*only).to_owned()),

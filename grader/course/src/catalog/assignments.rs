@@ -26,7 +26,8 @@ impl Catalog {
         self.retain_assignments(&[name])?;
         self.rules.selected_assignment = Some(name.to_owned());
 
-        // If a student uploads a loose file, these folders tell where in the crate it belongs.
+        // If a student uploads a source file without its folders, the folders that the assignment
+        // tests tell where in the crate the file belongs.
         for package in self.packages.values_mut() {
             let part = package.parts.get(name);
             if part.is_some_and(|part| !part.tests.is_empty()) {
@@ -85,7 +86,8 @@ impl Package {
     }
 
     /// Removes each check for which `is_kept` is false, together with its test code. The rubric is
-    /// scaled so that the remaining checks give full points.
+    /// scaled so that the remaining checks give full points. Fails if the remaining checks have no
+    /// points.
     pub(super) fn retain_checks(
         &mut self,
         is_kept: impl Fn(&CheckId) -> bool,
@@ -96,8 +98,9 @@ impl Package {
             return Ok(());
         }
 
-        // If all tests of an assignment are secret, a handout has none of its checks. The handout
-        // can then only tell students whether their code compiles.
+        // `is_published` means that the exercise was read from a handout. If all tests of an
+        // assignment are secret, a handout has none of the assignment's checks. The handout can
+        // then only tell students whether their code compiles.
         let is_all_secret = self.is_published && dropped.len() == self.checks.len();
 
         self.suite.cut_tests(&dropped);

@@ -7,8 +7,9 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::lint::Tool;
 
-/// Returns a digest of the [`exercise_key`], the list of tests and the cases. The kit does not
-/// depend on the tests and the cases, but results do.
+/// Returns the key under which an exercise's results are cached: a digest of the [`exercise_key`],
+/// the list of tests and the cases. The kit does not depend on the tests and the cases, but results
+/// do.
 pub(super) fn package_key(course: &Course, exercise: &ExerciseId, suite: &Suite) -> String {
     let files = exercise_key(course, exercise);
     let mut tests = suite.listing.to_toml();
@@ -18,9 +19,10 @@ pub(super) fn package_key(course: &Course, exercise: &ExerciseId, suite: &Suite)
     shorten(blake3::hash(format!("{files} {tests}").as_bytes()))
 }
 
-/// Returns a digest of `key` and of everything that the results of lints depend on: the lints of
-/// `exercise`, the settings of their tools, and the starter. The starter matters because a finding
-/// in its code costs nothing. Returns `key` unchanged if the exercise has no lints.
+/// Extends the cache key `key` of an exercise with everything that the results of lints depend on:
+/// the lints of `exercise`, the settings of their tools, and the starter. The starter matters
+/// because a finding in the starter's own code costs nothing. Returns `key` unchanged if the
+/// exercise has no lints.
 pub(super) fn lint_key(key: String, course: &Course, exercise: &Exercise) -> String {
     if exercise.lints.is_empty() {
         return key;
@@ -39,8 +41,8 @@ pub(super) fn lint_key(key: String, course: &Course, exercise: &Exercise) -> Str
     shorten(hasher.finalize())
 }
 
-/// Returns the key of a package after its `dropped` checks were removed. `full_key` is its key
-/// before.
+/// Returns the cache key of an exercise after its `dropped` checks were removed. `full_key` is the
+/// key before the removal.
 pub(super) fn subset_key(full_key: &str, dropped: &[CheckId]) -> String {
     shorten(blake3::hash(format!("{full_key} {dropped:?}").as_bytes()))
 }

@@ -38,11 +38,13 @@ pub struct Package {
     pub checks: Vec<CheckInfo>,
     /// The public checks.
     pub suite: Suite,
-    /// driver.rs and the modules in `driver/`, by path. Empty if the exercise has no judge.
+    /// The path and the text of driver.rs and of each module in `driver/`. Empty if the exercise
+    /// has no judge.
     pub driver: Vec<(String, String)>,
     /// The text of workload.rs, if the exercise has budgets.
     pub workload: Option<String>,
-    /// A digest of everything that the exercise's verdicts depend on. Results are cached under it.
+    /// A digest of everything that the exercise's verdicts depend on. Results are cached under this
+    /// key.
     pub key: String,
     /// The exercise's rubric.
     pub rubric: Rubric,
@@ -81,6 +83,9 @@ impl Package {
         let suite = Suite::unlisted(course, &exercise).map_err(|problem| Invalid(vec![problem]))?;
         exercise.programs = list_programs(&suite);
         exercise.tests.has_cases = suite.has_cases;
+
+        // `undecided` has the reference's files for which it is not yet known whether the tests use
+        // them. Until that is known, the tests may read all these files.
         exercise.tests.data.extend(suite.undecided.iter().cloned());
 
         Ok(Self {
@@ -98,7 +103,8 @@ impl Package {
     }
 
     /// Returns a copy of an [unlisted](Self::unlisted) package with a check for each test of
-    /// `listing`, graded or not.
+    /// `listing`, graded or not. The copy serves to run all the reference's tests, to observe which
+    /// files they use.
     #[must_use]
     pub fn for_observation(&self, course: &Course, listing: &Listing) -> Self {
         let mut package = self.clone();
@@ -123,8 +129,9 @@ impl Package {
         Ok(package)
     }
 
-    /// Reads an exercise, and stops at the first file with problems. `crates` are the dependencies
-    /// of the course's workspace, from which the exercise may pick those that submissions can use.
+    /// Reads the exercise `id` with its checks and its rubric, and stops at the first file with
+    /// problems. `crates` has the names of the dependencies of the course's workspace, from which
+    /// the exercise picks the crates that submissions can use.
     pub(super) fn read(
         course: &Course,
         id: &ExerciseId,
@@ -134,6 +141,9 @@ impl Package {
         let mut exercise = read_settings(course, id, crates)?;
         let (suite, public_checks) =
             Suite::read(course, &exercise).map_err(|problem| vec![problem])?;
+
+        // Copy into the settings what follows from the tests: the programs, whether there are
+        // cases, and the files that the tests use.
         add_facts_of_suite(&mut exercise, &suite);
 
         exercise.lints = lints::combine(&rules.lints, &exercise.lints);
@@ -141,6 +151,7 @@ impl Package {
 
         // A handout lacks the sources of hidden checks. Its index stores what is otherwise computed
         // from those sources: the list of checks, the key of cached results, and the parts.
+        // `published` is the exercise's record in that index, or `None` outside a handout.
         let published = course
             .handout()
             .and_then(|handout| handout.index.exercises.get(id));
@@ -228,7 +239,8 @@ impl Package {
         self.key = subset_key(&self.key, dropped);
     }
 
-    /// Makes `spec/compiles` the only check, and gives it all the points. The penalties stay.
+    /// Makes `spec/compiles`, which passes if the submission compiles, the only check, and gives
+    /// that check all the points. The penalties stay.
     pub fn grade_only_compilation(&mut self) {
         let (test, check) = Test::compiles();
         self.suite.tests = vec![test];
@@ -306,8 +318,8 @@ fn read_workload(course: &Course, exercise: &Exercise) -> Result<Option<String>,
     required_text(course, &path).map(Some)
 }
 
-/// Returns the files of `templates/ID`, with the course's manifest if the starter may inherit from
-/// it.
+/// Returns the starter's files, from `templates/ID`. Includes the course's own Cargo.toml if the
+/// starter's manifest may inherit settings from that workspace.
 fn read_starter(course: &Course, id: &ExerciseId) -> Starter {
     let folder = format!("templates/{id}/");
     let mut files = BTreeMap::new();

@@ -37,8 +37,9 @@ impl Catalog {
         Ok(Some(note))
     }
 
-    /// Removes the checks that are not released at `time`. Returns a note that names the
-    /// assignments of the removed checks, if there are any.
+    /// Removes the checks that only assignments which are unreleased at `time` count. This concerns
+    /// exercises whose tests are divided into parts among several assignments. Returns a note that
+    /// names the assignments of the removed checks, if there are any.
     pub fn retain_released_tests(&mut self, time: Timestamp) -> Result<Option<Message>, PartError> {
         let mut released = Vec::new();
         let mut unreleased = Vec::new();
@@ -52,12 +53,15 @@ impl Catalog {
 
         let mut left_out = BTreeSet::new();
         for package in self.packages.values_mut() {
-            // Without a released part, the exercise keeps all its checks. It is then either left
-            // out as a whole, or graded because the user chose its folder or its handout.
+            // If no released assignment has a part of the exercise, the exercise keeps all its
+            // checks. It is then either left out as a whole, or graded because the user chose its
+            // folder or its handout.
             if !package.has_part_in(&released) {
                 continue;
             }
 
+            // Withhold the checks that an unreleased assignment counts and no released assignment
+            // does.
             let withheld = &package.checks_of(&unreleased) - &package.checks_of(&released);
             for (name, part) in &package.parts {
                 if !part.checks.is_disjoint(&withheld) {
@@ -77,8 +81,8 @@ impl Catalog {
     /// Keeps the checks that students get with the assignments `names`: the checks of these
     /// assignments, and the checks of earlier assignments that select `tests`.
     ///
-    /// An assignment is earlier if it comes first in `course.toml`, and is released by `now` or by
-    /// the release of the named assignment.
+    /// An assignment is earlier if it comes before a named assignment in `course.toml`, and is
+    /// released by `now` or by the release of the named assignment.
     pub fn retain_assignments_up_to(
         &mut self,
         names: &[&str],
@@ -95,6 +99,8 @@ impl Catalog {
             let published_at = assignment.release.map_or(now, |release| release.max(now));
             for earlier in &assignments[..index] {
                 let selects_tests = !earlier.tests.is_empty();
+
+                // A handout, for example, may lack the tests of an earlier assignment.
                 let is_available = !self.lacks_tests_of(&earlier.name);
                 if earlier.is_released(published_at) && selects_tests && is_available {
                     kept.push(&earlier.name);

@@ -36,7 +36,8 @@ pub(super) struct Budget {
 }
 
 impl Budget {
-    /// Reads the function `item`, whose `#[budget(..)]` is `attribute`.
+    /// Reads the budget that a function of `checks.rs` declares. `item` is the function,
+    /// `attribute` is its `#[budget(..)]`, and `header` has the requirements from its doc comment.
     pub(super) fn new(
         item: &ItemFn,
         attribute: &Attribute,
@@ -46,15 +47,20 @@ impl Budget {
         validate_function(&function, header)?;
         let name = &function.name;
 
-        // Take `size` before the inputs: it is an option, even if an argument has that name too.
+        // The attribute holds `name = value` pairs, and each `take` removes those that it reads.
+        // The "inputs" are the pairs that give values to the function's arguments. Take `size`
+        // before the inputs: it is an option, even if an argument has that name too.
         let mut settings = Settings::of(attribute)?;
         let size = settings.take_number(SIZE, SIZES)?;
         let inputs = function.take_inputs(&mut settings)?;
         let sizes = take_sizes(&mut settings)?;
         let unit = take_unit(&mut settings)?;
         let limits = take_limits(&mut settings)?;
+
+        // Fail if any pair is left, since its name is unknown.
         settings.finish()?;
 
+        // `kind` is the quantity that is limited, such as time or allocations.
         let [(kind, limit)] = limits[..] else {
             let remedy =
                 "write one of `growth`, `time`, `allocations` and `count`, as in `growth = 1.5`";
@@ -101,7 +107,8 @@ fn validate_function(function: &Function, header: &Header) -> Result<(), Mistake
     Ok(())
 }
 
-/// Takes every option that sets a limit, and returns each limited quantity with its limit.
+/// Removes from the attribute's `settings` every option that sets a limit, such as `time = 2`.
+/// Returns each limited quantity with its limit.
 fn take_limits(settings: &mut Settings) -> Result<Vec<(BudgetUnit, f64)>, Mistake> {
     let mut limits = Vec::new();
     for (option, kind) in KINDS {
@@ -112,7 +119,8 @@ fn take_limits(settings: &mut Settings) -> Result<Vec<(BudgetUnit, f64)>, Mistak
     Ok(limits)
 }
 
-/// Takes the list `sizes`. Returns an empty list if the option is not set.
+/// Removes the list `sizes` from the attribute's `settings`, and returns its numbers. Returns an
+/// empty list if the option is not set.
 fn take_sizes(settings: &mut Settings) -> Result<Vec<u64>, Mistake> {
     let Some(list) = settings.take("sizes") else {
         return Ok(Vec::new());
@@ -123,7 +131,8 @@ fn take_sizes(settings: &mut Settings) -> Result<Vec<u64>, Mistake> {
         .collect()
 }
 
-/// Takes the string `unit`, which names the things that a `count` budget counts.
+/// Removes the option `unit` from the attribute's `settings`, and returns its string, which names
+/// the things that a `count` budget counts.
 fn take_unit(settings: &mut Settings) -> Result<Option<String>, Mistake> {
     match settings.take("unit") {
         Some(Expr::Lit(ExprLit {

@@ -13,17 +13,22 @@ use super::check::{Check, Step};
 use super::shape::Shape;
 use super::syntax::last_segment;
 
-/// Returns the format string that shows a `step` of `check` as Rust code, such as
-/// `stack.push({argument_0:?});`.
+/// Returns the format string by which a report shows a `step` of `check` as Rust code, such as
+/// `stack.push({argument_0:?});`. The judge later fills in the values of the arguments.
 pub(super) fn of(check: &Check, step: &Step) -> String {
-    // The name by which the report refers to the check's object. Empty if there is no object.
+    // A check may construct an "object", such as a stack, and then call its methods. This is the
+    // name by which the report refers to that object. Empty if there is no object.
     let variable = check.object.as_ref().map(variable_for).unwrap_or_default();
 
+    // A shape describes the type of an argument.
     let mut placeholders = Vec::new();
     for (index, shape) in step.shapes.iter().enumerate() {
         placeholders.push(placeholder(index, shape));
     }
 
+    // A step with a body in `checks.rs` is shown as that body. `bindings` has `let` statements for
+    // the arguments that cannot be written in place. A step without a body calls the object's
+    // method of the same name.
     let Call {
         bindings,
         expression,
@@ -35,7 +40,8 @@ pub(super) fn of(check: &Check, step: &Step) -> String {
         },
     };
 
-    // A step that yields the object is shown as an assignment, so that the next line can use it.
+    // A step that returns the object (`Shape::Object`) is shown as an assignment, so that the next
+    // line can use the object. A step that returns nothing ends with a semicolon.
     let is_constructor = check.object.is_some() && step.receiver.is_none();
     let statement = match &step.result {
         _ if is_constructor => format!("let mut {variable} = {expression};"),
@@ -54,9 +60,14 @@ struct Call {
 }
 
 impl Call {
-    /// Writes the `body` of `step` on one line, with `variable` in place of `self`. `placeholders`
-    /// has the format placeholder of each argument.
+    /// Returns the `body` of `step` as a format string on one line, so that a report can show the
+    /// step as Rust code.
+    ///
+    /// `variable` replaces `self`, and names the object on which the check calls methods.
+    /// `placeholders` has the format placeholder of each argument, such as `{argument_0:?}`.
     fn of_body(step: &Step, body: &Block, variable: &str, placeholders: &[String]) -> Self {
+        // Flatten the body into "words": tokens and brackets, with braces escaped for a format
+        // string.
         let mut words = Vec::new();
         for statement in &body.stmts {
             add_words(statement.to_token_stream(), false, &mut words);
@@ -76,7 +87,8 @@ impl Call {
             }
         }
 
-        // Several statements need braces if their value is assigned to the object's variable.
+        // `Shape::Object` means that the step returns the object, so the caller assigns the
+        // expression to `variable`. Several statements then need braces, which are escaped here.
         let mut expression = join(&words);
         if body.stmts.len() > 1 && matches!(step.result, Shape::Object) {
             expression = format!("{{{{ {expression} }}}}");
@@ -125,8 +137,7 @@ struct Word {
     text: String,
     /// The bytes of the token in `checks.rs`.
     place: Range<usize>,
-    /// Whether the token is directly inside braces, where a name may be a field, as in `Point { x
-    /// }`.
+    /// Whether the token is directly inside braces, where a name may be a field, as in `Point{x}`.
     is_in_braces: bool,
 }
 

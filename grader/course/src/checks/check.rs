@@ -35,9 +35,10 @@ const REFERENCE_PANICS: [(&str, bool); 2] = [("error", false), ("skip", true)];
 pub(super) struct Check {
     /// The requirements and the summary from the doc comment.
     pub(super) header: Header,
-    /// The step that runs the body of the check's own function.
+    /// The first step of each script, which runs the body of the function that has `#[check]`.
     pub(super) first: Step,
-    /// The methods that a script may call on the object. Empty if there is no object.
+    /// The methods that a script may call on the object that the first step constructs. Empty if
+    /// the check constructs no object.
     pub(super) operations: Vec<Step>,
     /// The type that `first` constructs, if the check has operations.
     pub(super) object: Option<Type>,
@@ -45,7 +46,8 @@ pub(super) struct Check {
     pub(super) accept: Option<Expr>,
     /// The number of scripts to generate.
     pub(super) cases: u32,
-    /// Whether an input on which the reference panics is skipped. Otherwise it is an error.
+    /// Whether an input on which the reference panics is skipped. Otherwise such a panic is an
+    /// error.
     pub(super) skips_panics: bool,
 }
 
@@ -54,9 +56,9 @@ pub(super) struct Step {
     /// The name of the step in the protocol.
     pub(super) id: String,
     function: Function,
-    /// The shape of each argument, in order.
+    /// The structure of each argument's type, in order.
     pub(super) shapes: Vec<Shape>,
-    /// The shape of the return type.
+    /// The structure of the return type.
     pub(super) result: Shape,
     /// The generators of the arguments. An [enumerable](Shape::is_enumerable) argument may have
     /// none.
@@ -72,10 +74,14 @@ impl Deref for Step {
 }
 
 impl Check {
-    /// Reads the function `item`, whose `#[check(..)]` is `attribute`.
+    /// Reads the hidden check that a function of `checks.rs` declares. `item` is the function,
+    /// `attribute` is its `#[check(..)]`, and `header` has the requirements and the summary from
+    /// its doc comment.
     ///
-    /// If the function returns a type with operations, the check takes its methods from
-    /// `all_operations`. `declarations` has the types that signatures may name.
+    /// `all_operations` has the file's `#[operations]`: for some types, the methods that scripts
+    /// may call. If the function returns such a type, the returned value is the check's "object",
+    /// and each script goes on to call random methods on that object. `declarations` has the types
+    /// that signatures may name.
     pub(super) fn new(
         item: &ItemFn,
         attribute: &Attribute,
@@ -86,9 +92,14 @@ impl Check {
         let function = Function::new(&item.sig, Some(&item.block))?;
         let id = check_name(&function)?;
 
-        // Take the generators first, so that an argument may have the name of an option.
+        // The attribute holds `name = value` pairs, and each `take` removes those that it reads.
+        // Take the generators of the arguments (`inputs`) first, so that an argument may have the
+        // name of an option.
         let mut settings = Settings::of(attribute)?;
         let inputs = function.take_inputs(&mut settings)?;
+
+        // `errors` says how much of an `Err` is compared, and `cases` is the number of scripts to
+        // generate.
         let errors = settings.take_choice("errors", &ERRORS)?;
         let skips_panics = settings.take_choice("reference_panics", &REFERENCE_PANICS)?;
         let cases = settings.take_number("cases", 1..=100_000)?;
@@ -98,11 +109,16 @@ impl Check {
         let mut accept = None;
         let mut methods = Vec::new();
         if let Some(object) = &object {
+            // The option `length` no longer exists, and gets an error of its own.
             settings.refuse_removed("length", "remove it; a sequence has up to 30 operations")?;
             methods = all_operations.select(object, settings.take("operations").as_ref())?;
         } else {
+            // `accept` is a function that judges the result, in place of a comparison with the
+            // reference.
             accept = settings.take("accept");
         }
+
+        // Fail if any pair is left, since its name is unknown.
         settings.finish()?;
 
         // Turn the methods and the function itself into steps.
@@ -153,24 +169,31 @@ fn check_name(function: &Function) -> Result<String, Mistake> {
 /// Reads the steps of one check.
 struct StepReader<'a> {
     declarations: &'a Declarations,
-    /// The check's option `errors`, which applies to the results of all its steps.
+    /// The check's option `errors`, which says how much of an `Err` is compared in the results of
+    /// all its steps.
     errors: Errors,
-    /// The type of the check's object, if it has one.
+    /// The type of the object that the check constructs and calls methods on, if there is such an
+    /// object.
     object: Option<&'a Type>,
 }
 
 impl StepReader<'_> {
-    /// Returns the step `id`, which calls `function` with values from the generators `inputs`.
+    /// Returns the step `id` of a generated protocol, which calls `function` with random arguments.
+    /// `inputs` has the generators: pairs such as `n = 0..10` from the function's attribute.
     ///
     /// Fails if a type is not supported, or if an argument lacks a generator.
     fn read(&self, id: String, function: Function, inputs: Vec<Pair>) -> Result<Step, Mistake> {
         let mut shapes = Vec::new();
         for argument in &function.arguments {
-            // An argument is sent whole, even if it is an error.
+            // A `Shape` describes the structure of a type, so that its values can be sent between
+            // the judge and the runner. An argument is sent whole, even if it is an error.
             let shape = Shape::of(&argument.ty, self.declarations, Errors::Value, None)?;
 
             let name = &argument.name;
             let has_generator = inputs.iter().any(|pair| pair.names.contains(name));
+
+            // An enumerable type, such as `bool`, needs no generator, because all its values can be
+            // listed.
             if !has_generator && !shape.is_enumerable() {
                 let is_operation = function.receiver.is_some();
                 let attribute = if is_operation { "inputs" } else { "check" };
@@ -182,6 +205,9 @@ impl StepReader<'_> {
         }
 
         let output = function.output_type();
+
+        // For the result, `self.errors` says how much of an `Err` is compared. `self.object` is the
+        // type that the check calls methods on, whose values stay in the runner.
         let result = Shape::of(&output, self.declarations, self.errors, self.object)?;
         Ok(Step {
             id,
@@ -192,12 +218,17 @@ impl StepReader<'_> {
         })
     }
 
-    /// Returns the step that calls `method` on the object of the check `check_id`.
+    /// Returns the step that calls `method` on the object of the check `check_id`. The object is
+    /// the value that the check's function constructs, and `method` is an "operation": a method
+    /// declared under `#[operations]` in `checks.rs`.
     ///
     /// Two checks that call the same method get separate steps, because each check's option
-    /// `errors` decides the type of the step's response.
+    /// `errors` (how much of an `Err` is compared) decides the type of the step's response.
     fn read_operation(&self, check_id: &str, method: &TraitItemFn) -> Result<Step, Mistake> {
         let function = Function::new(&method.sig, method.default.as_ref())?;
+
+        // `#[inputs(n = 0..10)]` gives the generators of the method's arguments. Any other setting
+        // there is an error.
         let mut settings = match find_attribute(&method.attrs, "inputs") {
             Some(attribute) => Settings::of(attribute)?,
             None => Settings::default(),
@@ -209,7 +240,8 @@ impl StepReader<'_> {
         let id = format!("{check_id}_{}", name.trim_start_matches("r#"));
         let step = self.read(id, function, inputs)?;
 
-        // The next operation of the script needs an object too.
+        // The next operation of the script needs an object too. So the method must borrow `self`,
+        // or consume `self` and return a new object (`Shape::Object`).
         let leaves_object = match step.receiver.as_ref().map(|receiver| &receiver.kind) {
             Some(ReceiverKind::Reference(..)) => true,
             Some(ReceiverKind::Value) => matches!(step.result, Shape::Object),

@@ -80,7 +80,9 @@ impl Code {
         });
     }
 
-    /// Maps the range `generated` of this text back to `checks.rs`, to show a compiler error there.
+    /// Maps the byte range `generated` of this generated code back to `checks.rs`, to show a
+    /// compiler error there. `self.pieces` lists the parts of the code, each with its byte range
+    /// here and in `checks.rs`.
     ///
     /// Returns the bytes of `checks.rs` and the advice for the error, which may be empty. Returns
     /// `None` if the range has no origin in `checks.rs`.
@@ -93,13 +95,16 @@ impl Code {
         let first = self.pieces.iter().find(overlaps)?;
         let last = self.pieces.iter().rfind(overlaps)?;
 
-        // Advice is about the whole origin of its piece.
+        // A piece may carry advice for errors in it. That advice is about the piece's whole range
+        // in `checks.rs`.
         if let Some(advice) = &first.advice
             && !advice.is_empty()
         {
             return Some((first.original.clone(), advice));
         }
 
+        // `translate` gives the exact position if the piece is a copy of the author's text. For
+        // other pieces, use the ends of their range in `checks.rs`.
         let start = first
             .translate(generated.start)
             .unwrap_or(first.original.start);
@@ -124,9 +129,11 @@ impl Piece {
     }
 }
 
-/// Adds to `patches`, in source order, the replacements that [`Code::copy_detached`] makes in
-/// `tokens`: `'a` becomes `'_`, and in a method of `owner`, `self` becomes `this` and `Self`
-/// becomes `owner`.
+/// Adds to `patches`, in source order, the replacements that let `tokens` compile outside their own
+/// function, for [`Code::copy_detached`]. A patch is a byte range with its new text.
+///
+/// `'a` becomes `'_`. If the tokens are from a method of the type `owner`, `self` becomes `this`,
+/// and `Self` becomes `owner`.
 fn detach(tokens: TokenStream, owner: Option<&str>, patches: &mut Vec<Patch>) {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
     for (index, token) in tokens.iter().enumerate() {

@@ -37,14 +37,19 @@ pub struct Highlight {
 }
 
 impl CompilerError {
-    /// Renders the error with the lines of the exercise's `checks.rs` in place of generated code.
-    /// Returns `None` if the error's primary place was not generated from `checks.rs`.
+    /// Renders a compiler error in code that was generated from the exercise's `checks.rs`, so that
+    /// the error quotes the author's lines of `checks.rs`. Returns `None` if the error's primary
+    /// place was not generated from `checks.rs`.
     pub fn render_in_checks(&self, course: &Course, id: &ExerciseId) -> Option<String> {
         let path = super::path(id);
         let text = course.text(&path)?;
+
+        // Generate the code again, to get the map from the generated code to `checks.rs`.
         let expansion = super::expand(course, id, &text).ok()?;
 
-        // Move each highlight to its origin in `checks.rs`, and drop those without an origin.
+        // Move each highlight (a piece of code that the error points at) to its origin in
+        // `checks.rs`, and drop highlights without an origin. The origin may come with our own
+        // advice for errors there.
         let mut annotations = Vec::new();
         let mut primary_advice = None;
         for highlight in &self.highlights {

@@ -25,14 +25,16 @@ const RESERVED: [&str; 14] = [
     "Vec",
 ];
 
-/// Writes wire types and conversions for one of the generated files.
+/// Writes the Rust code of the types that are sent between the judge and the runner (wire types),
+/// and of the conversions to and from these types, for one generated file.
 #[derive(Clone, Copy)]
 pub(super) struct Converter<'a> {
     /// The start of the paths of the protocol's items, such as `lab_protocol::`.
     pub(super) prefix: &'a str,
 }
 
-/// The code that produced a value which is to be encoded.
+/// The kind of code that produced a value which must be converted for sending between the judge and
+/// the runner.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Source {
     /// The body of a check or an operation. The value has exactly the declared type.
@@ -43,15 +45,22 @@ pub(super) enum Source {
 }
 
 impl Converter<'_> {
-    /// Returns the wire type of `shape`, as Rust code.
+    /// Returns the Rust source of the *wire type* for `shape`: the type in which a value is sent
+    /// between the judge and the runner. `shape` describes a type in a signature of `checks.rs`.
+    /// For example, `&[&str]` is sent as `Vec<String>`.
+    ///
+    /// The generated protocol crate has its own copies of the exercise's enums and structs.
+    /// `self.prefix` is the path to that crate's items, such as `lab_protocol::`.
     pub(super) fn wire_type(self, shape: &Shape) -> String {
         let prefix = self.prefix;
         match shape {
             Shape::Bool => "bool".to_owned(),
             Shape::Char => "char".to_owned(),
             Shape::Integer(name) => name.clone(),
+            // `Float32` and `Float64` are the protocol's wrappers of `f32` and `f64`.
             Shape::Float(bits) => format!("{prefix}Float{bits}"),
             Shape::String | Shape::Str => "String".to_owned(),
+            // Only the target of a reference or a smart pointer is sent.
             Shape::Reference { target: inner, .. } | Shape::Pointer(_, inner) => {
                 self.wire_type(inner)
             }
@@ -69,27 +78,37 @@ impl Converter<'_> {
                 let error = self.wire_type(error);
                 format!("std::result::Result<{value}, {error}>")
             }
+
+            // `Data` is an enum or a struct of the exercise. Its copy gets a suffix if the protocol
+            // already uses the name (`RESERVED`), as it does `Step`.
             Shape::Data(data) if RESERVED.contains(&data.name.as_str()) => {
                 format!("{prefix}{}Type", data.name)
             }
             Shape::Data(data) => format!("{prefix}{}", data.name),
+            // An error of which only the variant is compared is sent as an enum without fields.
             Shape::Variant(data) => format!("{prefix}{}Variant", data.name),
+            // An error of which nothing is compared is sent as a value without data.
             Shape::AnyError => format!("{prefix}AnyError"),
-            // The object stays in the runner, so nothing is sent for it.
+            // The object on which a check calls methods stays in the runner, so nothing is sent for
+            // it.
             Shape::Object => "()".to_owned(),
         }
     }
 
-    /// Returns an expression that encodes `value` as the wire type of `shape`.
+    /// Returns the source of a Rust expression that encodes `value`: converts it to its wire type,
+    /// in which it is sent between the judge and the runner.
     ///
-    /// `value` is a Rust expression whose type is a reference to `shape`.
+    /// `shape` describes the value's declared type, and `value` is the source of an expression that
+    /// borrows such a value. `source` says whether the value comes from the body of a check, or
+    /// from a generator of random arguments.
     pub(super) fn encode(self, shape: &Shape, value: &str, source: Source) -> String {
         let encode = |shape: &Shape, value: &str| self.encode(shape, value, source);
         let is_generated = source == Source::Generator;
         let wire = self.wire_type(shape);
 
         match shape {
-            // Numbers from a generator are first converted to the declared type.
+            // Numbers from a generator are first converted to the declared type, since `0..5`, for
+            // example, generates `i32`.
             Shape::Integer(name) if is_generated => {
                 format!("judge::calls::integer::<{name}, _>({value})")
             }
@@ -117,23 +136,30 @@ impl Converter<'_> {
             Shape::Tuple(elements) => convert_tuple(elements, value, encode),
             Shape::Option(inner) => convert_option(inner, value, encode),
             Shape::Result(ok, error) => convert_result(ok, error, value, encode),
+            // An enum or a struct of the exercise is converted to the protocol's copy of that type.
+            // For `Variant`, an error of which only the variant is compared, the copy has no
+            // fields.
             Shape::Data(data) | Shape::Variant(data) => {
-                // A student may add variants, but no right answer has them.
+                // A student may add variants to an enum, but no correct result has them.
                 let arms = convert_variants(data, &data.path, &wire, encode);
                 let unknown = format!("this variant of `{}` is not in the starter", data.name);
                 format!("match {value} {{ {arms} _ => panic!({unknown:?}) }}")
             }
 
-            // These values carry no data.
+            // Nothing is sent of an error whose contents are not compared, or of the object on
+            // which a check calls methods.
             Shape::AnyError => wire,
             Shape::Object => "()".to_owned(),
         }
     }
 
-    /// Returns an expression that decodes `value` into a value of `shape`.
+    /// Returns the source of a Rust expression that decodes `value`: converts it from its wire
+    /// type, in which it is sent between the judge and the runner, to the declared type that
+    /// `shape` describes.
     ///
-    /// `value` is a Rust expression of the wire type. Where `shape` has a reference, the expression
-    /// leaks the target, so that the reference stays valid for the rest of the script.
+    /// `value` is the source of an expression of the wire type. Where `shape` has a reference, the
+    /// returned expression leaks the target, so that the reference stays valid for the rest of the
+    /// script.
     pub(super) fn decode(self, shape: &Shape, value: &str) -> String {
         let decode = |shape: &Shape, value: &str| self.decode(shape, value);
         // Writes code that maps each element, bound to `pattern`, to `item`, and collects the
@@ -146,6 +172,8 @@ impl Converter<'_> {
             Shape::Bool | Shape::Char | Shape::Integer(_) | Shape::String | Shape::Str => {
                 value.to_owned()
             }
+
+            // On the wire, a float is wrapped in a tuple struct.
             Shape::Float(_) => format!("{value}.0"),
 
             Shape::Reference { is_mutable, target } => {
@@ -156,6 +184,8 @@ impl Converter<'_> {
                     _ => format!("{borrow}Box::leak(Box::new({owned}))"),
                 }
             }
+
+            // `path` names a smart pointer, such as `Box`.
             Shape::Pointer(path, inner) => format!("{path}::from({})", decode(inner, value)),
 
             // Containers are rebuilt from their decoded parts.
@@ -180,13 +210,16 @@ impl Converter<'_> {
             Shape::Tuple(elements) => convert_tuple(elements, value, decode),
             Shape::Option(inner) => convert_option(inner, value, decode),
             Shape::Result(ok, error) => convert_result(ok, error, value, decode),
+            // Convert the protocol's copy of an enum or a struct to the exercise's own type.
             Shape::Data(data) => {
                 let arms = convert_variants(data, &self.wire_type(shape), &data.path, decode);
                 format!("match {value} {{ {arms} }}")
             }
 
-            // The contents of these values were not sent. Of an error, at most the name of its
-            // variant remains, which `accept` gets as a `&str`.
+            // The contents of these values were not sent. `Variant` is an error of which only the
+            // variant's name remains, which a check's `accept` function gets as a `&str`.
+            // `AnyError` is an error of which nothing remains, and `Object` is the object on which
+            // a check calls methods.
             Shape::Variant(_) => format!("&*format!(\"{{:?}}\", {value}).leak()"),
             Shape::AnyError | Shape::Object => "()".to_owned(),
         }

@@ -68,7 +68,7 @@ impl Declarations {
         self.reference.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns whether `checks.rs` itself declares `name`.
+    /// Returns whether `checks.rs` itself declares the type `name`.
     pub(super) fn is_own(&self, name: &str) -> bool {
         self.own.contains_key(name)
     }

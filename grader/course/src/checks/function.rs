@@ -5,11 +5,12 @@ use syn::{Block, FnArg, Ident, Pat, Receiver, ReturnType, Signature, Type, parse
 use super::Mistake;
 use super::settings::{Pair, Settings};
 
-/// The function of a check, an operation or a budget. Its body calls the submission.
+/// A function of `checks.rs` whose body calls the submission: a check, a budget, or an operation (a
+/// method that a check calls in random sequences).
 #[derive(Clone)]
 pub(super) struct Function {
     pub(super) name: Ident,
-    /// The `self` parameter of an operation.
+    /// The `self` parameter, if the function is a method.
     pub(super) receiver: Option<Receiver>,
     /// The parameters other than `self`.
     pub(super) arguments: Vec<Argument>,
@@ -30,7 +31,9 @@ pub(super) struct Argument {
 }
 
 impl Function {
-    /// Reads a function. Fails if it is generic or `async`, or if a parameter is a pattern.
+    /// Reads the `signature` and the `body` of a function in `checks.rs`: a check, a budget, or a
+    /// method that a check calls. Only a method may lack a body. Fails if the function is generic
+    /// or `async`, or if a parameter is a pattern.
     pub(super) fn new(signature: &Signature, body: Option<&Block>) -> Result<Self, Mistake> {
         if let Some(parameter) = signature.generics.type_params().next() {
             let message = "a check cannot have type parameters";
@@ -77,8 +80,9 @@ impl Function {
         self.output.clone().unwrap_or_else(unit)
     }
 
-    /// Removes from `settings` the pairs that give values to the function's arguments, and returns
-    /// these pairs. Fails if a pair such as `(a, b) = ..` also names something that is no argument.
+    /// Removes from `settings`, the `name = value` pairs of the function's attribute, the pairs
+    /// that give values to the function's arguments, and returns these pairs. Fails if a pair such
+    /// as `(a, b) = ..` also names something that is no argument.
     pub(super) fn take_inputs(&self, settings: &mut Settings) -> Result<Vec<Pair>, Mistake> {
         let mut inputs = Vec::new();
         for argument in &self.arguments {

@@ -1,5 +1,5 @@
-//! Chooses the helper items of `checks.rs` that go into the public files: the driver and the
-//! workload.
+//! Chooses the helpers of `checks.rs` that go into the files that students get: the driver and the
+//! workload. A *helper* is any item other than a check, a budget or a block of operations.
 //!
 //! A public file gets only the items that its code names, directly or not. Generators and
 //! acceptance functions thus stay in the judge. If a use is overlooked, the driver fails to
@@ -22,14 +22,16 @@ use super::syntax::last_segment;
 /// The crates that only a judge can import.
 const PRIVATE_CRATES: [&str; 2] = ["judge", "proptest"];
 
-/// Collects the names of the items that the code of one public file may refer to.
+/// Collects the names that the code of a generated driver or workload mentions. These names decide
+/// which other items of `checks.rs` are copied into that file, which students get.
 #[derive(Default)]
 pub(super) struct Uses {
     names: BTreeSet<String>,
 }
 
 impl Uses {
-    /// Adds the names in the signature and the body of `function`.
+    /// Records the names that the signature and the body of `function` mention, other than its own
+    /// variables.
     pub(super) fn add_function(&mut self, function: &Function) {
         let mut locals = Locals::default();
         for argument in &function.arguments {
@@ -44,21 +46,22 @@ impl Uses {
         }
     }
 
-    /// Adds the names in `expression`.
+    /// Records the names that `expression` mentions, other than its own variables.
     pub(super) fn add_expression(&mut self, expression: &Expr) {
         let mut locals = Locals::default();
         locals.visit_expr(expression);
         self.add_tokens(expression.to_token_stream(), &locals);
     }
 
-    /// Adds the names in the definition of the helper `item`.
+    /// Records the names that the definition of `item`, a top-level item of `checks.rs`, mentions.
     fn add_item(&mut self, item: &Item) {
         let mut locals = Locals::default();
         locals.visit_item(item);
         self.add_tokens(item.to_token_stream(), &locals);
     }
 
-    /// Adds each identifier in `tokens` that may name a helper, other than the variables `locals`.
+    /// Records each identifier in `tokens` that may name a top-level item of `checks.rs`, and is
+    /// not one of the variables `locals`.
     ///
     /// This works on tokens rather than syntax, because names also occur in the arguments of
     /// macros.
@@ -87,13 +90,15 @@ impl Uses {
         }
     }
 
-    /// Appends to `code` the imports of `file`, and the helpers that the public code uses, directly
-    /// or through other helpers.
+    /// Appends to `code`, a generated file that students get, the imports of the parsed
+    /// `checks.rs`, `file`, and the helpers that the generated file uses, directly or through other
+    /// helpers. A helper is any item of `checks.rs` other than a check, a budget or a block of
+    /// operations.
     ///
     /// # Errors
     ///
-    /// Fails if a used helper is the `accept` function of a check, since students would then get
-    /// it.
+    /// Fails if a used helper is the `accept` function of a check, which judges results, since
+    /// students would then get that function.
     pub(super) fn copy_helpers(mut self, file: &File<'_>, code: &mut Code) -> Result<(), Mistake> {
         // A used helper may use further helpers, so repeat until no new helper is found.
         let mut used = BTreeSet::new();
@@ -115,14 +120,15 @@ impl Uses {
         Ok(())
     }
 
-    /// Returns the index of a helper of `file` that is needed, and is not among the `found`
-    /// indices.
+    /// Returns the index of an item in `file.helpers` (the supporting items of `checks.rs`) that
+    /// the generated code needs, and whose index is not in `found` yet.
     fn find_new_helper(&self, file: &File<'_>, found: &BTreeSet<usize>) -> Option<usize> {
         let mut indices = 0..file.helpers.len();
         indices.find(|index| !found.contains(index) && self.needs(file.helpers[*index], file))
     }
 
-    /// Returns whether the public code needs the `helper` of `file`.
+    /// Returns whether the generated code needs `helper`, a supporting item of the parsed
+    /// `checks.rs`, `file`, according to the names that were collected so far.
     fn needs(&self, helper: &Item, file: &File<'_>) -> bool {
         let is_used = |name: &Ident| self.names.contains(&name.to_string());
         let Item::Impl(block) = helper else {
@@ -142,13 +148,15 @@ impl Uses {
     }
 }
 
-/// Returns whether `file` has a helper called `name`.
+/// Returns whether the parsed `checks.rs`, `file`, has a supporting item, such as a type or a
+/// trait, called `name`.
 fn declares_helper(file: &File<'_>, name: &Ident) -> bool {
     let mut helpers = file.helpers.iter();
     helpers.any(|helper| name_of_item(helper) == Some(name))
 }
 
-/// Fails if a check of `file` names `helper` in its option `accept`.
+/// Fails if `helper`, an item of `checks.rs` that students would get, is the function that a check
+/// names in its option `accept`. That function judges results, so it must stay private.
 fn require_not_acceptance_function(helper: &Item, file: &File<'_>) -> Result<(), Mistake> {
     for check in &file.checks {
         if let Some(accept) = &check.accept
@@ -162,7 +170,8 @@ fn require_not_acceptance_function(helper: &Item, file: &File<'_>) -> Result<(),
     Ok(())
 }
 
-/// The names of the variables in a piece of code. A variable shadows a helper of the same name.
+/// The names of the variables in a piece of code. A variable shadows a top-level item of the same
+/// name.
 #[derive(Default)]
 struct Locals {
     names: BTreeSet<String>,
@@ -179,8 +188,11 @@ impl Visit<'_> for Locals {
     }
 }
 
-/// Returns whether the identifier at `index` in `tokens` may refer to a helper item. A field, a
-/// method, one of the variables `locals` and a later segment of a path cannot.
+/// Returns whether the identifier at `index` in `tokens` may refer to a top-level item of
+/// `checks.rs`, such as a function or a constant. Such an item must be copied along with the code.
+///
+/// A field, a method, a later segment of a path and a local variable cannot refer to one. `locals`
+/// has the names of the local variables.
 fn may_name_item(tokens: &[TokenTree], index: usize, locals: &Locals) -> bool {
     // Returns the text of the token that is `offset` places after the identifier.
     let text_at = |offset: isize| {
@@ -199,7 +211,7 @@ fn may_name_item(tokens: &[TokenTree], index: usize, locals: &Locals) -> bool {
     let is_field_name = text_at(1) == ":" && text_at(2) != ":";
     let is_declared = text_at(-1) == "fn";
 
-    // A call may refer to a helper function, even if a variable elsewhere has the same name.
+    // A call may refer to a top-level function, even if a variable elsewhere has the same name.
     let is_called = matches!(
         tokens.get(index + 1),
         Some(TokenTree::Group(group)) if group.delimiter() == Delimiter::Parenthesis

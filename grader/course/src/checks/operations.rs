@@ -27,7 +27,9 @@ struct Operation {
 }
 
 impl Operations {
-    /// Adds the methods of an `impl` block. Fails if the block is generic, or has other items.
+    /// Adds the methods of an `impl` block that has `#[operations]` in `checks.rs`. Checks call
+    /// these methods in random sequences. Fails if the block is generic, or has items other than
+    /// methods.
     pub(super) fn add(&mut self, block: &ItemImpl) -> Result<(), Mistake> {
         if let Some(parameter) = block.generics.type_params().next() {
             let message = "operations cannot have type parameters";
@@ -55,7 +57,8 @@ impl Operations {
         Ok(())
     }
 
-    /// Returns the type of the object that a check with the return type `output` constructs.
+    /// Returns the type of the object that a check with the return type `output` constructs. The
+    /// check then calls that type's operations: the methods declared for it under `#[operations]`.
     ///
     /// That is `output` itself, or the `T` of an `Option<T>` or a `Result<T, _>`. Returns `None` if
     /// neither type has operations.
@@ -72,13 +75,15 @@ impl Operations {
         self.has_owner(inner).then(|| inner.clone())
     }
 
-    /// Returns whether `ty` has any operation.
+    /// Returns whether a block with `#[operations]` declares any method for `ty`.
     fn has_owner(&self, ty: &Type) -> bool {
         let mut operations = self.all.iter();
         operations.any(|operation| is_same_type(&operation.owner, ty))
     }
 
-    /// Returns the operations of the type `object` that a check calls, and records them as used.
+    /// Returns the operations of the type `object` that one check calls, and records them as used.
+    /// An operation is a method that `checks.rs` declares under `#[operations]`, for checks to call
+    /// in random sequences.
     ///
     /// `list` is the check's option `operations`, such as `[push, pop]`. Without that option, the
     /// check calls all operations of the type. Fails if `list` names an unknown operation.
@@ -113,7 +118,7 @@ impl Operations {
         Ok(selected)
     }
 
-    /// Fails if there is an operation that no check calls.
+    /// Fails if a method is declared under `#[operations]`, but no check calls it.
     pub(super) fn require_used(&self) -> Result<(), Mistake> {
         let Some(unused) = self.all.iter().find(|operation| !operation.is_used) else {
             return Ok(());

@@ -34,8 +34,11 @@ pub(super) fn items(text: &str) -> Result<Vec<Item>, Mistake> {
 }
 
 impl<'a> File<'a> {
-    /// Sorts the `items` that were parsed from `source`, and reads the checks and budgets among
-    /// them.
+    /// Sorts the top-level `items` of a `checks.rs`, whose text is `source`, and reads the checks
+    /// and budgets among them. `declarations` has the types that their signatures may name.
+    ///
+    /// An `impl` block with `#[operations]` declares the methods that checks call in random
+    /// sequences. Any other item, such as an import or a plain function, is kept as a helper.
     pub(super) fn new(
         source: &'a str,
         items: &'a [Item],
@@ -65,6 +68,7 @@ impl<'a> File<'a> {
         }
 
         for function in functions {
+            // The header has the requirements and the summary from the function's doc comment.
             let header = read_header(function)?;
             if let Some(attribute) = find_attribute(&function.attrs, "check") {
                 let check = Check::new(function, attribute, header, &mut operations, declarations)?;
@@ -111,7 +115,8 @@ fn read_header(function: &ItemFn) -> Result<Header, Mistake> {
     })
 }
 
-/// Fails if a helper item could not be compiled when it is copied into a generated file.
+/// Fails if `item`, a supporting item of `checks.rs`, would not compile when it is copied into a
+/// generated file.
 fn validate_helper(item: &Item) -> Result<(), Mistake> {
     match item {
         Item::Impl(block) if block.items.iter().any(is_declaration) => {

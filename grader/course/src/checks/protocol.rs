@@ -22,7 +22,9 @@ use serde::{Deserialize, Serialize};
 const ANY_ERROR: &str = include_str!("any_error.rs.in");
 const FLOAT: &str = include_str!("float.rs.in");
 
-/// Returns the code of `protocol.rs`.
+/// Generates `protocol.rs` from `file`, a parsed `checks.rs`. The protocol declares each step with
+/// the text by which reports show it, and the types in which values are sent between the judge and
+/// the runner (wire types).
 pub(super) fn write(file: &File<'_>) -> Code {
     // The declarations of the wire types, by name, so that each type is declared once.
     let mut types = BTreeMap::new();
@@ -46,7 +48,8 @@ pub(super) fn write(file: &File<'_>) -> Code {
     code
 }
 
-/// Adds to `types` the declaration of each wire type in the arguments and the result of `step`.
+/// Adds to `types`, by name, the source that declares each non-standard type in which the arguments
+/// and the result of `step` are sent between the judge and the runner.
 fn declare_types_of(step: &Step, types: &mut BTreeMap<String, String>) {
     let shapes = step.shapes.iter().chain([&step.result]);
     for shape in shapes.flat_map(Shape::parts) {
@@ -56,8 +59,9 @@ fn declare_types_of(step: &Step, types: &mut BTreeMap<String, String>) {
     }
 }
 
-/// Returns the signature of a step with its wire types, such as `fn sorts(argument_0: u8) -> u8`.
-/// `receiver` is written as the first parameter, unless it is empty.
+/// Returns the signature of a step, with the types in which its values are sent between the judge
+/// and the runner, such as `fn sorts(argument_0: u8) -> u8`. `receiver` is written as the first
+/// parameter, unless it is empty.
 pub(super) fn signature(step: &Step, receiver: &str, converter: Converter<'_>) -> String {
     let mut inputs = Vec::new();
     if !receiver.is_empty() {
@@ -71,7 +75,8 @@ pub(super) fn signature(step: &Step, receiver: &str, converter: Converter<'_>) -
     format!("fn {}({}) -> {output}", step.id, inputs.join(", "))
 }
 
-/// Returns the declaration of the wire type of `shape`. Returns `None` for a standard type.
+/// Returns the source that declares the type in which values of `shape` are sent between the judge
+/// and the runner. Returns `None` for a standard type, which needs no declaration.
 fn declare(shape: &Shape) -> Option<String> {
     match shape {
         Shape::AnyError => Some(ANY_ERROR.to_owned()),
@@ -85,7 +90,9 @@ fn declare(shape: &Shape) -> Option<String> {
     }
 }
 
-/// Returns the declaration of the protocol's copy of the enum or struct `data`, which has `shape`.
+/// Returns the source that declares the protocol's copy of `data`, an enum or a struct of the
+/// exercise. The protocol cannot name the submission's own type, so values are sent as this copy.
+/// `shape` is the description of the whole type, and contains `data`.
 fn declare_copy(shape: &Shape, data: &Data) -> String {
     // Derive an order where possible, so that the type can be in a set or be the key of a map.
     let has_float = shape
@@ -98,6 +105,8 @@ fn declare_copy(shape: &Shape, data: &Data) -> String {
         "Eq, PartialOrd, Ord, "
     };
     let derive = format!("#[derive(Debug, Clone, PartialEq, {order}Serialize, Deserialize)]");
+
+    // The name of the copy.
     let name = CONVERTER.wire_type(shape);
 
     // A struct has a single variant without a name. A tuple struct ends with a semicolon.
@@ -115,12 +124,14 @@ fn declare_copy(shape: &Shape, data: &Data) -> String {
     format!("{derive}\npub enum {name} {{\n{variants}}}\n")
 }
 
-/// Returns the fields of `variant` with their brackets, such as `(u8, u8)` or ` { x: u8 }`. Each
-/// field starts with `visibility`.
+/// Returns the source of the fields of `variant` with their brackets, such as `(u8, u8)` or ` { x:
+/// u8 }`, for the protocol's copy of an enum or a struct. Each field starts with `visibility`.
 fn declare_fields(variant: &Variant, visibility: &str) -> String {
     let Some((first, _)) = variant.fields.first() else {
         return String::new();
     };
+
+    // The fields of a tuple variant have their indices as names.
     let is_tuple = first == "0";
 
     let mut fields = Vec::new();
@@ -130,6 +141,8 @@ fn declare_fields(variant: &Variant, visibility: &str) -> String {
         } else {
             format!("{member}: ")
         };
+
+        // `wire_type` gives the type in which the field is sent between the judge and the runner.
         fields.push(format!("{visibility}{label}{}", CONVERTER.wire_type(shape)));
     }
 

@@ -11,23 +11,25 @@ use super::Mistake;
 
 /// The `NAME = VALUE` pairs of an attribute.
 ///
-/// The reader takes each pair that it knows. [`Self::finish`] then reports any pair that is left.
+/// The caller takes out each pair that it knows. [`Self::finish`] then reports any pair that is
+/// left.
 #[derive(Default)]
 pub(super) struct Settings {
     pairs: Vec<Pair>,
-    /// The names that the reader has asked for, in backticks. An error lists them as the valid
+    /// The names that the caller has asked for, in backticks. An error lists them as the valid
     /// names.
     known: Vec<String>,
 }
 
-/// One entry of an attribute: `name = value`, or `(a, b) = value` with several names.
+/// One argument of an attribute: `name = value`, or `(a, b) = value` with several names.
 pub(super) struct Pair {
     pub(super) names: Vec<Ident>,
     pub(super) value: Expr,
 }
 
 impl Pair {
-    /// Reads one entry of an attribute, which must be an assignment to a name or a tuple of names.
+    /// Reads one argument of an attribute, which must be an assignment to a name or a tuple of
+    /// names.
     fn parse(entry: Expr) -> Result<Self, Mistake> {
         let Expr::Assign(ExprAssign { left, right, .. }) = entry else {
             let remedy = "write `NAME = VALUE`";
@@ -46,7 +48,8 @@ impl Pair {
 }
 
 impl Settings {
-    /// Reads the pairs of `attribute`. Fails if an entry is not a pair, or if a name is set twice.
+    /// Reads the `name = value` pairs of an `attribute` such as `#[check(..)]`. Fails if an
+    /// argument is not such a pair, or if a name is set twice.
     pub(super) fn of(attribute: &Attribute) -> Result<Self, Mistake> {
         let mut settings = Self::default();
         let has_parentheses = !matches!(attribute.meta, Meta::Path(_));
@@ -98,8 +101,9 @@ impl Settings {
             .transpose()
     }
 
-    /// Removes the option `name`, whose value must be one of the words in `choices`, and returns
-    /// the meaning of that word. If the option is not set, returns the meaning of the first word.
+    /// Removes the option `name` from the attribute's pairs, and returns the value that its word
+    /// stands for. `choices` lists each allowed word with that value, as in `("skip", true)`. If
+    /// the option is not set, the first choice applies. Fails for any other word.
     pub(super) fn take_choice<T: Copy>(
         &mut self,
         name: &str,

@@ -42,7 +42,8 @@ pub(super) enum Shape {
     AnyError,
     /// An error enum of which only the variant is compared, and not its fields.
     Variant(Data),
-    /// The object of a check with operations. The object stays in the runner, and is never sent.
+    /// The type that a check constructs and then calls methods on. Its values stay in the runner,
+    /// and are never sent.
     Object,
 }
 
@@ -70,7 +71,7 @@ pub(super) struct Data {
 #[derive(Debug, Clone)]
 pub(super) struct Variant {
     pub(super) name: Option<String>,
-    /// The name or the index of each field, with its shape.
+    /// The name or the index of each field, with the structure of the field's type.
     pub(super) fields: Vec<(String, Shape)>,
 }
 
@@ -88,8 +89,8 @@ pub(super) enum Errors {
 impl Shape {
     /// Returns the shape of the type `ty` in `checks.rs`. Fails if its values cannot be sent.
     ///
-    /// `errors` says how much of an `Err` is kept. `object` is the type of the check's object, if
-    /// the check has operations.
+    /// `errors` says how much of an `Err` is kept. `object` is the type that the check constructs
+    /// and calls methods on, if there is one.
     pub(super) fn of(
         ty: &Type,
         declarations: &Declarations,
@@ -100,7 +101,7 @@ impl Shape {
             .map_err(|reason| Mistake::new(ty, reason.to_string(), reason.remedy()))
     }
 
-    /// Returns the shape behind any references: `u8` for `&&u8`.
+    /// Returns the description of the type behind any references: `u8` for `&&u8`.
     pub(super) fn referent(&self) -> &Self {
         match self {
             Self::Reference { target, .. } => target.referent(),
@@ -121,7 +122,8 @@ impl Shape {
         }
     }
 
-    /// Returns this shape, followed by every shape that is nested in it at any depth.
+    /// Returns this description of a type, followed by the description of every type that is nested
+    /// in it at any depth.
     pub(super) fn parts(&self) -> Vec<&Self> {
         let children: Vec<&Self> = match self {
             Self::Reference { target: inner, .. }

@@ -79,11 +79,12 @@ struct ChoiceTable {
     rule: Option<AttemptRule>,
 }
 
-/// Parses the instructor's decisions in `text`, the contents of the file `path`: adjustments of
-/// marks, choices of the attempt that counts, and excuses.
+/// Parses the instructor's decisions in `text`, the contents of the `adjustments.toml` at `path`:
+/// adjustments of marks, choices of the attempt that counts, and excuses, which take the assignment
+/// out of a student's total for the term.
 ///
-/// They may name only the given `members` of the class and the given `exercises`. Marks must fit on
-/// the `scale`.
+/// The decisions may name only the given `members` (students) of the class and the given
+/// `exercises`. Marks must fit on the `scale`.
 pub fn adjustments(
     path: &str,
     text: &str,
@@ -91,6 +92,8 @@ pub fn adjustments(
     exercises: &[ExerciseId],
     scale: Scale,
 ) -> Result<Decisions, Vec<Diagnostic>> {
+    // `source` collects the problems, each under the dotted path of its TOML key, such as
+    // `adjustment.0`. `parse` fails if there are any.
     parse(path, text, |file: AdjustmentsFile, source| {
         let mut reader = Reader {
             source,
@@ -110,7 +113,7 @@ pub fn adjustments(
     })
 }
 
-/// Validates the tables of the file against a class, and collects their decisions.
+/// Validates the tables of `adjustments.toml` against a class, and collects their decisions.
 struct Reader<'a, 's> {
     source: &'a mut Source<'s>,
     members: &'a [Member<'a>],
@@ -121,11 +124,15 @@ struct Reader<'a, 's> {
 }
 
 impl<'a> Reader<'a, '_> {
-    /// Records the `[[adjustment]]` at `path` for its student, or for each member of its team.
+    /// Validates one `[[adjustment]]` of `adjustments.toml`, and records it for its student, or for
+    /// each member of its team. `path` is the table's dotted key, such as `adjustment.0`, under
+    /// which problems are reported to `self.source`.
     fn add_adjustment(&mut self, table: &AdjustmentTable, path: &str) {
+        // The reason must be a single line that is not empty.
         self.source
             .require_line(&format!("{path}.reason"), &table.reason);
 
+        // An adjustment may be for only one of the student's attempts, which must exist.
         let attempt = table.attempt.map(|number| number as usize);
         let ids = self.find_students(
             table.student.as_deref(),
@@ -158,7 +165,8 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    /// Records each `[[choice]]`, and reports a second one for the same student or team.
+    /// Records each `[[choice]]` of the attempt that counts, and reports a second choice for the
+    /// same student or team.
     fn add_choices(&mut self, tables: &[ChoiceTable]) {
         for (index, table) in tables.iter().enumerate() {
             let path = format!("choice.{index}");
@@ -174,11 +182,12 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    /// Records the `[[choice]]` at `path`, which says which of a student's attempts (uploads)
-    /// counts.
+    /// Records one `[[choice]]` of `adjustments.toml`, which says which of a student's attempts
+    /// (uploads) counts. `path` is the table's dotted key, such as `choice.0`, under which problems
+    /// are reported to `self.source`.
     ///
-    /// A choice for a student wins over that for the student's team, whichever comes first in the
-    /// file.
+    /// A choice for a student wins over a choice for the student's team, whichever comes first in
+    /// the file.
     fn add_choice(&mut self, table: &ChoiceTable, path: &str) {
         let attempt = table.attempt.map(|number| number as usize);
         let choice = match (attempt, table.rule) {
@@ -206,7 +215,8 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    /// Records each `[[excuse]]`. A student may have only one.
+    /// Records each `[[excuse]]`, which takes the assignment out of a student's total for the term.
+    /// A student may have only one excuse.
     fn add_excuses(&mut self, tables: Vec<ExcuseTable>) {
         let students = tables.iter().map(|table| &table.student);
         self.source.require_unique("excuse.*.student", students);
@@ -238,8 +248,11 @@ impl<'a> Reader<'a, '_> {
     }
 }
 
-/// Returns the change that the table at `path` gives by either `points` or `mark`. Both must fit on
-/// the `scale`.
+/// Returns the change to a mark that an `[[adjustment]]` gives by either `points` or `mark`.
+/// Returns `None` unless exactly one of these keys is set.
+///
+/// Problems, such as a value that does not fit on the `scale`, are reported to `source` under
+/// `path`, the table's dotted key.
 fn parse_change(
     table: &AdjustmentTable,
     scale: Scale,

@@ -41,7 +41,8 @@ pub fn concepts(path: &str, text: &str) -> Result<Concepts, Vec<Diagnostic>> {
     })
 }
 
-/// Requires each entry of a topic's `unchecked` to name one of its concepts, and to give a reason.
+/// Requires each key in a topic's table `unchecked` to name one of the topic's concepts, and to
+/// have a reason as its value. That table lists the concepts that no check tests.
 fn validate_unchecked(topic: &Topic, topic_path: &str, source: &mut Source<'_>) {
     for (letter, reason) in &topic.unchecked {
         let path = format!("{topic_path}.unchecked.{letter}");

@@ -30,7 +30,8 @@ use schedule::Resolver;
 
 const MAX_GRACE_MINUTES: u32 = 60 * 24 * 7;
 const MAX_DAYS: u32 = 3650;
-/// Up to this scale, a threshold that fits on it was hardly meant as a percentage.
+/// If the course's scale is at most this number, a threshold that fits on the scale was probably
+/// written as a mark by mistake, and not meant as a percentage.
 const SMALL_SCALE: f64 = 30.0;
 
 /// The settings of the whole course: `rubrics/course.toml`.
@@ -138,15 +139,17 @@ struct AssignmentTable {
 #[derive(Debug, Deserialize, JsonSchema)]
 struct DateValue(#[schemars(with = "String")] toml::Value);
 
-/// Parses the rules of the course, without its concepts. `known` are the IDs of its exercises.
+/// Parses the rules of the course, without its concepts, from `text`, the contents of the
+/// `course.toml` at `path`. `known` has the IDs of the course's exercises.
 pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, Vec<Diagnostic>> {
     parse(path, text, |file, source| to_rules(file, known, source))
 }
 
-/// Validates the whole file, and fills in the defaults. `exercise_ids` lists the exercises of the
-/// course.
+/// Validates the parsed `course.toml`, fills in the defaults, and returns the rules of the course.
+/// `exercise_ids` lists the exercises of the course.
 ///
-/// Problems are reported to `source`. Returns `None` only if the letter grades are invalid.
+/// Problems are reported to `source`, each under the dotted path of its TOML key. Returns `None`
+/// only if the letter grades are invalid.
 fn to_rules(
     file: CourseFile,
     exercise_ids: &[String],
@@ -156,6 +159,8 @@ fn to_rules(
     let critical_cap = file.critical_cap.unwrap_or(Critical::default().cap);
     validate_numbers(&file, critical_cap, source);
     validate_assignment_list(&file, source);
+
+    // Lints of the whole course cannot name a requirement, hence the empty list.
     lints::validate(&file.lint, &[], source);
     term::validate(&file.term, &file.assignment, source);
     let languages = parse_languages(file.languages, source);
@@ -205,15 +210,15 @@ fn to_rules(
         ..CourseRules::default()
     };
 
-    // Compare the dates only if there was no problem so far. An invalid date is dropped and a more
-    // general one applies instead, which could cause misleading errors.
+    // Compare the due dates with the release dates only if there was no problem so far. An invalid
+    // date is dropped and a more general date applies instead, which could cause misleading errors.
     if resolver.source.is_valid() {
         resolver.check_dates(&rules);
     }
     Some(rules)
 }
 
-/// Requires the pass mark, the threshold of the best letter and `critical_cap` to be valid
+/// Requires the pass mark, the threshold of the best letter grade and `critical_cap` to be valid
 /// percentages.
 fn validate_numbers(file: &CourseFile, critical_cap: Points, source: &mut Source<'_>) {
     source.require_range("pass_mark", file.pass_mark, Points::ZERO..=Points::FULL);
@@ -225,7 +230,8 @@ fn validate_numbers(file: &CourseFile, critical_cap: Points, source: &mut Source
     source.require_range("critical_cap", critical_cap, Points::ZERO..=Points::FULL);
 }
 
-/// Requires distinct names of assignments, and a late policy if one of them has a due date.
+/// Requires the assignments to have distinct names, and requires a late policy if any assignment
+/// has a due date.
 fn validate_assignment_list(file: &CourseFile, source: &mut Source<'_>) {
     let names = file.assignment.iter().map(|table| &table.name);
     source.require_unique("assignment.*.name", names);
@@ -255,7 +261,8 @@ fn parse_languages(listed: Option<Vec<Language>>, source: &mut Source<'_>) -> Ve
     languages
 }
 
-/// Checks that all assignments list `known` exercises, including those without dates.
+/// Checks that every assignment in `text`, the contents of `course.toml`, lists only `known`
+/// exercises. Unlike normal parsing, this also checks the assignments without dates.
 pub fn check_assignments(path: &str, text: &str, known: &[String]) -> Result<(), Vec<Diagnostic>> {
     parse(path, text, |file: CourseFile, source| {
         let mut resolver = Resolver {
@@ -290,7 +297,8 @@ pub(crate) fn report_in_course(
     reported.err().unwrap_or_default()
 }
 
-/// Refuses a threshold that looks like a mark on the scale, such as 10 with a scale of 20.
+/// Reports a percentage `threshold`, such as the pass mark, that looks like a mark on the course's
+/// scale, such as 10 with a scale of 20. `path` is the threshold's TOML key.
 fn require_percentage(path: &str, threshold: Points, scale: Scale, source: &mut Source<'_>) {
     let fits_on_scale = threshold > Points::ZERO && threshold <= scale.maximum();
     let looks_like_mark = fits_on_scale && f64::from(scale) <= SMALL_SCALE;
@@ -319,7 +327,11 @@ fn find_zone(name: &str, source: &mut Source<'_>) -> TimeZone {
     TimeZone::UTC
 }
 
-/// Returns the scale of letter grades, or `None` after reporting why the letters do not form one.
+/// Validates the `[[letter]]` tables of `course.toml`, each of which has a letter grade and the
+/// percentage from which the letter is given. Returns the letter grades, or `None` if they are
+/// repeated, out of order, or do not reach down to 0.
+///
+/// Problems are reported to `source`, each under the dotted path of its TOML key.
 fn parse_letters(letters: Vec<Letter>, source: &mut Source<'_>) -> Option<Letters> {
     for (index, letter) in letters.iter().enumerate() {
         source.require_line(&format!("letter.{index}.letter"), &letter.letter);

@@ -11,14 +11,17 @@ use moulinette_model::cargo_config::{CargoConfig, Variable};
 use moulinette_model::exercise::{Budget, BudgetUnit, Exercise, Requirement};
 use moulinette_model::ids::{CheckId, ExerciseId};
 
-/// Parses an exercise. `id` is the name of its folder, and `crates` are the workspace dependencies
-/// of the course.
+/// Parses and validates an exercise's settings from `text`, the contents of the `exercise.toml` at
+/// `path`. `id` is the name of the exercise's folder, and `crates` has the names of the
+/// dependencies of the course's workspace.
 pub fn exercise(
     path: &str,
     text: &str,
     id: &ExerciseId,
     crates: &BTreeSet<String>,
 ) -> Result<Exercise, Vec<Diagnostic>> {
+    // `source` collects the problems, each under the dotted path of its TOML key, in which `*`
+    // stands for the index in a list. `parse` fails if there are any problems.
     parse(path, text, |exercise: Exercise, source| {
         if exercise.id != *id {
             source.report(
@@ -30,13 +33,18 @@ pub fn exercise(
 
         source.require_text("title", &exercise.title);
         source.require_text("summary", &exercise.summary);
+
+        // `entry` is the path of the crate's root file, such as `src/lib.rs`.
         validate_entry(&exercise.entry, source);
-        // The enums here and below are cast to numbers only so that duplicates can be found.
+        // `allows` lists the restricted modules that submissions may use. The enums here and below
+        // are cast to numbers only so that duplicates can be found.
         let allowed_modules = exercise.allows.iter().map(|module| *module as u8);
         source.require_unique("allows.*", allowed_modules);
         validate_crates(&exercise, crates, source);
         let test_kinds = exercise.tests.kinds.iter().map(|kind| *kind as u8);
         source.require_unique("tests.kinds.*", test_kinds);
+
+        // Each test that is excluded from grading needs a reason.
         for (check, reason) in &exercise.tests.skip {
             source.require_text(&format!("tests.skip.{check}"), reason);
         }
@@ -51,7 +59,8 @@ pub fn exercise(
     })
 }
 
-/// Requires the entry file to be a Rust file below `src/`, with a path that cannot lead elsewhere.
+/// Requires `entry`, the crate's root file, to be a Rust file below `src/`, with a path that cannot
+/// lead elsewhere.
 fn validate_entry(entry: &str, source: &mut Source<'_>) {
     source.require_line("entry", entry);
 
@@ -69,8 +78,8 @@ fn validate_entry(entry: &str, source: &mut Source<'_>) {
     }
 }
 
-/// Requires the crates that the exercise allows to be distinct, and among the course's `known`
-/// ones.
+/// Requires the crates that the exercise allows to be distinct, and to be among `known`, the
+/// dependencies of the course's workspace.
 fn validate_crates(exercise: &Exercise, known: &BTreeSet<String>, source: &mut Source<'_>) {
     source.require_unique("crates.*", &exercise.crates);
 
@@ -130,10 +139,11 @@ fn validate_cargo(config: &CargoConfig, source: &mut Source<'_>) {
     }
 }
 
-/// Checks the ID, the texts and the concept codes of each `[[requirement]]`.
+/// Checks the ID, the texts and the concept codes of each `[[requirement]]` in `exercise.toml`.
+/// Problems are reported to `source`, each under the dotted path of its TOML key.
 ///
 /// A requirement is a numbered part of the exercise's statement, and a concept code names an item
-/// of the syllabus that it covers.
+/// of the syllabus that the requirement covers.
 fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) {
     let ids = requirements.iter().map(|requirement| &requirement.id);
     source.require_unique("requirement.*.id", ids);
@@ -148,6 +158,9 @@ fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) 
         if let Some(title) = &requirement.title {
             source.require_text(&format!("{path}.title"), title);
         }
+
+        // A text must be one line. `unwrapped` first joins the lines of a text that the author has
+        // wrapped.
         source.require_text(&format!("{path}.text"), &requirement.text.unwrapped());
         if let Some(hint) = &requirement.hint {
             source.require_text(&format!("{path}.hint"), &hint.unwrapped());
@@ -160,7 +173,9 @@ fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) 
     }
 }
 
-/// Checks `core` and each `[[invariant]]`.
+/// Checks the list `core` and each `[[invariant]]` in `exercise.toml`. Problems are reported to
+/// `source`, each under the dotted path of its TOML key, in which `*` stands for the index in a
+/// list.
 ///
 /// An invariant is a safety condition with the checks that test it, and `core` lists the functions
 /// of the submission that those checks may call. The catalog later verifies that the checks exist.
@@ -184,6 +199,9 @@ fn validate_invariants(exercise: &Exercise, source: &mut Source<'_>) {
             let remedy = "write `I` and a number, as in `I2`";
             source.report(&format!("{path}.id"), "invalid invariant ID", remedy);
         }
+
+        // A text must be one line. `unwrapped` first joins the lines of a text that the author has
+        // wrapped.
         source.require_text(&format!("{path}.text"), &invariant.text.unwrapped());
 
         source.require_unique(&format!("{path}.checks.*"), &invariant.checks);
@@ -204,7 +222,8 @@ fn is_invariant_id(id: &str) -> bool {
     }
 }
 
-/// Checks the ID, the requirement, the workload, the limit and the sizes of each `[[budget]]`.
+/// Checks the ID, the requirement, the workload, the limit and the sizes of each `[[budget]]` in
+/// `exercise.toml`. Problems are reported to `source`, each under the dotted path of its TOML key.
 ///
 /// A budget is a check that limits the cost, such as the CPU time, of an operation: its workload.
 fn validate_budgets(exercise: &Exercise, source: &mut Source<'_>) {
@@ -238,6 +257,8 @@ fn validate_budgets(exercise: &Exercise, source: &mut Source<'_>) {
 
 /// Checks the input sizes of a budget. A growth budget, which limits how fast the cost rises with
 /// the size, needs at least three increasing `sizes`. Any other kind needs a single `size`.
+///
+/// Problems are reported to `source` under `path`, the budget's dotted key in `exercise.toml`.
 fn validate_sizes(budget: &Budget, path: &str, source: &mut Source<'_>) {
     let allowed = 1..=u64::from(u32::MAX);
     if let Some(size) = budget.size {

@@ -1,7 +1,7 @@
 //! Tells from the schemas where a misplaced key belongs.
 //!
-//! TOML puts a key into the last table above it, so one that is appended to a file often goes
-//! astray.
+//! TOML puts a key into the last table above the key, so a key that is appended to a file often
+//! ends up in the wrong table.
 
 use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
@@ -39,8 +39,8 @@ pub(crate) fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) 
     None
 }
 
-/// Searches the TOML `value` for the entry at the byte `offset`. Returns the entry's key if
-/// `schema` does not allow that key in the entry's table.
+/// Searches the TOML `value` for the key-value pair at the byte `offset`. Returns the pair's key if
+/// `schema` does not allow that key in the pair's table.
 fn undeclared_key<'d>(value: &'d DeValue<'_>, schema: &Value, offset: usize) -> Option<&'d str> {
     if let DeValue::Array(items) = value {
         return items

@@ -8,8 +8,9 @@ use moulinette_model::exercise::Requirement;
 use moulinette_model::ids::CheckId;
 use moulinette_model::lint::{LOOP_KEYWORDS, Lint};
 
-/// Validates the `lints` of one file. A lint may name only one of the `requirements` of the same
-/// file.
+/// Validates the `[[lint]]` tables of one file, `exercise.toml` or `course.toml`. A lint may name
+/// only a requirement among `requirements`, those of the same file. Problems are reported to
+/// `source`, each under the dotted path of its TOML key.
 pub(super) fn validate(lints: &[Lint], requirements: &[Requirement], source: &mut Source<'_>) {
     source.require_unique("lint.*.id", lints.iter().map(|lint| &lint.id));
 
@@ -36,8 +37,11 @@ pub(super) fn validate(lints: &[Lint], requirements: &[Requirement], source: &mu
     }
 }
 
-/// Requires a lint to have exactly one of `clippy`, `rustfmt` and `forbid`. Also rejects `except`
-/// and `may_suppress` where they would have no effect.
+/// Requires a `[[lint]]` table to have exactly one of the keys `clippy`, `rustfmt` and `forbid`.
+/// Also rejects two keys where they would have no effect: `except`, which excludes clippy lints,
+/// and `may_suppress`, which lets students silence a finding with an attribute.
+///
+/// Problems are reported to `source` under `path`, the table's dotted key, such as `lint.0`.
 fn validate_keys(lint: &Lint, path: &str, source: &mut Source<'_>) {
     let rules = [
         !lint.clippy.is_empty(),
@@ -57,7 +61,7 @@ fn validate_keys(lint: &Lint, path: &str, source: &mut Source<'_>) {
         source.report(&format!("{path}.except"), message, "remove it");
     }
 
-    // An entry of `forbid` that is not a path is a keyword, such as `while`.
+    // A string in `forbid` that is not a path is a keyword, such as `while`.
     let has_keywords = lint.forbidden_paths().count() < lint.forbid.len();
     if lint.may_suppress && has_keywords {
         let message = "`may_suppress` does not work for forbidden keywords, such as `while`";
@@ -66,8 +70,10 @@ fn validate_keys(lint: &Lint, path: &str, source: &mut Source<'_>) {
     }
 }
 
-/// Requires the lists of a lint to have no duplicates, and its forbidden paths and its function
-/// names to be well-formed.
+/// Requires the lists of a `[[lint]]` table to have no duplicates, and its forbidden paths and its
+/// function names to be well-formed. `functions` names the functions to which the lint applies.
+///
+/// Problems are reported to `source` under `path`, the table's dotted key, such as `lint.0`.
 fn validate_names(lint: &Lint, path: &str, source: &mut Source<'_>) {
     source.require_unique(&format!("{path}.clippy.*"), &lint.clippy);
     source.require_unique(&format!("{path}.except.*"), &lint.except);

@@ -25,7 +25,7 @@ mod selectors;
 pub(crate) use selectors::selects;
 use selectors::{Known, assign_checks, assign_weights, validate_selectors};
 
-/// The remedy for a reference to a test that exercise.toml skips.
+/// The advice that is shown when a rubric names a test that exercise.toml skips.
 pub(crate) const SKIPPED_REMEDY: &str = "`[tests.skip]` leaves that test out; remove it here";
 
 /// The marking scheme of one exercise: `rubrics/exNN.toml`.
@@ -109,8 +109,10 @@ impl PenaltyOverrides {
     }
 }
 
-/// Parses the rubric of `exercise`. Each of `checks` must end up in exactly one criterion.
-/// `rules` supply the default penalties and cap.
+/// Parses the rubric of `exercise` from `text`. `path` names the file in error messages.
+///
+/// Each of `checks` must end up in exactly one criterion. `rules` supply the default penalties and
+/// cap.
 pub fn rubric(
     path: &str,
     text: &str,
@@ -121,8 +123,12 @@ pub fn rubric(
     rubric_with_skipped(path, text, exercise, checks, &[], rules)
 }
 
-/// Like [`rubric`], for an exercise whose `[tests.skip]` leaves out the `skipped` tests. If the rubric
-/// names such a test, the error says why the test is not among the `checks`.
+/// Parses and validates the rubric of `exercise`, like [`rubric`]. `text` is the TOML, and `path`
+/// names the file in error messages.
+///
+/// `checks` are the exercise's checks, which the rubric must assign to criteria. `skipped` are the
+/// tests that `[tests.skip]` in exercise.toml leaves out. If the rubric names such a test, the
+/// error says why the test is not among the `checks`.
 pub(crate) fn rubric_with_skipped(
     path: &str,
     text: &str,
@@ -132,6 +138,8 @@ pub(crate) fn rubric_with_skipped(
     rules: &CourseRules,
 ) -> Result<Rubric, Vec<Diagnostic>> {
     let known = Known { checks, skipped };
+
+    // `source` collects the problems of the file. If any problem is reported, `parse` fails.
     parse(path, text, |file: RubricFile, source| {
         if file.exercise != *exercise {
             let remedy = format!("write `{exercise}`, or rename the file");
@@ -153,12 +161,14 @@ pub(crate) fn rubric_with_skipped(
         };
         source.require_range("critical_cap", critical.cap, Points::ZERO..=Points::FULL);
 
+        // Combine the parts into a rubric, then take out the checks that the table `[void]` lists.
         let rubric = assemble(file.exercise, criteria, penalties, source)?;
         void_checks(rubric.with_critical(critical), file.void, known, source)
     })
 }
 
-/// Reports the keys of a hand-marked criterion that make sense only with checks.
+/// Reports the keys of a manual criterion that make sense only with checks. `index` is the position
+/// of the criterion in the file.
 fn validate_manual(index: usize, table: &CriterionTable, source: &mut Source<'_>) {
     let keys = [
         ("checks", !table.checks.is_empty()),
@@ -177,7 +187,11 @@ fn validate_manual(index: usize, table: &CriterionTable, source: &mut Source<'_>
     }
 }
 
-/// Returns the criteria, each with the checks that it selects and their weights.
+/// Turns the `[[criterion]]` tables of a rubric file into criteria, each with the checks that it
+/// selects and their weights.
+///
+/// `known` lists the exercise's checks. The `voided` checks count for nobody, so they need no
+/// criterion. Mistakes are reported to `source`, the file being validated.
 fn build_criteria(
     tables: Vec<CriterionTable>,
     known: Known<'_>,
@@ -190,6 +204,8 @@ fn build_criteria(
     for (index, table) in tables.into_iter().enumerate() {
         source.require_text(&format!("criterion.{index}.title"), &table.title);
         let members = &checks_by_criterion[index];
+
+        // Validate `per_finding`, the points that each finding of a lint costs.
         validate_deduction(index, &table, members, source);
         criteria.push(Criterion {
             checks: assign_weights(index, &table, members, known, source),
@@ -197,6 +213,7 @@ fn build_criteria(
             title: table.title,
             points: table.points,
             cap: table.cap,
+            // Only the rubrics of handouts have a factor, which rescales the points.
             factor: table.factor.unwrap_or(Exact::ONE),
             bonus: table.bonus,
             manual: table.manual,
@@ -251,13 +268,15 @@ fn select_critical(
     critical
 }
 
-/// Returns the rubric, or `None` after reporting why the criteria do not form one.
+/// Builds the rubric from its parts. If the criteria are inconsistent, as when two share an ID,
+/// reports each error to `source`, the file being validated, and returns `None`.
 fn assemble(
     exercise: ExerciseId,
     criteria: Vec<Criterion>,
     penalties: Penalties,
     source: &mut Source<'_>,
 ) -> Option<Rubric> {
+    // An error about the total of the points is shown at the last criterion that is no bonus.
     let last_regular = criteria
         .iter()
         .rposition(|criterion| !criterion.bonus)
@@ -267,6 +286,7 @@ fn assemble(
         Ok(rubric) => Some(rubric),
         Err(errors) => {
             for error in errors {
+                // Find the TOML key at which the error is shown, such as `criterion.2.points`.
                 let path = path_of(&error, last_regular);
 
                 // After a mistyped selector, an empty criterion would only repeat that error.
@@ -308,8 +328,12 @@ fn remedy_for(error: &RubricError) -> &'static str {
     }
 }
 
-/// Validates the table `[void]`, and returns the rubric in which those checks count for nobody.
-/// Returns `None` after reporting that no points would remain.
+/// Validates the table `[void]`, and returns the rubric in which the `voided` checks count for
+/// nobody. `voided` maps each check to the instructor's reason, and `known` lists the exercise's
+/// checks.
+///
+/// Mistakes are reported to `source`, the file being validated. Returns `None` if no points would
+/// remain.
 fn void_checks(
     rubric: Rubric,
     voided: BTreeMap<CheckId, Text>,
@@ -323,6 +347,8 @@ fn void_checks(
         let is_known = known.checks.iter().any(|check| check.id == *id);
         if !is_known {
             let fallback = "write the ID that reports give the check";
+
+            // Suggest a similar ID, or say that the test is skipped, if either applies.
             let remedy = known.remedy_for(&id.to_string(), fallback);
             source.report(&path, format!("unknown check `{id}`"), &remedy);
         }

@@ -16,7 +16,8 @@ use super::keys;
 use crate::diagnostic::{Diagnostic, Location};
 use moulinette_model::language::{Language, Text};
 
-/// Finding the line of a problem scans the file, so the number of problems is bounded.
+/// The most problems that are reported for one file. The limit exists because finding the line of
+/// each problem scans the file.
 const MAX_PROBLEMS: usize = 100;
 
 /// The least similarity, from 0 to 1, at which a name is suggested for a mistyped one.
@@ -32,7 +33,11 @@ pub struct Source<'a> {
     problems: Vec<Diagnostic>,
 }
 
-/// Deserializes `text` and passes it to `validate`, which may return `None` after reporting why.
+/// Deserializes the TOML `text` as an `F`, and returns the value that `validate` makes of the `F`.
+/// `file` is the path to show in error messages.
+///
+/// `validate` reports problems to the `Source` that it is given. Any reported problem makes the
+/// parse fail, and `validate` may return `None` only after reporting one.
 ///
 /// # Errors
 ///
@@ -47,6 +52,7 @@ pub(super) fn parse<F: DeserializeOwned + JsonSchema, T>(
         file,
         text,
         root: Spanned::new(table.span(), DeValue::Table(table.get_ref().clone())),
+        // The JSON schema of `F` is used to suggest valid keys.
         schema: LazyCell::new(keys::schema::<F>),
         problems: Vec::new(),
     };
@@ -132,7 +138,8 @@ impl Source<'_> {
         self.span(path).map_or("", |span| &self.text[span])
     }
 
-    /// Returns the bytes of the value at `path`, or of its closest ancestor below the root.
+    /// Returns the byte range in the file of the value at `path`. If that value is missing, returns
+    /// the range of its closest ancestor other than the root table.
     fn span(&self, path: &str) -> Option<Range<usize>> {
         let mut value = self.root.get_ref();
         let mut span = None;
@@ -151,7 +158,7 @@ impl Source<'_> {
         span
     }
 
-    /// Requires a single line that is not blank.
+    /// Reports a problem at the key `path` unless `text` is a single line that is not blank.
     pub(crate) fn require_line(&mut self, path: &str, text: &str) {
         if text.trim().is_empty() || text.contains(char::is_control) {
             self.report(
@@ -170,7 +177,7 @@ impl Source<'_> {
         }
     }
 
-    /// Requires a number within `range`.
+    /// Reports a problem at the key `path` unless `number` is within `range`.
     pub(crate) fn require_range<N: PartialOrd + Display + Copy>(
         &mut self,
         path: &str,
@@ -183,7 +190,8 @@ impl Source<'_> {
         }
     }
 
-    /// Requires distinct values in an array. `*` in `path` stands for the index.
+    /// Reports each of an array's `values` that repeats an earlier value. `path` is the key of a
+    /// value, with `*` in place of the index, as in `critical.*`.
     pub(crate) fn require_unique<V: Ord>(
         &mut self,
         path: &str,
@@ -226,7 +234,8 @@ impl Source<'_> {
         self.report(path, format!("unknown key `{key}`"), &remedy);
     }
 
-    /// Records a problem. If it is at a key that belongs elsewhere, the remedy says where.
+    /// Records a problem at the byte range `span`. If the key there belongs in another table, the
+    /// remedy also names that table.
     fn push(&mut self, span: Option<Range<usize>>, message: impl Display, remedy: &str) {
         if self.problems.len() >= MAX_PROBLEMS {
             return;

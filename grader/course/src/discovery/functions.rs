@@ -8,7 +8,7 @@ use super::{Header, line_of, parse};
 use crate::item_path::join;
 use crate::module_tree::Module;
 
-/// The facts about one function that its source gives.
+/// The position, doc comment and test attribute of one function, as read from the source code.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Documented {
     /// The 1-based line of the function's name.

@@ -11,8 +11,8 @@ pub struct Header {
     pub(crate) summary: String,
 }
 
-/// The reason why a doc comment is not a header. The message is meant to follow the function's
-/// name.
+/// The reason why a doc comment lacks the form `R1: summary`, which is called a header. The message
+/// is meant to follow the function's name.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum HeaderError {
     #[error("names no requirement: start its documentation with `/// R1: what it checks`")]
@@ -41,7 +41,8 @@ impl Header {
         })
     }
 
-    /// Parses a function's doc comment. Fails unless it starts with requirements and a summary.
+    /// Parses a function's doc comment. Fails unless the comment starts with requirements and a
+    /// summary, as in `R1, R3: every tick counts.`
     pub(crate) fn of(attributes: &[Attribute]) -> Result<Self, HeaderError> {
         Self::parse(&first_paragraph(attributes))
     }
@@ -70,7 +71,8 @@ impl Header {
     }
 }
 
-/// Returns whether a doc comment is meant as a header: it starts with `R` and a digit.
+/// Returns whether the `text` of a doc comment starts with `R` and a digit, and so is meant to name
+/// a requirement.
 pub(crate) fn starts_with_requirement(text: &str) -> bool {
     let rest = text.trim_start().strip_prefix('R');
     rest.is_some_and(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))

@@ -13,7 +13,8 @@ use super::listed::invocation;
 use super::{Header, Problem, line_of, parse};
 use crate::module_tree::ModuleFolders;
 
-/// Starts the doc comment of a function that has the signature of a check, but is not one.
+/// The word that an author puts at the start of a doc comment to say that a function is no check,
+/// although the function has the signature of a check.
 const HELPER: &str = "Helper:";
 
 const MISPLACED: &str = "this check would not run: make it a top-level function of `judge.rs`, \
@@ -22,22 +23,26 @@ const MISPLACED: &str = "this check would not run: make it a top-level function 
 /// One hidden check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Check {
-    /// The name of its function.
+    /// The name of the check's function.
     pub(crate) name: String,
-    /// The file that defines it.
+    /// The path of the file that defines the check.
     pub(super) file: String,
-    /// The 1-based line of its name.
+    /// The 1-based line of the function's name.
     pub(super) line: u32,
-    /// Its requirements and summary.
+    /// The requirements and the summary from the check's doc comment.
     pub(crate) header: Header,
 }
 
-/// Returns the checks of a judge.rs, ordered by their first requirement, then by file and line.
-/// `modules` holds the files below the folder `judge/`, by their path in it.
+/// Returns the hidden checks of a judge.rs, ordered by their first requirement, then by file and
+/// line. A check is a function whose doc comment starts with a requirement, as in `/// R1: ..`.
+///
+/// `file` and `text` are the path and the contents of judge.rs. `modules` maps the path of each
+/// file below the folder `judge/`, relative to that folder, to the file's text.
 ///
 /// # Errors
 ///
-/// Fails if there is no check, or if one is misplaced, duplicated or undocumented.
+/// Fails if there is no check, or if a check is duplicated, undocumented or in a place where
+/// `judge::main!` would not find it.
 pub fn hidden_checks(
     file: &str,
     text: &str,
@@ -49,6 +54,8 @@ pub fn hidden_checks(
     invocation(file, &root, &["judge", "main"]).map_err(|problem| vec![problem])?;
 
     let mut collector = Collector::default();
+
+    // `Reach::Searched` says that `judge::main!` looks for checks in this file.
     collector.add_file(file, text, &root, Reach::Searched);
     collector.add_modules(file, &root, modules);
     if !collector.problems.is_empty() {
@@ -76,7 +83,8 @@ enum Reach {
     NotSearched,
 }
 
-/// The reason why a function is not accepted as a check. The message is meant to follow its name.
+/// The reason why a function is not accepted as a check. The message is meant to follow the
+/// function's name.
 #[derive(Debug, thiserror::Error)]
 enum CheckError {
     #[error("{0}; for a part of other checks, start it with `/// {HELPER}`")]
@@ -93,7 +101,8 @@ struct Collector {
 }
 
 impl Collector {
-    /// Reads the `modules` of the judge `file`, whose items are `root`.
+    /// Adds the checks in `modules`, which holds the text of each file below the folder `judge/`.
+    /// `file` is the path of judge.rs, and `root` holds the items of judge.rs.
     fn add_modules(&mut self, file: &str, root: &[Item], modules: &BTreeMap<String, String>) {
         let folder = file.trim_end_matches(".rs");
         let declared = self.declared_modules(file, root, modules);
@@ -106,6 +115,8 @@ impl Collector {
             }
 
             let path = format!("{folder}/{name}");
+
+            // `judge::main!` looks for checks only in the modules that judge.rs itself declares.
             let reach = if declared.contains(name) {
                 Reach::Searched
             } else {
@@ -118,10 +129,11 @@ impl Collector {
         }
     }
 
-    /// Returns `NAME.rs` for each `mod NAME;` in `root`, and reports those that `modules` lacks.
+    /// Returns the file name `NAME.rs` for each `mod NAME;` in judge.rs, and reports the modules
+    /// whose file is missing.
     ///
-    /// `root` has the items of the judge's main `file`, and `modules` has the files below the
-    /// folder `judge/`. A module in `NAME/mod.rs` is not reported, but still yields `NAME.rs`.
+    /// `file` is the path of judge.rs, and `root` holds its items. `modules` has the files below
+    /// the folder `judge/`. A module in `NAME/mod.rs` is not reported, but still yields `NAME.rs`.
     fn declared_modules(
         &mut self,
         file: &str,
@@ -137,6 +149,8 @@ impl Collector {
             }
 
             let name = module.ident.to_string();
+
+            // The candidates are `NAME.rs` and `NAME/mod.rs`, in this order.
             let candidates = ModuleFolders::beside("").files_of(&name, None);
             let file_name = candidates[0].path.clone();
             let exists = candidates
@@ -156,8 +170,8 @@ impl Collector {
         declared
     }
 
-    /// Adds the checks among the top-level `items` of a file. Every other doc comment in its `text`
-    /// that starts with a requirement is reported as a check that would not run.
+    /// Adds the hidden checks among the top-level `items` of `file`. Every other doc comment in the
+    /// file's `text` that starts with a requirement is reported as a check that would not run.
     ///
     /// `reach` says whether `judge::main!` looks for checks in this file.
     fn add_file(&mut self, file: &str, text: &str, items: &[Item], reach: Reach) {
@@ -205,7 +219,9 @@ impl Collector {
     }
 }
 
-/// Returns whether a top-level function is a check, or seems to be one whose header is missing.
+/// Returns whether a top-level function is a hidden check, or has the signature of a check but
+/// lacks the doc comment `/// R1: ..`. `reach` says whether `judge::main!` looks for checks in the
+/// function's file.
 fn is_meant_as_check(function: &ItemFn, reach: Reach) -> bool {
     let paragraph = first_paragraph(&function.attrs);
     if starts_with_requirement(&paragraph) {

@@ -55,7 +55,8 @@ fn invokes(mac: &Macro, path: &[&str]) -> bool {
     !written.is_empty() && path.ends_with(&written.iter().map(String::as_str).collect::<Vec<_>>())
 }
 
-/// Returns the method names of the trait in `body`, without parsing the macro's custom syntax.
+/// Returns the method names of the trait in `body`, the arguments of `runner::protocol!`, without
+/// parsing the macro's custom syntax.
 fn names_of_methods(body: TokenStream) -> Vec<String> {
     let mut names = Vec::new();
     let mut after_trait = false;

@@ -7,16 +7,16 @@ use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 use crate::discovery::starts_with_requirement;
 
-/// The kind of an item of `checks.rs`. It decides whether the item stays with the accepted checks,
-/// goes with the drafts, or both.
+/// The kind of an item of `checks.rs`. The kind decides whether the item stays with the checks that
+/// count for points, goes with the drafts, or both.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
     /// A budget, or an item whose doc comment names a requirement.
     Accepted,
     /// A `#[check]` whose doc comment names no requirement.
     Draft,
-    /// Any other function, or a block with `#[operations]`. It goes with the checks that mention
-    /// it.
+    /// Any other function, or a block with `#[operations]`. Such an item is kept with the checks
+    /// that mention its name.
     Helper,
     /// An import, a type or a constant. The accepted checks and the drafts both keep it.
     Shared,
@@ -33,8 +33,9 @@ pub(super) struct Item {
     pub(super) bytes: Range<usize>,
 }
 
-/// Splits the `tokens` of a file into items. An item ends with a semicolon or with a block in
-/// braces. Inner attributes, such as `//!` comments, belong to no item.
+/// Splits the `tokens` of a `checks.rs` into top-level items, without parsing, since a draft may
+/// have syntax errors. An item ends with a semicolon or with a block in braces. Inner attributes,
+/// such as `//!` comments, belong to no item.
 pub(super) fn read(tokens: TokenStream) -> Vec<Item> {
     let mut items = Vec::new();
     // The tokens of the item that is being collected.
@@ -66,12 +67,19 @@ pub(super) fn read(tokens: TokenStream) -> Vec<Item> {
 }
 
 impl Item {
-    /// Reads an item from its `tokens`, of which there is at least one.
+    /// Reads a top-level item of `checks.rs` from its `tokens`, of which there is at least one. The
+    /// item's role says whether the item belongs to the drafts, to the checks that count, or to
+    /// both.
     fn read(tokens: &[TokenTree]) -> Self {
         let (attributes, after_attributes) = Attributes::read(tokens);
+
+        // The words up to and including the item's name, such as `pub`, `fn`, `f`.
         let leading_words = words_up_to_name(after_attributes);
         let is_function = leading_words.iter().any(|word| word == "fn");
 
+        // Budgets, and checks whose doc comment names a requirement, count for points: they are
+        // accepted. A helper is code that is kept only with the checks that mention it. Imports,
+        // types and constants are shared by all checks.
         let role = if attributes.has("budget") || attributes.names_requirement {
             Role::Accepted
         } else if attributes.has("check") {
@@ -82,6 +90,7 @@ impl Item {
             Role::Shared
         };
 
+        // The identifiers later show which other items this item uses.
         let mut identifiers = BTreeSet::new();
         collect_identifiers(tokens.iter().cloned().collect(), &mut identifiers);
 

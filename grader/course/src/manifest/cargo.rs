@@ -1,4 +1,5 @@
-//! Derives from a manifest what cargo does: inherited values, targets and default features.
+//! Derives the same facts from a manifest as cargo does: inherited values, targets and default
+//! features.
 
 use std::collections::{BTreeSet, HashSet};
 use std::io;
@@ -62,9 +63,9 @@ impl CargoManifest {
         }
     }
 
-    /// Fills in the values that the package inherits from the manifest of its `workspace`, which is
-    /// two folders above the package. Adds the targets that cargo finds among the package's
-    /// `files`.
+    /// Fills in the values that the Cargo package inherits from the manifest of its `workspace`,
+    /// which is two folders above the package. Also adds the targets that cargo would discover
+    /// among `files`, the paths of the package's files.
     ///
     /// # Errors
     ///
@@ -90,6 +91,8 @@ impl CargoManifest {
             discovers_tests = mem::replace(&mut package.autotests, true);
         }
 
+        // This call resolves inheritance and discovers targets. It searches `files` in place of the
+        // disk.
         fields.complete_from_abstract_filesystem(InMemory(files), root)?;
 
         fields.bin = combine_targets(declared_programs, &fields.bin, discovers_programs);
@@ -109,8 +112,8 @@ impl CargoManifest {
         features
     }
 
-    /// Returns the `default` feature and everything that it enables, directly or indirectly: other
-    /// features, optional dependencies (`dep:x`) and features of dependencies (`x/y`).
+    /// Returns the Cargo feature `default` and everything that it enables, directly or indirectly:
+    /// other features, optional dependencies (`dep:x`) and features of dependencies (`x/y`).
     pub fn enabled_by_default(&self) -> BTreeSet<&str> {
         let mut enabled = BTreeSet::new();
         if !self.features.contains_key("default") {
@@ -141,8 +144,11 @@ impl CargoManifest {
     }
 }
 
-/// Returns the targets of one kind that cargo builds: the `declared` targets, and if `is_automatic`
-/// each `discovered` target that shares neither its name nor its file with a declared target.
+/// Returns the targets of one kind, such as programs, that cargo builds. `declared` are the targets
+/// in the manifest, and `discovered` are those found from the layout of the files.
+///
+/// If `is_automatic` is true (cargo's `autobins` or `autotests`), a discovered target is built too,
+/// unless it shares its name or its file with a declared target.
 ///
 /// A declared target without a path gets the file of the discovered target with the same name. It
 /// is left out if there is no such file.
@@ -155,6 +161,7 @@ fn combine_targets(
     for mut target in declared {
         let namesake = discovered.iter().find(|other| other.name == target.name);
         target.path = match (&target.path, namesake) {
+            // Joining with the empty folder normalises the path: `./src/a.rs` becomes `src/a.rs`.
             (Some(path), _) => Some(join("", path)),
             (None, Some(namesake)) => namesake.path.clone(),
             (None, None) => continue,
@@ -179,7 +186,8 @@ fn is_feature_name(name: &str) -> bool {
     name.len() <= MAX_NAME_BYTES && name.chars().all(is_allowed)
 }
 
-/// The paths of a package's files. `cargo_toml` searches this list in place of the disk.
+/// The paths of a Cargo package's files. The crate `cargo_toml` searches this list in place of the
+/// disk.
 struct InMemory<'a>(&'a [&'a str]);
 
 impl AbstractFilesystem for InMemory<'_> {

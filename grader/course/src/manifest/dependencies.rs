@@ -36,13 +36,15 @@ impl DependencyKind {
 /// One entry in a table of dependencies.
 #[derive(Debug, Clone)]
 pub struct Dependency<'m> {
-    /// The key of the entry, which is the name that the package knows the crate by.
+    /// The dependency's key in its table, which is the name that the Cargo package knows the crate
+    /// by.
     pub name: &'m str,
-    /// The purpose of the table that has the entry.
+    /// The kind of table that lists the dependency, such as `[dev-dependencies]`.
     pub kind: DependencyKind,
-    /// The keys that lead to that table, such as `["target", "cfg(unix)", "dependencies"]`.
+    /// The TOML keys that lead to the dependency's table, such as `["target", "cfg(unix)",
+    /// "dependencies"]`.
     pub(super) table_keys: Vec<&'m str>,
-    /// The version or the table of settings, to be written into another manifest.
+    /// The dependency's value as written: a version string or a table of settings.
     pub entry: &'m Value,
 }
 
@@ -65,12 +67,12 @@ impl<'m> Dependency<'m> {
         self.entry.get("optional").and_then(Value::as_bool) == Some(true)
     }
 
-    /// Returns whether the entry has `workspace = true`.
+    /// Returns whether the dependency has `workspace = true`.
     pub fn is_inherited(&self) -> bool {
         is_inherited(self.entry)
     }
 
-    /// Returns the features that the entry asks for.
+    /// Returns the features that the manifest enables for the dependency.
     pub fn features(&self) -> Vec<&'m str> {
         match self.entry.get("features") {
             Some(Value::Array(features)) => features.iter().filter_map(Value::as_str).collect(),
@@ -78,7 +80,7 @@ impl<'m> Dependency<'m> {
         }
     }
 
-    /// Returns the entry as a table of settings: `{ version = "1" }` for `"1"`.
+    /// Returns the dependency's settings as a table: `{ version = "1" }` for the short form `"1"`.
     pub fn to_table(&self) -> Table {
         match self.entry {
             Value::Table(settings) => settings.clone(),
@@ -86,7 +88,8 @@ impl<'m> Dependency<'m> {
         }
     }
 
-    /// Returns the entry with its path, if it has one, replaced by the result of `move_path`.
+    /// Returns the dependency's TOML value, with its `path`, if any, replaced by the result of
+    /// `move_path`.
     pub fn with_path(&self, move_path: impl FnOnce(&str) -> String) -> Value {
         let Some(path) = self.path() else {
             return self.entry.clone();
@@ -134,7 +137,8 @@ impl Manifest {
         self.dependencies_in(&["workspace", "dependencies"], DependencyKind::Workspace)
     }
 
-    /// Returns the keys and the kind of each table of the package's dependencies or of patches.
+    /// Returns each table of the manifest that lists dependencies or patches, as the TOML keys that
+    /// lead to the table and the table's kind.
     fn dependency_tables(&self) -> Vec<(Vec<&str>, DependencyKind)> {
         let mut tables = Vec::new();
         for (key, value) in &self.table {
@@ -151,7 +155,7 @@ impl Manifest {
         tables
     }
 
-    /// Returns the entries of the table that `table_keys` lead to.
+    /// Returns the dependencies in the table that `table_keys` lead to, each labelled with `kind`.
     fn dependencies_in<'m>(
         &'m self,
         table_keys: &[&'m str],
@@ -192,7 +196,7 @@ pub(super) fn is_inherited(value: &Value) -> bool {
     value.get("workspace").and_then(Value::as_bool) == Some(true)
 }
 
-/// Returns the keys and the values of a table. Any other value has none.
+/// Returns the keys and the values of a TOML table, or nothing if `table` is another kind of value.
 fn entries(table: &Value) -> impl Iterator<Item = (&String, &Value)> {
     table.as_table().into_iter().flatten()
 }

@@ -25,7 +25,8 @@ impl Manifest {
         }
     }
 
-    /// Makes the package a workspace of its own, unless it is one already.
+    /// Adds an empty `[workspace]` unless the manifest has that table, so that the Cargo package is
+    /// its own workspace.
     pub fn make_workspace(&mut self) {
         self.section("workspace");
     }
@@ -92,7 +93,8 @@ impl Manifest {
         self.replace_dependencies(|dependency| dependency.with_path(&move_path));
     }
 
-    /// Replaces the entry of each of the [`Self::dependencies`] with the result of `new_entry`.
+    /// Replaces the TOML value of each of the [`Self::dependencies`] with the result of
+    /// `new_entry`.
     pub(super) fn replace_dependencies(&mut self, new_entry: impl Fn(&Dependency<'_>) -> Value) {
         let before = self.clone();
         for dependency in before.dependencies() {
@@ -106,7 +108,7 @@ impl Manifest {
         self.table
     }
 
-    /// Returns the text for a file that people read. It starts with `[package]`.
+    /// Returns the manifest's text, for a file that people read. The text starts with `[package]`.
     ///
     /// A manifest that is unchanged, or has only gained an empty `[workspace]`, keeps its comments
     /// and its layout.

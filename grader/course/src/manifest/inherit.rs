@@ -1,5 +1,5 @@
-//! Writes the values that a package gets from its workspace into the package's own manifest, so
-//! that the package can be built outside the workspace.
+//! Writes the values that a Cargo package gets from its workspace into the package's own manifest,
+//! so that the package can be built outside the workspace.
 //!
 //! `cargo_toml` resolves inheritance too, but cannot write the result back: it drops the keys that
 //! it does not know, and respells versions.
@@ -14,7 +14,8 @@ use super::{Dependency, DependencyKind, Manifest, table_at};
 const FILE_KEYS: [&str; 2] = ["readme", "license-file"];
 
 impl Manifest {
-    /// Replaces each `workspace = true` with the value in the workspace's manifest, `root`.
+    /// Replaces each `workspace = true` with the value in the workspace's manifest, `root`, so that
+    /// the Cargo package can be built outside its workspace.
     ///
     /// The path of each dependency is rewritten too. An inherited path is relative to the
     /// workspace, and is passed to `map_workspace_path`. Any other path is relative to the package,
@@ -27,6 +28,9 @@ impl Manifest {
     ) {
         if let Some(Value::Table(package)) = self.table.get_mut("package") {
             package.remove("workspace");
+
+            // Drop inherited keys that name a file, such as `readme`. The file stays with the
+            // workspace.
             package.retain(|key, value| !(FILE_KEYS.contains(&key) && is_inherited(value)));
             for (key, value) in package {
                 replace_if_inherited(value, root.get(&["workspace", "package", key]));
@@ -37,6 +41,8 @@ impl Manifest {
             replace_if_inherited(lints, root.get(&["workspace", "lints"]));
         }
 
+        // Each dependency of the package (`own`) is merged with the workspace's dependency of the
+        // same name (`base`), if it inherits.
         let shared = root.workspace_dependencies();
         self.replace_dependencies(|own| {
             let base = shared.iter().find(|base| base.name == own.name);
@@ -58,8 +64,8 @@ impl Manifest {
         }
     }
 
-    /// Adds the profiles of the workspace's manifest, `root`, as they apply to this package. A
-    /// profile that sets nothing for this package is left out.
+    /// Adds the profiles of the workspace's manifest, `root`, as they apply to this Cargo package.
+    /// A profile that sets nothing for this package is left out.
     pub fn inherit_profiles(&mut self, root: &Self) {
         let package = self.package_name().unwrap_or_default().to_owned();
 
@@ -83,8 +89,11 @@ fn replace_if_inherited(value: &mut Value, replacement: Option<&Value>) {
     }
 }
 
-/// Combines a package's `own` entry for a dependency with the workspace's entry, `base`. As in
-/// cargo, the package can add features, but cannot turn off the default features.
+/// Resolves a dependency with `workspace = true`: combines a Cargo package's `own` settings with
+/// the workspace's settings, `base`. As in cargo, the package can add features, but cannot turn off
+/// the default features.
+///
+/// `map_workspace_path` rewrites a `path`, which is relative to the workspace.
 fn merge_dependency(
     own: &Dependency<'_>,
     base: &Dependency<'_>,

@@ -19,13 +19,14 @@ pub struct ModuleFolders {
 pub struct ModuleFile {
     /// The path of the file. It starts with `..` or `/` if a `#[path]` leaves the top folder.
     pub path: String,
-    /// The folders of the module's own submodules, if this file is the one that exists.
+    /// The folders in which the module's own submodules are found, if the module is loaded from
+    /// this file.
     pub folders: ModuleFolders,
 }
 
 impl ModuleFolders {
-    /// Returns the folders of a module whose submodules are beside its `file`. That holds for a
-    /// crate root, for a `mod.rs`, and for a file that a `#[path]` names.
+    /// Returns the folders of a module whose submodules are in the same folder as its `file`. Such
+    /// a file is a crate root, a `mod.rs`, or a file that a `#[path]` names.
     pub fn beside(file: &str) -> Self {
         Self::both(folder_of(file).to_owned())
     }
@@ -70,7 +71,7 @@ impl ModuleFolders {
         vec![named_file, mod_file]
     }
 
-    /// Returns the length of the longer folder's path, in bytes.
+    /// Returns the length in bytes of the longer of the two folder paths that this value holds.
     pub fn path_bytes(&self) -> usize {
         self.for_names.len().max(self.for_paths.len())
     }

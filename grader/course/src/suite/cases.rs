@@ -38,7 +38,8 @@ impl Suite {
     }
 
     /// Fails if students would get a copy of a secret case's file, in the starter or as the data of
-    /// a public test. A copy is a non-empty file with the same name and the same contents.
+    /// a public test. A copy is a non-empty file with the same name and the same contents. `id`
+    /// names the exercise.
     pub(super) fn require_secret_cases_withheld(
         &self,
         course: &Course,
@@ -47,6 +48,8 @@ impl Suite {
         let secret_cases = self.cases.values().filter(|case| case.is_secret);
         for (path, bytes) in secret_cases.flat_map(|case| &case.files) {
             let name = Path::new(path).file_name();
+
+            // With `false`, `files_for` yields only the files that are not secret.
             let mut public_files = self.files_for(false);
             let copy = public_files.find(|(public_path, public_bytes)| {
                 let has_same_name = Path::new(public_path).file_name() == name;
@@ -102,8 +105,9 @@ impl Suite {
             .map(|(path, bytes)| (format!("{}/{path}", cases::FOLDER), bytes.as_slice()))
     }
 
-    /// Adds to `hasher` everything that the reference's answers to the cases depend on. Adds
-    /// nothing if every case states its own expected results.
+    /// Adds to `hasher` everything that the reference's answers to the cases depend on, so that the
+    /// recorded answers go out of date when any of it changes. Adds nothing if every case states
+    /// its own expected results.
     pub(super) fn hash_answer_inputs(
         &self,
         course: &Course,
@@ -114,7 +118,8 @@ impl Suite {
             return;
         }
 
-        // Without a permission, the reference may answer with an error message.
+        // Hash the exercise's permissions, `allows` and `network`. Without a permission, the
+        // reference may answer with an error message.
         let Exercise {
             id,
             allows,
@@ -128,6 +133,8 @@ impl Suite {
         let mut folders: Vec<&str> = course.path_crates().collect();
         folders.extend(own_folders.iter().map(String::as_str));
         hasher.update(course.digest(&folders).as_bytes());
+
+        // With `false`, `files_for` yields only the test files that are not secret.
         for (path, bytes) in self.files_for(false) {
             hash_file(hasher, path, bytes);
         }

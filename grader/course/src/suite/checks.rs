@@ -11,14 +11,16 @@ use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, CheckKind};
 
-/// The name of the check of an exercise that has no tests.
+/// The name of the placeholder check of an exercise that has no tests.
 const COMPILES: &str = "compiles";
 
-/// The test programs that have a test, by the test's path.
+/// For each test path, such as `tests::pops`, the test programs that have a test with that path.
 type ProgramsByTest<'a> = BTreeMap<&'a str, Vec<&'a Listed>>;
 
-/// Returns the tests to grade, by program and then in the order of their source. An exercise
-/// without tests gets the check `spec/compiles`.
+/// Returns the tests of `suite` to grade, each with its check, ordered by test program and then by
+/// source line. An exercise without tests gets the placeholder check `spec/compiles`.
+///
+/// Fails if the exercise has tests, but all have `#[ignore]` and there is no case.
 pub(super) fn list(
     course: &Course,
     exercise: &Exercise,
@@ -48,8 +50,8 @@ pub(super) fn list(
         return Ok(checks);
     }
 
-    // No test is graded, so any that are listed must have `#[ignore]`. Ignored doctests are often
-    // mere fragments, and are no reason for an error.
+    // No test is graded, so any tests that are listed must have `#[ignore]`. Ignored doctests are
+    // often incomplete snippets, and are no reason for an error.
     let has_ignored_tests = programs
         .iter()
         .any(|listed| listed.kind != TargetKind::Doc && !listed.tests.is_empty());
@@ -65,7 +67,8 @@ pub(super) fn list(
 
 /// Returns the graded tests of the test program at `index` in the listing, each with its check.
 ///
-/// They are sorted by line. Tests that macros generate have the line 0, and come last.
+/// The tests are sorted by source line. A test whose function is not found, as when a macro
+/// generates it, has the line 0 and comes last.
 ///
 /// `programs_by_test` has, for each test name, all programs with a test of that name.
 fn list_program(
@@ -76,6 +79,8 @@ fn list_program(
     programs_by_test: &ProgramsByTest<'_>,
 ) -> Vec<(Test, CheckInfo)> {
     let listed = &suite.listing.programs[index];
+
+    // The functions in the program's source, with their lines and doc comments.
     let functions = read_functions(course, exercise, suite, listed);
     let is_secret = suite.is_secret(listed);
 
@@ -93,6 +98,7 @@ fn list_program(
             None => (0, Header::default()),
         };
 
+        // If several programs have a test of this name, the check's name gets a prefix.
         let programs_with_name = &programs_by_test[name.as_str()];
         let unique_name = check_name(listed, name, programs_with_name);
         let test = Test {
@@ -126,8 +132,9 @@ fn find_function<'a>(
     }
 }
 
-/// Returns the name of the check for the test `name` of `listed`. `namesakes` are all programs with
-/// a test of that name. If there are several, a prefix tells them apart.
+/// Returns a unique check name for the test `name` of the test program `listed`. `namesakes` are
+/// all programs with a test of that name. If there are several, the name of the cargo target is
+/// added as a prefix.
 fn check_name(listed: &Listed, name: &str, namesakes: &[&Listed]) -> String {
     let target = &listed.target;
     // A library and a program can both have the name of the package.
@@ -151,7 +158,8 @@ fn check_name(listed: &Listed, name: &str, namesakes: &[&Listed]) -> String {
 
 /// Returns the description of a test's check, from the `header` of its doc comment.
 fn describe(test: &Test, header: Header, listed: &Listed) -> CheckInfo {
-    // A comment without a requirement was not written for students.
+    // The doc comment of a secret test is shown only if it names a requirement. Any other comment
+    // was not written for students.
     let is_private = test.is_secret && header.requirements.is_empty();
     let summary = if is_private {
         String::new()
@@ -194,7 +202,8 @@ fn command(listed: &Listed, name: &String) -> String {
     }
 }
 
-/// Returns the functions in the source of a test program, by path. Doctests have none.
+/// Returns the functions in the source of the test program `listed`, by Rust path, with their lines
+/// and doc comments. The result is empty for a program of doctests.
 fn read_functions(
     course: &Course,
     exercise: &Exercise,

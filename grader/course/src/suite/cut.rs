@@ -17,12 +17,14 @@ mod tests;
 type ModuleCounts<'a> = BTreeMap<&'a str, usize>;
 
 impl Suite {
-    /// Removes the `dropped` tests from the suite, and cuts their code out of its files. A test
-    /// program or a module is removed whole if none of its graded tests remain.
+    /// Removes the `dropped` tests from the suite, and cuts their code out of the suite's files.
+    /// This serves an assignment that counts only a part of an exercise. A test program or a module
+    /// is removed whole if none of its graded tests remain.
     ///
     /// Line numbers are preserved. Code stays if the remaining tests may need it: a module with
     /// public items, a file that several programs share, and a macro call.
     pub(crate) fn cut_tests(&mut self, dropped: &[CheckId]) {
+        // Before any edit, record where each test program's modules and functions are.
         let mut outlines = Vec::new();
         for listed in &self.listing.programs {
             outlines.push(Outline::read(self, listed));
@@ -33,6 +35,8 @@ impl Suite {
             .extract_if(.., |test| dropped.contains(&test.id))
             .collect();
 
+        // Count the modules that are loaded from each file. A file that several modules share must
+        // not be edited.
         let module_counts = self.count_modules(&outlines);
         for (index, outline) in outlines.iter().enumerate() {
             let cut = Cut {
@@ -81,13 +85,16 @@ impl Suite {
             .retain(|target| target.kind != TargetKind::Test || !is_built_from(&listed, target));
     }
 
-    /// Cuts the functions and modules that `cut` removes out of the test program at `index`, and
-    /// updates the program's entry in the listing.
+    /// Cuts unneeded test functions and modules out of the test program at `index` of the listing,
+    /// and updates the program's list of tests. `cut` holds the program's outline, and says which
+    /// graded tests are kept and which are removed.
     fn shorten_program(&mut self, index: usize, cut: &Cut<'_>) {
+        // A declaration is a function or a module. Select the declarations to remove.
         let mut declarations = Vec::from_iter(&cut.outline.declarations);
         declarations.retain(|declaration| cut.removes(declaration, &self.listing.programs[index]));
 
-        // Remove the code, one source at a time.
+        // Remove the code from each source, which is a file or a unit-test item that was copied out
+        // of the reference.
         for (source_index, source) in cut.outline.sources.iter().enumerate() {
             let mut in_source = declarations.clone();
             in_source.retain(|declaration| declaration.source == source_index);
@@ -95,6 +102,8 @@ impl Suite {
                 self.cut_out(index, source, &in_source);
             }
         }
+
+        // Drop the unit-test items of which only empty lines remain.
         let listed = &mut self.listing.programs[index];
         let unit_items = &mut listed.unit_tests.items;
         unit_items.retain(|item| !item.text.trim().is_empty());
@@ -102,6 +111,8 @@ impl Suite {
         // List only the tests that the program still has. Doctests have no declarations, since
         // their program is generated from the list of examples.
         let is_doctest_program = listed.kind == TargetKind::Doc;
+
+        // Any other test remains unless it is, or lies inside, a removed declaration.
         let remains = |test: &String| {
             if is_doctest_program {
                 return cut.kept.contains(test);
@@ -114,7 +125,8 @@ impl Suite {
         listed.is_partial |= !cut.removed.is_empty();
     }
 
-    /// Replaces the `declarations` in one `source` of the test program at `index` with empty lines.
+    /// Replaces `declarations`, which are functions and modules, with empty lines in `source`, a
+    /// piece of code of the test program at `index`.
     fn cut_out(&mut self, index: usize, source: &Source, declarations: &[&Declaration]) {
         let file = &source.file;
         let unit_tests = &mut self.listing.programs[index].unit_tests;
@@ -135,8 +147,8 @@ impl Suite {
         }
     }
 
-    /// Removes each source file that was a module of a test program before the cut, and is a module
-    /// of none now. `before` has the outlines of the programs from before the cut.
+    /// Removes each source file that some test program used as a module before tests were removed,
+    /// and that no program uses now. `before` has the earlier outlines of the programs.
     fn remove_unused_files(&mut self, before: &[Outline]) {
         let mut unused: BTreeSet<&str> = before.iter().flat_map(suite_files).collect();
         for index in 0..self.listing.programs.len() {

@@ -54,7 +54,8 @@ impl<'a> Crates<'a> {
     }
 
     /// Returns the paths of the files and folders of the reference that tests always get: the root
-    /// files of integration tests, and the paths in `secret` and `data` of `[tests]`.
+    /// files of graded integration tests, and the paths in `tests.secret` and `tests.data` of
+    /// exercise.toml.
     fn given_places<'p>(&'p self, targets: &'p [Target]) -> Vec<&'p String> {
         let settings = &self.exercise.tests;
         let mut places: Vec<_> = settings.secret.iter().chain(&settings.data).collect();
@@ -76,8 +77,13 @@ impl<'a> Crates<'a> {
     }
 
     /// Returns the paths of the files that students are meant to edit, other than the code in
-    /// `src/`. `used` says which files the tests use. See [`Suite::work`].
+    /// `src/`. These are files that differ between the starter and the reference. Tests see the
+    /// submission's copy of such a file. See [`Suite::work`].
+    ///
+    /// `targets` are the reference's cargo targets, and `used` says which files the tests were
+    /// observed to use.
     pub(super) fn work(&self, targets: &[Target], used: &FileUse) -> BTreeSet<String> {
+        // The given places are the files and folders that tests always get from the reference.
         let places = self.given_places(targets);
         let used_by_tests = used.of_tests();
 
@@ -85,6 +91,9 @@ impl<'a> Crates<'a> {
         for (&path, bytes) in &self.reference {
             let is_changed = self.starter.get(path).is_some_and(|other| other != bytes);
             let is_given = places.iter().any(|place| is_in(path, place));
+
+            // Files that a testing library manages, such as snapshots of insta, are not for
+            // students to edit either.
             if !is_changed || is_given || is_kept_by_test_crate(path) {
                 continue;
             }
@@ -93,7 +102,8 @@ impl<'a> Crates<'a> {
                 // The use of changed files in `src/` is not observed, so every data file counts.
                 !path.ends_with(".rs")
             } else {
-                // A changed module of the tests is test code, unless the solution is built from it.
+                // Elsewhere, a file counts if tests use it as data, or if it is compiled into the
+                // solution. A Rust file in a folder such as `tests/` is test code, not data.
                 let is_test_data =
                     used_by_tests.contains(path) && !is_module_of_tests(path, targets);
                 is_test_data || used.compiled.contains(path)
@@ -116,11 +126,13 @@ impl<'a> Crates<'a> {
     /// Returns the integration tests and data files for [`super::Suite::files`], by path in the
     /// crate.
     ///
-    /// From the starter, these are all files other than Rust code. From the reference, they are the
-    /// [given places](Self::given_places) and the files that are `used`. `Cargo.lock` is never
-    /// included.
+    /// From the starter, all files other than Rust code are taken. From the reference, the files in
+    /// `used` are taken, and the [given places](Self::given_places): the root files of the test
+    /// `targets`, and the paths in `tests.secret` and `tests.data` of exercise.toml. `Cargo.lock`
+    /// is never included.
     ///
-    /// Fails if a path in `secret` or `data` does not exist, or contains code of the solution.
+    /// Fails if a path in `tests.secret` or `tests.data` does not exist, or contains code of the
+    /// solution.
     pub(super) fn select_files(
         &self,
         targets: &[Target],
@@ -149,7 +161,8 @@ impl<'a> Crates<'a> {
         Ok(files)
     }
 
-    /// Checks that a file or folder that `[tests]` names exists, and holds no part of the solution.
+    /// Checks that `place`, a file or folder that the table `[tests]` of exercise.toml names,
+    /// exists in the reference and holds no Rust code of the solution.
     fn check_place(&self, place: &str) -> Result<(), Diagnostic> {
         let id = &self.exercise.id;
         let paths: Vec<_> = self
@@ -177,8 +190,9 @@ impl<'a> Crates<'a> {
 
     /// Returns the paths of the secret files among `files`.
     ///
-    /// A file is secret if `secret` in `[tests]` covers it, or if it is in `observed`, the files
-    /// that only secret tests were seen to use. Fails if the starter has a file at a secret path.
+    /// A file is secret if it is at or below a path in `tests.secret` of exercise.toml, or if it is
+    /// in `observed`, the files that only secret tests were seen to use. Fails if the starter has a
+    /// file at a secret path.
     pub(super) fn select_secrets(
         &self,
         files: &BTreeMap<String, Vec<u8>>,
@@ -206,13 +220,14 @@ impl<'a> Crates<'a> {
         Ok(secrets)
     }
 
-    /// Returns a digest of everything that can change the listing of `suite`, which is not listed
-    /// yet. A `tests.lock` with another digest is out of date.
+    /// Returns a digest of everything that can change the listing of `suite`, which is the list of
+    /// tests in `tests.lock`. A `tests.lock` with another digest is out of date. `suite` need not
+    /// have its tests yet.
     pub(super) fn listing_digest(&self, suite: &Suite) -> String {
         let mut hasher = blake3::Hasher::new();
         self.hash_settings(suite, &mut hasher);
 
-        // The starter's code decides which generated files are published.
+        // The starter's code decides which outputs of the build script are published.
         if suite.has_build_script {
             for (path, bytes) in &self.starter {
                 hash_file(&mut hasher, path, bytes);
@@ -230,11 +245,12 @@ impl<'a> Crates<'a> {
             }
         }
 
-        // Macros can make a test for each data file.
+        // Macros can generate a test for each data file, so the names of the files matter too.
         for path in suite.files.keys() {
             hash_file(&mut hasher, path, b"");
         }
 
+        // The listing also stores the reference's answers to the cases.
         suite.hash_answer_inputs(self.course, self.exercise, &mut hasher);
         hasher.finalize().to_hex()[..DIGEST_DIGITS].to_owned()
     }

@@ -12,18 +12,18 @@ use crate::listing::{Listed, TargetKind};
 use crate::module_tree::Module;
 use crate::source_edit::bytes;
 
-/// The place in which a suite keeps a piece of test code.
+/// The field in which a suite stores a piece of test code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Store {
     /// The code is one of [`Suite::files`].
     File,
-    /// The code is the entry with this index in the `items` of the program's unit tests.
+    /// The code is the Rust item at this index in the `items` of the program's unit tests.
     UnitItem(usize),
     /// The code is one of the `modules` of the program's unit tests.
     UnitModule,
 }
 
-/// A file or an item with test code.
+/// A piece of test code: a whole file, or one Rust item that was copied out of the reference.
 #[derive(Debug)]
 pub(super) struct Source {
     pub(super) store: Store,
@@ -34,21 +34,22 @@ pub(super) struct Source {
     path: Option<String>,
 }
 
-/// A module, or a function with an attribute.
+/// A module of a test program, or a function that has an attribute and so may be a test.
 #[derive(Debug)]
 pub(super) struct Declaration {
     /// The path of the module or function in the test program.
     pub(super) path: String,
     /// The index in [`Outline::sources`] of the code that holds the declaration.
     pub(super) source: usize,
-    /// The bytes of the declaration in that code, including its attributes.
+    /// The byte range of the declaration, including its attributes, in the code that holds it.
     pub(super) bytes: Range<usize>,
     pub(super) is_module: bool,
-    /// Whether this is a module that offers helpers or macros to other modules.
+    /// Whether the declaration is a module that offers functions, types or macros to other modules.
     pub(super) has_exports: bool,
 }
 
-/// The files, modules and functions of one test program. The outline of doctests is empty.
+/// The files, modules and functions of one test program. The outline is empty for a program of
+/// doctests.
 #[derive(Debug, Default)]
 pub(super) struct Outline {
     pub(super) sources: Vec<Source>,
@@ -100,8 +101,8 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// Records the item with this `index` among those that were copied out of the reference's
-    /// modules as unit tests.
+    /// Adds to the outline the test-only item at `index` of the program's unit tests, such as a
+    /// `mod tests` that was copied out of the reference.
     fn read_unit_item(&mut self, index: usize) {
         let item = &self.listed.unit_tests.items[index];
         let has_name = !matches!(item.name.as_str(), "" | "_" | "*");
@@ -148,8 +149,12 @@ impl Reader<'_> {
         Some(parse(text))
     }
 
-    /// Records the submodules and the functions with attributes in `module`, whose code is the
-    /// source with the index `source`. Returns whether the module exports an item.
+    /// Adds to the outline the submodules of `module`, and its functions that have an attribute and
+    /// so may be tests. `source` is the index in the outline's `sources` of the code that holds the
+    /// module.
+    ///
+    /// Returns whether the module offers other modules any item besides tests. Such a module must
+    /// stay when its tests are removed.
     fn read_items(&mut self, module: &Module, source: usize) -> bool {
         let mut has_exports = false;
         for item in &module.items {
@@ -168,7 +173,8 @@ impl Reader<'_> {
                 }
             };
 
-            // A test, or a module of tests, may be `pub` without being a helper.
+            // A helper is code that other tests may use. A test, or a module of only tests, is no
+            // helper even if it is `pub`.
             let mut tests = self.listed.tests.iter();
             let has_tests = tests.any(|test| is_below(test, &declaration.path));
             let is_helper = declaration.has_exports || !has_tests;
@@ -179,18 +185,22 @@ impl Reader<'_> {
         has_exports
     }
 
-    /// Records the contents of the submodule that `item` declares, and returns the declaration.
-    /// `item` belongs to `parent`, whose code is the source with the index `source`.
+    /// Adds the contents of the submodule that `item` declares to the outline, and returns the
+    /// submodule's declaration. `item` belongs to the module `parent`, whose code is at the index
+    /// `source` of the outline's `sources`.
     fn read_submodule(&mut self, parent: &Module, item: &ItemMod, source: usize) -> Declaration {
+        // With `#[macro_use]`, other modules can use the submodule's macros.
         let mut has_exports = item
             .attrs
             .iter()
             .any(|attribute| attribute.path().is_ident("macro_use"));
 
+        // `open` returns one variant of the submodule for each `#[path]` that a `cfg_attr` may
+        // select.
         for submodule in parent.open(item, &|file| self.parse_file(file)) {
             if submodule.is_inline {
                 has_exports |= self.read_items(&submodule, source);
-                // Further versions of an inline module would repeat the same declarations.
+                // Further variants of an inline module would repeat the same declarations.
                 break;
             }
             has_exports |= self.read_file_module(&submodule);
@@ -206,7 +216,7 @@ impl Reader<'_> {
     }
 }
 
-/// Returns the items of `text`. Invalid code has none.
+/// Returns the Rust items of `text`, or an empty list if `text` is not valid Rust.
 fn parse(text: &str) -> Vec<Item> {
     syn::parse_str::<syn::File>(text).map_or(Vec::new(), |file| file.items)
 }

@@ -21,7 +21,8 @@ struct LocatedTest<'a> {
 }
 
 impl Suite {
-    /// Returns the graded tests of every place.
+    /// Returns the IDs of the graded tests in each *place*: a file, folder or Rust path by which an
+    /// assignment can select tests.
     ///
     /// A test belongs to several places. The test `list::tests::pushes` in the file
     /// `src/list/tests.rs` belongs to that file, to the folders `src/list` and `src`, to its own
@@ -42,6 +43,8 @@ impl Suite {
             }
 
             // The path of the test, and all modules above it.
+            // The check of a doctest is named after the documented item, as in
+            // `doc::List::push::1`.
             let path = match listed.kind {
                 TargetKind::Doc => test.id.name().trim_start_matches("doc::"),
                 _ => &test.name,
@@ -58,9 +61,9 @@ impl Suite {
         places
     }
 
-    /// Returns the places that an instructor is likely to assign separately, for use in
-    /// suggestions. These are the files of integration tests, and the outermost modules that have
-    /// some but not all of the unit tests.
+    /// Returns the files and modules whose tests an instructor is likely to put into separate
+    /// assignments, for use in suggestions. These are the paths of the files of integration tests,
+    /// and of the outermost modules that have some but not all of the unit tests.
     pub fn groups(&self) -> BTreeSet<String> {
         let mut groups = BTreeSet::new();
         let mut modules = BTreeSet::new();
@@ -71,6 +74,7 @@ impl Suite {
         } in self.locate_tests()
         {
             match listed.kind {
+                // `files` ends with the file that holds the test itself.
                 TargetKind::Test => groups.extend(files.into_iter().last()),
                 TargetKind::Lib | TargetKind::Bin => {
                     modules.extend(test.name.rsplit_once("::").map(|(module, _)| module));
@@ -130,8 +134,8 @@ impl Suite {
     }
 }
 
-/// Returns the files that hold the `test` of the program `listed`, or a test module around that
-/// test. The outermost file comes first.
+/// Returns the files that hold `test`, a test path in the program `listed`, or a test module around
+/// that test. The outermost file comes first.
 fn files_of(test: &str, listed: &Listed, outline: &Outline) -> Vec<String> {
     if let Some(example) = listed.examples.iter().find(|example| example.test == test) {
         // rustdoc's name starts with the file, as in `src/lib.rs - List::push (line 12)`.

@@ -7,7 +7,8 @@ use crate::diagnostic::Diagnostic;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 
-/// Removes from `graded` the tests that `[tests.skip]` names, and returns the removed tests.
+/// Removes from `graded` the tests that `[tests.skip]` in exercise.toml names, and returns the
+/// removed tests. `graded` holds each test with its check.
 ///
 /// Fails if `[tests.skip]` names a test that is not in `graded`, or if no test remains.
 pub(super) fn remove(

@@ -1,4 +1,4 @@
-//! Finds the targets and default features of a reference's package by cargo's rules.
+//! Finds the targets and default features of a reference's Cargo package by cargo's rules.
 
 use super::{CrateFiles, SPEC, Suite, Target, TargetKind};
 use crate::Course;
@@ -7,7 +7,7 @@ use crate::manifest::types::{self, Package, Product};
 use crate::manifest::{self, CargoManifest, Manifest, TargetList};
 use moulinette_model::exercise::{Exercise, TestKind};
 
-/// The reason why a package cannot be the reference of an exercise.
+/// The reason why a Cargo package cannot be the reference of an exercise.
 #[derive(Debug, thiserror::Error)]
 enum PackageError {
     #[error(transparent)]
@@ -39,8 +39,8 @@ impl PackageError {
     }
 }
 
-/// Returns a suite with the names, default features and targets of the reference of `exercise`,
-/// whose package consists of `files`. The suite has no tests yet.
+/// Returns a suite with the names, default features and cargo targets of the reference of
+/// `exercise`. `files` are the files of the reference's Cargo package. The suite has no tests yet.
 ///
 /// Fails if the package is invalid or its tests cannot be graded.
 pub(super) fn read(
@@ -54,7 +54,11 @@ pub(super) fn read(
     })
 }
 
-/// Does the work of [`read`], and returns an error that does not name the manifest's file yet.
+/// Returns a suite with the names, default features and cargo targets of the reference's Cargo
+/// package, which consists of `files`. The suite has no tests yet.
+///
+/// Fails if the package is invalid or its tests cannot be graded. The caller, [`read`], adds the
+/// manifest's path to the error.
 fn read_package(
     course: &Course,
     exercise: &Exercise,
@@ -68,6 +72,9 @@ fn read_package(
 
     let features = manifest.default_features();
     let mut targets = Vec::new();
+
+    // A product is the crate `cargo_toml`'s description of a library, a program or an integration
+    // test.
     for (kind, product) in list_products(&manifest, files) {
         // Like cargo, skip a target that requires a feature which is off by default.
         let is_built = product
@@ -122,8 +129,11 @@ fn has_tested_example(manifest: &Manifest) -> bool {
     targets.iter().any(|target| target.test == Some(true))
 }
 
-/// Returns the library, the programs and the integration tests of a package. If the file
-/// `tests/spec.rs` ([`SPEC`]) exists, it is included even if the manifest does not list it.
+/// Returns the library, the programs and the integration tests of a Cargo package that consists of
+/// `files`. A `Product` is the crate `cargo_toml`'s description of such a target.
+///
+/// If the file `tests/spec.rs` ([`SPEC`]) exists, it is included even if the manifest does not list
+/// it.
 fn list_products(manifest: &CargoManifest, files: &CrateFiles<'_>) -> Vec<(TargetKind, Product)> {
     let mut products = Vec::new();
     if let Some(library) = &manifest.lib {
@@ -151,10 +161,11 @@ fn list_products(manifest: &CargoManifest, files: &CrateFiles<'_>) -> Vec<(Targe
     products
 }
 
-/// Describes the crate of `package` that the manifest's entry `product` declares. The crate's tests
-/// are graded if the manifest enables them and the exercise lists their kind in `tests.kinds`.
+/// Converts `product`, the manifest's description of one target of the Cargo `package`, into a
+/// `Target`. The target's tests are graded if the manifest enables them and exercise.toml lists
+/// their kind in `tests.kinds`.
 ///
-/// Fails if the crate is a procedural macro, or has graded tests without libtest's harness.
+/// Fails if the target is a procedural macro, or has graded tests but sets `harness = false`.
 fn to_target(
     kind: TargetKind,
     product: &Product,

@@ -7,7 +7,7 @@ use super::CrateFiles;
 use crate::file_use::is_kept_by_test_crate;
 use crate::manifest::BUILD_SCRIPT;
 
-/// The files that describe the package. Tests never get the reference's copy of these files.
+/// The files that describe a Cargo package. Tests never get the reference's copy of these files.
 const PACKAGE_FILES: [&str; 3] = ["Cargo.toml", "Cargo.lock", BUILD_SCRIPT];
 
 /// Returns the files of the `reference` that tests may use, and that the `starter` does not
@@ -22,12 +22,14 @@ pub(super) fn find(reference: &CrateFiles<'_>, starter: &CrateFiles<'_>) -> BTre
     undecided
 }
 
-/// Returns whether the reference's file at `path`, with the contents `bytes`, is undecided.
-/// `in_starter` is the contents of the starter's file at the same path, if there is one.
+/// Returns whether the reference's file at `path`, with the contents `bytes`, is undecided:
+/// students get the file only if tests are observed to use it. `in_starter` is the contents of the
+/// starter's file at the same path, if there is one.
 fn is_undecided(path: &str, bytes: &[u8], in_starter: Option<&[u8]>) -> bool {
     let is_code = path.ends_with(".rs");
 
-    // Outside `src/`, tests get the starter's data files anyway. So an identical file is decided.
+    // Outside `src/`, tests get the starter's data files anyway, so an identical data file needs no
+    // observation.
     if !path.starts_with("src/") {
         return is_code || in_starter != Some(bytes);
     }

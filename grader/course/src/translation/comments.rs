@@ -13,7 +13,8 @@ pub struct Comment<'a> {
     pub lines: Range<usize>,
     /// The indentation and the delimiter, such as `///`.
     prefix: &'a str,
-    /// The lines without their prefix and the space after it.
+    /// The comment's text, without the indentation, the delimiter and the following space of each
+    /// line.
     pub text: String,
     /// The key of the comment's translation, such as `tick-3fa2c1`. It consists of the name of the
     /// item that follows the comment, and a digest of the words of `text`.
@@ -36,7 +37,9 @@ impl Comment<'_> {
     }
 }
 
-/// Returns the comments of a Rust, Protocol Buffers or TOML file. A Markdown file is one comment.
+/// Returns the comments of a starter's file, each with the key under which its translation is
+/// stored. `file` is the text, and the extension of `path` tells the language: Rust, Protocol
+/// Buffers or TOML. A Markdown file is one comment.
 pub fn find<'a>(path: &str, file: &'a str) -> Vec<Comment<'a>> {
     // The delimiter of Markdown is the empty string, so each of its lines counts as a comment.
     let delimiters = comment_delimiters(path);

@@ -18,7 +18,7 @@ use moulinette_model::verdict::Finding;
 use moulinette_submission::load::Sources;
 use moulinette_submission::policy::{self, Admission, Admitted};
 
-/// Builds any number of versions of one exercise.
+/// The policy and build stages of one exercise, which can build any number of submissions.
 ///
 /// The exercise's kit is prepared once, when it is first needed, so refused sources build no kit.
 pub struct BuildStage<'a> {
@@ -28,10 +28,11 @@ pub struct BuildStage<'a> {
     context: OnceCell<Context>,
 }
 
-/// The programs to build, and how.
+/// The choice of which programs to build, and in which way.
 #[derive(Debug, Clone, Copy)]
 pub enum BuildMode<'a> {
-    /// Builds the programs for the checks in the scope from scratch. Marks come only from these.
+    /// Builds the programs for the checks in the scope from scratch. Marks come only from such
+    /// builds.
     Clean(&'a Scope),
     /// Like `Clean`, but without budgets, and backtraces have line numbers.
     Debug(&'a Scope),
@@ -43,7 +44,7 @@ pub enum BuildMode<'a> {
 pub struct Build {
     /// The exercise, its kit and the queue for its jobs.
     pub context: Context,
-    /// The test programs and runners.
+    /// The compiled test programs, runner and bench.
     pub programs: Programs,
 }
 
@@ -80,7 +81,8 @@ impl<'a> BuildStage<'a> {
         }
     }
 
-    /// Returns the findings that [`Self::build`] would, without generating code.
+    /// Returns the policy's findings and the compiler's warnings that [`Self::build`] would report,
+    /// without generating code.
     pub async fn lint(&self, sources: Sources) -> Result<Built<Vec<Finding>>, RunError> {
         match self.admit(sources).await {
             Ok(admitted) => Ok(programs::lint(self.context().await?, admitted).await?),
@@ -88,7 +90,8 @@ impl<'a> BuildStage<'a> {
         }
     }
 
-    /// Applies the policy, and checks that this host can run the exercise.
+    /// Applies the policy to `sources`, and checks that this host can run the exercise. The error
+    /// is the final result of an exercise that is refused or cannot run here.
     pub async fn admit(&self, sources: Sources) -> Built<Admitted> {
         let exercise = self.package.exercise.clone();
         let scan = move || policy::scan(sources, &exercise);
@@ -124,8 +127,9 @@ impl<'a> BuildStage<'a> {
         }))
     }
 
-    /// Returns the context of the exercise's jobs. The first call validates or builds the kit, and
-    /// runs the self-test of a toolchain that has not passed it yet.
+    /// Returns the context that the exercise's jobs run with, which includes the kit. The first
+    /// call validates or builds the kit, and runs the self-test if the toolchain has not passed it
+    /// yet.
     pub async fn context(&self) -> Result<&Context, RunError> {
         let prepare = || async {
             let context = Context::prepare(&self.grader.env, self.package, &self.queue).await?;
@@ -146,7 +150,7 @@ impl<'a> BuildStage<'a> {
 }
 
 impl Build {
-    /// Runs the checks in `scope`, which must be among those that the programs were built for.
+    /// Runs the checks in `scope`. The programs must have been built for these checks.
     pub async fn run_checks(
         &self,
         scope: &Scope,

@@ -15,10 +15,10 @@ use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_submission::load::{LoadOutcome, Sources};
 
-/// The results of an exercise, and where they came from.
+/// The results of an exercise, and whether they were reused.
 struct Obtained {
     results: RunResults,
-    /// Whether they came from the cache, or from a concurrent grading of the same sources.
+    /// Whether the results came from the cache, or from a concurrent grading of the same sources.
     cached: bool,
 }
 
@@ -26,7 +26,8 @@ impl Grader {
     /// Returns the key under which the results for `sources` are cached.
     pub fn cache_key(&self, package: &Package, sources: &Sources, scope: &Scope) -> Key {
         let unsupported = self.unsupported(package);
-        // A result from the host's loopback must not reach a scorecard that does not record it.
+        // The sandbox's layers are part of the key. For example, a result obtained on the host's
+        // own loopback network must not reach a scorecard that does not record this fact.
         let layers = isolation::active_layers(&self.env.sandbox);
         // A handout cannot compare a submission's signatures with the reference's.
         let is_handout = self.env.course.handout().is_some();
@@ -46,13 +47,14 @@ impl Grader {
         )
     }
 
-    /// Returns the cached results of an exercise. If there are none, calls `stages` to build and
-    /// check it, and caches the results.
+    /// Returns the cached results of the exercise `package` for one submission. If there are none,
+    /// calls `stages` to build the exercise's sources and run the checks, and caches the results.
     ///
     /// If the request is cancelled or reaches its deadline first, the results are `Unfinished` and
     /// are not cached.
     ///
-    /// `outcome` is the result of loading the exercise, and is `None` if it was not submitted.
+    /// `outcome` is the result of loading the exercise's files, and is `None` if the exercise was
+    /// not submitted.
     pub(super) async fn cached_or<'a, F: Future<Output = Result<RunResults, RunError>>>(
         &self,
         package: &'a Package,
@@ -82,8 +84,8 @@ impl Grader {
                 cached: true,
             },
             None => {
-                // Concurrent requests with the same key share one run. Its results count as
-                // `cached` for the requests that only waited for it.
+                // Concurrent requests with the same key share one run. The results count as
+                // `cached` for the requests that only waited for that run.
                 let run = || stages(sources.clone(), queue.clone());
                 self.run_once(package, key, request, run).await?
             }
@@ -108,18 +110,19 @@ impl Grader {
     /// Returns the stored results for `key`, if the reference is known to pass its tests.
     fn read_cache(&self, package: &Package, key: Key) -> Option<RunResults> {
         let cache = self.cache.as_ref()?;
-        // `verify` caches results even if the course is broken.
+        // The command `verify` caches results even if the course is broken.
         if !self.is_reference_checked(package) {
             return None;
         }
         cache.get(key)
     }
 
-    /// Validates the exercise's reference solution and then calls `run`. The results are
-    /// `Unfinished` if the request is cancelled or reaches its deadline first.
+    /// Checks that the exercise's reference passes its public tests, and then calls `run`, which
+    /// grades the submission's exercise. The results are `Unfinished` if the request is cancelled
+    /// or reaches its deadline first.
     ///
-    /// Concurrent calls with the same `key` share one run. If it fails or is stopped, one of the
-    /// waiting calls takes over.
+    /// Concurrent calls with the same cache `key` share one run. If that run fails or is stopped,
+    /// one of the waiting calls takes over.
     async fn run_once<F: Future<Output = Result<RunResults, RunError>>>(
         &self,
         package: &Package,
@@ -127,7 +130,8 @@ impl Grader {
         request: &Request,
         run: impl FnOnce() -> F,
     ) -> Result<Obtained, RunError> {
-        // All calls with this key get the same once-cell. Without a cache, each has its own.
+        // All calls with this key get the same once-cell. Without a cache, each call has its own
+        // cell.
         let shared = match &self.cache {
             Some(cache) => cache.in_flight(key),
             None => Arc::default(),

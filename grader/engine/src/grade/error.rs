@@ -13,7 +13,7 @@ pub enum GradeError {
     /// The submission cannot be read.
     #[error(transparent)]
     Load(#[from] LoadError),
-    /// The submission has no exercise, and the request rejects that.
+    /// The submission contains no exercise, and the request treats that as an error.
     #[error(
         "cannot grade `{path}`: {reason}\nTo grade a single crate, name its exercise with `--exercise`."
     )]
@@ -23,10 +23,10 @@ pub enum GradeError {
         /// A description of what was expected and found.
         reason: String,
     },
-    /// There is nothing to grade yet.
+    /// No exercise of the course has been released yet.
     #[error(transparent)]
     NothingReleased(#[from] NothingReleased),
-    /// The late policy needs to know the assignment.
+    /// An exercise has several due dates, so the late policy needs to know the assignment.
     #[error(transparent)]
     AmbiguousDueDate(#[from] AmbiguousDueDate),
     /// The host, the course or the grader failed.

@@ -13,12 +13,12 @@ use moulinette_model::run_results::RunResults;
 use moulinette_score as score;
 use moulinette_score::scorecard::Scorecard;
 
-/// Everything that scoring needs besides the rubrics.
+/// The raw results of one submission: everything that scoring needs besides the rubrics.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Grading {
     /// The exercises to list on the scorecard, submitted or not.
     pub exercises: BTreeMap<ExerciseId, ExerciseRun>,
-    /// The circumstances of the run.
+    /// The facts about the whole grading, such as the seed, the toolchain and the submission time.
     pub session: Session,
 }
 
@@ -27,9 +27,9 @@ pub struct Grading {
 pub struct ExerciseRun {
     /// The exercise's folder in the submission. Empty if the exercise has no folder of its own.
     pub folder: String,
-    /// The verdicts.
+    /// The verdicts of the exercise's checks, or the reason why no check ran.
     pub results: RunResults,
-    /// Digests of the inputs at the time of the run.
+    /// The digests of the submitted sources, the checks and the rubric at the time of grading.
     pub digests: ExerciseDigests,
     /// The grading time in milliseconds.
     pub wall_ms: f64,
@@ -59,8 +59,8 @@ impl Grading {
         }
     }
 
-    /// Computes the scorecard from `rules` and the rubrics of `catalog`. Exercises that the catalog
-    /// lacks are left out.
+    /// Computes the scorecard from the course's `rules`, such as the late policy, and from the
+    /// rubrics of `catalog`. Exercises that the catalog lacks are left out.
     ///
     /// The current time affects no mark. It only decides whether hidden results are still withheld
     /// from students.

@@ -20,7 +20,8 @@ use moulinette_model::ids::ExerciseId;
 mod file_use;
 mod paths;
 
-/// Returns the exercises whose `tests.lock` is out of date, as packages without tests.
+/// Returns the exercises whose listing, `tests.lock`, is missing or out of date. The returned
+/// packages have no tests yet.
 ///
 /// Only the `wanted` exercises are examined, or all exercises if `wanted` is empty. An invalid
 /// exercise is skipped, because reading the catalog reports it.
@@ -45,7 +46,8 @@ pub fn stale(course: &Course, wanted: &[ExerciseId]) -> Vec<Package> {
     stale
 }
 
-/// Lists the tests of the `stale` packages, and puts the lists into `course`.
+/// Lists the tests of the `stale` exercises, and stores each listing in `course` as the exercise's
+/// `tests.lock`, in memory only.
 pub async fn complete(
     grader: &Grader,
     course: &mut Course,
@@ -58,14 +60,16 @@ pub async fn complete(
     Ok(())
 }
 
-/// Returns the text of `tests.lock` for a package from [`Package::unlisted`]. The text is cached in
-/// the kit.
+/// Returns the text of `tests.lock` for an exercise whose tests are not listed yet, from
+/// [`Package::unlisted`]. The text is cached in the kit.
 async fn list(grader: &Grader, package: &Package) -> Result<String, RunError> {
     let stage = BuildStage::new(grader, package);
     list_with_stage(grader, package, &stage).await
 }
 
-/// Like [`list`], but compiles with the caller's `stage`, which must be a stage for `package`.
+/// Returns the text of the exercise's `tests.lock`, from the copy cached in the kit or else by
+/// building and running the reference's tests. This is like [`list`], but compiles with the
+/// caller's `stage`, which must be a stage for `package`.
 pub async fn list_with_stage(
     grader: &Grader,
     package: &Package,
@@ -77,6 +81,8 @@ pub async fn list_with_stage(
     }
 
     let context = stage.context().await?;
+
+    // If the tests do not compile, the reference is broken, since no submission is involved.
     let text = match list_tests_and_files(context).await {
         Err(RunError::Prepare(PrepareError::Build(BuildError::Checks {
             exercise,
@@ -95,7 +101,8 @@ pub async fn list_with_stage(
     };
 
     let path = kept_path(&env.kit, &env.course, package);
-    // Another build of the engine may find other tests, so the list starts with its digest.
+    // Cache the text in the kit. Another build of the grader may find other tests, so the cached
+    // copy starts with the digest of the grader's code.
     let kept = format!("{}{text}", env.engine_digest);
     if let Err(error) = cache::write_checked(&path, &kept) {
         tracing::debug!("cannot keep the list of tests: {error}");
@@ -103,8 +110,8 @@ pub async fn list_with_stage(
     Ok(text)
 }
 
-/// Asks the compiler for the tests, observes which files they use, and runs the reference on the
-/// cases that need its answers.
+/// Builds an exercise's listing: asks the compiler for the reference's tests, observes which files
+/// the tests use, and records the reference's output for the cases that state no expected result.
 async fn list_tests_and_files(context: &Context) -> Result<Listing, RunError> {
     let mut listing = context.job(Stage::Build, suite::list).await?;
     listing.files = file_use::observe(context, &listing).await?;
@@ -112,7 +119,8 @@ async fn list_tests_and_files(context: &Context) -> Result<Listing, RunError> {
     Ok(listing)
 }
 
-/// Returns the text that [`list`] has kept in the kit, if any.
+/// Returns the text of `tests.lock` that [`list`] has cached in the kit. Returns `None` if there is
+/// no such text, or if the text is out of date. `engine_digest` identifies the build of the grader.
 pub fn read_kept(
     kit: &Kit,
     course: &Course,

@@ -12,7 +12,7 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
 
-/// A submission in memory.
+/// A submission that has been read into memory, with the exercises that its scorecard will list.
 #[derive(Debug)]
 pub struct Loaded {
     /// The exercises to list on the scorecard.
@@ -21,8 +21,8 @@ pub struct Loaded {
     pub(super) submission: Submission,
 }
 
-/// Reads the submission that `request` names. Returns it with a catalog of the exercises that its
-/// scorecard will list.
+/// Runs the load stage: reads the submission that `request` names. Returns the submission with a
+/// copy of `catalog` that has only the exercises which the scorecard will list.
 pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeError> {
     let mut submission = match &request.loaded {
         Some(submission) => Submission::clone(submission),
@@ -39,8 +39,9 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
     let is_whole_course = !has_assignment && request.exercises.is_empty();
 
     // A handout (the students' copy of the grader) cannot grade unpublished exercises, so add a
-    // note if the submission has any. It matters in two cases: they may be the reason why the
-    // submission seems empty, and a scorecard of the whole course is expected to list them.
+    // note if the submission has any. The note matters in two cases: these exercises may be the
+    // reason why the submission seems empty, and a scorecard of the whole course is expected to
+    // list them.
     if submission.is_empty || is_whole_course {
         submission.note_unpublished(&catalog.rules.unpublished);
     }
@@ -62,6 +63,7 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
         submission.notes.extend(notes);
     }
 
+    // Add a note for each partial upload that the starter completes.
     for (id, package) in &catalog.packages {
         if let Some(LoadOutcome::Received(sources)) = submission.exercises.get(id) {
             let note = sources.describe_completion(&package.exercise);
@@ -84,7 +86,8 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
     })
 }
 
-/// Reduces `catalog` to the single exercise of `submission`, with a note if it had others.
+/// Reduces `catalog` to the single exercise of `submission`. Adds a note to the submission if the
+/// catalog had other exercises.
 fn retain_submitted(catalog: &mut Catalog, submission: &mut Submission) {
     if catalog.packages.len() > 1
         && let Some(id) = submission.exercises.keys().next()
@@ -97,7 +100,8 @@ fn retain_submitted(catalog: &mut Catalog, submission: &mut Submission) {
         .retain(|id, _| submission.exercises.contains_key(id));
 }
 
-/// Runs [`load()`] without waiting for a slot, so that even a busy host reports by the deadline.
+/// Runs [`load()`] without waiting for a job slot, so that even a busy host reports by the
+/// deadline.
 pub(super) async fn in_job(
     catalog: &Arc<Catalog>,
     request: &Request,

@@ -23,17 +23,18 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// The references that this process has checked or is checking, by the path of their stamp file.
+/// The validations of references that this process has finished or is running, by the path of the
+/// file that records a success. Each cell is set once the reference has passed its public tests.
 ///
-/// Concurrent gradings wait for the same check. This also remembers a success if the kit is
-/// read-only, so that no stamp file can be written.
+/// Concurrent gradings wait for the same validation. The map also remembers a success if the kit is
+/// read-only, so that no file can be written.
 static CHECKS: Mutex<BTreeMap<PathBuf, Arc<OnceCell<()>>>> = Mutex::new(BTreeMap::new());
 
-/// A check of a reference that has not succeeded yet.
+/// The validation of a reference that is not yet known to pass its public tests.
 struct PendingCheck {
-    /// The file that records a success.
+    /// The path of the empty file that records a success.
     stamp: PathBuf,
-    /// Set once the check has succeeded in this process.
+    /// The cell that is set once the reference has passed in this process.
     passed: Arc<OnceCell<()>>,
 }
 
@@ -56,10 +57,13 @@ impl Grader {
         Ok(())
     }
 
-    /// Runs the public tests on the reference, and writes `stamp` if all of them pass.
+    /// Runs the public tests and the lints on the exercise's reference, since a broken reference
+    /// would fail correct work. If all tests pass, writes the empty file `stamp`, so that later
+    /// gradings can skip this step. Otherwise, fails with the list of problems.
     async fn test_reference(&self, package: &Package, stamp: &Path) -> Result<(), RunError> {
         let sources = reference::sources(&self.env.course, package);
-        // Running the lints on the reference shows whether the names in them exist.
+        // Running the lints on the reference shows whether the names in the lints exist. Their
+        // findings make no mark wrong, and are ignored.
         let scope = Scope::Only(public_tests_and_lints(package));
         let problems = match self.check(package, sources, &scope).await {
             Ok(results) => problems(without_lints(results)),
@@ -88,7 +92,8 @@ impl Grader {
         self.pending_check(package).is_none()
     }
 
-    /// Returns the check of the reference, unless it has succeeded or is not needed.
+    /// Returns the state of the validation of the exercise's reference, or `None` if the reference
+    /// has already passed or needs no validation.
     fn pending_check(&self, package: &Package) -> Option<PendingCheck> {
         if self.env.course.handout().is_some() || self.unsupported(package).is_some() {
             return None;
@@ -103,7 +108,8 @@ impl Grader {
         Some(PendingCheck { stamp, passed })
     }
 
-    /// Returns the file that records a success with these tests, this kit and this sandbox.
+    /// Returns the path of the file which records that the reference has passed these tests, with
+    /// this kit and this sandbox.
     fn stamp_path(&self, package: &Package) -> PathBuf {
         let kit = &self.env.kit;
         let layers = isolation::active_layers(&self.env.sandbox);
@@ -111,15 +117,15 @@ impl Grader {
         let package_digest = blake3::hash(package.key.as_bytes());
         let key = Key::new(package_digest, &[kit.key(), &settings]).to_string();
 
-        // `kit prune` recognises current files by the keys of the package and the kit.
+        // The command `kit prune` recognises current files by the keys of the exercise and the kit.
         let id = &package.exercise.id;
         let name = format!("{id}-{}-{}-{key:.16}.passed", package.key, kit.key());
         kit.directory().join("baselines").join(name)
     }
 }
 
-/// Removes the records of lints. A finding in the reference makes no mark wrong, so only `verify`
-/// reports it.
+/// Returns the reference's `results` without the results of lints. A finding in the reference makes
+/// no mark wrong, so only the command `verify` reports such a finding.
 fn without_lints(mut results: RunResults) -> RunResults {
     if let RunResults::Graded { checks, .. } = &mut results {
         checks.retain(|check| check.id.kind() != CheckKind::Lint);
@@ -136,7 +142,8 @@ fn public_tests_and_lints(package: &Package) -> Vec<CheckId> {
         .collect()
 }
 
-/// Describes each test that did not pass, or the reason why none was run.
+/// Returns a line for each check in the reference's `results` that did not pass, or the reason why
+/// no check was run.
 pub fn problems(results: RunResults) -> Vec<String> {
     match results {
         RunResults::Graded { checks, .. } => checks

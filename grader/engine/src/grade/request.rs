@@ -16,22 +16,23 @@ use moulinette_submission::load::Submission;
 const INTERRUPTED: &str =
     "grading was interrupted before this exercise finished; run the command again";
 
-/// A submission to grade, and when to stop.
+/// A request to grade one submission, with the conditions on which grading stops early.
 #[derive(Debug, Clone, Default)]
 pub struct Request {
     /// The location of the submission.
     pub path: PathBuf,
     /// The submission, if it is already in memory. `path` is then not read.
     pub loaded: Option<Arc<Submission>>,
-    /// The exercises named by the user. A single one identifies a folder that has another name.
+    /// The exercises that the user has named. If there is only one, it identifies a submitted
+    /// folder that has another name than the exercise.
     pub exercises: Vec<ExerciseId>,
     /// The submission time, for the late policy.
     pub submitted_at: Option<Timestamp>,
     /// Whether a submission without any exercise is an error instead of a mark of 0.
     pub reject_empty: bool,
-    /// Stops grading when cancelled.
+    /// The token that stops grading when it is cancelled.
     pub cancel: CancellationToken,
-    /// Stops grading at this time.
+    /// The time at which grading stops.
     pub deadline: Option<Instant>,
 }
 

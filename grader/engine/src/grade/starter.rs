@@ -19,15 +19,17 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
 
-/// The functional checks that one starter passes, once they are known.
+/// A shared cell for the IDs of the checks, other than lints and budgets, that one starter passes.
+/// The cell is empty until the starter has been run.
 type Passes = Arc<OnceCell<BTreeSet<CheckId>>>;
 
 /// The checks that each starter passes, by cache key. Concurrent gradings share one run.
 static PASSES: Mutex<BTreeMap<String, Passes>> = Mutex::new(BTreeMap::new());
 
 impl Grader {
-    /// Takes the points of the `lints` away unless the submission has made progress over the
-    /// starter. `others` are the records of the exercise's other checks.
+    /// Takes away the points of the `lints` unless the submission has made progress over the
+    /// starter, since an untouched starter often passes every lint. `others` are the results of the
+    /// exercise's other checks.
     pub async fn require_progress(
         &self,
         package: &Package,
@@ -41,8 +43,12 @@ impl Grader {
         Ok(())
     }
 
-    /// Returns whether the submission passes a functional check that the starter fails, or whether
-    /// the starter leaves no such check among the `records`.
+    /// Returns whether the submission does more than the starter, which lints require before they
+    /// give points. `records` are the results of the submission's checks, of which only the
+    /// *functional* checks count: all but lints and budgets.
+    ///
+    /// There is progress if the submission passes a functional check that the starter fails, or if
+    /// the starter already passes every functional check that the submission fails.
     async fn has_progress(
         &self,
         package: &Package,
@@ -70,7 +76,8 @@ impl Grader {
         Ok(has_new_pass || !has_work_left)
     }
 
-    /// Returns the functional checks that the starter passes.
+    /// Runs the starter, and returns the IDs of the checks, other than lints and budgets, that the
+    /// starter passes. The results are cached.
     async fn find_passes_of_starter(
         &self,
         package: &Package,
@@ -118,7 +125,7 @@ impl Grader {
     }
 }
 
-/// Returns the entry of [`PASSES`] for the cache key `key`, which is empty at first.
+/// Returns the cell of [`PASSES`] for the cache key `key`. A new cell is empty.
 fn shared(key: String) -> Passes {
     let mut all = PASSES.lock().unwrap_or_else(PoisonError::into_inner);
     Arc::clone(all.entry(key).or_default())

@@ -17,7 +17,7 @@ use moulinette_model::result::{Digests, ExerciseDigests, Session};
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::Submission;
 
-/// The parts of a course that can affect a mark.
+/// The top-level folders and files of a course that can affect a mark.
 const GRADED_PARTS: [&str; 6] = [
     "exercises",
     "reference",
@@ -31,7 +31,7 @@ const GRADED_PARTS: [&str; 6] = [
 pub(super) struct Graded<'a> {
     pub(super) package: &'a Package,
     pub(super) results: RunResults,
-    /// The digest of the sources, if there are any.
+    /// The digest of the submitted sources, if the exercise was submitted.
     pub(super) digest: Option<blake3::Hash>,
     pub(super) cached: bool,
     pub(super) wall_ms: f64,
@@ -60,11 +60,15 @@ impl<'a> Summary<'a> {
         }
     }
 
-    /// Combines the results of all exercises.
+    /// Ends a grading: combines the results of all exercises, `graded`, into the input of the score
+    /// stage. Adds the session, which holds the facts about the whole grading, such as the
+    /// toolchain, the seed, the digests and the timing.
     pub(super) fn finish(&self, graded: Vec<Graded<'_>>, submission: &Submission) -> Grading {
         let stages_ms = self.total_stages_ms(&graded);
         let tools = self.tool_versions(&graded);
 
+        // Collect each exercise's results, and the compiler calls that had to be repeated because
+        // the host may have disturbed them.
         let mut exercises = BTreeMap::new();
         let mut build_repetitions = BTreeMap::new();
         for exercise in graded {
@@ -76,6 +80,8 @@ impl<'a> Summary<'a> {
         }
 
         let mut notes = submission.notes.clone();
+
+        // A handout may have notices for the student about these exercises.
         if let Some(handout) = self.env.course.handout() {
             notes.extend(handout.notices(exercises.keys()));
         }
@@ -180,7 +186,7 @@ impl<'a> Graded<'a> {
     }
 }
 
-/// Formats a digest as scorecards show it.
+/// Returns the first 32 hexadecimal digits of `digest`, which is how scorecards show a digest.
 fn shorten(digest: blake3::Hash) -> String {
     digest.to_hex()[..32].to_owned()
 }

@@ -21,8 +21,9 @@ use moulinette_submission::policy::{self, Admission};
 /// order of hash maps.
 const RUNS: u64 = 4;
 
-/// Runs the reference on each case that lacks an expected result, and stores the answers in
-/// `listing`. `unlisted` is the context of the exercise before its tests were listed.
+/// Runs the reference on each case that states no expected output or status, and stores the
+/// reference's output and status (the answer) in `listing`. `unlisted` is the context of the
+/// exercise before its tests were listed.
 pub(crate) async fn record(unlisted: &Context, listing: &mut Listing) -> Result<(), RunError> {
     let course = &unlisted.env.course;
     let mut ids = Vec::new();
@@ -35,21 +36,25 @@ pub(crate) async fn record(unlisted: &Context, listing: &mut Listing) -> Result<
         return Ok(());
     }
 
+    // Run in a context whose exercise has the checks from `listing`.
     let context = Context {
         package: Arc::new(unlisted.package.for_observation(course, listing)),
         ..unlisted.clone()
     };
     listing.answers = run_repeatedly(&context, &ids).await?;
 
-    // Other settings, such as higher limits, may let the reference answer. Recording the key of
-    // the current settings makes the listing stale when they change.
+    // A case gets no answer if the reference's runs fail or disagree. Other settings, such as
+    // higher limits, may help. Recording the key of the current settings makes the listing stale
+    // when they change.
     if listing.answers.len() < ids.len() {
         listing.files.failed_with = Some(exercise_key(course, &context.package.exercise.id));
     }
     Ok(())
 }
 
-/// Returns the answers to the cases `ids` that are the same in every run.
+/// Compiles the reference, and runs the cases `ids` on it several times with different seeds.
+/// Returns the answer (output and status) of each case for which all runs agree. An answer that
+/// varies, for example with the order of a hash map, cannot be expected of students.
 async fn run_repeatedly(
     context: &Context,
     ids: &[CheckId],
@@ -84,7 +89,8 @@ async fn run_repeatedly(
     Ok(answers)
 }
 
-/// Runs the cases `ids` with one seed, and returns the answer of each case that has a usable one.
+/// Runs the cases `ids` on the reference with one seed. Returns the output and status of each case
+/// for which they can serve as the expected result.
 fn run_once(job: &CheckJob<'_>, ids: &[CheckId]) -> Result<BTreeMap<CheckId, Answer>, RunError> {
     let mut answers = BTreeMap::new();
     job.settle_public(ids, |testing, id| {

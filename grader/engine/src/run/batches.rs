@@ -6,7 +6,8 @@ use moulinette_course::catalog::Package;
 use moulinette_model::exercise::Network;
 use moulinette_model::ids::{CheckId, CheckKind};
 
-/// When a run stops at the first failure, the number of checks to run before looking for one.
+/// The number of checks that run before the grader looks for a failure, if it is to stop at the
+/// first failure.
 pub(super) const FAIL_FAST_BATCH: usize = 6;
 
 /// The number of public checks of one submission that can run at once.
@@ -19,17 +20,17 @@ const MAX_HIDDEN_BATCHES: usize = 3;
 /// mostly sleep, so more of them can overlap.
 const MAX_NETWORK_BATCHES: usize = 5;
 
-/// Checks that one job runs in order.
+/// The IDs of the checks that one job runs in order.
 type Batch = Vec<CheckId>;
 
-/// Batches that run at the same time.
+/// The batches of checks that run at the same time.
 type Round = Vec<Batch>;
 
 /// Splits public checks into rounds that run one after the other. The batches of one round run
 /// concurrently.
 ///
-/// Each batch has its own working directory. Its time limits depend only on its own hangs and on
-/// the hangs of earlier rounds.
+/// Each batch has its own working directory. A hang shortens the time limits only in the same batch
+/// and in later rounds.
 pub(super) fn public_rounds(ids: &[CheckId], package: &Package) -> Vec<Round> {
     let Some((first, rest)) = ids.split_first() else {
         return Vec::new();
@@ -40,7 +41,7 @@ pub(super) fn public_rounds(ids: &[CheckId], package: &Package) -> Vec<Round> {
     }
 
     // The first test runs alone, so that a submission that always hangs gets the full time limit
-    // only once. Others get it once per batch.
+    // only once. A submission that hangs in later tests gets the full limit once per batch.
     let first_round = vec![vec![first.clone()]];
     vec![first_round, round_robin(rest, PUBLIC_BATCHES)]
 }

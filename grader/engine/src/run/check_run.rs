@@ -24,13 +24,15 @@ const STACK_BYTES: u64 = 8 << 20;
 /// The result of running a check once.
 #[derive(Debug, Clone)]
 pub struct CheckRun {
-    /// The verdict and its details.
+    /// The check's verdict and its details.
     pub record: CheckRecord,
-    /// Why the host may have caused the verdict, or `None` if the verdict is beyond doubt.
+    /// The reason why the host may have caused the verdict, or `None` if the verdict is beyond
+    /// doubt.
     pub(super) doubt: Option<Cause>,
 }
 
-/// The circumstances that decide whether a failure is in doubt.
+/// The facts about the exercise and the host that decide whether the host may have caused a
+/// failure.
 #[derive(Clone, Copy)]
 pub(super) struct Conditions {
     /// The limits of the submission.
@@ -115,15 +117,21 @@ fn is_failure(verdict: Verdict) -> bool {
     )
 }
 
-/// Returns why the host may have caused the verdict in `record`, or `None` if the verdict is beyond
-/// doubt.
+/// Returns the reason why the host may have caused the verdict in `record`, or `None` if the
+/// verdict is beyond doubt. A check whose verdict is in doubt is repeated.
+///
+/// `outcome` describes the job that ran the check: a test's process, or a judge. `crash` tells how
+/// the submission's process ended, if it crashed. `conditions` has the relevant facts about the
+/// exercise and the host.
 fn doubt(
     record: &CheckRecord,
     crash: Option<judge::Termination>,
     outcome: &Outcome,
     conditions: Conditions,
 ) -> Option<Cause> {
-    // A program that reads the clock can change its answers after a pause. CPU time cannot.
+    // If the job was paused, even a pass is in doubt, because a program that reads the clock may
+    // then behave differently. A budget's measurement is exempt, since a pause does not change CPU
+    // time.
     if outcome.paused && record.measurement.is_none() {
         return Some(Cause::Paused);
     }
@@ -147,7 +155,11 @@ fn doubt(
     }
 }
 
-/// Returns whether the host cannot have caused the failure in `record`.
+/// Returns whether the failure in `record` is evidence of the submission's fault, so that the host
+/// cannot have caused it and the check need not be repeated.
+///
+/// `outcome` describes the job that ran the check: a test's process, or a judge with its runner.
+/// `crash` tells how the submission's process ended, if it crashed.
 fn has_evidence(
     record: &CheckRecord,
     crash: Option<judge::Termination>,
@@ -156,8 +168,9 @@ fn has_evidence(
 ) -> bool {
     let limits = &conditions.limits;
     match (record.verdict, record.resource) {
-        // If the job succeeded, it is a judge that has measured the runner's files. If the job
-        // itself was ended for a large file, the limit may have been one of the host.
+        // If the job succeeded, it is a judge that has measured the runner's files, which is
+        // evidence. If the job itself was ended for a large file, the limit may have been the
+        // host's.
         (Verdict::Exhausted, Some(Resource::Disk)) => outcome.termination.success(),
         // A thread panicked with an error that a host under strain gives.
         _ if os_error::is_reported(&outcome.stderr) => false,
@@ -171,8 +184,8 @@ fn has_evidence(
             !hit_wall_limit && conditions.has_exact_cpu_clock
         }
         // A stack overflow counts if the host grants as much memory and stack as the exercise
-        // allows. An exit with status 0, 1 or 2 counts too, because the loader and Rust's runtime
-        // use other statuses when they fail.
+        // allows. A cargo test (`Spec`) that exits with status 0, 1 or 2 counts too, because the
+        // loader and Rust's runtime use other statuses when they fail.
         (Verdict::Crashed, _) => {
             let has_overflowed =
                 crash == Some(judge::Termination::StackOverflow) && host_grants(limits);
@@ -182,8 +195,9 @@ fn has_evidence(
             has_overflowed || (has_exited && !os_error::mentions_shortage(&stderr))
         }
         (Verdict::Exhausted, Some(Resource::Output)) => true,
-        // Running out of memory counts if the process really used a third of its limit. A table
-        // that doubles holds its old and its new buffer at once, so it can fail that early.
+        // Running out of memory counts if the process really used a third of its limit. A
+        // collection that doubles its capacity holds the old and the new buffer at once, so it can
+        // fail that early.
         (Verdict::Exhausted, Some(Resource::Memory)) => {
             let has_used_much = outcome.max_rss >= limits.memory / 3;
             let was_killed = outcome.host_out_of_memory;

@@ -18,7 +18,7 @@ use moulinette_model::verdict::Verdict;
 pub struct Checking<'a> {
     /// The compiled runner.
     pub program: &'a Program,
-    /// The judge and its libraries.
+    /// The exercise's kit, which has the judge.
     pub kit: &'a ExerciseKit,
     /// The sandbox for untrusted processes.
     pub sandbox: &'a dyn Sandbox,
@@ -69,7 +69,7 @@ impl Checking<'_> {
     }
 }
 
-/// Returns the limits of a whole runner, given those of one script.
+/// Returns the limits of a whole runner process, given the limits of one `script`.
 ///
 /// The judge enforces the limits per script, and one runner executes thousands of scripts.
 pub(super) fn runner_limits(script: Limits) -> Limits {
@@ -89,7 +89,7 @@ pub(super) fn timeouts(limits: &Limits) -> Timeouts {
     }
 }
 
-/// Creates a record with only a verdict and a message.
+/// Creates the result of the check `id` with only a verdict and the message `detail`.
 pub fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord {
     CheckRecord {
         id,

@@ -16,7 +16,7 @@ use moulinette_compile::scaffold;
 use moulinette_host::advice;
 use moulinette_model::exercise::{Exercise, Network};
 
-/// The control program echoes this over its channel.
+/// The bytes that the control program receives, and must send back to show that it works.
 const GREETING: &[u8] = b"hello";
 /// The most threads that the control starts, unless the exercise is about using many threads. In
 /// other exercises, a higher limit is only a safety margin.
@@ -28,7 +28,8 @@ const WALL_LIMIT: Duration = Duration::from_secs(120);
 /// allows every thread to wait for the whole wall-clock limit.
 const CPU_LIMIT: Duration = Duration::from_secs(WALL_LIMIT.as_secs() * MAX_THREADS);
 
-/// Runs the control program, and builds it first if this grading has not needed it yet.
+/// Runs the control program, which is built first if this grading has not needed it yet. Fails if
+/// the host cannot provide the resources that the exercise's limits promise.
 pub(super) fn run(context: &Context) -> Result<(), RunError> {
     let control = match context.control.get() {
         Some(control) => control,
@@ -58,8 +59,9 @@ fn require_disk_space(context: &Context) -> Result<(), RunError> {
     Err(failure(context, &how).into())
 }
 
-/// Compiles the control program. It links the same prebuilt crates as a submission's runner: those
-/// that the exercise allows, and the exercise's protocol if it has a judge.
+/// Compiles the control: a known-good program that uses the resources which the exercise allows.
+/// The control links the same prebuilt crates as a submission's runner: the crates that the
+/// exercise allows, and the exercise's protocol if the exercise has a judge.
 fn build(context: &Context) -> Result<Executable, BuildError> {
     let kit = &context.kit;
     let mut crates: Vec<_> = kit
@@ -89,7 +91,8 @@ fn build(context: &Context) -> Result<Executable, BuildError> {
     }
 }
 
-/// Returns a program that uses the resources which `exercise` allows, and then echoes its input.
+/// Returns the source of a program that uses the resources which `exercise` allows, and then echoes
+/// its input.
 fn main_source(exercise: &Exercise) -> String {
     let bytes = exercise.limits.limits().memory;
     let threads = if exercise.limits.has_many_threads() {
@@ -106,8 +109,9 @@ fn main_source(exercise: &Exercise) -> String {
     )
 }
 
-/// Runs the control program in both ways that a submission's program is started. Fails unless it
-/// succeeds and echoes `GREETING` each time.
+/// Runs the compiled `control` program in both ways that a submission's program is started:
+/// directly in the sandbox, and through a judge's launcher. Fails unless the control succeeds and
+/// echoes the bytes `GREETING` each time.
 fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
     let exercise = &context.package.exercise;
     let workdir = context.workdir()?;
@@ -118,7 +122,8 @@ fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
         ..exercise.limits.limits()
     };
 
-    // First run it directly in the sandbox. The greeting travels over the job's channel.
+    // First run the control directly in the sandbox. The greeting travels over the job's channel, a
+    // connection to the grader that is separate from standard input and output.
     let mut job = Job::new(
         &control.program.path,
         workdir.scratch("run")?,
@@ -131,8 +136,8 @@ fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
     let outcome = sandbox.run(&job)?;
     require_pass(context, &outcome, &outcome.channel)?;
 
-    // Then run it as a judge does: through a trusted launcher command, which sets up the same
-    // sandbox. The greeting now travels over standard input and output.
+    // Then run the control as a judge starts a runner: through a trusted launcher command, which
+    // sets up the same sandbox. The greeting now travels over standard input and output.
     let launcher = sandbox.launcher(&job)?;
     let argv = launcher.argv();
     let mut launch = Job::new(
@@ -147,7 +152,8 @@ fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
     require_pass(context, &outcome, &outcome.stdout)
 }
 
-/// Fails unless the program succeeded and its `reply` is the greeting.
+/// Fails unless the control program ended with a successful `outcome`, and its `reply` is the bytes
+/// that it was sent.
 fn require_pass(context: &Context, outcome: &Outcome, reply: &[u8]) -> Result<(), RunError> {
     if outcome.termination.success() && reply == GREETING {
         return Ok(());

@@ -34,9 +34,9 @@ pub enum RunError {
         verify = advise!("verify {}", exercise)
     )]
     Reference {
-        /// The exercise.
+        /// The exercise whose reference is broken.
         exercise: ExerciseId,
-        /// Each test that did not pass, or the reason why none could run.
+        /// A message for each test that did not pass, or the reason why no test could run.
         problems: Vec<String>,
         /// The policy's findings, if the policy refused the reference while its tests were listed.
         refusals: Vec<Finding>,
@@ -44,11 +44,11 @@ pub enum RunError {
     /// A check or a budget of a `checks.rs` goes wrong on the reference.
     #[error("{file}: `{name}` has a mistake, so no mark is given\n  {reason}")]
     Check {
-        /// The path of the file, for its author.
+        /// The path of the `checks.rs`, as shown to the course's author.
         file: String,
-        /// The name of the function.
+        /// The name of the check's or budget's function.
         name: String,
-        /// The mistake.
+        /// The description of the mistake.
         reason: String,
     },
     /// The toolchain did not pass its self-test, although the host can run programs.
@@ -135,9 +135,9 @@ pub enum JudgeError {
     Failed {
         /// The judge's path.
         program: PathBuf,
-        /// A description of the failure.
+        /// The description of how the judge failed.
         termination: String,
-        /// The tail of its standard error.
+        /// The end of the judge's standard error.
         stderr: String,
     },
     /// A check or a budget has a bug.
@@ -145,7 +145,7 @@ pub enum JudgeError {
     Faulty {
         /// The name of the check or budget.
         name: String,
-        /// The bug.
+        /// The description of the bug.
         reason: String,
     },
     /// Another process killed or stopped the judge or its runner.
@@ -155,13 +155,13 @@ pub enum JudgeError {
     Interrupted {
         /// The judge's path.
         program: PathBuf,
-        /// How its job ended.
+        /// The way in which the judge's job ended.
         termination: Termination,
     },
-    /// The judge omitted a result.
+    /// The judge at this path did not report a result for every check.
     #[error("the judge `{0}` did not answer every check; run `{clean}` and try again", clean = advise!("kit clean"))]
     Incomplete(PathBuf),
-    /// A path cannot be encoded in the JSON request.
+    /// This path is not UTF-8, so it cannot be sent in the judge's JSON request.
     #[error("the path `{0}` is not UTF-8; use another cache or temporary directory")]
     NotUtf8(PathBuf),
 }

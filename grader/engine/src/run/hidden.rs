@@ -45,13 +45,15 @@ impl Checking<'_> {
             &request,
             &self.limits,
         ) {
+            // Convert the events that the judge has printed to one result for each check.
             Ok(judged) => self.hidden_runs(names, judged),
             // If the submission may have killed the judge, the checks count as crashed.
             Err(error) => judging::blame_submission(error, self.sandbox, self.children, ids(names)),
         }
     }
 
-    /// Converts a judge's events to the results of the checks `names`.
+    /// Converts the events that a judge has printed to the results of the hidden checks `names`.
+    /// Fails unless the judge has reported exactly these checks, in order.
     pub(super) fn hidden_runs(
         &self,
         names: &[&str],
@@ -70,8 +72,9 @@ impl Checking<'_> {
     }
 }
 
-/// Converts the event of a hidden check, from a judge that ended with `outcome`. Returns `None` for
-/// any other event.
+/// Converts an `event` that a judge has printed to the result of one hidden check. Returns `None`
+/// if the event is not about a hidden check. `outcome` says how the judge's job ended, and together
+/// with `conditions` decides whether the host may have caused the verdict.
 fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Option<CheckRun> {
     let Event::Check {
         name,
@@ -97,8 +100,8 @@ fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Opti
         ..record(CheckId::new(CheckKind::Hidden, name), verdict, &detail)
     };
 
-    // These crashes and hangs did not recur when the judge repeated their scripts. Unless the host
-    // is known to have caused them, the check cannot count as passed.
+    // The crashes and hangs in `unreproduced` did not recur when the judge repeated their scripts.
+    // Unless the host is known to have caused them, the check cannot count as passed.
     for termination in unreproduced {
         let cause = conditions.cause_of_termination(termination);
         record.repetitions.push(Repetition {

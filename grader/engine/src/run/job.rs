@@ -16,15 +16,15 @@ use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 
-/// A running job and the submission that it checks.
+/// A running job of the scheduler, with the compiled submission that the job checks.
 pub(super) struct CheckJob<'a> {
-    /// The exercise.
+    /// The exercise, with its kit and the host's sandbox.
     pub(super) context: &'a Context,
     programs: &'a Programs,
     options: &'a RunOptions,
 }
 
-/// Waits for a slot and runs `work` in it.
+/// Waits for a job slot, and then calls `work`, which runs checks on the submission's `programs`.
 pub(super) async fn check_job<T: Send + 'static>(
     context: &Context,
     programs: &Programs,
@@ -44,7 +44,8 @@ pub(super) async fn check_job<T: Send + 'static>(
 }
 
 impl CheckJob<'_> {
-    /// Runs public checks in order, so that the limits of each depend only on the checks before it.
+    /// Runs the public checks `ids` in order, so that each check's time limits depend only on the
+    /// checks before it. Returns the results, and `hangs` updated with the hangs that occurred.
     pub(super) fn public(
         &self,
         ids: &[CheckId],
@@ -54,10 +55,11 @@ impl CheckJob<'_> {
         Ok((records, hangs))
     }
 
-    /// Calls `run` for each of the public checks `ids`, and returns the last record of each.
+    /// Calls `run` once for each of the public checks `ids`, and returns the final result of each
+    /// check. `run` gets a `Testing`, which can run the submission's tests.
     ///
     /// [`repeat::settle`] repeats the checks whose failure the host may have caused. Each
-    /// repetition gets new folders.
+    /// repetition gets new working folders.
     pub(crate) fn settle_public(
         &self,
         ids: &[CheckId],
@@ -87,7 +89,8 @@ impl CheckJob<'_> {
         })
     }
 
-    /// Runs hidden checks in one judge. `hangs` comes from the public checks.
+    /// Runs the hidden checks `ids` in one judge. `hangs` tells whether the submission hung in the
+    /// public checks, which shortens the time limits.
     pub(super) fn hidden(
         &self,
         ids: &[CheckId],
@@ -100,9 +103,10 @@ impl CheckJob<'_> {
         })
     }
 
-    /// Calls `run` for the hidden checks `ids`, and returns the last record of each.
+    /// Calls `run` for the hidden checks `ids`, and returns the final result of each check. `run`
+    /// gets a `Checking`, which holds the submission's runner and the settings for running it.
     ///
-    /// [`repeat::settle`] calls it again for the checks whose failure the host may have caused.
+    /// [`repeat::settle`] calls `run` again for the checks whose failure the host may have caused.
     /// Each call gets new scratch directories.
     pub(crate) fn settle(
         &self,

@@ -23,7 +23,9 @@ const MAX_OUTPUT_BYTES: u64 = 64 << 20;
 /// An error shows about this many characters from the end of a judge's standard error.
 const MAX_STDERR_CHARS: usize = 2000;
 
-/// Returns `launcher` in the form that a judge reads. Its runners work in `folder`, with `limits`.
+/// Converts `launcher`, the command that starts a runner in the sandbox, to the form in which a
+/// judge receives it. The judge applies the disk limit of `limits` to the runner's working
+/// directory, `folder`.
 pub(super) fn for_judge(
     launcher: &Launcher,
     folder: &Path,
@@ -49,16 +51,17 @@ pub(super) fn for_judge(
 
 /// The output of a judge.
 pub(super) struct Judged {
-    /// The events before [`Event::Done`].
+    /// The events that the judge printed before [`Event::Done`].
     pub(super) events: Vec<Event>,
-    /// The judge's job, which includes the submission's processes.
+    /// The outcome of the judge's job, which includes the submission's processes.
     pub(super) outcome: Outcome,
 }
 
-/// Handles the `error` of a judge. If the submission could have killed or stopped the judge,
-/// returns a `Crashed` run for each of the checks `ids`. Otherwise returns `error`.
+/// Decides whether the submission is to blame for the `error` of a judge. If the submission could
+/// have killed or stopped the judge, returns the verdict `Crashed` for each of the checks `ids`.
+/// Otherwise returns `error`.
 ///
-/// A submission can do that only if the sandbox lets it send signals. These are harder to confine
+/// A submission can do that only if the sandbox lets it send signals. Signals are harder to confine
 /// if the submission `may_start_programs`.
 pub(super) fn blame_submission(
     error: JudgeError,
@@ -89,7 +92,9 @@ pub(super) fn blame_submission(
     Ok(ids.map(crash).collect())
 }
 
-/// Runs a judge on one request, and returns the events that it printed before its final `Done`.
+/// Runs the program `judge` in `directory`, and sends it one `request` as JSON. Returns the outcome
+/// of its job, and the events, such as the results of checks, that it printed before its final
+/// `Done`.
 ///
 /// `script_limits` are the limits that the judge applies to the submission for one script.
 pub(super) fn run(
@@ -113,6 +118,8 @@ pub(super) fn run(
     job.stdin = serde_json::to_vec(request).expect("a request is plain data");
     let outcome = sandbox.run(&job)?;
 
+    // A judge that was stopped or killed from outside gets an error of its own, because the
+    // submission or the host may be to blame.
     let termination = outcome.termination;
     let is_interrupted = matches!(
         termination,
@@ -126,6 +133,7 @@ pub(super) fn run(
         });
     }
     if !termination.success() {
+        // If a check has a bug, the judge prints `Faulty` as its last event and fails.
         let mut events = parse_events(&outcome.stdout).unwrap_or_default();
         if let Some(Event::Faulty { name, reason }) = events.pop() {
             return Err(JudgeError::Faulty { name, reason });
@@ -168,7 +176,8 @@ fn failure(judge: &Path, outcome: &Outcome, how: String) -> JudgeError {
     }
 }
 
-/// Converts a judge's status to a scorecard verdict.
+/// Converts the status that a judge reports for a check to the scorecard's verdict. Also returns
+/// the resource that ran out, if the verdict is `Exhausted`.
 pub(super) fn verdict(verdict: wire::Status) -> (Verdict, Option<Resource>) {
     match verdict {
         wire::Status::Passed => (Verdict::Passed, None),

@@ -39,8 +39,8 @@ pub async fn run(
     context.job(Stage::Build, job).await
 }
 
-/// Gives all `lints` the verdict `NotCompiled` if none of the `others`, the exercise's other
-/// checks, compiles. The submission then lacks everything that the exercise asks for.
+/// Gives all `lints` the verdict `NotCompiled` if none of `others`, the results of the exercise's
+/// other checks, has compiled. The submission then lacks everything that the exercise asks for.
 pub(crate) fn require_compiled(lints: &mut [CheckRecord], others: &[CheckRecord]) {
     let is_compiled = |other: &CheckRecord| other.verdict != Verdict::NotCompiled;
     if others.is_empty() || others.iter().any(is_compiled) {

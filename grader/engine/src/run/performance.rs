@@ -20,13 +20,15 @@ use moulinette_model::run_results::{CheckRecord, MeasuredPoint, Measurement};
 use moulinette_model::verdict::Verdict;
 use sandbox::{Job, Launcher, Outcome, Profile, SandboxError};
 
-/// Keeps freed memory in the process. By default glibc may return it after every operation, and the
-/// time then goes into page faults, whose cost depends on the host. These are the values to which
-/// glibc raises the thresholds by itself in a long-running program (`mallopt(3)`).
+/// The glibc settings that keep freed memory in a bench's process. By default glibc may return the
+/// memory after every operation, and the time then goes into page faults, whose cost depends on the
+/// host. These are the values to which glibc raises the thresholds by itself in a long-running
+/// program (`mallopt(3)`).
 const MALLOC_TUNABLES: &str =
     "glibc.malloc.mmap_threshold=33554432:glibc.malloc.trim_threshold=67108864";
 
-/// Measures the budgets `ids` on `bench`, and repeats those that the host may have disturbed.
+/// Measures the budgets `ids` on `bench`, and returns their results. A measurement that the host
+/// may have disturbed is repeated.
 ///
 /// `bench` is the program that runs the exercise's workloads on the submission, and `env` is added
 /// to its environment. The baseline is the same program built with the reference solution. `hangs`
@@ -44,6 +46,8 @@ pub(super) fn measure(
 ) -> Result<Vec<CheckRecord>, RunError> {
     let baseline = prebuilt::baseline(context)?;
 
+    // `settle` calls the closure with the budgets that still need a run, `pending`. Each call gets
+    // new folders.
     repeat::settle(context, ids, |pending| {
         let mut budgets = context.package.exercise.budgets.clone();
         budgets.retain(|budget| pending.iter().any(|id| id.name() == budget.id));
@@ -78,8 +82,9 @@ struct Measuring<'a> {
 }
 
 impl Measuring<'_> {
-    /// Returns a run for each of the `budgets`, in order. Those whose workload does not
-    /// compile with the submission are not measured.
+    /// Measures the `budgets`, and returns a result for each, in order. A budget whose workload
+    /// does not compile with the submission gets the verdict `NotCompiled` without being measured.
+    /// `hangs` tells whether the submission hung in earlier checks, which shortens the time limits.
     fn measure(&self, budgets: &[Budget], hangs: Hangs) -> Result<Vec<CheckRun>, JudgeError> {
         let measurable: Vec<&Budget> = budgets
             .iter()
@@ -99,7 +104,8 @@ impl Measuring<'_> {
                 continue;
             }
 
-            // The judge answers in the order of the request.
+            // The judge answers in the order of the request. Its measurement lacks the unit and the
+            // limit, which `add_limit` fills in.
             match measured.next() {
                 Some(mut check_run) if check_run.record.id == id => {
                     add_limit(&mut check_run.record, budget);
@@ -111,12 +117,14 @@ impl Measuring<'_> {
         Ok(check_runs)
     }
 
-    /// Returns the error for which the budget's workload was removed from the submission's bench.
+    /// Returns the compiler error for which the budget's workload was disabled in the submission's
+    /// bench, or `None` if the workload compiles.
     fn compile_error(&self, budget: &Budget) -> Option<&Loss> {
         self.candidate.lost.get("workload.rs", &budget.workload)
     }
 
-    /// Lets one judge measure the `budgets`, and returns the runs that it reports.
+    /// Starts one judge to measure the `budgets`, and returns the results that the judge reports.
+    /// `hangs` tells whether the submission hung in earlier checks, which shortens the time limits.
     fn run_judge(&self, budgets: &[&Budget], hangs: Hangs) -> Result<Vec<CheckRun>, JudgeError> {
         if budgets.is_empty() {
             return Ok(Vec::new());
@@ -140,6 +148,8 @@ impl Measuring<'_> {
         let judge = self.context.kit.judge();
         match judging::run(sandbox, judge, &self.judge_scratch, &request, &limits) {
             Ok(Judged { events, outcome }) => {
+                // `conditions` has the facts that decide whether the host may have caused a
+                // failure.
                 let conditions = Conditions::of(exercise, sandbox);
                 let convert = |event| to_check_run(event, &outcome, conditions);
                 Ok(events.into_iter().filter_map(convert).collect())
@@ -176,7 +186,8 @@ fn check_id(budget: &Budget) -> CheckId {
     CheckId::new(CheckKind::Budget, budget.id.clone())
 }
 
-/// Converts a budget to the judge's type.
+/// Converts a `budget` from the exercise's settings to the form that is sent to the judge. The
+/// bound says what is measured, at which input sizes, and which `limit` applies.
 fn to_request(budget: &Budget) -> wire::Budget {
     let size = budget.size.unwrap_or_default();
     let bound = match budget.kind {
@@ -206,8 +217,9 @@ fn to_request(budget: &Budget) -> wire::Budget {
     }
 }
 
-/// Converts the event of a budget, from a judge that ended with `outcome`. Returns `None` for any
-/// other event.
+/// Converts an `event` that a judge has printed to the result of one budget. Returns `None` if the
+/// event is not about a budget. `outcome` says how the judge's job ended, and together with
+/// `conditions` decides whether the host may have caused the verdict.
 fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Option<CheckRun> {
     let Event::Budget {
         name,
@@ -228,7 +240,8 @@ fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Opti
         submission: point.submission,
         reference: point.reference,
     };
-    // `add_limit` fills in the unit and the limit.
+    // `figures` are the measured numbers, with the confidence interval from `low` to `high`. The
+    // caller fills in the unit and the limit with `add_limit`.
     let measurement = figures.map(|figures| Measurement {
         unit: String::new(),
         value: figures.value,
@@ -249,7 +262,8 @@ fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Opti
     Some(CheckRun::new(record, crash, outcome, conditions))
 }
 
-/// Adds the budget's unit and limit, which the judge does not report.
+/// Adds the budget's unit and limit, which the judge does not report, to the measurement in
+/// `record`.
 fn add_limit(record: &mut CheckRecord, budget: &Budget) {
     if let Some(measurement) = &mut record.measurement {
         measurement.limit = budget.limit;
@@ -257,7 +271,7 @@ fn add_limit(record: &mut CheckRecord, budget: &Budget) {
     }
 }
 
-/// Returns the unit's name on the scorecard.
+/// Returns the name of the unit in which the scorecard shows the budget's measurement.
 fn unit(budget: &Budget) -> &str {
     match budget.kind {
         BudgetUnit::Count => budget.unit.as_deref().unwrap_or("operations"),

@@ -50,7 +50,7 @@ const WALL_FACTOR: u32 = 12;
 /// source.
 const WITHHELD: &str = "this test is secret, so its message is not shown";
 
-/// Part of the message of a test that did not pass after it was refused a thread.
+/// The text in the message of a failed test which says that the test was refused a thread.
 const THREAD_REFUSED: &str = "a thread could not be started";
 
 /// Runs the public checks of one submission, in folders of its own.
@@ -62,14 +62,14 @@ pub(super) struct Testing<'a> {
     pub(super) workdir: &'a Workdir,
     /// Whether a missing program of the reference may be built. Building can wait for another job.
     pub(super) may_build: bool,
-    /// The hangs whose run is in doubt. They shorten the time limits of later checks like confirmed
-    /// hangs, but they are forgotten when the checks are repeated.
+    /// The hangs that the host may have caused. Such hangs shorten the time limits of later checks
+    /// like confirmed hangs, but are forgotten when the checks are repeated.
     pub(super) suspected: Cell<Hangs>,
 }
 
 /// The result of looking for the test of a check.
 enum Lookup<'a> {
-    /// The test can be run.
+    /// The test can be run with this program.
     Runnable(&'a Test, Runnable<'a>),
     /// The verdict is known without running anything.
     Settled(Box<CheckRun>),
@@ -85,22 +85,24 @@ enum Runnable<'a> {
 }
 
 impl Testing<'_> {
-    /// Runs one public check and updates `hangs` if it times out.
+    /// Runs the public check `id` once, and returns its result.
     ///
-    /// Once `hangs` has recorded a hang, the time limits are reduced according to the time that the
+    /// `hangs` records the confirmed hangs of the submission so far, and is updated if this check
+    /// times out. After a hang, the time limits are reduced according to the time that the
     /// reference solution needs for the same test. If that time is unknown, the full limits apply.
     ///
     /// # Errors
     ///
     /// Fails if the sandbox cannot run the process.
     pub(super) fn run(&self, id: &CheckId, hangs: &mut Hangs) -> Result<CheckRun, RunError> {
+        // Some verdicts are known without a run, such as that of a test that does not compile.
         let (test, program) = match self.find(id) {
             Lookup::Runnable(test, program) => (test, program),
             Lookup::Settled(check_run) => return Ok(*check_run),
         };
 
-        // After a confirmed or suspected hang, the limits depend on the time that the reference
-        // needs for this test.
+        // After a confirmed hang, or a suspected hang that the host may have caused, the limits
+        // depend on the time that the reference needs for this test.
         let full_limits = self.full_timeouts();
         let assumed_hangs = hangs.union(self.suspected.get());
         let mut reference_time = None;
@@ -114,7 +116,8 @@ impl Testing<'_> {
 
         let (execution, mut check_run) = self.run_once(test, program, limits)?;
 
-        // A deadlock is found without waiting, so it is no reason to shorten later limits.
+        // Only an endless loop (`Busy`) or an endless wait (`Idle`) shortens later limits. A
+        // deadlock does not, because it is found without waiting.
         let Some(hang @ (Hang::Busy | Hang::Idle)) = execution.hang else {
             return Ok(check_run);
         };
@@ -131,7 +134,8 @@ impl Testing<'_> {
             return Ok(check_run);
         };
 
-        // Record the hang as confirmed or as suspected. A hang that the host caused is neither.
+        // Record the hang as confirmed if it is beyond doubt, and as suspected if the host may have
+        // caused it. A hang with a known cause in the host is not recorded.
         match check_run.doubt {
             None => hangs.record(hang, full_limits, reference_time),
             Some(RepetitionCause::Unknown) => {
@@ -144,7 +148,8 @@ impl Testing<'_> {
         Ok(check_run)
     }
 
-    /// Runs one public check with the full limits, and also returns what it printed.
+    /// Runs the public check `id` with the full time limits. Returns the result, and the text that
+    /// the check printed. The text is empty for a secret test.
     pub(crate) fn run_with_output(&self, id: &CheckId) -> Result<(CheckRun, String), RunError> {
         let (test, program) = match self.find(id) {
             Lookup::Runnable(test, program) => (test, program),
@@ -185,9 +190,9 @@ impl Testing<'_> {
         Ok((execution, check_run))
     }
 
-    /// Returns the two copies of the package that the test `id` can read: the folder that the test
-    /// runs in, and the folder that it was compiled in. Returns no folders for a case, or for a
-    /// test that cannot run.
+    /// Returns the two copies of the Cargo package that the test `id` can read: the folder that the
+    /// test runs in, and the folder that the test was compiled in. Returns no folders for a case,
+    /// or for a test that cannot run.
     pub(super) fn readable_copies(&self, id: &CheckId) -> Result<Vec<PathBuf>, RunError> {
         match self.find(id) {
             Lookup::Runnable(test, Runnable::Libtest(program)) => {
@@ -201,7 +206,9 @@ impl Testing<'_> {
         timeouts(&self.context.package.exercise.limits.limits())
     }
 
-    /// Returns the test of a check and its program, or the result if there is nothing to run.
+    /// Looks up the test of the public check `id`, and the program that runs the test. Returns the
+    /// check's result instead if there is nothing to run, for example because the test did not
+    /// compile.
     fn find(&self, id: &CheckId) -> Lookup<'_> {
         let suite = &self.context.package.suite;
         let test = suite.test(id).expect("every public check has a test");
@@ -252,8 +259,11 @@ impl Testing<'_> {
         record
     }
 
-    /// Completes the `record` of a finished process, and decides whether its verdict is in doubt.
-    /// Withholds the details of a secret test.
+    /// Turns the `record` of a finished test or case into the result of one run: decides whether
+    /// the host may have caused the verdict, so that the check must be repeated. `execution`
+    /// describes the finished process.
+    ///
+    /// Also explains a thread that could not be started, and removes the details of a secret test.
     fn classify(&self, test: &Test, mut record: CheckRecord, execution: &Execution) -> CheckRun {
         if record.verdict != Verdict::Passed && execution.was_refused_a_thread() {
             record.was_refused_a_thread = true;
@@ -272,8 +282,9 @@ impl Testing<'_> {
             DiskUse::HostFull | DiskUse::Within => {}
         }
 
-        // The test's own `#[timeout]` may have expired only because the host is busy. A thread
-        // may have been refused by the host, and not because of the exercise's limit.
+        // The test's own `#[timeout]` may have expired (`is_overdue`) only because the host is
+        // busy. A thread may have been refused by the host, and not because of the exercise's
+        // limit.
         let has_lacked_thread = check_run.has_failed() && execution.was_refused_a_thread();
         if execution.is_overdue() || has_lacked_thread {
             check_run.doubt.get_or_insert(RepetitionCause::Unknown);
@@ -315,8 +326,9 @@ impl Testing<'_> {
         }
     }
 
-    /// Removes the names of the harness and the working directories, which change with every
-    /// submission or grading. `root` is the copy of the package that the program was compiled in.
+    /// Removes from `message` the names of the harness and the working directories, which change
+    /// with every submission or grading. `root` is the copy of the Cargo package that the program
+    /// was compiled in.
     fn without_temporary_names(&self, message: &str, root: &Path) -> String {
         let alias = harness::alias(self.tests.admitted.sources());
         let mut cleaned = units::clean(message, &alias);
@@ -351,7 +363,8 @@ impl Testing<'_> {
         Ok(execution.cost())
     }
 
-    /// Runs a test of the submission's `program`.
+    /// Runs one `test` of the submission's compiled test `program` in the sandbox, with these time
+    /// `limits`. Returns the finished process.
     fn execute(
         &self,
         test: &Test,
@@ -366,11 +379,15 @@ impl Testing<'_> {
             name: program.path_of(&test.name).to_owned(),
             ..test.clone()
         };
+
+        // Let the test read the folder that it was compiled in, and start the submission's
+        // executables.
         let mut job = self.job(&placed, &program.path, &folder);
         job.reads.push(program.root.clone());
         job.reads.extend(crates.programs.values().cloned());
         job.env.extend(crates.variables());
-        // A test that may start programs finds the script that stands in for `cargo run`.
+        // If the exercise may start programs (`children`), put the script that stands in for `cargo
+        // run` on the test's `PATH`.
         if job.children
             && let Some(cargo) = crates.cargo()
         {
@@ -379,14 +396,16 @@ impl Testing<'_> {
             job.env.push(("PATH".into(), search_path.into()));
             job.reads.push(cargo);
         }
-        // Unlike `folder`, this copy is read-only, so the submission cannot rewrite a snapshot.
+        // The crate insta compares values with snapshot files below this folder. Unlike `folder`,
+        // this copy is read-only, so the submission cannot rewrite a snapshot.
         job.env
             .push(("INSTA_WORKSPACE_ROOT".into(), program.root.clone().into()));
         job.env.extend_from_slice(&self.options.env);
         self.start(job, limits)
     }
 
-    /// Returns the folder that `test` runs in: a writable copy of the package, as under cargo.
+    /// Returns the folder that `test` runs in: a writable copy of the Cargo package, as under
+    /// cargo.
     ///
     /// Tests with the same folder `name` share a copy. Secret tests have a separate copy, so that
     /// they cannot leave files for a public test.
@@ -413,9 +432,9 @@ impl Testing<'_> {
         job
     }
 
-    /// Returns the environment of `test`, which runs in `folder`: the variables that cargo would
-    /// set, and the settings of proptest, insta and the harness. A later variable replaces an
-    /// earlier variable of the same name.
+    /// Returns the environment variables of `test`, which runs in `folder`: the variables that
+    /// cargo would set, and the settings of the harness and of the testing crates proptest and
+    /// insta. A later variable replaces an earlier variable of the same name.
     fn environment(&self, test: &Test, folder: &Path) -> Vec<(OsString, OsString)> {
         let suite = &self.context.package.suite;
         let mut env = Vec::new();
@@ -432,13 +451,16 @@ impl Testing<'_> {
             env.push(("PROPTEST_DISABLE_FAILURE_PERSISTENCE".into(), "1".into()));
         }
 
+        // Add the variables from the exercise's table `[cargo]`, and the variables that cargo
+        // derives from the submission's manifest.
         env.extend(suite.cargo.variables(folder));
         for (name, value) in self.tests.admitted.manifest().environment(&suite.package) {
             env.push((name.into(), value.into()));
         }
         env.push(("CARGO_MANIFEST_DIR".into(), folder.into()));
 
-        // insta only compares, whatever a submitted `insta.yaml` says, and does not start cargo.
+        // Make insta only compare snapshots, whatever a submitted `insta.yaml` says, and keep it
+        // from starting cargo.
         env.push(("INSTA_UPDATE".into(), "no".into()));
         env.push(("INSTA_FORCE_PASS".into(), "0".into()));
         env.push(("INSTA_WORKSPACE_ROOT".into(), folder.into()));
@@ -447,7 +469,8 @@ impl Testing<'_> {
         env
     }
 
-    /// Runs the job of a libtest program, and gives its harness a token to reply with.
+    /// Runs the `job` of a libtest program with these time `limits`. The harness in the program
+    /// gets a random token, which it must send back with the test's result.
     fn start(&self, mut job: Job, limits: Timeouts) -> Result<Execution, RunError> {
         // The keys of a `RandomState` are random, so the submission cannot guess the token.
         let token = RandomState::new().hash_one(&job.args);
@@ -455,10 +478,14 @@ impl Testing<'_> {
         self.supervise(job, limits, token)
     }
 
-    /// Runs a job under a watchdog that applies `limits` and the disk limit, and detects deadlocks.
-    /// `token` matters only if the job has a channel.
+    /// Runs the `job` of a test or a case under a watchdog that applies the time `limits` and the
+    /// disk limit, and detects deadlocks. Returns the finished process.
+    ///
+    /// `token` is the number that the harness must send back with a test's result, to prove that
+    /// the result is authentic. It is unused for a case, whose job has no channel to a harness.
     fn supervise(&self, mut job: Job, limits: Timeouts, token: u64) -> Result<Execution, RunError> {
-        // The watchdog shares the hang that it detects, and the disk meter, with this function.
+        // The watchdog shares with this function the hang that it detects, and the meter that
+        // measures the size of the job's files.
         let detected_hang = Arc::new(OnceLock::new());
         let meter = Arc::new(Mutex::new(Meter::start(DiskLimit {
             folder: job.dir.clone(),
@@ -471,6 +498,9 @@ impl Testing<'_> {
             Arc::clone(&detected_hang),
             Arc::clone(&meter),
         ));
+
+        // The watchdog enforces the time limits, so the sandbox's own wall-clock limit is only a
+        // backstop.
         job.limits.wall *= WALL_FACTOR;
 
         let outcome = self.context.sandbox().run(&job)?;

@@ -20,9 +20,10 @@ use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 
-/// The tests to run and the files to observe, by path in the package.
+/// The input for observing which of the reference's files its tests depend on: the tests to run,
+/// and the files to watch. Paths are relative to the reference's folder.
 pub(crate) struct Question {
-    /// The public checks to run. Either all of them are secret, or none is.
+    /// The public checks to run. Either all of these checks are secret, or none is.
     pub(crate) tests: Vec<CheckId>,
     /// The files that the tests may read.
     pub(crate) files: BTreeSet<String>,
@@ -31,7 +32,7 @@ pub(crate) struct Question {
     pub(crate) named: BTreeSet<String>,
 }
 
-/// The outcome of running the tests of a [`Question`].
+/// The files on which the reference's tests were observed to depend.
 #[derive(Default)]
 pub(crate) struct Reads {
     /// The files that a test reads, or fails without.
@@ -40,8 +41,8 @@ pub(crate) struct Reads {
     pub(crate) has_failure: bool,
 }
 
-/// Runs the tests of `question` in one job, and returns the files that they depend on. `programs`
-/// are the reference's test programs.
+/// Runs the tests of `question` on the reference, in one job, and returns the files among the
+/// question's files that the tests depend on. `programs` are the reference's test programs.
 pub(crate) async fn observe(
     context: &Context,
     programs: &Programs,
@@ -57,9 +58,11 @@ pub(crate) async fn observe(
     .await
 }
 
-/// Does the work of [`observe`], inside its job.
+/// Runs the reference's tests that `question` names, and returns the files among the question's
+/// files that the tests depend on. A test depends on a file if it reads the file, or fails without
+/// the file. This is the work of [`observe`], inside the scheduler's `job`.
 fn answer(job: &CheckJob<'_>, question: &Question) -> Result<Reads, RunError> {
-    // Run each test while its copies of the files are watched.
+    // Run each test while inotify watches the files in the folders that the test can read.
     let mut watcher = Watcher::new().map_err(RunError::Observe)?;
     let records = job.settle_public(&question.tests, |testing, id| {
         for folder in testing.readable_copies(id)? {
@@ -76,7 +79,8 @@ fn answer(job: &CheckJob<'_>, question: &Question) -> Result<Reads, RunError> {
     let mut passed = question.tests.clone();
     passed.retain(|id| !failed.contains(id));
 
-    // An unread file is needed if a test that has passed fails without it.
+    // A test may need a file without reading it, for example if it lists a folder. So rerun the
+    // tests that passed, without the unread files whose paths appear in the code (`named`).
     let unread: Vec<&String> = question.named.difference(&watcher.read).collect();
     let mut files = find_needed(job, &passed, &unread)?;
     files.extend(watcher.read);
@@ -94,10 +98,11 @@ fn failures(records: Vec<CheckRecord>) -> Vec<CheckId> {
     failed.map(|record| record.id).collect()
 }
 
-/// Returns the `files` without which one of the `tests` fails.
+/// Returns the `files` of the reference without which one of the `tests` fails. All `tests` are
+/// known to pass with these files. The tests are run again for each set of files that is removed.
 ///
 /// Most files are not needed, so the files are removed in groups. A group is split in half only if
-/// a test fails without it.
+/// a test fails without the group.
 fn find_needed(
     job: &CheckJob<'_>,
     tests: &[CheckId],
@@ -125,12 +130,15 @@ fn find_needed(
     Ok(needed)
 }
 
-/// Returns whether all `tests` pass while the `absent` files are missing.
+/// Runs the reference's `tests` while the `absent` files are missing, and returns whether all tests
+/// pass. The files are restored afterwards.
 fn passes_without(
     job: &CheckJob<'_>,
     tests: &[CheckId],
     absent: &[&String],
 ) -> Result<bool, RunError> {
+    // `removed` saves the contents of the deleted files. `prepared` has the folders from which they
+    // were deleted.
     let mut removed = BTreeMap::new();
     let mut prepared = BTreeSet::new();
     let records = job.settle_public(tests, |testing, id| {
@@ -140,7 +148,8 @@ fn passes_without(
                 remove(&folder, absent, &mut removed).map_err(RunError::Observe)?;
             }
         }
-        // A failure is expected, so it is not repeated.
+        // A failure is expected, so mark the result as settled, which keeps the test from being
+        // repeated.
         let (check_run, _) = testing.run_with_output(id)?;
         Ok(CheckRun::settled(check_run.record))
     })?;
@@ -179,17 +188,17 @@ fn remove(
     Ok(())
 }
 
-/// Records which files the tests read, with inotify.
+/// Records with inotify which files the reference's tests read.
 ///
-/// A file does not count if the tests change it before they read it. Such a file is their output,
-/// and the reference's copy is only left over from an earlier run.
+/// A file does not count if the tests change it before they read it. Such a file is an output of
+/// the tests, and the reference's copy is only left over from an earlier run.
 struct Watcher {
     inotify: Inotify,
-    /// The path in the package of each watched file.
+    /// The path, relative to the reference's folder, of the file that each watch is on.
     watches: HashMap<WatchDescriptor, String>,
     /// The paths on disk that were ever watched.
     seen: BTreeSet<PathBuf>,
-    /// The path in the package of each file that was read.
+    /// The path, relative to the reference's folder, of each file that was read.
     read: BTreeSet<String>,
 }
 

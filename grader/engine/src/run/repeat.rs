@@ -13,19 +13,21 @@ use moulinette_model::repetition::{Repetition, RepetitionCause as Cause};
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::{Resource, Verdict};
 
-/// Calls `run` for `ids`, and again for the checks whose run is in doubt. Returns the record of
-/// each check, in order.
+/// Runs the checks `ids` by calling `run`, and calls `run` again for the checks whose result the
+/// host may have caused. Returns the final result of each check, in the order of `ids`.
 ///
 /// `run` must remove its scratch files before it returns, so that they cannot pass for a full disk.
 ///
 /// # Errors
 ///
-/// Fails if the control does, or if `run` fails every time.
+/// Fails if the control (a known-good program) fails, or if `run` fails every time.
 pub(super) fn settle(
     context: &Context,
     ids: &[CheckId],
     mut run: impl FnMut(&[CheckId]) -> Result<Vec<CheckRun>, RunError>,
 ) -> Result<Vec<CheckRecord>, RunError> {
+    // `retry::settle` names the checks to run by their positions in `ids`, and expects the runs in
+    // the same order.
     let run_pending = |positions: &[usize]| -> Result<_, RunError> {
         let pending: Vec<_> = positions.iter().map(|&at| ids[at].clone()).collect();
         let mut check_runs = run(&pending)?;
@@ -43,8 +45,8 @@ pub(super) fn settle(
     Ok(checks.into_iter().map(conclude).collect())
 }
 
-/// Puts the failures among `check_runs` in doubt, because the host's disk is full. A failed write
-/// can lead to any wrong answer.
+/// Puts the failures among `check_runs` in doubt, because the host's disk is full. A write that
+/// fails on a full disk can lead to any wrong answer.
 fn blame_full_disk(check_runs: &mut [CheckRun]) {
     for check_run in check_runs {
         // A program that has reached its own disk limit would have done so on any disk.
@@ -55,7 +57,8 @@ fn blame_full_disk(check_runs: &mut [CheckRun]) {
     }
 }
 
-/// Returns whether other jobs of the grader can make a check fail.
+/// Returns whether other jobs of the grader can make a check fail: by taking its network ports, by
+/// inflating its measured CPU time, or by using up the resources of a small host.
 fn is_crowded(context: &Context) -> bool {
     let sandbox = context.sandbox();
     let uses_network = context.package.exercise.network != Network::None;
@@ -71,6 +74,8 @@ fn is_crowded(context: &Context) -> bool {
 fn conclude(check: Settled<CheckRun>) -> CheckRecord {
     let mut record = check.last.record;
 
+    // Each earlier run was discarded because it was in doubt. Its `run` is `None` if it was
+    // interrupted.
     let mut repetitions = Vec::new();
     for discarded in check.earlier {
         let earlier = discarded.run.map(|check_run| check_run.record);

@@ -19,7 +19,8 @@ use moulinette_model::ids::{CheckId, CheckKind};
 pub use moulinette_model::run_results::{CheckRecord, Replayed, RunResults, StoredScript};
 use moulinette_model::scope::Scope;
 
-/// Runs the counterexamples of hidden checks in one judge, and returns their records in order.
+/// Runs stored counterexamples in one judge, and returns a result for each, in order. Each item of
+/// `cases` is the ID of a hidden check and the script on which that check failed.
 ///
 /// `passed` means that the script no longer fails, though the whole check may. A script that does
 /// not fit the current version of its check is `inconclusive`. The scripts must come from this
@@ -46,8 +47,8 @@ pub async fn counterexamples(
     check_job(context, programs, options, work).await
 }
 
-/// Runs the check `id` again and captures prints and backtraces. A public check
-/// runs its test, and a hidden check runs `script`, a stored counterexample.
+/// Runs the check `id` again and captures prints and backtraces. A public check runs its test, and
+/// a hidden check runs `script`, a stored counterexample.
 ///
 /// A budget, or a hidden check without a script, is run as in grading, and nothing is captured.
 ///
@@ -59,6 +60,7 @@ pub async fn with_output(
     script: Option<StoredScript>,
     options: &RunOptions,
 ) -> Result<Replayed, RunError> {
+    // `is_test` is true for cargo tests and cases, which need no script.
     if script.is_none() && !id.kind().is_test() {
         let record = whole_check(context, programs, id, options).await?;
         return Ok(Replayed {
@@ -67,11 +69,13 @@ pub async fn with_output(
         });
     }
 
+    // `DEBUG_VARIABLE` makes a runner write all prints and panics to standard error.
     let mut options = options.clone();
     for name in [DEBUG_VARIABLE, "RUST_BACKTRACE"] {
         options.env.push((name.into(), "1".into()));
     }
 
+    // `check_job` waits for a job slot, and runs `work` in that slot.
     let work = move |job: &CheckJob<'_>| match script {
         Some(script) => replay_script(job, id, script),
         None => replay_public_test(job, &id),
@@ -79,19 +83,23 @@ pub async fn with_output(
     check_job(context, programs, &options, work).await
 }
 
-/// Runs `script` on the submission and on the reference's runner, and reports every call.
+/// Runs `script`, a stored counterexample of the hidden check `id`, on the submission and on the
+/// reference. Returns the check's result, and each call that the script made with its output.
 fn replay_script(
     job: &CheckJob<'_>,
     id: CheckId,
     script: StoredScript,
 ) -> Result<Replayed, RunError> {
     let context = job.context;
+
+    // The script is not trusted, so the reference runs it in a sandboxed runner too.
     let Some(reference_runner) = prebuilt::runner(context)? else {
         return Err(JudgeError::Incomplete(context.kit.judge().to_owned()).into());
     };
     let cases = [(id.clone(), script)];
 
-    // If the check is repeated, the calls of the last run are kept.
+    // `settle` calls the closure again if the host may have caused a failure. The calls of the last
+    // run are kept. `checking` holds the submission's runner, with its limits and folders.
     let mut calls = Vec::new();
     let mut records = job.settle(&[id], |checking, _| {
         let workdir = context.workdir()?;
@@ -115,7 +123,8 @@ fn replay_script(
     })
 }
 
-/// Runs a public test, and reports it as a single call with all of its output.
+/// Runs the public check `id`. Returns its result, and a single call that stands for the whole test
+/// and holds all of the test's output.
 fn replay_public_test(job: &CheckJob<'_>, id: &CheckId) -> Result<Replayed, RunError> {
     let mut output = String::new();
     let mut records = job.settle_public(slice::from_ref(id), |testing, id| {
@@ -138,7 +147,7 @@ fn replay_public_test(job: &CheckJob<'_>, id: &CheckId) -> Result<Replayed, RunE
     })
 }
 
-/// Runs one check as in grading.
+/// Runs the check `id` as in grading, so a hidden check generates its scripts anew.
 pub async fn whole_check(
     context: &Context,
     programs: &Programs,
@@ -152,7 +161,8 @@ pub async fn whole_check(
 }
 
 impl Checking<'_> {
-    /// Runs the scripts of `cases` in one judge, and returns a run for each.
+    /// Runs stored counterexamples in one judge, and returns a run for each. Each item of `cases`
+    /// is the ID of a hidden check and the script on which that check failed.
     ///
     /// The judge normally calls a copy of the reference solution in its own process. With a
     /// `reference`, it starts that sandboxed program instead, and reports every call of the
@@ -200,7 +210,7 @@ impl Checking<'_> {
     }
 }
 
-/// Converts a case to the judge's types.
+/// Converts a check's ID and its stored script to the types of a request to the judge.
 fn to_request((id, script): &(CheckId, StoredScript)) -> (String, judge::StoredScript) {
     let StoredScript { property, steps } = script.clone();
     (

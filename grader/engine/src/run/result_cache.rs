@@ -18,7 +18,8 @@ use walkdir::WalkDir;
 use moulinette_host::cache;
 use moulinette_model::run_results::RunResults;
 
-/// Run results stored in the cache directory, readable only by their owner.
+/// The results of earlier gradings, stored in the cache directory. Only the user who wrote them can
+/// read them.
 #[derive(Debug, Clone)]
 pub struct ResultCache {
     directory: PathBuf,
@@ -26,7 +27,7 @@ pub struct ResultCache {
     in_flight: Arc<Mutex<HashMap<blake3::Hash, Weak<OnceCell<RunResults>>>>>,
 }
 
-/// A digest of everything that results depend on.
+/// A digest of everything that the run results of one exercise depend on.
 #[derive(Debug, Clone, Copy, derive_more::Display)]
 pub struct Key(blake3::Hash);
 
@@ -43,7 +44,8 @@ impl Key {
 }
 
 impl ResultCache {
-    /// Opens the results below `cache`. With `refresh`, entries are replaced but never read.
+    /// Opens the result cache in the cache directory `cache`. With `refresh`, stored results are
+    /// replaced but never read.
     pub fn new(cache: &Path, refresh: bool) -> Self {
         Self {
             directory: cache.join("results"),
@@ -52,12 +54,12 @@ impl ResultCache {
         }
     }
 
-    /// Makes this cache replace its entries from now on, without reading them.
+    /// Makes this cache replace its stored results from now on, without reading them.
     pub fn refresh(&mut self) {
         self.refresh = true;
     }
 
-    /// Returns the results for `key`. A damaged entry counts as missing.
+    /// Returns the results that are stored under `key`. A damaged file counts as missing.
     pub fn get(&self, key: Key) -> Option<RunResults> {
         if self.refresh {
             return None;
@@ -82,8 +84,8 @@ impl ResultCache {
         cell
     }
 
-    /// Replaces the entry for `key`, or removes it if `results` are inconclusive.
-    /// Errors are only logged, since the cache may be read-only.
+    /// Stores `results` under `key`. If `results` are unfinished or inconclusive, only removes the
+    /// older results of that key. Errors are only logged, since the cache may be read-only.
     pub fn insert(&self, key: Key, results: &RunResults) {
         let path = self.path(key);
         if results.is_decided() {
@@ -105,7 +107,7 @@ impl ResultCache {
         cache::write_checked(path, &serde_json::to_string(results)?)
     }
 
-    /// Returns the files of the entries that were written at least `age` ago.
+    /// Returns the paths of the result files that were written at least `age` ago.
     pub fn older_than(&self, age: Duration) -> Vec<PathBuf> {
         let age_of = |path: &Path| fs::metadata(path).ok()?.modified().ok()?.elapsed().ok();
         let entries = WalkDir::new(&self.directory)

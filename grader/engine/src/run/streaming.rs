@@ -1,6 +1,7 @@
 //! Runs checks for watch mode: in the caller's order, and with results as soon as they are known.
 //!
-//! Unlike in [`run_checks`](super::run_checks), the batches depend on the host and on earlier runs.
+//! Unlike in [`run_checks`](super::run_checks), the way in which checks are grouped into jobs
+//! depends on the host and on earlier runs.
 
 use std::slice;
 use std::sync::Arc;
@@ -23,13 +24,13 @@ const HIDDEN_BATCH: usize = 4;
 
 /// The programs of a submission and the receiver of their results.
 pub struct Streaming<'a> {
-    /// The exercise.
+    /// The exercise, with its kit and the host's sandbox and scheduler.
     pub context: &'a Context,
-    /// The compiled submission.
+    /// The compiled programs of the submission.
     pub programs: &'a Programs,
     /// The settings of the checks.
     pub options: &'a RunOptions,
-    /// Called once for each check.
+    /// The callback that receives the result of each check, once.
     pub report: &'a dyn Fn(CheckRecord),
 }
 
@@ -37,8 +38,8 @@ impl Streaming<'_> {
     /// Runs public checks in as many parallel jobs as the scheduler allows, and passes each result
     /// to `self.report` as soon as it is known.
     ///
-    /// Returns the kinds of hang that the first job with a hang has seen, if any. They shorten the
-    /// time limits of later checks.
+    /// Returns the kinds of timeout that were seen by the first job in which a check hung, if any.
+    /// The caller passes them on, to shorten the time limits of later checks.
     pub async fn public(&self, ids: &[CheckId]) -> Result<Hangs, RunError> {
         let (sender, mut receiver) = mpsc::unbounded_channel();
         // The jobs share one list, so that a slow check holds up no other.
@@ -58,6 +59,7 @@ impl Streaming<'_> {
         // The channel closes when the last job has dropped its sender.
         drop(sender);
 
+        // While the jobs run, pass each result from the channel to the callback.
         let forward = async {
             while let Some(records) = receiver.recv().await {
                 records.into_iter().for_each(self.report);
@@ -70,14 +72,16 @@ impl Streaming<'_> {
         Ok(first_hangs.unwrap_or_default())
     }
 
-    /// Runs hidden checks. `hangs` comes from the public checks.
+    /// Runs the hidden checks `ids`, and passes each result to `self.report`. `hangs` has the kinds
+    /// of timeout that the public checks ran into, which shorten the time limits.
     pub async fn hidden(&self, ids: &[CheckId], hangs: Hangs) -> Result<(), RunError> {
         let batches = ids.chunks(HIDDEN_BATCH);
         try_join_all(batches.map(|batch| self.hidden_batch(batch.to_vec(), hangs))).await?;
         Ok(())
     }
 
-    /// Runs hidden checks in one judge, and reports them when it has finished.
+    /// Runs the hidden checks `ids` in one judge, and passes their results to `self.report` when
+    /// the judge has finished.
     async fn hidden_batch(&self, ids: Vec<CheckId>, hangs: Hangs) -> Result<(), RunError> {
         let work = move |job: &CheckJob<'_>| job.hidden(&ids, hangs);
         let records = check_job(self.context, self.programs, self.options, work).await?;
@@ -86,7 +90,7 @@ impl Streaming<'_> {
     }
 }
 
-/// Public checks that several jobs take in turn.
+/// A list of public checks, from which each of several jobs takes the next check to run.
 struct Pending {
     ids: Vec<CheckId>,
     /// The index of the first check that no job has taken.

@@ -11,8 +11,9 @@ use syn::visit::{self, Visit};
 use moulinette_course::source_edit::{Patch, bytes, patch};
 use moulinette_submission::sources::words;
 
-/// The name of the support module, and of its folder in `tests/`. A student's library does not
-/// mention this name, so the load stage never reads the folder.
+/// The name of the helper module of a test that `replay` writes, and of that module's folder in
+/// `tests/`. A student's library does not mention this name, so the load stage never reads the
+/// folder.
 pub(super) const SUPPORT: &str = "replay_support";
 
 /// The crate that a file comes from.
@@ -23,7 +24,8 @@ pub(super) enum Origin {
     Runner,
 }
 
-/// Rewrites the files of one exercise.
+/// Rewrites the source files of an exercise's driver, its protocol and the runner, so that they
+/// compile as modules of a test in the student's crate.
 pub(super) struct Rewriter {
     /// The name of the protocol's crate.
     pub(super) protocol: String,
@@ -34,7 +36,8 @@ pub(super) struct Rewriter {
 }
 
 impl Rewriter {
-    /// Returns the rewritten text. Invalid code is left for the compiler to report.
+    /// Returns the source file `text`, from the crate `origin`, rewritten as a module of a
+    /// student's test. Invalid code is left for the compiler to report.
     pub(super) fn rewrite(&mut self, text: &str, origin: Origin) -> String {
         let mut remover = Remover {
             text,
@@ -52,9 +55,12 @@ impl Rewriter {
         patch(&reduced, patches).trim_end().to_owned() + "\n"
     }
 
-    /// Adds patches that redirect paths into the driver, protocol and runner crates to their copies
-    /// in the support module. For example, `runner::trace` becomes
-    /// `crate::replay_support::runner::trace`. `origin` is the crate that the file comes from.
+    /// Adds patches that redirect paths into the driver, protocol and runner crates to the copies
+    /// of those crates in the support module, the helper module of a student's test. For example,
+    /// `runner::trace` becomes `crate::replay_support::runner::trace`.
+    ///
+    /// A patch is a byte range of the file with its replacement. `origin` is the crate that the
+    /// file comes from.
     ///
     /// Works on tokens, because paths also occur in the arguments of macros.
     fn redirect_paths(&mut self, stream: TokenStream, origin: Origin, patches: &mut Vec<Patch>) {
@@ -67,8 +73,9 @@ impl Rewriter {
                 continue;
             };
 
-            // Remember which items of the runner are used, so that their modules get copied. They
-            // follow the three tokens `runner`, `:` and `:`, as one name or a group in braces.
+            // Remember which items of the runner are used, so that their modules get copied. The
+            // items follow the three tokens `runner`, `:` and `:`, as one name or a group in
+            // braces.
             if target == Origin::Runner
                 && let Some(items) = tokens.get(at + 3)
             {
@@ -76,6 +83,7 @@ impl Rewriter {
                     .extend(words(&items.to_string()).map(str::to_owned));
             }
 
+            // The driver's items are at the top level of the support module.
             let module = match target {
                 Origin::Driver => "",
                 Origin::Protocol => "::protocol",
@@ -120,8 +128,9 @@ fn is_path_separator(tokens: &[TokenTree], at: usize) -> bool {
     }
 }
 
-/// Deletes the code that a written test does not need: uses of serde, unit tests and the functions
-/// that build scripts. Also evaluates `cfg` attributes on the runner's `tokio` feature.
+/// Collects the edits that delete code which a test in the student's crate does not need: uses of
+/// serde, unit tests, and the protocol's functions that take a script. Also evaluates `cfg`
+/// attributes on the runner's `tokio` feature.
 struct Remover<'a> {
     text: &'a str,
     origin: Origin,
@@ -130,8 +139,9 @@ struct Remover<'a> {
 }
 
 impl<'ast> Visit<'ast> for Remover<'_> {
-    /// Adds a patch that deletes `item` if a student's test cannot compile it or does not need it.
-    /// Otherwise visits the items and attributes inside it.
+    /// Adds a patch (a byte range with its replacement) that deletes `item` if a test in the
+    /// student's crate cannot compile the item or does not need it. Otherwise visits the items and
+    /// attributes inside `item`.
     ///
     /// `self.origin` is the crate that the file comes from: the driver, which executes a script's
     /// steps by calling the submission, the protocol, which defines those steps, or the runner.

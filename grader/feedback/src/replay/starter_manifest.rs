@@ -23,8 +23,9 @@ pub(super) fn missing(own: &Manifest, needed: &[Dependency<'_>]) -> Vec<String> 
     lines
 }
 
-/// Returns whether the student's entry `own` is for the crate `needed`, and has all its features.
-/// An entry that is inherited from a workspace is assumed to have them.
+/// Returns whether the student's dependency `own` is on the same crate as `needed`, and has all
+/// features of `needed`. A dependency that is inherited from a workspace is assumed to have these
+/// features.
 fn covers(own: &Dependency<'_>, needed: &Dependency<'_>) -> bool {
     if own.name != needed.name {
         return false;

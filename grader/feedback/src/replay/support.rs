@@ -8,8 +8,11 @@ use super::starter_manifest;
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::Executable;
 
-/// Returns the files of the support module, by path relative to `tests/`. `runner` is the program
-/// that was built from the student's library.
+/// Returns the source files of the support module, by path relative to `tests/`. A test that
+/// reproduces a counterexample uses this module to call the student's library. The module has
+/// copies of the exercise's driver, its protocol and parts of the `runner` crate.
+///
+/// `runner` is the program that was built from the student's library.
 pub(super) fn files(context: &Context, runner: &Executable) -> BTreeMap<String, String> {
     let starter = starter_manifest::read(context);
     let dependencies = starter.dependencies_for_tests();
@@ -34,7 +37,8 @@ pub(super) fn files(context: &Context, runner: &Executable) -> BTreeMap<String, 
     support.files
 }
 
-/// A support module that is being assembled.
+/// Collects the files of the support module, through which a test that reproduces a counterexample
+/// calls the student's library.
 struct Support<'a> {
     context: &'a Context,
     rewriter: Rewriter,
@@ -71,8 +75,9 @@ impl Support<'_> {
         }
     }
 
-    /// Copies each module of the `runner` crate that the files copied so far refer to, and writes a
-    /// `runner/mod.rs` that declares those modules.
+    /// Copies the needed modules of the `runner` crate into the helper module of a student's test,
+    /// and writes a `runner/mod.rs` that declares these modules. A module is needed if a file that
+    /// was copied so far refers to it.
     fn copy_runner(&mut self) {
         let mut mod_rs = include_str!("runner.rs.in").to_owned();
 
@@ -89,7 +94,8 @@ impl Support<'_> {
 
         let mut uncopied = self.context.env.course.texts("grader/runner/src");
 
-        // `runner.rs.in` has a replacement for `protocol.rs`, and unit tests are not needed.
+        // The template `runner.rs.in` has a replacement for `protocol.rs`, and unit tests are not
+        // needed.
         uncopied.retain(|path, _| path != "protocol.rs" && !path.ends_with("/tests.rs"));
         // Without tokio, `aio` must not be copied, although other modules still mention it.
         uncopied.retain(|path, _| has_tokio || module_of(path) != "aio");
@@ -105,8 +111,8 @@ impl Support<'_> {
         self.add("runner/mod.rs", mod_rs.trim_end().to_owned() + "\n");
     }
 
-    /// Removes and returns a file of the `runner` crate that is needed next, because a copied file
-    /// refers to its module.
+    /// Removes from `files` a file of the `runner` crate whose module an already copied file refers
+    /// to. Returns the file's path and text, or `None` if no further file is needed.
     fn take_referenced(&self, files: &mut BTreeMap<String, String>) -> Option<(String, String)> {
         let named = &self.rewriter.runner_items;
         let path = files

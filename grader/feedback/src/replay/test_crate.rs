@@ -33,17 +33,19 @@ const MAX_OUTPUT_CHARS: usize = 600;
 pub struct TestCrate {
     /// The text of the crate root.
     pub(super) root: String,
-    /// The support module, by path relative to `tests/`.
+    /// The source files of the helper module through which the tests call the student's library, by
+    /// path relative to `tests/`.
     pub(super) support: BTreeMap<String, String>,
 }
 
 impl TestCrate {
-    /// Creates a crate that tests the student's library. `runner` is the program that was built
-    /// from that library and the driver.
+    /// Creates the sources of an integration test that reproduces counterexamples on the student's
+    /// library. `runner` is the program that was built from that library and the driver.
     ///
     /// Each element of `tests` has the name of a test function and the record of a failed check.
     /// Records whose counterexample has no test body are skipped.
     pub fn new(context: &Context, runner: &Executable, tests: &[(&str, &CheckRecord)]) -> Self {
+        // `SUPPORT` names a helper module with copies of the exercise's driver and protocol.
         let mut root = format!(
             "#![allow(unused_imports, unused_must_use)]\n\n\
              mod {SUPPORT};\n\n\
@@ -59,6 +61,8 @@ impl TestCrate {
                     .checks
                     .iter()
                     .find(|check| check.id == record.id);
+
+                // The test prints the check's summary, to tell the student which rule is tested.
                 let rule = check.map_or("", |check| &check.summary);
                 root += &test_function(name, rule, body);
             }
@@ -92,6 +96,8 @@ impl TestCrate {
                 .map(|dependency| dependency.name.replace('-', "_"))
                 .collect();
 
+            // `root` is the source of the test's own file, and `support` has the files of its
+            // helper module.
             let builder = context.builder(&workdir);
             let compiled =
                 builder.integration_test(&self.root, &self.support, &library, &crates, &edition)?;
@@ -107,7 +113,8 @@ impl TestCrate {
     }
 }
 
-/// Returns a test that prints the check's `rule` and executes `body` on a driver.
+/// Returns the source of a test function that prints `rule`, the check's summary, and executes the
+/// code `body` on a driver.
 fn test_function(name: &str, rule: &str, body: &str) -> String {
     let body = textwrap::indent(body, "        ");
     format!(
@@ -132,7 +139,8 @@ impl TestProgram {
     /// `verdict` is the check's verdict on the same library. The test must pass if the check
     /// passed, and fail otherwise.
     ///
-    /// The inner error has the output of a test that disagrees.
+    /// The inner error has the output of a test that disagrees. `env` has further environment
+    /// variables for the test.
     pub async fn confirm(
         &self,
         context: &Context,
@@ -141,6 +149,9 @@ impl TestProgram {
         mut env: Vec<(OsString, OsString)>,
     ) -> Result<Result<(), Disagreement>, RunError> {
         let must_pass = verdict == Verdict::Passed;
+
+        // A test that is expected to hang gets a short timeout, to save time. Other tests get a
+        // long timeout, so that a busy host cannot fail them.
         let seconds = match verdict {
             Verdict::TimedOut => KNOWN_HANG_SECONDS,
             _ => GENEROUS_SECONDS,
@@ -170,7 +181,8 @@ impl TestProgram {
     }
 }
 
-/// Runs the test `name` with the exercise's limits, but with generous time.
+/// Runs the test `name` of the test program `tests` in the sandbox, with the environment variables
+/// `env`. The exercise's limits apply, except that the time limits are generous.
 fn run_test(
     context: &Context,
     tests: &Executable,
@@ -192,6 +204,8 @@ fn run_test(
     let arguments = ["--exact", name, "--test-threads=1", "--color=never"];
     job.args = arguments.map(OsString::from).into();
     job.env = env;
+
+    // Allow the network and child processes as in the exercise's checks.
     job.network = exercise.network;
     job.children = exercise.starts_programs();
 

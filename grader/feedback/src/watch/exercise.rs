@@ -76,7 +76,8 @@ impl<'a> Watched<'a> {
         }
     }
 
-    /// Runs all checks on a version of the exercise. Dropping the future cancels the run.
+    /// Runs all checks on the exercise's files as they were `loaded` after a save. `None` means
+    /// that the submission lacks the exercise. Dropping the future cancels the run.
     pub(super) async fn run(
         &mut self,
         loaded: Option<LoadOutcome>,
@@ -107,6 +108,7 @@ impl<'a> Watched<'a> {
         sources: Sources,
         started: Instant,
     ) -> Result<RunResults, RunError> {
+        // `admit` applies the policy stage to the sources.
         let admitted = match self.stage.admit(sources).await {
             Ok(admitted) => admitted,
             Err(refused) => return Ok(refused),
@@ -117,7 +119,8 @@ impl<'a> Watched<'a> {
             Err(rejected) => return Ok(rejected),
         };
 
-        // These calls add their results to `self.current`.
+        // Run the public and hidden checks, then the lints, then the budgets. These calls add their
+        // results to `self.current`.
         self.run_functional(&build, started).await?;
         self.run_lints(&build, admitted.clone()).await?;
         self.run_budgets(admitted).await?;
@@ -170,13 +173,18 @@ impl<'a> Watched<'a> {
         Ok(())
     }
 
-    /// Runs the public checks and the stored counterexamples, and then the hidden checks.
+    /// Runs the checks of correctness on `build`: first the public checks and the stored
+    /// counterexamples, and then the hidden checks. `started` is the time at which this run of
+    /// watch mode began.
     ///
     /// The stored counterexamples are the scripts on which hidden checks failed in earlier runs.
     /// Results are added to `self.current` as they arrive.
     async fn run_functional(&self, build: &Build, started: Instant) -> Result<(), RunError> {
         let Build { context, programs } = build;
         let options = &self.grader.options;
+
+        // `Streaming` runs checks, and calls `report` with each result as soon as the result is
+        // known.
         let streaming = Streaming {
             context,
             programs,
@@ -186,14 +194,19 @@ impl<'a> Watched<'a> {
 
         // The public checks and the counterexamples are fast, so they give the first feedback.
         let replay = replay::counterexamples(context, programs, self.stored_scripts(), options);
+
+        // `Spec` checks are the public tests. Checks that failed in the previous run go first.
         let mut public_ids = self.failures_first(CheckKind::Spec);
         public_ids.extend(self.failures_first(CheckKind::Case));
+
+        // `hangs` has the kinds of hang that the public checks showed. These shorten the time
+        // limits of the hidden checks.
         let (replayed, hangs) = tokio::try_join!(biased; replay, streaming.public(&public_ids))?;
 
         let public_records = self.current.borrow().clone();
         for record in &replayed {
-            // A script that still fails proves that its check fails. One that passes now proves
-            // nothing, because the check may fail on another script.
+            // A script that still fails proves that its check fails. A script that passes now
+            // proves nothing, because the check may fail on another script.
             if fails(record) {
                 self.record(record.clone());
             }
@@ -208,7 +221,8 @@ impl<'a> Watched<'a> {
         streaming.hidden(&hidden_ids, hangs).await
     }
 
-    /// Returns the script of each counterexample in the history.
+    /// Returns the script of each counterexample that an earlier run has found, with the ID of its
+    /// check.
     fn stored_scripts(&self) -> Vec<(CheckId, StoredScript)> {
         let mut scripts = Vec::new();
         for record in self.history.borrow().values() {
@@ -249,7 +263,8 @@ impl<'a> Watched<'a> {
         }
     }
 
-    /// Stores a conclusive result in the history, and returns the check's previous verdict.
+    /// Stores `record` as the latest result of its check, and returns the check's previous verdict.
+    /// An inconclusive result is not stored, and gives `None`.
     fn remember(&self, record: &CheckRecord) -> Option<Verdict> {
         if record.verdict == Verdict::Inconclusive {
             return None;

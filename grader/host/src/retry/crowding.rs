@@ -14,7 +14,8 @@ const AMPLE_TASKS: u64 = 1024;
 const AMPLE_MEMORY_BYTES: u64 = 2 << 30;
 const AMPLE_DISK_BYTES: u64 = 512 << 20;
 
-/// Returns whether this process has a low limit on tasks or memory, or little space in `scratch`.
+/// Returns whether the host is so small that the grader's jobs may starve each other: this process
+/// has a low limit on threads or memory, or the disk of the folder `scratch` has little space.
 pub fn is_crowded(scratch: &Path) -> bool {
     let groups = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
     let limit = |controller, file| lowest_limit(Path::new(CGROUPS), &groups, controller, file);

@@ -25,7 +25,7 @@ pub struct Discarded<R> {
 pub struct Settled<R> {
     /// The last run.
     pub last: R,
-    /// The runs before the last run, oldest first.
+    /// The earlier runs of the step, oldest first.
     pub earlier: Vec<Discarded<R>>,
 }
 
@@ -42,8 +42,8 @@ impl<R: Run> Step<R> {
         self.accepted.is_some()
     }
 
-    /// Records a run. The run settles the step if it is beyond doubt, or if it repeats a failure of
-    /// unknown cause.
+    /// Adds `run` to the runs of this step. The run settles the step if it is beyond doubt, or if
+    /// it failed for an unknown cause in the same way as the previous run.
     fn add(&mut self, run: R) {
         match run.doubt() {
             None => self.accepted = Some(run),
@@ -85,7 +85,8 @@ impl<R: Run> History<R> {
         Self { steps }
     }
 
-    /// Calls `run_steps` with the positions of the unsettled steps, and records the results.
+    /// Calls `run_steps` with the positions of the steps that need another run, and records the
+    /// results.
     ///
     /// If `run_steps` fails, records an interrupted run for each of these steps, and returns the
     /// error.

@@ -18,8 +18,8 @@ const SAMPLES: usize = 2;
 /// The age at which the process table is discarded, since process IDs may have been reused.
 const MAX_TABLE_AGE: Duration = Duration::from_secs(5);
 
-/// The parent of every process on the host, shared by all jobs. It is needed because not every
-/// kernel lists the children of a process.
+/// The parent of every process on the host, shared by all jobs. The table is needed because not
+/// every kernel lists the children of a process.
 static PROCESSES: Mutex<ProcessTable> = Mutex::new(ProcessTable {
     parents: BTreeMap::new(),
     updated: None,
@@ -32,7 +32,8 @@ struct ProcessTable {
 }
 
 impl ProcessTable {
-    /// Lists the processes again, unless another job has just done so.
+    /// Updates the table with the processes that exist now and their parents, unless another job
+    /// has just done so.
     fn refresh(&mut self) {
         let age = match self.updated {
             Some(updated) => updated.elapsed(),
@@ -58,7 +59,8 @@ impl ProcessTable {
         self.updated = Some(Instant::now());
     }
 
-    /// Returns whether `root` and all its descendants are known to be asleep.
+    /// Returns whether the process with the ID `root` and all its descendants are known to be
+    /// asleep.
     fn is_tree_asleep(&self, root: i32) -> bool {
         if !self.parents.contains_key(&root) {
             return false;
@@ -105,18 +107,18 @@ fn is_asleep(pid: i32) -> bool {
     true
 }
 
-/// Waits until no thread in the process tree of `root` is runnable.
+/// Waits until no thread is runnable in the process whose ID is in `root`, or in its descendants.
 pub(super) async fn until_asleep(root: &AtomicU32) {
     until(root, true).await;
 }
 
-/// Waits until the process tree of `root` is busy again.
+/// Waits until the process whose ID is in `root`, or one of its descendants, is busy again.
 pub(super) async fn until_awake(root: &AtomicU32) {
     until(root, false).await;
 }
 
-/// Waits until [`SAMPLES`] samples in a row find the process tree of `root` asleep if `asleep` is
-/// set, and otherwise awake.
+/// Waits until the process whose ID is in `root` and its descendants are all asleep or, if `asleep`
+/// is false, until one of them is awake. [`SAMPLES`] samples in a row must agree.
 async fn until(root: &AtomicU32, asleep: bool) {
     let mut streak = 0;
     while streak < SAMPLES {

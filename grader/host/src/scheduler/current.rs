@@ -17,7 +17,8 @@ tokio::task_local! {
 #[derive(Debug, Clone, Default)]
 pub(super) struct CurrentJob {
     pub(super) cancel: CancellationToken,
-    /// The root of the process tree that the job started last, or 0.
+    /// The process ID of the supervisor that the job started last, or 0 if it has started none. The
+    /// sandboxed processes are the supervisor's descendants.
     pub(super) supervisor_pid: Arc<AtomicU32>,
 }
 
@@ -27,7 +28,7 @@ impl CurrentJob {
         CURRENT.try_with(Self::clone).ok()
     }
 
-    /// Runs `work` as this job.
+    /// Runs `work` with this job set as the current job of the thread.
     pub(super) fn enter<T>(self, work: impl FnOnce() -> T) -> T {
         CURRENT.sync_scope(self, work)
     }

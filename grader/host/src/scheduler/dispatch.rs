@@ -10,8 +10,8 @@ use super::slots::{HostSlot, HostSlots};
 use crate::waiting;
 use moulinette_model::locale::tr;
 
-/// The most jobs that may have started for each slot. Sleeping jobs need no slot, but they still
-/// use memory.
+/// The most jobs that may be in progress at once, per job slot. Sleeping jobs need no slot, but
+/// they still use memory.
 const RUNNING_JOBS_PER_SLOT: usize = 5;
 /// How often to check whether another process has released a slot.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
@@ -21,10 +21,11 @@ const SUSPENSION_INTERVAL: Duration = Duration::from_secs(1);
 /// slots may be suspended in another container, where this grader cannot see them.
 const STARVATION_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// A waiter's place in the line. The smallest goes first.
+/// The place of a job among the jobs that wait for a slot. The smallest value goes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Priority {
-    /// The rank of the job's queue, or `None` for a running job that has woken up.
+    /// The rank of the job's queue, which is lower for older queues. `None` for a job that gave up
+    /// its slot while it slept, and has woken up.
     rank: Option<u64>,
     arrival: u64,
 }
@@ -40,9 +41,9 @@ pub(super) struct Dispatcher {
 struct State {
     waiters: BTreeMap<Priority, Arc<Notify>>,
     arrivals: u64,
-    /// The slots that this process holds.
+    /// The number of slots that this process holds.
     held: usize,
-    /// The jobs that have started, including those that sleep without a slot.
+    /// The number of jobs in progress, including the jobs that sleep without a slot.
     running: usize,
     starved_since: Option<Instant>,
     /// The number of slots that suspended graders hold, and when they were counted.
@@ -56,7 +57,8 @@ pub(super) struct Slot {
     _held: Guard,
 }
 
-/// Removes an entry from the dispatcher's state when dropped, and wakes the first waiter.
+/// A guard that takes back one record in the dispatcher's state when dropped: a waiting job, a held
+/// slot or a running job. Dropping the guard also wakes the first waiting job.
 pub(super) struct Guard(Arc<Dispatcher>, Entry);
 
 enum Entry {
@@ -77,7 +79,9 @@ impl Dispatcher {
     /// Waits for a job slot, which is the permission to use one CPU. Slots are shared with the
     /// other graders on this host.
     ///
-    /// Lower ranks go first, and `None` before all others. Equal ranks go in the order of arrival.
+    /// `rank` is the priority of the job's queue, or `None` for a job that has already started and
+    /// has woken from a sleep. Lower ranks go first, and `None` before all others. Equal ranks go
+    /// in the order of arrival.
     pub(crate) async fn acquire(self: &Arc<Self>, rank: Option<u64>) -> Slot {
         let wake = Arc::new(Notify::new());
         let priority = {
@@ -117,7 +121,8 @@ impl Dispatcher {
         self.state().running > 0
     }
 
-    /// Returns whether this waiter is the first in line, and may start.
+    /// Returns whether the waiting job with this `priority` is the first in line, and whether few
+    /// enough jobs are in progress for it to start.
     fn is_next(&self, priority: Priority) -> bool {
         let state = self.state();
         let is_already_running = priority.rank.is_none();
@@ -145,7 +150,9 @@ impl Dispatcher {
         })
     }
 
-    /// Returns whether a job may start although other graders hold the remaining slots.
+    /// Returns whether a job may start although other graders hold the remaining slots of the host.
+    /// That is so if those graders are suspended, or if this grader has waited very long without
+    /// any slot. A long wait is also announced to the user.
     fn may_run_without_slot(&self, state: &mut State) -> bool {
         // A suspended grader leaves the CPUs of its slots unused.
         if state.held < self.count_suspended(state) {

@@ -17,13 +17,13 @@ use crate::{permissions, waiting};
 
 const SYSFS_CPUS: &str = "/sys/devices/system/cpu";
 
-/// The slots of the CPUs that this process may run on.
+/// The job slots of the CPUs that this process may run on.
 #[derive(Debug, Clone)]
 pub struct HostSlots {
     paths: Vec<PathBuf>,
 }
 
-/// A slot, held until dropped.
+/// One of the host's job slots, which is held until this value is dropped.
 #[derive(Debug)]
 pub(super) struct HostSlot(Option<File>);
 

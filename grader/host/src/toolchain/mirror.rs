@@ -1,6 +1,8 @@
-//! Mirrors a private toolchain with hard links, so that other users can run it.
+//! Copies a toolchain that only its owner can reach, so that other users can run it. The copy,
+//! which consists of hard links where possible, is called a *mirror*.
 //!
-//! This is the fallback for hosts on which the sandbox cannot mount it into a job's view.
+//! This is the fallback for hosts on which the sandbox cannot mount the toolchain into a job's file
+//! system.
 
 use std::fs;
 use std::io;
@@ -14,10 +16,10 @@ use super::tools::program_name;
 use crate::{cache, permissions};
 use moulinette_model::lint::Tool;
 
-/// The name prefix of mirrors under construction.
+/// The prefix of the folder name of a toolchain's copy that is not complete yet.
 const UNFINISHED: &str = "unfinished-";
 
-/// A file to mirror.
+/// A file of the toolchain that is copied, so that other users can run the compiler.
 struct Part {
     /// The path relative to the sysroot.
     name: PathBuf,
@@ -31,14 +33,18 @@ struct Part {
     readable: bool,
 }
 
-/// Returns the mirror of a toolchain, creating it atomically if needed. An updated toolchain gets a
-/// new mirror.
+/// Returns the path of a toolchain's *mirror*: a copy, made of hard links, that other users can
+/// run. The mirror is created atomically in the folder `mirrors` if it does not exist yet.
+///
+/// `host` is the toolchain's target triple, and `version` is the output of `rustc -vV`.
 pub(super) fn prepare(
     sysroot: &Path,
     host: &str,
     version: &str,
     mirrors: &Path,
 ) -> io::Result<PathBuf> {
+    // The parts are the files that compiling needs. The mirror is named after a digest of their
+    // names, sizes and times, so an updated toolchain gets a new mirror.
     let parts = parts(sysroot, host)?;
     let mirror = mirrors.join(key(version, &parts));
     if mirror.is_dir() {
@@ -53,6 +59,7 @@ pub(super) fn prepare(
     }
     remove_unfinished(mirrors)?;
 
+    // Fill a temporary folder and then rename it, so that nobody sees an incomplete mirror.
     let building = tempfile::Builder::new()
         .prefix(UNFINISHED)
         .tempdir_in(mirrors)?;
@@ -67,7 +74,8 @@ pub(super) fn prepare(
     Ok(mirror)
 }
 
-/// Returns a digest of the version, and of the size and time of each file that compiling needs.
+/// Returns a digest of the compiler's `version`, and of the size and modification time of each file
+/// that compiling needs.
 pub(super) fn fingerprint(sysroot: &Path, host: &str, version: &str) -> io::Result<String> {
     Ok(key(version, &parts(sysroot, host)?))
 }
@@ -78,10 +86,11 @@ pub(super) fn is_self_contained(sysroot: &Path, host: &str) -> bool {
     parts(sysroot, host).is_ok_and(|parts| parts.iter().all(is_usable))
 }
 
-/// Lists the files of `sysroot` that a mirror needs: the compiler, its tools and libraries, and
-/// the standard library and linkers for the target triple `host`.
+/// Lists the files of the toolchain in `sysroot` that compiling needs: the compiler, its tools and
+/// libraries, and the standard library and linkers for the target triple `host`.
 ///
-/// Each part has its path relative to `sysroot`, and its real path with symlinks resolved.
+/// Each `Part` is one file, with its path relative to `sysroot`, and its real path with symlinks
+/// resolved.
 fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
     let host_folder = sysroot.join("lib/rustlib").join(host);
     let mut walks = vec![
@@ -138,8 +147,8 @@ impl Part {
     }
 }
 
-/// Resolves the symlinks in the paths of a walk. Resolving each whole path would take most of the
-/// time, so the result for the last folder is reused.
+/// Resolves the symlinks in the paths that a directory walk yields. Resolving each whole path would
+/// take most of the time, so the result for the last folder is reused.
 #[derive(Default)]
 struct Resolver {
     folder: PathBuf,
@@ -174,7 +183,8 @@ fn key(version: &str, parts: &[Part]) -> String {
     hasher.finalize().to_hex()[..16].to_owned()
 }
 
-/// Hard-links a file, or copies it if it is on another file system or not world-readable.
+/// Hard-links the toolchain's file `part` to `target`. The file is copied instead if it is on
+/// another file system or not world-readable.
 fn link(part: &Part, target: &Path) -> io::Result<()> {
     if part.readable && fs::hard_link(&part.file, target).is_ok() {
         return Ok(());
@@ -189,7 +199,8 @@ fn open_to_others(directory: &Path) -> io::Result<()> {
     fs::set_permissions(directory, fs::Permissions::from_mode(0o755))
 }
 
-/// Removes mirrors left by a killed grader. The caller must hold the lock.
+/// Removes the incomplete copies of toolchains that a killed grader left in the folder `mirrors`.
+/// The caller must hold the lock of that folder.
 fn remove_unfinished(mirrors: &Path) -> io::Result<()> {
     for entry in fs::read_dir(mirrors)? {
         let entry = entry?;

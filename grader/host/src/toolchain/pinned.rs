@@ -1,7 +1,7 @@
 //! Finds a compiler that can read the libraries of a handout.
 //!
 //! That takes the same build of the compiler and of the standard library, whoever packaged them.
-//! The version alone does not tell, since distributions rebuild a release under the same number.
+//! Equal versions are not enough, since distributions rebuild a release under the same number.
 
 use std::ffi::{OsStr, OsString};
 use std::io;
@@ -11,7 +11,8 @@ use std::process::{Command, Stdio};
 use super::probe_cache::{Key, ProbeCache};
 use super::{Toolchain, ToolchainError};
 
-/// The reason why a compiler does not suit a handout, worded to follow "found".
+/// The reason why a compiler does not suit a handout. Its text completes the message "this handout
+/// needs ..., but found ...".
 #[derive(Debug, thiserror::Error)]
 enum Unsuitable {
     #[error("no working rustc")]
@@ -38,11 +39,12 @@ pub fn release(version: &str) -> &str {
 }
 
 /// Locates a compiler that can read `library`, a compiled crate of the handout (the grader as it is
-/// packaged for students). It must have the release and the platform that `version`, an output of
-/// `rustc -vV`, names.
+/// packaged for students). The compiler must have the release and the platform that `version`, an
+/// output of `rustc -vV`, names. `cache` is the cache directory.
 ///
-/// If `explicit` is given, only that compiler is tried. Otherwise the default compiler is tried,
-/// and then one that rustup has installed. Nothing is downloaded.
+/// If `explicit`, a compiler that the user has named, is given, only that compiler is tried.
+/// Otherwise the default compiler is tried, and then the required release if rustup has installed
+/// it. Nothing is downloaded.
 pub fn locate(
     version: &str,
     library: &Path,
@@ -96,7 +98,8 @@ fn check(
         .map_err(|reason| Unsuitable::OtherBuild { compiler, reason })
 }
 
-/// Like [`load`], but remembers a success.
+/// Checks that the compiler can load `library`, as [`load`] does, but remembers a success in the
+/// cache directory `cache`.
 fn load_cached(toolchain: &Toolchain, library: &Path, cache: &Path) -> Result<(), LoadError> {
     let digest = crate::cache::digest(library)?;
     let key = Key::of_compiler(&format!("reads {digest}"), toolchain.trusted_rustc());
@@ -105,8 +108,8 @@ fn load_cached(toolchain: &Toolchain, library: &Path, cache: &Path) -> Result<()
     Ok(())
 }
 
-/// Checks that the compiler can load `library` and the standard library that it was built with, by
-/// compiling a one-line crate that imports it.
+/// Checks that the compiler can load the compiled crate `library`, and the standard library that
+/// the crate was built with. The test is to compile a one-line crate that imports `library`.
 fn load(toolchain: &Toolchain, library: &Path) -> Result<(), LoadError> {
     let scratch = tempfile::tempdir()?;
     fs_err::write(scratch.path().join("probe.rs"), "extern crate library;")?;
@@ -159,7 +162,7 @@ fn host(version: &str) -> &str {
     field(version, "host: ")
 }
 
-/// Returns the version line and the platform, for messages.
+/// Returns the compiler's version line and platform for messages, given the output of `rustc -vV`.
 fn identity(version: &str) -> String {
     format!("rustc {} for {}", field(version, "rustc "), host(version))
 }

@@ -13,20 +13,22 @@ use std::path::{Path, PathBuf};
 
 use crate::cache;
 
-/// Cached probe outputs, one file each.
+/// A cache of facts about toolchains, such as the output of `rustc -vV`, with one file for each
+/// fact.
 pub(super) struct ProbeCache {
     directory: PathBuf,
 }
 
 impl ProbeCache {
-    /// Opens the probe cache below `cache`.
+    /// Opens the cache of facts about toolchains, in the cache directory `cache`.
     pub(super) fn new(cache: &Path) -> Self {
         Self {
             directory: cache.join("toolchain-probes"),
         }
     }
 
-    /// Returns the output cached under `key`, or calls `ask` and caches its output.
+    /// Returns the output cached under `key`, or calls `ask` and caches its output. Without a key,
+    /// nothing is cached.
     pub(super) fn get<E>(
         &self,
         key: Option<Key>,
@@ -52,8 +54,9 @@ impl ProbeCache {
 pub(super) struct Key(blake3::Hasher);
 
 impl Key {
-    /// Returns the key for the probe `question` of the toolchain with this `fingerprint`. Unlike
-    /// the other keys, this key is the same in every container of one image.
+    /// Returns the cache key of the fact named `question` about a toolchain. `fingerprint` is a
+    /// digest of the toolchain's version and files. Unlike the other keys, this key is the same in
+    /// every container of one image.
     pub(crate) fn of_fingerprint(question: &str, fingerprint: &str) -> Self {
         let mut key = Self(blake3::Hasher::new());
         key.add_bytes(question.as_bytes());
@@ -61,7 +64,9 @@ impl Key {
         key
     }
 
-    /// Returns the key for a probe of a real compiler, which depends only on its file.
+    /// Returns the cache key of the fact named `question` about `compiler`, which is a real
+    /// compiler and not rustup's proxy, so the fact depends only on that file. Returns `None` if
+    /// the file is missing.
     pub(crate) fn of_compiler(question: &str, compiler: &Path) -> Option<Self> {
         if !compiler.exists() {
             return None;
@@ -73,8 +78,9 @@ impl Key {
         Some(key)
     }
 
-    /// Returns the key for a probe of the command `rustc`, if that is a real compiler or rustup's
-    /// proxy. The proxy's choice depends on its environment, settings and override files.
+    /// Returns the cache key of the fact named `question` about the command `rustc`. Returns `None`
+    /// unless the command is a real compiler or rustup's proxy. For the proxy, the key also covers
+    /// the variables and files by which rustup chooses a toolchain.
     pub(crate) fn of_command(question: &str, rustc: &OsStr) -> Option<Self> {
         let path = find(rustc, &env::var_os("PATH")?)?;
         let real = path.canonicalize().ok()?;
@@ -89,7 +95,8 @@ impl Key {
         Some(key)
     }
 
-    /// Adds the variables and files by which rustup chooses a toolchain in the folder `/`.
+    /// Adds to the key the variables and files by which rustup chooses a toolchain in the folder
+    /// `/`. `home` is rustup's own directory.
     fn add_rustup_settings(&mut self, home: &Path) {
         let mut variables: Vec<(OsString, OsString)> = env::vars_os()
             .filter(|(name, _)| name == "HOME" || name.as_encoded_bytes().starts_with(b"RUSTUP_"))
@@ -107,7 +114,7 @@ impl Key {
         self.add_file(Path::new("/rust-toolchain.toml"));
     }
 
-    /// Adds a file's path and the metadata that changes when it is replaced.
+    /// Adds to the key a file's path, and the metadata that changes when the file is replaced.
     fn add_file(&mut self, path: &Path) {
         self.add_bytes(path.as_os_str().as_encoded_bytes());
         let Ok(file) = fs::metadata(path) else {
@@ -150,7 +157,8 @@ fn rustup_home() -> Option<PathBuf> {
     }
 }
 
-/// Returns whether `program` is a binary inside a sysroot, and so not a script that picks one.
+/// Returns whether `program` is a binary inside a sysroot, and so not a script that picks a
+/// compiler.
 fn is_real_compiler(program: &Path) -> bool {
     let Some(sysroot) = program.ancestors().nth(2) else {
         return false;
@@ -162,7 +170,9 @@ fn is_real_compiler(program: &Path) -> bool {
     is_binary && sysroot.join("lib/rustlib").is_dir()
 }
 
-/// Resolves a command name. Returns `None` for a relative path, which is not a stable key.
+/// Returns the absolute path of `command`, searching the directories of `path`, a value of `PATH`.
+/// Returns `None` if `command` is a relative path such as `./rustc`, which is not a stable cache
+/// key.
 fn find(command: &OsStr, path: &OsStr) -> Option<PathBuf> {
     let command = Path::new(command);
     if command.components().count() > 1 {

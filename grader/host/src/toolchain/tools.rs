@@ -29,7 +29,7 @@ impl Toolchain {
     ///
     /// # Errors
     ///
-    /// Says how to install the tool, if it is missing or does not start.
+    /// Fails if the tool is missing or does not start. The message says how to install the tool.
     pub fn tool_version(&self, tool: Tool) -> Result<String, Message> {
         match self.ask_tool(tool, "--version") {
             Ok(version) => Ok(version.trim_end().to_owned()),

@@ -1,7 +1,8 @@
 //! Lists the hidden checks of a judge. Use it through `judge::main!`.
 //!
 //! The grader reads the same files without compiling them, and reports misplaced or undocumented
-//! checks. It asks the judge for each check by name, so one that is missing here is an error there.
+//! checks. The grader asks the judge for each check by name, so a check that this macro misses
+//! causes an error in the grader.
 //!
 //! Every kit waits for this crate, so it has no dependencies.
 
@@ -39,7 +40,8 @@ impl fmt::Display for ListError {
     }
 }
 
-/// Returns the code of the array's elements: the checks of `judge.rs`, then those of its modules.
+/// Returns Rust code for the elements of the array that lists a judge's hidden checks: the checks
+/// of `judge.rs`, then the checks of its modules.
 fn write_all_elements() -> Result<String, ListError> {
     let manifest_dir = env::var_os("CARGO_MANIFEST_DIR").ok_or(ListError::OutsideCargo)?;
     let package = PathBuf::from(manifest_dir);
@@ -58,7 +60,7 @@ fn write_all_elements() -> Result<String, ListError> {
     Ok(elements)
 }
 
-/// The names of some top-level items of a file.
+/// The names of the hidden checks and of the modules at the top level of a file.
 #[derive(Default)]
 struct Items {
     checks: Vec<String>,
@@ -90,7 +92,8 @@ impl Items {
         Ok(items)
     }
 
-    /// Returns the code of an array element for each check, given the path of their module.
+    /// Returns Rust code with one array element, `Check { name, run }`, for each check. `module` is
+    /// the Rust path of the checks' module.
     fn write_elements(&self, module: &str) -> String {
         let mut code = String::new();
         for name in &self.checks {
@@ -108,7 +111,8 @@ fn ends_item(token: &TokenTree) -> bool {
     }
 }
 
-/// Returns the string literal, with its quotes, if `tokens` are the two of a `///` comment.
+/// Returns the text of a doc comment as a string literal with its quotes, if `tokens` are the two
+/// tokens that a `///` comment becomes.
 fn outer_doc(tokens: &[TokenTree]) -> Option<String> {
     let [TokenTree::Punct(mark), TokenTree::Group(attribute)] = tokens else {
         return None;

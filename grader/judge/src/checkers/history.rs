@@ -15,10 +15,11 @@ mod tests;
 
 use search::{MAX_STEPS, Outcome};
 
-/// A message quotes this many characters of a state and of a result, to have room for both.
+/// The most characters that a failure message quotes of the model's state and of an operation's
+/// result, so that it has room for both.
 const MAX_QUOTED_CHARS: usize = 120;
 
-/// The sequential specification of an object.
+/// The sequential specification of an object: a model that executes one operation at a time.
 pub trait Sequential: Clone + Eq + Hash {
     /// An operation with its arguments.
     type Operation: PartialEq;
@@ -32,7 +33,7 @@ pub trait Sequential: Clone + Eq + Hash {
 /// One operation of a history. Times come from a logical clock that counts calls and returns.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recorded<O, R> {
-    /// The caller's number.
+    /// The number of the client that called the operation.
     pub client: usize,
     /// The operation.
     pub operation: O,
@@ -48,7 +49,9 @@ pub struct Recorded<O, R> {
 /// any time after its call, or never.
 pub const UNKNOWN: u64 = u64::MAX;
 
-/// Checks the history that was recorded at the index `step`.
+/// Checks that `history`, a list of concurrent operations, is linearizable. `initial` is the state
+/// of the sequential model before the first operation. `step` is the index of the script's step
+/// that recorded the history.
 ///
 /// # Errors
 ///
@@ -75,8 +78,9 @@ where
     }
 }
 
-/// Builds the violation, with a timeline, for a history that is not linearizable. `order` is the
-/// longest valid order of its operations, as indices into `history`.
+/// Builds the violation for a `history` of concurrent operations that is not linearizable. The
+/// violation has a timeline, which shows each operation and its place in `order`. `order` is the
+/// longest valid order of the operations, as indices into `history`.
 ///
 /// `step` is the index of the script's step at which the violation is reported, and `initial` is
 /// the state of the sequential model before the first operation.
@@ -114,14 +118,17 @@ where
         .min_by_key(|index| history[*index].returned_at)
         .unwrap_or_default();
 
+    // `contrast_with_state` returns the last state and the result of an operation as text, each
+    // shortened to `width` characters around the place where they differ.
     let last_state = format!("{state:?}");
     let contrast_with_state = |index: usize, width| {
         let result = format!("{:?}", history[index].returned);
         contrast([&last_state, &result], width)
     };
 
-    // An operation can come next only if it was called before that one returned. Mark it as
-    // impossible if the model rejects its result in the final state, so that `step` returns `None`.
+    // An operation can come next only if it was called before `first_to_return` returned. Mark the
+    // operation as impossible if the model rejects its result in the last state, so that
+    // `state.step` returns `None`.
     for index in remaining {
         let recorded = &history[index];
         let could_be_next = recorded.called_at <= history[first_to_return].returned_at;
@@ -164,7 +171,8 @@ where
         .diagram(Some(Diagram::History(timeline)))
 }
 
-/// Converts an operation to an entry of the timeline that has no place in the order yet.
+/// Converts an operation to its form in a timeline diagram, without a place in the order of
+/// operations yet.
 fn describe<O: Debug, R: Debug>(recorded: &Recorded<O, R>) -> Operation {
     Operation {
         client: recorded.client,

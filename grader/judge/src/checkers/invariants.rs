@@ -26,14 +26,15 @@ use std::fmt::Debug;
 use crate::ensure;
 use crate::violation::Violation;
 
-/// Election Safety: a term has at most one leader.
+/// Checks Raft's invariant Election Safety: an election term has at most one leader.
 #[derive(Debug, Clone, Default)]
 pub struct ElectionSafety {
     leaders: BTreeMap<u64, String>,
 }
 
 impl ElectionSafety {
-    /// Records that `node` leads `term`. Fails if another node has led it.
+    /// Records that `node` is the leader in the election term `term`. Fails if another node has led
+    /// that term. `step` is the index of the script's step.
     pub fn observe_leader(&mut self, step: usize, node: &str, term: u64) -> Result<(), Violation> {
         let first = self.leaders.entry(term).or_insert_with(|| node.to_owned());
         ensure!(
@@ -67,10 +68,12 @@ pub fn never_decreases(
     Ok(())
 }
 
-/// Log Matching: two logs with an entry of the same index and term are equal up to that entry.
+/// Checks Raft's invariant Log Matching: if two logs have a log entry with the same index and
+/// election term, they are equal up to that entry.
 ///
-/// Takes the name and the log of two nodes. `position` returns the index and the term of an entry.
-/// Indexes that one log lacks are skipped, because a snapshot may have replaced them.
+/// Takes the name and the log of each of two nodes. `position` returns the index and the term of a
+/// log entry. Indexes that one log lacks are skipped, because a snapshot may have replaced them.
+/// `step` is the index of the script's step at which a violation is reported.
 pub fn log_matching<E: PartialEq + Debug>(
     step: usize,
     (left, left_log): (&str, &[E]),

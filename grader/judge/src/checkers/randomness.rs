@@ -1,6 +1,6 @@
 //! A statistical test for random identifiers.
 
-/// The number of identifiers that [`balanced_bits`] needs.
+/// The number of random identifiers that [`balanced_bits`] needs as its sample.
 pub const SAMPLE: u16 = 512;
 
 /// Counts the bits, among the lowest `width`, that are 1 in 25 to 75 % of [`SAMPLE`] numbers.

@@ -20,19 +20,22 @@ pub use knowledge::Knowledge;
 pub use presence::Presence;
 pub use writes::Writes;
 
-/// The number of a replica, or of a copy of one.
+/// The number of a *slot*: a place in a script that holds a replica, or a copy of a replica's
+/// state.
 pub type Slot = u8;
 
-/// First slot reserved for the checkers' copies. Scripts must use lower slots.
+/// The first slot number that is reserved for the copies of replicas that checkers make. Scripts
+/// must use lower numbers.
 pub const COPIES: Slot = 100;
 
 /// Constructors for the steps that operate on replicas.
 pub struct Replicas<L: Protocol> {
-    /// Copies the first slot into the second.
+    /// Builds the step that copies the replica in the first slot into the second slot.
     pub copy: fn(Slot, Slot) -> L::Step,
-    /// Merges the second slot into the first.
+    /// Builds the step that merges the replica in the second slot into the replica in the first
+    /// slot.
     pub merge: fn(Slot, Slot) -> L::Step,
-    /// Reads all observable state of a slot.
+    /// Builds the steps that read all observable state of the replica in a slot.
     pub look: fn(Slot) -> Vec<L::Step>,
 }
 

@@ -25,6 +25,8 @@ impl<'a> Call<'a> {
         let bytes = call.as_bytes();
         let mut texts = Vec::new();
         let mut numbers = Vec::new();
+
+        // `text_start` is the byte offset at which the text after the previous number begins.
         let mut text_start = 0;
         let mut position = 0;
         let mut in_string = false;
@@ -64,8 +66,9 @@ impl<'a> Call<'a> {
         Some(pairs.map(|(before, after)| after - before).collect())
     }
 
-    /// Writes the call as a statement of a loop whose variable `i` starts at `start`. Each number
-    /// grows by its element of `increments` per round.
+    /// Returns the call as the Rust code of a statement inside a loop, whose variable `i` starts at
+    /// `start`. The call is stored as its `numbers` and the `texts` around them. `increments` says
+    /// by how much each number grows per iteration.
     ///
     /// `put("k3", 30)`, with increments 1 and 10 and start 3, gives
     /// `put(&format!("k{i}"), 10 * i);`.

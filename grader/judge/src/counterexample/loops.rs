@@ -1,19 +1,19 @@
-//! Writes a run of like calls as a `for` loop.
+//! Writes a sequence of similar calls as a `for` loop, to shorten a counterexample.
 //!
-//! Calls are alike if they differ only in numbers, each of which grows by a constant increment.
+//! Calls are similar if they differ only in numbers, each of which grows by a constant increment.
 
 use super::Line;
 use super::call::Call;
 
-/// Shorter runs read better as they are.
+/// The fewest iterations for which a loop is written. Fewer calls are easier to read as they are.
 const MIN_ROUNDS: usize = 4;
 /// The most calls in the body of a loop.
 const MAX_BODY: usize = 4;
 
-/// The shape of a run of like calls.
+/// The dimensions of a sequence of similar calls that can be written as a loop.
 #[derive(Clone, Copy)]
 struct Run {
-    /// The number of calls that repeat.
+    /// The number of calls in the loop's body.
     body: usize,
     rounds: usize,
 }
@@ -24,8 +24,9 @@ impl Run {
     }
 }
 
-/// Returns the lines with each run of like calls as a loop. The last line, comments, declarations
-/// and lines with an expected value stay as they are.
+/// Returns `lines` with each sequence of similar calls, which differ only in their numbers,
+/// replaced by a `for` loop. The last line, comments, declarations and lines with an expected value
+/// stay as they are.
 pub(super) fn fold(lines: &[Line]) -> Vec<Line> {
     let calls = parse_foldable(lines);
 
@@ -64,7 +65,8 @@ fn parse_foldable(lines: &[Line]) -> Vec<Option<Call<'_>>> {
     calls
 }
 
-/// Returns the run at the start of `calls` that covers the most lines. The shorter body wins a tie.
+/// Finds the loop that covers the most calls at the start of `calls`. Of two loops that cover
+/// equally many calls, the loop with the shorter body is returned.
 fn find_longest_run(calls: &[Option<Call<'_>>]) -> Option<Run> {
     let mut longest: Option<Run> = None;
     for body in 1..=MAX_BODY {
@@ -92,8 +94,8 @@ fn count_rounds(calls: &[Option<Call<'_>>], body: usize) -> usize {
     1 + repeated / body
 }
 
-/// Returns how the numbers grow from the call at `index` to the one `body` lines later, if the two
-/// are alike.
+/// Returns how much each number grows from the call at `index` to the call `body` lines later.
+/// Returns `None` unless both calls exist and differ only in their numbers.
 fn increments_to_next_round(
     calls: &[Option<Call<'_>>],
     index: usize,
@@ -104,10 +106,12 @@ fn increments_to_next_round(
     call.increments_to(repetition)
 }
 
-/// Writes the `lines` of a run, which were parsed to `calls`, as a loop. A loop with one call takes
-/// one line. Each call is shown with a summary of its answers in all rounds.
+/// Rewrites repetitive `lines` of a counterexample as a `for` loop. `calls` holds the call of each
+/// line, split into its numbers and the text around them. Each call of the loop's body is shown
+/// with a summary of its answers in all iterations. A loop with one call takes one line.
 ///
-/// The run consists of `run.rounds` repetitions of `run.body` calls.
+/// The lines consist of `run.rounds` repetitions of `run.body` calls, which differ only in their
+/// numbers. For example, `push(3)` to `push(6)` become `for i in 3..7 { push(i); }`.
 fn write_loop(lines: &[Line], calls: &[&Call<'_>], run: Run) -> Vec<Line> {
     // For each call of the body, find how much each of its numbers grows per round.
     let increments: Vec<Vec<i128>> = (0..run.body)
@@ -157,8 +161,8 @@ fn find_counter(calls: &[&Call<'_>], increments: &[Vec<i128>]) -> Option<i128> {
     None
 }
 
-/// Lists the answers of one call in all rounds. Equal neighbours are counted, and a long list keeps
-/// its ends: `true (8 times); false` or `3; 4; ...; 8`.
+/// Summarizes the answers that one call gave in all iterations of a loop. Equal consecutive answers
+/// are counted, and a long list keeps only its ends: `true (8 times); false` or `3; 4; ...; 8`.
 fn summarize(answers: &[&str]) -> String {
     let groups: Vec<&[&str]> = answers.chunk_by(PartialEq::eq).collect();
     if let [only] = groups[..] {

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use super::Line;
 use crate::sanitize::{MAX_CHARS, sanitize};
 
-/// Longer counterexamples lose lines in the middle.
+/// The most lines that a counterexample may have. A longer counterexample loses lines in the
+/// middle.
 const MAX_LINES: usize = 60;
-/// The first lines, which are always kept.
+/// The number of lines at the start of a counterexample that are always kept.
 const SETUP_LINES: usize = 12;
-/// Characters kept at each end of a long call.
+/// The number of characters that are kept at each end of a long call.
 const END_CHARS: usize = 150;
 
 /// Replaces the lines after the set-up with a comment, until [`MAX_LINES`] remain.
@@ -26,8 +27,9 @@ pub(super) fn omit_middle(mut lines: Vec<Line>) -> Vec<Line> {
     lines
 }
 
-/// Escapes the calls and replaces the middle of each long one with a comment. Calls that differ
-/// only there are numbered, as in `put("aaa/* 700 characters, variant 2 */aaa");`.
+/// Escapes the call of each line, and replaces the middle of each long call with a comment. Calls
+/// that differ only in the omitted middle get different variant numbers, so that a reader can tell
+/// them apart: `put("aaa/* 700 characters, variant 2 */aaa");`.
 pub(super) fn cut_calls(mut lines: Vec<Line>) -> Vec<Line> {
     // The distinct middles that were seen between each head and tail.
     let mut middles: BTreeMap<(String, String), Vec<String>> = BTreeMap::new();

@@ -10,10 +10,11 @@ use super::{Diagram, Event, SpaceTime, Step, Trace};
 use crate::sanitize::sanitize;
 use crate::subject::{Subject, Transcript};
 
-/// Runs with more nodes are not drawn.
+/// The most nodes that a diagram may have. A script with more nodes gets no diagram.
 const MAX_NODES: usize = 32;
 
-/// Repeats a failing script with tracing on, and draws it up to the step with index `failed`.
+/// Repeats a failing script with tracing on, and returns its diagram up to the step with index
+/// `failed`. A trace lists the events that the driver records in each step, such as sent messages.
 ///
 /// `subject` runs the submission, and `transcript` has its answers from the run that failed.
 ///
@@ -26,7 +27,7 @@ pub(crate) fn record<L: Protocol>(
     transcript: &Transcript<L::Response>,
     failed: usize,
 ) -> Option<Diagram> {
-    // The run gave up polling for a result, so repeating it would be slow.
+    // The driver waited in vain for a result of the submission, so a repetition would be slow.
     if transcript.gave_up {
         return None;
     }
@@ -59,10 +60,12 @@ pub(crate) fn record<L: Protocol>(
     from_trace(&calls, &trace)
 }
 
-/// Builds the diagram of `calls`, the last of which failed. `trace` has the events of each call.
+/// Builds a space-time diagram, which shows the nodes of a distributed system and the messages
+/// between them. `calls` holds the steps of a script as Rust code, and the last step failed.
+/// `trace` holds the events that the driver recorded in each step.
 ///
-/// Returns `None` if the trace has nothing but states, has too few or too many nodes to be worth
-/// drawing, or was cut off at the limit on events.
+/// Returns `None` if the trace has nothing but the nodes' states, has too few or too many nodes to
+/// be worth drawing, or was cut off at the limit on events.
 pub(crate) fn from_trace(calls: &[String], trace: &Trace) -> Option<Diagram> {
     let all_events: Vec<&Traced> = trace.iter().take(calls.len()).flatten().collect();
     let names = list_nodes(&all_events);
@@ -76,6 +79,8 @@ pub(crate) fn from_trace(calls: &[String], trace: &Trace) -> Option<Diagram> {
         return None;
     }
 
+    // The trace is untrusted. `convert` collects the IDs of sent messages in `sent_ids`, and drops
+    // an event that reuses an ID or refers to an unknown ID.
     let mut sent_ids = HashSet::new();
     let mut steps = Vec::new();
     for (index, call) in calls.iter().enumerate() {
@@ -98,6 +103,8 @@ pub(crate) fn from_trace(calls: &[String], trace: &Trace) -> Option<Diagram> {
         earlier: Vec::new(),
         steps,
     };
+
+    // Drop the first steps and events if there are too many to draw.
     truncate(&mut diagram);
     Some(Diagram::SpaceTime(diagram))
 }
@@ -125,10 +132,11 @@ fn nodes_of(event: &Traced) -> Vec<&String> {
     }
 }
 
-/// Converts an untrusted event: nodes become indices into `names`, and texts are escaped.
+/// Converts an event that the untrusted runner traced into an event of a diagram. The names of
+/// nodes become indices into `names`, which lists all nodes, and texts are escaped.
 ///
-/// `sent_ids` collects the IDs of the messages sent. Returns `None` for an event that reuses an ID
-/// or refers to an unknown one.
+/// `sent_ids` collects the IDs of the messages sent so far. Returns `None` for an event that sends
+/// a message under a used ID, or that delivers or loses a message that was never sent.
 fn convert(event: &Traced, names: &[&String], sent_ids: &mut HashSet<u32>) -> Option<Event> {
     let has_valid_id = match event {
         Traced::Send(id, ..) => sent_ids.insert(id.0),

@@ -4,7 +4,8 @@ use std::collections::HashSet;
 
 use super::{Event, SpaceTime, Step};
 
-/// Longer runs lose their start. Steps and events count alike.
+/// The most steps and events, counted together, that a diagram shows. A longer diagram loses its
+/// start.
 pub(super) const MAX_ITEMS: usize = 300;
 
 /// Keeps the last [`MAX_ITEMS`] steps and events, and the earlier events that are still in effect.
@@ -17,8 +18,8 @@ pub(super) fn truncate(diagram: &mut SpaceTime) {
     diagram.earlier = select_lasting(omitted, &diagram.steps);
 }
 
-/// Removes the first `count` items and returns the events among them. A step is removed only after
-/// all its events.
+/// Removes the first `count` items from `steps`, where each step and each event is one item, and
+/// returns the removed events. A step is removed only after all its events.
 fn remove_first_items(steps: &mut Vec<Step>, mut count: usize) -> Vec<Event> {
     let mut omitted = Vec::new();
     let mut removed_steps = 0;
@@ -35,9 +36,11 @@ fn remove_first_items(steps: &mut Vec<Step>, mut count: usize) -> Vec<Event> {
     omitted
 }
 
-/// Returns, in order, the `omitted` events that a reader of the `kept` steps needs: the sending of
-/// messages that arrive or are lost in those steps, each node's last state and last crash or
-/// restart, and the last change of the network.
+/// Selects the events that still matter after the start of a diagram was cut off. `omitted` holds
+/// the events that were cut off, and `kept` the remaining steps.
+///
+/// Returns, in order, the sending of each message that arrives or is lost in `kept`, each node's
+/// last state and last crash or restart, and the last partition or healing of the network.
 fn select_lasting(omitted: Vec<Event>, kept: &[Step]) -> Vec<Event> {
     let mut in_flight = HashSet::new();
     for event in kept.iter().flat_map(|step| &step.events) {

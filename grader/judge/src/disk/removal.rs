@@ -46,6 +46,7 @@ pub fn remove_tree(path: &Path) -> io::Result<()> {
         Err(error) => return Err(error.into()),
     };
 
+    // Remove everything inside the directory, then the directory itself.
     empty_top(top.as_fd())?;
     unlinkat(&parent, name.as_c_str(), UnlinkatFlags::RemoveDir)?;
     Ok(())
@@ -58,8 +59,8 @@ pub fn remove_contents(path: &Path) -> io::Result<()> {
     Ok(empty_top(top.as_fd())?)
 }
 
-/// Removes everything in `top`. Emptying a directory adds entries to `top`, so it is listed again
-/// until nothing is left.
+/// Removes everything in the directory `top`. Emptying a subdirectory moves its own subdirectories
+/// into `top`, so `top` is listed again until nothing is left.
 fn empty_top(top: BorrowedFd<'_>) -> nix::Result<()> {
     let mut moved = 0;
     loop {
@@ -77,8 +78,8 @@ fn empty_top(top: BorrowedFd<'_>) -> nix::Result<()> {
     }
 }
 
-/// Empties the directory `name` of `top` by removing leaves and moving other directories up to
-/// `top`.
+/// Empties the subdirectory `name` of `top`. Files, symlinks and empty directories are removed, and
+/// other directories are moved up to `top`. `moved` is the counter that numbers their new names.
 fn empty(top: BorrowedFd<'_>, name: &CStr, moved: &mut u64) -> nix::Result<()> {
     let directory = open_directory(top, name)?;
     loop {
@@ -130,7 +131,7 @@ fn move_up(
     }
 }
 
-/// Returns up to one batch of entry names.
+/// Returns the names of up to `BATCH` entries of `directory`.
 fn list(directory: BorrowedFd<'_>) -> nix::Result<Vec<CString>> {
     let mut listing = Dir::openat(
         directory,

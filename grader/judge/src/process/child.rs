@@ -23,23 +23,24 @@ use crate::timeouts::Timeouts;
 
 /// Exit status of the dynamic loader when it cannot load a program.
 const NOT_LOADED: i32 = 127;
-/// Time that a process gets to exit after closing its channel.
+/// The time that a runner gets to exit after it has closed its channel to the judge.
 const EXIT_GRACE: Timeouts = Timeouts {
     cpu_ms: 500,
     idle_ms: 500,
 };
 
-/// A running runner. Dropping it kills its group and reaps it.
+/// A running runner process. Dropping this value kills the runner's process group and reaps the
+/// runner.
 pub(crate) struct Process {
     child: Child,
     monitor: Monitor,
-    /// The limits before any reduction.
+    /// The time limits before they are reduced for a submission that has hung.
     full_timeouts: Timeouts,
     pipes: Pipes,
     nonce: u64,
-    /// Whether the handshake is complete.
+    /// Whether the handshake is complete, that is, whether the runner has echoed the nonce.
     started: bool,
-    /// See [`Self::waited`].
+    /// The total time spent waiting for replies; see [`Self::waited`].
     waited: Duration,
     /// Measures the runner's files. `None` if the runner has no disk limit.
     folder: Option<FolderUse>,
@@ -47,14 +48,18 @@ pub(crate) struct Process {
 
 impl Process {
     /// Starts a runner, the sandboxed program that contains the submission, in a new process group.
-    /// `mode` is appended to the command line of `launcher`.
+    /// `mode` is appended to the command line of `launcher`, and selects the runner's task:
+    /// `scripts`, `trace` or `work`. `full_timeouts` are the time limits before any reduction after
+    /// a hang.
     ///
-    /// The first message to the runner has a random nonce, which its replies must repeat.
+    /// The first message to the runner holds a nonce, a random number that the runner's replies
+    /// must repeat.
     pub(crate) fn start(
         launcher: &Launcher,
         mode: &str,
         full_timeouts: Timeouts,
     ) -> Result<Self, StartError> {
+        // If the runner has a disk limit, `folder` measures the files that the runner writes.
         let folder = launcher.use_folder();
         let spawned = Instant::now();
         let (program, arguments) = launcher
@@ -92,7 +97,7 @@ impl Process {
         Ok(process)
     }
 
-    /// Returns the token that every reply must carry.
+    /// Returns the nonce, the random number that every reply of this runner must carry.
     pub(crate) fn nonce(&self) -> u64 {
         self.nonce
     }
@@ -144,7 +149,8 @@ impl Process {
         message
     }
 
-    /// Waits for the runner to echo the nonce, unless it already has.
+    /// Waits until the runner echoes the nonce, which shows that the runner has started. Returns at
+    /// once if the runner has already done so.
     pub(crate) fn handshake(&mut self) -> Result<(), ReceiveError> {
         if self.started {
             return Ok(());
@@ -160,8 +166,9 @@ impl Process {
         }
     }
 
-    /// Reads and writes the runner's pipes until it has sent a complete message, and returns that.
-    /// Fails if the process ends first, or if `wait`, which monitors it, finds that it hangs.
+    /// Reads and writes the runner's pipes until the runner has sent a complete message, and
+    /// returns the message. Fails if the runner first ends, hangs or reaches its disk limit. `wait`
+    /// monitors the runner for deadlocks and timeouts.
     fn receive_within<T: DeserializeOwned>(&mut self, wait: &mut Wait) -> Result<T, ReceiveError> {
         loop {
             if let Some(message) = self.decode_next()? {
@@ -171,6 +178,8 @@ impl Process {
                 return Err(ReceiveError::Ended);
             }
 
+            // Exchange bytes for up to one polling interval. Then measure the runner's files, if
+            // the runner has a disk limit.
             self.pipes.transfer(wait.interval());
             if let Some(folder) = &mut self.folder {
                 let sampled = folder.meter.poll(&wait.pids());
@@ -201,7 +210,7 @@ impl Process {
         self.pipes.frames.next().map_err(|_| ReceiveError::Invalid)
     }
 
-    /// Returns how the process ended, given the `error` of a receive.
+    /// Returns how the runner ended, after waiting for its message has failed with `error`.
     ///
     /// # Errors
     ///
@@ -260,7 +269,8 @@ impl Process {
         }
     }
 
-    /// Closes the requests and returns the exit status, or `None` after [`EXIT_GRACE`].
+    /// Closes the runner's standard input and waits for the runner to exit. Returns the exit
+    /// status, or `None` if the runner is still running after [`EXIT_GRACE`].
     fn wait_for_exit(&mut self) -> Option<WaitStatus> {
         self.pipes.close_requests();
 
@@ -287,7 +297,7 @@ impl Process {
         }
     }
 
-    /// Keeps more of standard error, for [`Self::take_output`].
+    /// Raises the amount of the runner's standard error that is kept for [`Self::take_output`].
     pub(crate) fn capture_output(&mut self) {
         self.pipes.capture_stderr();
     }

@@ -9,10 +9,11 @@ use std::time::{Duration, Instant};
 
 use nix::unistd::{Pid, SysconfVar, getpgid, sysconf};
 
-/// The interval between searches while no child has been seen.
+/// The interval between searches for child processes, as long as no child has been seen.
 const SEARCH_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The other members of a process group.
+/// The descendants of a monitored process, which are the other members of the process group that it
+/// leads.
 #[derive(Debug)]
 pub(super) struct Children {
     leader: u32,
@@ -35,7 +36,7 @@ impl Children {
         }
     }
 
-    /// Searches again, unless a recent search found nothing.
+    /// Updates the list of children and their CPU time, unless a recent search found no children.
     pub fn update(&mut self) {
         let were_just_absent = self
             .absent_at
@@ -45,7 +46,8 @@ impl Children {
         }
     }
 
-    /// Searches again, and returns whether the members are still the same.
+    /// Updates the list of children and their CPU time. Returns whether the children are the same
+    /// as at the previous search.
     pub fn search(&mut self) -> bool {
         let pids = list_other_members(self.leader);
 

@@ -37,8 +37,11 @@ struct Snapshot {
 
 impl Snapshot {
     /// Takes a snapshot of the threads of `processes`, which are the `/proc` directories of a
-    /// process and its children. Returns `None` unless every thread sleeps in a known call that
-    /// will not time out within `horizon`.
+    /// process and its children. The snapshot records how often each thread has been switched out,
+    /// so two equal snapshots show that no thread ran in between.
+    ///
+    /// Returns `None`, meaning no deadlock, unless every thread sleeps in a known system call that
+    /// will not time out within the duration `horizon`.
     ///
     /// `age` is an upper bound on how long any of the threads has been asleep.
     fn take(processes: &[PathBuf], horizon: Duration, age: Duration) -> Option<Self> {
@@ -50,8 +53,8 @@ impl Snapshot {
             for entry in fs::read_dir(process.join("task")).ok()? {
                 let task = entry.ok()?.path();
                 if has_children && has_exited(&task) {
-                    // An exit wakes a parent that waits for it. The sentinel makes this snapshot
-                    // differ from any that was taken before the exit.
+                    // An exit wakes a parent that waits for it. Recording `EXITED` as the count
+                    // makes this snapshot differ from any snapshot taken before the exit.
                     threads.push((task, EXITED));
                     continue;
                 }
@@ -89,8 +92,9 @@ pub(super) struct Detector {
 }
 
 impl Detector {
-    /// Returns whether no thread has run since the last call, and none can run within `horizon`.
-    /// `age` is an upper bound on how long any thread has been asleep.
+    /// Returns whether the processes `pids` are deadlocked: no thread has run since the last call,
+    /// and no thread can run within the duration `horizon`. `age` is an upper bound on how long any
+    /// thread has been asleep.
     pub(super) fn is_deadlocked(&mut self, pids: &[u32], horizon: Duration, age: Duration) -> bool {
         let processes: Vec<PathBuf> = pids
             .iter()
@@ -99,13 +103,19 @@ impl Detector {
         with_access(&processes[0], || self.inspect(&processes, horizon, age))
     }
 
-    /// Takes a snapshot, and returns whether it and the previous one prove a deadlock.
+    /// Takes a snapshot of the threads of `processes`, and returns whether the processes are
+    /// deadlocked. That requires the previous snapshot to be equal, and no pending I/O that could
+    /// wake a thread.
+    ///
+    /// `processes` are `/proc` directories. A timer that expires within `horizon` rules out a
+    /// deadlock. `age` is an upper bound on how long any thread has been asleep.
     fn inspect(&mut self, processes: &[PathBuf], horizon: Duration, age: Duration) -> bool {
         let previous = self.previous.take();
         let Some(current) = Snapshot::take(processes, horizon, age) else {
             return false;
         };
 
+        // Equal context switch counts show that no thread has run since the previous snapshot.
         let asleep_since = match previous {
             Some((before, since)) if before.threads == current.threads => since,
             _ => {
@@ -115,7 +125,8 @@ impl Detector {
         };
 
         let may_be_woken = current.waits_for_io && may_receive_io(processes, asleep_since);
-        // An event may arrive while the descriptors are inspected, hence the last snapshot.
+        // An I/O event may arrive while the file descriptors are inspected, so a last snapshot must
+        // confirm that no thread has run.
         let is_deadlocked = !may_be_woken
             && Snapshot::take(processes, horizon, age)
                 .is_some_and(|last| last.threads == current.threads);
@@ -153,7 +164,8 @@ fn has_exited(task: &Path) -> bool {
     status.lines().any(|line| line.starts_with("State:\tZ"))
 }
 
-/// Runs `inspect` with permission to read the process's system calls.
+/// Runs `inspect` with permission to read the system calls of the process whose `/proc` directory
+/// is `process`. Returns the result of `inspect`, or `false` if `inspect` cannot be run.
 ///
 /// Root in a container lacks `CAP_SYS_PTRACE`, and must use the process's own file system IDs.
 /// Changing them clears a thread's parent-death signal, so a temporary thread does it.

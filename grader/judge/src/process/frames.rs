@@ -2,8 +2,8 @@
 
 use serde::de::DeserializeOwned;
 
-/// Frame size limit. Decoding multiplies the size: an empty string takes 1 byte on the wire and 24
-/// in memory.
+/// The largest allowed size of a frame (one length-prefixed message), in bytes. Decoding multiplies
+/// the size: an empty string takes 1 byte when encoded and 24 bytes in memory.
 pub(crate) const MAX_FRAME_BYTES: u32 = 1 << 20;
 
 /// The size of the length that precedes a frame's body.
@@ -20,7 +20,8 @@ pub(crate) enum FrameError {
     TrailingBytes,
 }
 
-/// A buffer of received bytes.
+/// A buffer of the bytes received from a runner, from which length-prefixed messages (frames) are
+/// decoded.
 #[derive(Debug, Default)]
 pub(crate) struct Frames {
     bytes: Vec<u8>,

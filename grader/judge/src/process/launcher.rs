@@ -43,8 +43,8 @@ impl Launcher {
     }
 }
 
-/// Measures the files of one runner. Drop this value after the runner has ended: dropping the last
-/// one empties the folder.
+/// One runner's use of the folder that runners write to, with the meter of its files. Drop this
+/// value after the runner has ended: the folder is emptied when no runner uses it any more.
 pub(super) struct FolderUse {
     pub meter: Meter,
     limit: DiskLimit,

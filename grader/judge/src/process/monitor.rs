@@ -51,8 +51,9 @@ impl Monitor {
         fs::read_dir(format!("/proc/{}/task", self.pid)).map_or(0, Iterator::count)
     }
 
-    /// Starts a wait that ends at `timeouts`. A timer that expires within the `full` limits rules
-    /// out a deadlock, even if `timeouts` are reduced.
+    /// Starts monitoring the process for one wait, whose time limits are `timeouts`. These may be
+    /// reduced from the `full` limits after a hang. A timer that expires within the `full` limits
+    /// always rules out a deadlock.
     pub fn wait(self, timeouts: Timeouts, full: Timeouts) -> Wait {
         Wait {
             monitor: self,
@@ -85,7 +86,7 @@ fn is_awake(pid: u32) -> bool {
     false
 }
 
-/// The state of a wait for one reply.
+/// The state of monitoring a process for hangs while one reply is awaited.
 #[derive(Debug)]
 pub struct Wait {
     monitor: Monitor,
@@ -109,7 +110,8 @@ impl Wait {
         self.waited
     }
 
-    /// Returns the ID of the process, and those of the children that it had at the last poll.
+    /// Returns the ID of the monitored process, followed by the IDs of the children that it had at
+    /// the last poll.
     pub fn pids(&self) -> Vec<u32> {
         [&[self.monitor.pid], self.children.pids.as_slice()].concat()
     }
@@ -127,13 +129,14 @@ impl Wait {
         self.polled.elapsed() >= self.interval()
     }
 
-    /// Inspects the process and returns how it hangs, if it does.
+    /// Inspects the monitored process and its children. Returns the kind of hang if they hang, and
+    /// `None` otherwise. Call this regularly while waiting for the process.
     ///
-    /// The hang is `Busy` if the process has exceeded its limit on CPU time, and `Idle` if the wait
-    /// for it has exceeded the limit on elapsed time.
+    /// The hang is `Busy` if the processes have exceeded the limit on CPU time, and `Idle` if the
+    /// wait has exceeded the limit on elapsed time.
     pub fn poll(&mut self) -> Option<Hang> {
-        // Measure the CPU time (`ran`) and the real time (`passed`) since the last poll. The latter
-        // is capped, in case the monitor itself was stalled.
+        // Measure the CPU time (`ran`) and the real time (`passed`) since the last poll. The real
+        // time is capped, in case the monitor itself was stalled.
         let own_cpu = self.monitor.cpu();
         self.children.update();
         let cpu = own_cpu + self.children.cpu;
@@ -165,7 +168,8 @@ impl Wait {
         }
     }
 
-    /// Returns whether `pids` are deadlocked and still are the whole process group.
+    /// Returns whether the processes `pids` are deadlocked, and no process has joined or left their
+    /// process group meanwhile.
     fn is_deadlocked(&mut self, pids: &[u32]) -> bool {
         let age = self.monitor.spawned.elapsed();
         self.detector.is_deadlocked(pids, self.horizon, age) && self.children.search()

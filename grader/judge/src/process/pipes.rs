@@ -17,14 +17,17 @@ use super::frames::Frames;
 
 /// The most bytes that one read takes from a pipe.
 const BUFFER_BYTES: usize = 64 << 10;
-/// Bytes kept from the end of standard error. Earlier output is dropped without penalty.
+/// The number of bytes that are kept from the end of a runner's standard error. Earlier output is
+/// dropped, and does not count against the submission.
 const STDERR_TAIL_BYTES: usize = 4096;
-/// Bytes kept when the output is shown to the student.
+/// The number of bytes that are kept from the end of standard error when the output is shown to the
+/// student.
 const CAPTURED_BYTES: usize = 256 << 10;
 /// Bounds the reads of standard error after exit, because a surviving child may keep writing.
 const MAX_FINAL_READS: usize = 8;
 
-/// The standard streams of a launcher, with their buffers. A stream is `None` once it is closed.
+/// The pipes to a runner's standard streams, with their buffers. A stream is `None` once it is
+/// closed.
 pub(super) struct Pipes {
     requests: Option<ChildStdin>,
     replies: Option<ChildStdout>,
@@ -78,7 +81,8 @@ impl Pipes {
         self.replies.is_none()
     }
 
-    /// Waits up to `timeout` for a pipe to become ready, then reads and writes those that are.
+    /// Waits up to `timeout` for one of the runner's pipes to become ready. Then reads replies and
+    /// standard error, and writes queued requests, on the pipes that are ready.
     pub(super) fn transfer(&mut self, timeout: Duration) {
         // `watch` returns the pipe's index in `watched`, or `None` if the pipe is closed.
         let mut watched = Vec::with_capacity(3);
@@ -128,7 +132,8 @@ impl Pipes {
         match stream.read(&mut self.buffer) {
             Ok(count @ 1..) => {
                 let bytes = &self.buffer[..count];
-                // The grader sees only the judge's standard error, so pass the report on.
+                // The runner has reported an error of the operating system. The grader sees only
+                // the judge's standard error, so repeat the report there.
                 if os_error::is_reported(bytes) {
                     os_error::report();
                 }
@@ -158,7 +163,7 @@ impl Pipes {
         String::from_utf8_lossy(&self.stderr_tail).into_owned()
     }
 
-    /// Keeps more of standard error, for [`Self::take_stderr`].
+    /// Raises the amount of standard error that is kept for [`Self::take_stderr`].
     pub(super) fn capture_stderr(&mut self) {
         self.stderr_limit = CAPTURED_BYTES;
     }

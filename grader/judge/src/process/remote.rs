@@ -21,13 +21,14 @@ use exchange::Replies;
 
 /// The time limit of a whole check, as a multiple of the limit of one script.
 const CHECK_LIMIT_FACTOR: u32 = 5;
-/// Leaked threads tolerated in one process. The thread limit applies per script, so the runner is
-/// restarted before leaks add up.
+/// The number of threads that finished scripts may leave running in one runner. The thread limit
+/// applies per script, so the runner is restarted before such leaked threads add up.
 const MAX_LEAKED_THREADS: usize = 6;
-/// Size of the first batch, which shows whether scripts leak threads.
+/// The number of scripts in the first batch sent to a runner. That batch shows whether scripts
+/// leave threads running.
 const FIRST_BATCH: usize = 2;
 
-/// Runs scripts in a runner process, started when it is needed.
+/// A subject that runs scripts in a runner process. The process is started when it is needed.
 pub struct Remote<L: Protocol> {
     launcher: Launcher,
     /// The full limits of one script.
@@ -36,9 +37,9 @@ pub struct Remote<L: Protocol> {
     process: Option<Process>,
     /// The time used by processes that have ended.
     ended_usage: Usage,
-    /// The time that had been used at the start of the current check or shrink.
+    /// The time that runners had used when the current check, or its shrinking, began.
     initial_usage: Usage,
-    /// The sequence number of the first script of the current check or shrink.
+    /// The sequence number of the first script of the current check, or of its shrinking.
     initial_script: u64,
     /// The sequence number of the next script.
     next_script: u64,
@@ -48,7 +49,8 @@ pub struct Remote<L: Protocol> {
     /// The terminations that did not recur and have no known cause. They are kept until the grader
     /// is told of them.
     unreproduced: Vec<Termination>,
-    /// Number of scripts that may run before leaked threads are counted again.
+    /// The number of scripts that may run in one batch, before the threads that scripts have left
+    /// running are counted again.
     batch_limit: usize,
     /// Whether the last script ended its process.
     terminated: bool,
@@ -70,9 +72,13 @@ struct Usage {
 }
 
 impl<L: Protocol> Remote<L> {
-    /// Creates a subject that starts runners with `launcher` plus the argument `scripts`. `hangs`
-    /// comes from the public checks, and `reference` calibrates reduced timeouts. Without it, they
-    /// are never reduced.
+    /// Creates a subject that runs scripts in runner processes. A runner is started on first use,
+    /// by the command `launcher` with the extra argument `scripts`.
+    ///
+    /// `timeouts` are the limits of one script. `hangs` holds the kinds of hang that the public
+    /// checks have already confirmed in the submission. After a confirmed hang, the limits are
+    /// reduced to a multiple of the time that `reference` needs. Without a `reference`, no further
+    /// hang is confirmed.
     pub fn new(
         launcher: Launcher,
         timeouts: Timeouts,
@@ -165,8 +171,9 @@ impl<L: Protocol> Remote<L> {
         }
     }
 
-    /// Sizes the next batch from the threads that are left after a batch of `script_count` scripts,
-    /// and restarts the runner if they are many.
+    /// Limits the size of the next batch according to the number of threads that the last
+    /// `script_count` scripts have left running. Restarts the runner if there are many such
+    /// threads.
     fn limit_leaked_threads(&mut self, script_count: usize) {
         let leaked = self.process.as_ref().map_or(0, Process::extra_threads);
         self.batch_limit = match leaked {
@@ -179,12 +186,19 @@ impl<L: Protocol> Remote<L> {
         }
     }
 
-    /// Runs the scripts of `batch`, and returns a transcript for each one that ran. Stops at the
-    /// first script that crashes or hangs.
+    /// Runs the scripts of `batch` in the runner, and returns a transcript for each script that
+    /// ran. Stops at the first script that crashes or hangs.
+    ///
+    /// The runner normally replies once per script, which is faster. If the runner then fails, the
+    /// unfinished scripts are repeated with a reply after every step, to find the step at fault.
     fn run_batch(&mut self, batch: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
-        // Ask for a reply after every step if the runner is erratic, and in two more cases. After a
-        // confirmed hang, the time limits are reduced and apply to single steps. And if a script is
-        // likely to end its process as an earlier one did, that saves a repetition.
+        // Ask for a reply after every step from the start in three cases:
+        //
+        // - The submission has hung before, so the time limits are reduced and apply to single
+        //   steps.
+        // - A failure is likely: an earlier script ran out of memory, or the batch is a single
+        //   script and the previous script ended its process (`self.terminated`).
+        // - The runner is erratic: several of its failures did not recur in a repetition.
         let has_reduced_limits = self.hangs.any();
         let may_terminate_again = self.has_exhausted_memory || self.terminated && batch.len() == 1;
         let replies = if has_reduced_limits || may_terminate_again || self.is_erratic() {
@@ -196,6 +210,8 @@ impl<L: Protocol> Remote<L> {
         let exchange = self.exchange(batch, replies, self.timeouts);
         let mut transcripts = exchange.completed;
         let Some(failure) = exchange.failure else {
+            // Scripts may have left threads running. If so, shrink later batches or restart the
+            // runner.
             self.limit_leaked_threads(transcripts.len());
             return transcripts;
         };
@@ -235,13 +251,14 @@ impl<L: Protocol> Remote<L> {
 }
 
 impl<L: Protocol> Subject<L> for Remote<L> {
-    /// Runs as many of `scripts` as fit in a batch, and returns a transcript for each one that ran.
-    /// Stops at the first script that crashes or hangs.
+    /// Runs as many of `scripts` as fit in a batch, and returns a transcript for each script that
+    /// ran. Stops at the first script that crashes or hangs.
     fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
         let batch = &scripts[..scripts.len().min(self.batch_limit)];
         let transcripts = self.run_batch(batch);
 
-        // The disk limit applies per script, but the folder also had the files of earlier ones.
+        // The disk limit applies per script, but the folder also held the files of earlier scripts.
+        // So run each script again with an empty folder.
         match transcripts.last().and_then(|last| last.termination) {
             Some(Termination::OutOfDisk(_)) => self.run_separately(batch),
             _ => transcripts,

@@ -11,10 +11,12 @@ use super::launcher::Launcher;
 use crate::subject::Traced;
 use crate::timeouts::Timeouts;
 
-/// Limit on the total size of the events and answers.
+/// The limit on the total size of the events and answers of a traced script, in bytes.
 const MAX_BYTES: u64 = 4 << 20;
 
-/// Returns the answers and the events of `script`, or `None` after any fault.
+/// Runs `script` in a new runner with tracing on. Returns the answer to each step and the events
+/// that the driver recorded in each step, such as sent messages. Returns `None` if the runner fails
+/// in any way.
 pub(super) fn run<L: Protocol>(
     launcher: &Launcher,
     timeouts: Timeouts,
@@ -35,6 +37,8 @@ pub(super) fn run<L: Protocol>(
         trace.push(receive_events(&mut process, timeouts, &mut events_left)?);
 
         let mut reply: Reply<Answer<L::Response>> = process.receive(timeouts).ok()?;
+
+        // A genuine reply repeats the nonce, a random number that the judge gave to this runner.
         if reply.nonce != process.nonce() {
             return None;
         }
@@ -43,8 +47,8 @@ pub(super) fn run<L: Protocol>(
     Some((answers, trace))
 }
 
-/// Reads the events of one step, which end with an empty frame, and deducts their number from
-/// `events_left`. Returns `None` if the process fails or exceeds a limit.
+/// Reads the events of one step, which end with an empty list, and subtracts their number from
+/// `events_left`. Returns `None` if the runner fails or exceeds a limit.
 fn receive_events(
     process: &mut Process,
     timeouts: Timeouts,

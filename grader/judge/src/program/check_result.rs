@@ -18,7 +18,8 @@ pub(super) struct CheckResult {
 }
 
 impl CheckResult {
-    /// Converts the verdict of the check `name`. Fails if the check itself is faulty.
+    /// Converts the verdict of the hidden check `name` to the form that the grader receives. Fails
+    /// if the verdict says that the check itself is faulty.
     pub(super) fn new(name: &str, verdict: Verdict) -> Result<Self, JudgeError> {
         let result = match verdict {
             Verdict::Passed => Self::with_message(Status::Passed, ""),
@@ -44,7 +45,8 @@ impl CheckResult {
         Ok(result)
     }
 
-    /// Returns the test that was derived from the counterexample, if there is one.
+    /// Returns the body of the Rust test that reproduces the counterexample, if there is such a
+    /// test.
     pub(super) fn test(&self) -> Option<&str> {
         self.counterexample.as_ref()?.test.as_deref()
     }

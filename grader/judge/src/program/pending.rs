@@ -9,7 +9,8 @@ use crate::wire::Event;
 
 /// The events that are sent only after the last check of a request has run.
 pub(super) struct Pending<L: Protocol> {
-    /// Each event, with the index of its confirmation if it needs one.
+    /// Each event, with an index into `confirmations` if the event has a Rust test whose failure
+    /// must be confirmed.
     events: Vec<(Event, Option<usize>)>,
     /// The confirmations without duplicates, because many checks shrink the same bug to the same
     /// script.
@@ -27,8 +28,8 @@ impl<L: Protocol> Default for Pending<L> {
 }
 
 impl<L: Protocol> Pending<L> {
-    /// Adds an event. If the event has a derived test, `confirmation` decides later whether the
-    /// test is kept.
+    /// Queues an event. If the event's counterexample has a Rust test that reproduces it,
+    /// `confirmation` later reruns the script to decide whether the test is kept.
     pub(super) fn push(&mut self, event: Event, confirmation: Option<Confirmation<L>>) {
         let index = confirmation.map(|confirmation| self.index_of(confirmation));
         self.events.push((event, index));
@@ -43,8 +44,9 @@ impl<L: Protocol> Pending<L> {
         self.confirmations.len() - 1
     }
 
-    /// Runs the confirmations on `subject`, and takes all events. Each derived test that did not
-    /// fail reliably is removed from its event.
+    /// Removes and returns all queued events. First reruns, on `subject`, the scripts from which
+    /// Rust tests were derived. A test whose failure does not recur reliably is removed from its
+    /// event.
     pub(super) fn confirm(&mut self, subject: &mut dyn Subject<L>) -> Vec<Event> {
         let mut is_reliable = Vec::new();
         for confirmation in self.confirmations.drain(..) {

@@ -13,7 +13,7 @@ pub(super) fn read_request() -> Result<Request, JudgeError> {
     Ok(serde_json::from_reader(io::stdin().lock())?)
 }
 
-/// The event stream to the grader.
+/// The judge's standard output, on which it sends its results to the grader as events.
 pub(super) struct Events(File);
 
 impl Events {

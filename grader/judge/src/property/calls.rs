@@ -23,8 +23,9 @@ const MAX_SKIPPED: usize = 1000;
 /// pass by chance.
 const CONFIRMATIONS: usize = 16;
 
-/// The weights from which each script draws one for every operation. Uneven weights let state build
-/// up, in scripts that seldom or never call the operations that remove state.
+/// The possible weights of an operation in a generated script. Each script gives every operation
+/// one of these weights at random. Uneven weights let state build up, in scripts that seldom or
+/// never call the operations that remove state.
 const WEIGHTS: [usize; 4] = [0, 1, 1, 4];
 
 /// A mistake of the check's author, for which there is no verdict.
@@ -65,6 +66,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
     }
 
+    /// Runs `self.cases` random scripts, made of the calls that `calls` describes, until a script
+    /// violates `property`. Returns the verdict, or an error if the check itself is at fault.
     fn search_calls(
         &mut self,
         calls: &Calls<L>,
@@ -75,6 +78,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         // Scripts are sent to the runner in batches, which saves round trips.
         for passed in (0..cases).step_by(BATCH) {
+            // Each element of `trees` is one script, as the proptest value tree of each step. A
+            // value tree holds the generated step, and can later simplify it for shrinking.
+            // `draw_valid` generates a script on which the reference does not panic.
             let mut trees = Vec::new();
             for _ in 0..BATCH.min(cases - passed) {
                 trees.push(self.draw_valid(calls, &mut random)?);
@@ -94,8 +100,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Ok(Verdict::Passed)
     }
 
-    /// Draws a script on which the reference does not panic, and returns the value trees of its
-    /// steps.
+    /// Generates a script on which the reference does not panic, and returns the proptest value
+    /// trees of its steps.
     fn draw_valid(
         &mut self,
         calls: &Calls<L>,
@@ -134,9 +140,12 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Ok(script.len())
     }
 
-    /// Shrinks a failing script and returns its verdict. `steps` has the value trees from which the
-    /// script was drawn, and `found_after` is the number of scripts that were run up to the
-    /// failure.
+    /// Shrinks a failing script and returns its verdict. `steps` holds the proptest value tree of
+    /// each step, which can simplify the step's arguments. `found_after` is the number of scripts
+    /// that were run up to the failure.
+    ///
+    /// Fails if the reference violates `property` on the same script, since the check is then at
+    /// fault.
     fn conclude_calls(
         &mut self,
         mut failure: Failure<L>,
@@ -146,10 +155,16 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     ) -> Result<Verdict, AuthorError> {
         self.confirm_with_reference(&failure.script, property)?;
 
+        // Some faults, such as a step that does not compile, are reported without a script.
         let is_shrunk = self.shrinks && failure.fault.has_script();
         if is_shrunk {
             let cases = self.cases;
+
+            // Give the submission a new allowance of time for shrinking.
             self.subject.begin();
+
+            // A shorter script that the reference fails too proves nothing, so it counts as
+            // passing.
             let mut run_if_valid = |script: &[L::Step]| {
                 if self.reference_fails(script, property) {
                     return None;
@@ -185,7 +200,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 }
 
-/// Draws a script: the first step, followed by a random number of operations.
+/// Generates a script: a step from `calls.first`, followed by a random number of steps from
+/// `calls.operations`.
 fn draw<L: Protocol>(calls: &Calls<L>, random: &mut TestRunner) -> Vec<StepTree<L::Step>> {
     let mut steps = vec![draw_step(&calls.first, random)];
     if calls.operations.is_empty() {

@@ -12,19 +12,21 @@ use crate::violation::Violation;
 type Ask<'a, L> =
     &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Transcript<<L as Protocol>::Response>;
 
-/// A script and the responses to it. Every step has returned.
+/// The input of a property: a script and the responses to it. Every step has returned.
 pub struct Case<'a, L: Protocol> {
     script: &'a [L::Step],
     responses: Vec<&'a L::Response>,
     reference: RefCell<Ask<'a, L>>,
     /// The reference's responses, once the property has asked for them.
     expected: OnceCell<Vec<L::Response>>,
-    /// Whether the property has asked, even if the reference then failed.
+    /// Whether the property has asked for the reference's responses, even if the reference then
+    /// failed.
     asked: Cell<bool>,
 }
 
 impl<'a, L: Protocol> Case<'a, L> {
-    /// Creates a case from a transcript in which every step returned.
+    /// Creates the input of a property from a transcript in which every step returned. `reference`
+    /// runs a script on the reference, if the property asks for the expected responses.
     pub(super) fn new(
         script: &'a [L::Step],
         transcript: &'a Transcript<L::Response>,

@@ -13,9 +13,10 @@ use crate::subject::Termination;
 impl<L: Protocol> PropertyRunner<'_, L> {
     /// Returns the verdict for a failure that was found after trying `found_after` scripts.
     ///
-    /// The script is first shrunk, that is, shortened while it still fails. That needs `origin`,
-    /// which provides sample scripts and the steps that every script must keep. Shrinking is
-    /// skipped if `origin` is `None` or `self.shrinks` is off.
+    /// The script is first shrunk, that is, shortened while it still fails. Shrinking needs
+    /// `origin`, which provides sample scripts and the steps that every script must keep. Shrinking
+    /// is skipped if `origin` is `None`, if `self.shrinks` is off, or if the fault is reported
+    /// without a script.
     pub(super) fn conclude(
         &mut self,
         mut failure: Failure<L>,
@@ -34,7 +35,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         self.report(&failure, is_shrunk, found_after, property)
     }
 
-    /// Returns the verdict for a failure whose script will not change any more.
+    /// Returns the verdict, with its counterexample, for a failure whose script will not be
+    /// shortened any more. `is_shrunk` says whether the script was shrunk. `found_after` is the
+    /// number of scripts that were tried to find the failure.
     pub(super) fn report(
         &mut self,
         failure: &Failure<L>,
@@ -75,16 +78,21 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// Returns a failure of the same kind as `original`, with a script that is as short as
     /// possible.
     ///
-    /// Shrinking may lead to a script on which the reference solution violates the property too,
-    /// and which therefore proves nothing. In that case it starts over and rejects such scripts.
-    /// In both rounds, each candidate evaluates the property as usual, which may run the reference.
+    /// `origin` provides sample scripts, from which the valid arguments are learnt, and the steps
+    /// that every script must keep.
+    ///
+    /// Shrinking may lead to a script on which the reference violates the property too, and which
+    /// therefore proves nothing. In that case, shrinking is done a second time and rejects such
+    /// scripts.
     fn shrink_failure(
         &mut self,
         original: Failure<L>,
         origin: &Origin<'_, L::Step>,
         property: Property<'_, L>,
     ) -> Failure<L> {
-        // The allowance would last for only a few runs, while the rest of the class waits.
+        // Do not shrink if the submission finishes its scripts but uses most of their time limit.
+        // The time allowed for shrinking would suffice for only a few runs, and would delay the
+        // grading of other submissions.
         if original.fault.termination().is_none() && self.subject.is_slow() {
             return original;
         }
@@ -111,8 +119,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         shrinker::shrink(&mut run_if_valid, original, origin)
     }
 
-    /// Returns whether `failure` is a violation on whose script the reference fails as well. A
-    /// property that compares with the reference is taken to hold for it.
+    /// Returns whether `failure` is a violation of `property` and the reference fails on the same
+    /// script. A property that compares with the reference's responses is assumed to hold for the
+    /// reference.
     fn fails_reference_too(&mut self, failure: &Failure<L>, property: Property<'_, L>) -> bool {
         let is_violation = matches!(failure.fault, Fault::Violation(_));
         is_violation && !failure.compared && self.reference_fails(&failure.script, property)
@@ -120,15 +129,16 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     /// Builds the counterexample that a student sees: the script's calls with their responses, and
     /// a message about the fault. `found_after` is the number of scripts that were tried to find
-    /// it.
+    /// the failure.
     fn render(
         &mut self,
         failure: &Failure<L>,
         found_after: u32,
         property: Property<'_, L>,
     ) -> Counterexample {
-        // Responses that differ from the reference's are shown with the expected value. After a
-        // panic, a crash or a hang, the step that did not return is the fault, so they start there.
+        // A response that differs from the reference's is shown with the expected value. After a
+        // panic, a crash or a hang, only the step that did not return is at fault, so earlier steps
+        // are not compared.
         let first_compared_step = failure.fault.unfinished_step().unwrap_or(0);
         let expectation = Expectation {
             answers: &self.expected_answers(failure, property),
@@ -142,19 +152,23 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             found_after,
         );
 
-        // A violation of the property replaces the message, and may supply the expected value of
-        // its step.
+        // If the property was violated, use the violation's own message. The violation may also
+        // supply the expected value of the step that it blames.
         if let Fault::Violation(violation) = &failure.fault {
             counterexample.describe::<L>(&failure.script, &failure.transcript, violation);
         }
 
+        // Insert the code that sets up the script before its calls. Then shorten the
+        // counterexample: repeated calls become loops, and long scripts and long calls lose their
+        // middle.
         let setup_lines = L::setup(&failure.script);
         counterexample.prepend_and_shorten(setup_lines);
         counterexample
     }
 
-    /// Returns the reference's answers to the failing script if the property compares with them.
-    /// Otherwise returns none, because other responses may be valid too.
+    /// Returns the reference's answers to the failing script if the property compares responses
+    /// with the reference's. Otherwise returns an empty list, because other responses may be valid
+    /// too.
     fn expected_answers(
         &mut self,
         failure: &Failure<L>,
@@ -197,7 +211,7 @@ fn verdict_without_script(fault: &Fault) -> Option<Verdict> {
             let message = Termination::TooSlow.to_string();
             Some(Verdict::TimedOut(Counterexample::without_steps(&message)))
         }
-        // So does the step during which a sample finds too many files.
+        // The step during which the disk limit is found to be reached also varies between runs.
         Fault::Ended {
             termination: Termination::OutOfDisk(excess),
             ..

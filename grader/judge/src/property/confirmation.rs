@@ -14,16 +14,18 @@ use super::failure::Failure;
 use super::replaying::show_results;
 use crate::subject::{Subject, Transcript};
 
-/// A violation or a panic must recur this often before a test is offered.
+/// The number of times that a violation or a panic must recur before the student is offered a Rust
+/// test that reproduces it.
 const MIN_RUNS: usize = 3;
-/// A quick script is repeated more often, to reveal results that depend on chance or on the order
-/// of a `HashMap`. For a deterministic submission the number of runs makes no difference.
+/// The most runs with which a failure is confirmed. A quick script is repeated up to this often, to
+/// reveal results that depend on chance or on the order of a `HashMap`.
 const MAX_RUNS: usize = 100;
 const MAX_TIME: Duration = Duration::from_millis(30);
 /// The number of runs in one request to the runner, after the first [`MIN_RUNS`].
 const BATCH: usize = 8;
 
-/// The wrong behaviour that makes a derived test fail.
+/// The wrong behaviour that makes a Rust test fail, where the test was derived from a
+/// counterexample.
 #[derive(PartialEq)]
 pub(super) enum Symptom<R> {
     /// The step with this index panics.
@@ -34,8 +36,8 @@ pub(super) enum Symptom<R> {
     Gives(Vec<String>),
 }
 
-/// A failing script that must fail again in the same way before its derived test is offered to the
-/// student.
+/// A failing script that must fail again in the same way before the student is offered a Rust test
+/// that reproduces the failure.
 pub(crate) struct Confirmation<L: Protocol> {
     script: Vec<L::Step>,
     symptom: Symptom<L::Response>,

@@ -52,7 +52,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         self.find_failure(script, transcript, property).is_some()
     }
 
-    /// Returns the failure of a run in which a step did not return or `property` does not hold.
+    /// Decides whether a run of `script`, whose answers are in `transcript`, has failed. Returns
+    /// the failure if a step did not return or if `property` does not hold.
     ///
     /// A property can also report that it could not decide. That is no failure, but the reason is
     /// recorded for the check's verdict.
@@ -62,7 +63,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         transcript: Transcript<L::Response>,
         property: Property<'_, L>,
     ) -> Option<Failure<L>> {
-        // If a step did not return, the property is not evaluated or compared with the reference.
+        // If a step did not return, the property is not evaluated, so nothing has been `compared`
+        // with the reference's responses.
         if let Some(fault) = find_unfinished_step(&transcript, script.len()) {
             return Some(Failure {
                 script: script.to_vec(),
@@ -82,6 +84,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 }
                 Fault::Violation(violation)
             }
+
+            // The property itself panicked. Find out whether the submission or the check is to
+            // blame.
             Outcome::Panicked(message) => self.attribute_panic(script, property, message),
         };
         Some(Failure {
@@ -92,8 +97,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         })
     }
 
-    /// Calls `property` on a run, and catches its panic. The reference runs only if the property
-    /// asks for its responses.
+    /// Calls `property` on a run of `script`, and catches a panic of the property. The reference
+    /// runs only if the property asks for the reference's responses.
     pub(super) fn evaluate(
         &mut self,
         script: &[L::Step],

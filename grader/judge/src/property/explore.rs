@@ -22,14 +22,15 @@ mod tests;
 pub struct Search<S> {
     /// Non-empty scripts that reach the initial states. [`PropertyRunner::sample`] generates some.
     pub prefixes: Vec<Vec<S>>,
-    /// The maximum number of moves after a prefix.
+    /// The maximum number of moves after a prefix. A move is a list of steps that extends a script.
     pub depth: u32,
-    /// The maximum number of scripts to run, including the prefixes. Of the first level that
-    /// exceeds it, a seeded random subset runs.
+    /// The maximum number of scripts to run, including the prefixes. At the first depth that would
+    /// exceed this number, only a seeded random subset of the scripts runs.
     pub scripts: u32,
 }
 
-/// The state at the end of a script, and the moves to try from it.
+/// A state of a breadth-first search: a hash of what was observed at the end of a script, and the
+/// moves (lists of steps) with which to extend that script.
 pub struct State<S> {
     fingerprint: u64,
     moves: Vec<Vec<S>>,
@@ -48,14 +49,16 @@ impl<S> State<S> {
     }
 }
 
-/// A script of the next level: a script of the current level, and one more move.
+/// A script for the next depth of the breadth-first search: a script of the current depth, extended
+/// by some steps.
 struct Successor<S> {
     /// The index of the script in the current level.
     parent: usize,
     steps: Vec<S>,
 }
 
-/// The progress of a search.
+/// The progress of a breadth-first search over scripts. A *level* is the set of scripts of one
+/// depth.
 struct Frontier<S> {
     /// The scripts of the current level, which all have the same number of moves.
     level: Vec<Vec<S>>,
@@ -98,7 +101,8 @@ impl<S: Clone + PartialEq> Frontier<S> {
         Some(script)
     }
 
-    /// Replaces the level by its successors, or by a random subset if there are too many.
+    /// Moves the search to the next depth. The new scripts are the queued extensions of the current
+    /// scripts, or a random subset if there are too many.
     fn descend(&mut self) {
         let mut chosen: Vec<usize> = (0..self.successors.len()).collect();
         if chosen.len() > self.scripts_left {
@@ -122,7 +126,7 @@ impl<S: Clone + PartialEq> Frontier<S> {
     }
 
     /// Records that the script of `case` has passed, and queues its extensions for the next level
-    /// of the search.
+    /// (depth) of the breadth-first search.
     ///
     /// `expand` returns the state that the script has reached, with its moves. A move is a list of
     /// steps to append to the script. Nothing is queued if the state has been seen before, or if
@@ -162,7 +166,8 @@ impl<S: Clone + PartialEq> Frontier<S> {
         }
     }
 
-    /// Returns the first scripts of the level, from which the shrinker infers valid arguments.
+    /// Returns the first scripts of the current depth, from which the shrinker infers valid
+    /// arguments.
     fn samples(&self) -> Vec<Vec<S>> {
         self.level.iter().take(DOMAIN_SAMPLES).cloned().collect()
     }
@@ -188,8 +193,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 
     /// Checks `property` on the starting scripts (`search.prefixes`) and, breadth first, on their
-    /// extensions. `expand` returns the state that a script has reached, with the moves that can
-    /// extend it. A failing script is shrunk as a whole, including its prefix.
+    /// extensions. `expand` returns the state that a script has reached, with its moves: the lists
+    /// of steps that can extend the script. A failing script is shrunk as a whole, including its
+    /// prefix.
     pub fn explore(
         &mut self,
         search: Search<L::Step>,
@@ -197,6 +203,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
         let cases = search.scripts;
+
+        // The frontier holds the scripts of the current depth, and collects those of the next
+        // depth.
         let frontier = RefCell::new(Frontier::new(search, self.random()));
 
         // Only a property sees the responses, so the frontier is extended from inside it.
@@ -214,12 +223,15 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             result
         };
 
-        // `origin` limits the number of scripts, and has typical ones for shrinking a failure.
+        // `origin` limits the number of scripts. For shrinking a failure, it also supplies sample
+        // scripts, which show the valid arguments.
         let origin = Origin {
             cases,
             suffix: &[],
             samples: &|| frontier.borrow().samples(),
         };
+
+        // `issue` returns the frontier's next script to run.
         let mut next = || frontier.borrow_mut().issue();
         self.search(&mut next, &origin, &check_and_expand)
     }

@@ -22,7 +22,7 @@ pub(super) enum Fault {
         step: usize,
         termination: Termination,
     },
-    /// A step does not compile with the submission.
+    /// A step does not compile with the submission. Contains the compiler's message.
     Missing(String),
     /// The check itself is faulty.
     Internal(String),
@@ -86,7 +86,8 @@ impl<L: Protocol> Clone for Failure<L> {
 }
 
 impl<L: Protocol> Failure<L> {
-    /// Returns the message for the fault. It is empty for a violation, which has its own.
+    /// Returns the message for the fault. The message is empty for a violation of a property,
+    /// because a violation has a message of its own.
     pub(super) fn describe_fault(&self) -> String {
         match &self.fault {
             Fault::Violation(_) => String::new(),
@@ -99,10 +100,11 @@ impl<L: Protocol> Failure<L> {
         }
     }
 
-    /// Returns the picture of the failure, which may take another run of the script.
+    /// Returns the diagram of the failure, which may take another run of the script.
     ///
-    /// A history that the property attached comes first, then the driver's trace, then any other
-    /// attached picture.
+    /// The first choice is a history of concurrent operations that the property attached to its
+    /// violation. The second is a diagram of the events that the driver traces, and the last is any
+    /// other attached diagram.
     pub(super) fn draw(
         &self,
         subject: &mut dyn Subject<L>,

@@ -23,8 +23,8 @@ impl<'a, S, T: Strategy<Value = Vec<S>> + 'a> From<T> for Generated<'a, S> {
     }
 }
 
-/// Appends `suffix` to each generated script, and keeps it during shrinking. Liveness properties
-/// need this.
+/// Appends the steps `suffix` to each generated script, and keeps them during shrinking. A liveness
+/// property needs such an ending, for example to heal the network before it expects progress.
 pub fn with_suffix<'a, S>(
     scripts: impl Strategy<Value = Vec<S>> + 'a,
     suffix: &'a [S],
@@ -74,8 +74,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         };
 
         // Shrinking a failing script needs sample scripts, from which it learns the valid
-        // arguments. They are drawn only after a failure, from the start of the same random
-        // sequence.
+        // arguments. The samples are generated only after a failure, from the start of the same
+        // random sequence.
         let initial_random = self.random();
         let samples = || {
             let mut random = initial_random.clone();
@@ -84,6 +84,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 .collect()
         };
 
+        // `origin` gives the search its number of scripts, and gives shrinking the suffix and the
+        // samples.
         let origin = Origin {
             cases: self.cases,
             suffix: scripts.suffix,

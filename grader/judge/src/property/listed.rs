@@ -7,9 +7,11 @@ use runner::Protocol;
 use super::shrinker::{MAX_EQUAL_SAMPLES, Origin};
 use super::{Case, Property, PropertyRunner, Verdict, Violation};
 
-/// A script with more steps takes too long to shrink.
+/// The most steps that a script may have to be shrunk under `shrink::if_short`. A longer script
+/// takes too long to shrink.
 const MAX_SHRUNK_STEPS: usize = 40;
-/// So does one with a step whose text has this many bytes.
+/// Under `shrink::if_short`, a script is not shrunk if the text of a step has at least this many
+/// bytes.
 const LONG_STEP_BYTES: usize = 500;
 
 /// The scripts of [`PropertyRunner::every`]: any collection or iterator of scripts, or the result
@@ -19,7 +21,8 @@ pub struct Listed<S> {
     shrinking: Shrinking,
 }
 
-/// The way in which a listed script is shrunk. [`crate::shrink`] describes each.
+/// The way in which a failing script is shrunk, if the check listed the script. [`crate::shrink`]
+/// describes the options.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shrinking {
     StepsAndArguments,
@@ -82,7 +85,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Verdict::Passed
     }
 
-    /// Runs `scripts` as one part of the check. Shrinking takes arguments from all of them.
+    /// Checks `property` on all `scripts` in one search. A failing script is shrunk with arguments
+    /// taken from any of the scripts.
     fn run_together(&mut self, scripts: &[Vec<L::Step>], property: Property<'_, L>) -> Verdict {
         let origin = Origin {
             cases: scripts.len() as u32,
@@ -93,7 +97,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         self.search(&mut || remaining.next(), &origin, property)
     }
 
-    /// Runs `script` as a part of its own. Shrinking uses only its steps, and keeps `suffix`.
+    /// Checks `property` on `script` in a search of its own. Shrinking uses only steps of this
+    /// script, and keeps the final steps `suffix`.
     fn run_alone(
         &mut self,
         script: &[L::Step],

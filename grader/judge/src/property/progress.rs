@@ -7,8 +7,8 @@ use super::{Case, PropertyRunner, Verdict, Violation, shrink};
 
 type BoxedProperty<'a, L> = Box<dyn Fn(&Case<'_, L>) -> Result<(), Violation> + 'a>;
 
-/// A script without faults, and the effect that it must have. See
-/// [`PropertyRunner::require_progress`].
+/// A script without simulated faults, and the effect that the script must have on a working
+/// implementation. See [`PropertyRunner::require_progress`].
 pub struct Progress<'a, L: Protocol> {
     script: Vec<L::Step>,
     property: BoxedProperty<'a, L>,
@@ -49,8 +49,9 @@ impl<'a, L: Protocol> Progress<'a, L> {
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Fails a passing `verdict` if the submission makes no progress. Safety properties hold
-    /// trivially for an implementation that does nothing. The script is not shrunk.
+    /// Turns a passing `verdict` into a failure if the submission makes no progress on the script
+    /// of `progress`. This is needed because safety properties hold trivially for an implementation
+    /// that does nothing. The script is not shrunk.
     ///
     /// ```ignore
     /// let verdict = property.forall(schedules(), has_at_most_one_leader);

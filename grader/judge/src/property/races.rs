@@ -30,9 +30,11 @@ pub fn pairs<T: Clone>(operations: &[T]) -> Vec<(T, T)> {
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Checks `property` on the schedules of `scripts`, including the sequential ones.
+    /// Checks `property` on `scripts` under many thread schedules, including those in which one
+    /// thread runs after the other.
     ///
-    /// Each script has exactly one race step; see [`runner::schedule`]. Scripts are not shrunk.
+    /// Each script has exactly one race step, in which two threads each run an operation; see
+    /// [`runner::schedule`]. Scripts are not shrunk.
     pub fn races(
         &mut self,
         scripts: Vec<Vec<L::Step>>,
@@ -47,7 +49,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         self.check_races(scripts, &Oracle::Atomic(&show_responses))
     }
 
-    /// Like [`Self::atomic`], but compares only the `Debug` text of `view`.
+    /// Like [`Self::atomic`], but compares only the `Debug` text of the value that `view` computes
+    /// from a run.
     pub fn atomic_by<V: Debug>(
         &mut self,
         scripts: Vec<Vec<L::Step>>,
@@ -57,7 +60,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         self.check_races(scripts, &Oracle::Atomic(&show_view))
     }
 
-    /// Searches the schedules of `scripts` as one part of the check, or replays a stored script.
+    /// Checks `scripts` under many thread schedules, or replays a stored script. `oracle` is the
+    /// requirement on each run.
     fn check_races(&mut self, scripts: Vec<Vec<L::Step>>, oracle: &Oracle<'_, L>) -> Verdict {
         match self.begin_part() {
             Part::Search => self.search_races(scripts, None, oracle),
@@ -67,8 +71,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
     }
 
-    /// Checks a stored script, starting with its stored schedule. The script is stale if the
-    /// reference fails it too.
+    /// Replays a stored script in which two threads race, starting with its stored schedule. If the
+    /// reference fails the script too, the verdict says that the script no longer applies to the
+    /// check.
     fn replay_race(&mut self, script: Vec<L::Step>, oracle: &Oracle<'_, L>) -> Verdict {
         let Some(stored_schedule) = schedule_of::<L>(&script) else {
             return stale_verdict();

@@ -9,12 +9,13 @@ use crate::replay::{ReplayedCall, StoredScript, attach_output};
 use crate::sanitize::sanitize;
 use crate::subject::Transcript;
 
-/// A detailed replay repeats a passing script, because a failure may depend on chance.
+/// The number of times that a detailed replay repeats a script that passes, because a failure may
+/// depend on chance.
 const DETAILED_ROUNDS: u32 = 8;
 
 const STALE: &str = "the stored counterexample does not apply to this check any more; grade again";
 
-/// The state of a runner that replays a script instead of generating any.
+/// The state of a property runner that replays a stored script instead of generating scripts.
 pub(super) struct Replaying {
     script: StoredScript,
     detailed: bool,
@@ -22,7 +23,8 @@ pub(super) struct Replaying {
     calls: Vec<ReplayedCall>,
 }
 
-/// The task of one part of a check, such as one call of `forall`.
+/// The task of one part of a hidden check. A part is one search for a failing script, such as one
+/// call of `forall`.
 pub(super) enum Part<S> {
     /// Search for a failure, since nothing is being replayed.
     Search,
@@ -60,7 +62,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
     }
 
-    /// Counts a new part of the check, and returns its task.
+    /// Counts the start of a new part of the check, that is, of one search such as a call of
+    /// `forall`. Returns whether the part is to search, to replay a stored script or to be skipped.
     pub(super) fn begin_part(&mut self) -> Part<L::Step> {
         let part = self.parts;
         self.parts += 1;
@@ -83,8 +86,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     /// Checks `property` on a stored script, and returns the verdict for the first run that fails.
     ///
-    /// If the reference solution violates the property too, the script no longer fits its check,
-    /// and the verdict says that it is stale.
+    /// If the reference violates the property too, the script no longer fits its check, and the
+    /// verdict says that the script is stale.
     pub(super) fn replay(&mut self, script: &[L::Step], property: Property<'_, L>) -> Verdict {
         // A failure may depend on chance. The check runs each script `self.tries` times, and a
         // detailed replay, which reports every call to the student, tries harder still.
@@ -96,11 +99,17 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         for _ in 0..rounds * self.tries {
             self.runs += 1;
+
+            // Give the reference a new allowance of time. `run_and_record` runs the script on the
+            // submission, and keeps the calls for a detailed replay.
             self.reference.begin();
             let transcript = self.run_and_record(script);
             let Some(failure) = self.find_failure(script, transcript, property) else {
                 continue;
             };
+
+            // A check may declare some faults harmless, such as a panic on a call that must be
+            // refused.
             if self.tolerance.covers(&failure.fault) {
                 return Verdict::Passed;
             }
@@ -112,7 +121,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 return stale_verdict();
             }
 
-            // Without an origin, the script is not shrunk again.
+            // An origin supplies the sample scripts for shrinking. Without one, the script is not
+            // shrunk again.
             let origin = None;
             let found_after = 1;
             return self.conclude(failure, origin, found_after, property);

@@ -9,7 +9,8 @@ use super::replaying::{Part, stale_verdict};
 use super::shrinker::Origin;
 use super::{Property, PropertyRunner, Verdict};
 
-/// Scripts per request. Batching saves context switches; larger batches gain little.
+/// The number of scripts in one request to the runner. Batching saves context switches; larger
+/// batches gain little.
 pub(super) const BATCH: usize = 32;
 
 /// The error if a subject answers a request without running any of its scripts.
@@ -27,7 +28,8 @@ pub(super) enum BatchOutcome<L: Protocol> {
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Checks `property` on up to `origin.cases` scripts from `next`, as one part of the check.
+    /// Checks `property` on up to `origin.cases` scripts that `next` supplies, and returns the
+    /// verdict. `origin` also holds what shrinking needs.
     ///
     /// `None` from `next` ends a batch, and an empty batch ends the search. During a replay, only
     /// the stored script runs.
@@ -45,16 +47,17 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
     }
 
-    /// Runs up to `origin.cases` scripts from `next` in batches. Returns the verdict for the first
-    /// failure, or `Passed` if there is none.
+    /// Checks `property` on up to `origin.cases` scripts that `next` supplies, sent to the
+    /// submission in batches. Returns the verdict for the first failure, or `Passed` if there is
+    /// none. `origin` also holds the sample scripts with which a failing script is shrunk.
     fn run_batches(
         &mut self,
         next: &mut dyn FnMut() -> Option<Vec<L::Step>>,
         origin: &Origin<'_, L::Step>,
         property: Property<'_, L>,
     ) -> Verdict {
-        // Each script (a case) runs `tries` times, because its responses may vary between runs. A
-        // batch holds that many consecutive copies of it.
+        // Each script, here called a case, runs `tries` times, because its responses may vary
+        // between runs. A batch holds that many consecutive copies of each script.
         let tries = self.tries as usize;
         let cases_per_batch = BATCH.div_ceil(tries);
 
@@ -73,6 +76,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             match self.run_batch(&batch, property) {
                 BatchOutcome::Passed => passed_cases += (batch.len() / tries) as u32,
                 BatchOutcome::Failed { index, failure } => {
+                    // Count the scripts up to the failing script. `conclude` then shrinks that
+                    // script and builds the counterexample.
                     let found_after = passed_cases + (index / tries) as u32 + 1;
                     return self.conclude(failure, Some(origin), found_after, property);
                 }
@@ -82,7 +87,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Verdict::Passed
     }
 
-    /// Runs the scripts of a batch until one fails.
+    /// Runs the scripts of `batch` on the subject, and checks `property` on each, until a script
+    /// fails. A fault that the check has declared harmless (`self.tolerance`) is no failure.
     pub(super) fn run_batch(
         &mut self,
         batch: &[Vec<L::Step>],

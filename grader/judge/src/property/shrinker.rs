@@ -19,33 +19,40 @@ use crate::timeouts::Hang;
 use domain::ArgumentDomain;
 pub(super) use trees::{StepTree, shrink_trees};
 
-/// Upper bound on the runs per counterexample.
+/// The most runs that shrinking may spend on one counterexample.
 const MAX_RUNS: u32 = 400;
-/// The allowance grows with the number of cases, because checks with few cases have slow scripts.
+/// The number of runs that shrinking may always spend on a failure that is quick to reproduce. Each
+/// script of the check adds `RUNS_PER_CASE`, because checks with few scripts have slow scripts.
 const BASE_RUNS: u32 = 64;
 const RUNS_PER_CASE: u32 = 4;
-/// Allowance when each failing run restarts the process.
+/// The number of runs that shrinking may spend if each failing run crashes the runner.
 const CRASH_RUNS: u32 = 60;
-/// Allowance when each failing run waits for a timeout.
+/// The number of runs that shrinking may spend if each failing run waits for a timeout.
 const WAITING_RUNS: u32 = 4;
-/// A long script counts as one more run for each of this many encoded bytes.
+/// During shrinking, a script counts as one more run for each time that its encoding has this many
+/// bytes.
 const BYTES_PER_RUN: usize = 1024;
-/// Upper bound on the JSON bytes of all simplified steps. Rejected ones cost time but no run.
+/// The most bytes of JSON that the simplified steps of one script may have in total. The limit on
+/// runs is not enough, because an invalid step costs time but no run.
 const MAX_CANDIDATE_BYTES: usize = 8 << 20;
-/// Only this many of the smallest integers in a script are renumbered.
+/// The number of distinct integers in a script, starting from the smallest, that shrinking tries to
+/// renumber.
 const MAX_RENUMBERED: usize = 48;
-/// Number of scripts from which the domain of the arguments is inferred.
+/// The number of sample scripts from which shrinking infers the valid arguments of steps.
 pub(super) const DOMAIN_SAMPLES: usize = 256;
-/// Copies of one script that suffice for its steps to count as the whole domain.
+/// The number of copies of one sample script from which shrinking concludes that only the steps of
+/// that script are valid.
 pub(super) const MAX_EQUAL_SAMPLES: usize = 16;
 
-/// The scripts among which a failing one was found. They set the limits of shrinking.
+/// A description of the scripts among which a failing script was found. Shrinking takes its effort
+/// and its valid arguments from this description.
 pub(super) struct Origin<'a, S> {
     /// The number of scripts.
     pub cases: u32,
-    /// The steps that end each script, and must end the shrunk one too.
+    /// The steps that end each script, and must end the shrunk script too.
     pub suffix: &'a [S],
-    /// Returns typical scripts. Simplified arguments stay within the domain of theirs.
+    /// Returns sample scripts. A simplified argument stays within the values that the samples
+    /// suggest.
     pub samples: &'a dyn Fn() -> Vec<Vec<S>>,
 }
 
@@ -62,6 +69,10 @@ pub(super) fn shrink<L: Protocol>(
     origin: &Origin<'_, L::Step>,
 ) -> Failure<L> {
     let original = failure.script.clone();
+
+    // `best` is the smallest failure so far. The shrinker never removes the first `prefix_len`
+    // steps or the `suffix`. `domain` will hold the valid arguments, and `tried` the scripts
+    // already run.
     let mut shrinker = Shrinker {
         run_script,
         runs_left: allowed_runs(&failure, origin.cases),
@@ -85,11 +96,14 @@ pub(super) fn shrink<L: Protocol>(
 
     // Simpler arguments can make more steps unnecessary.
     shrinker.remove_chunks();
+
+    // Replace the script's integers by smaller ones, such as 7 by 0, in all steps together.
     shrinker.renumber();
     shrinker.best
 }
 
-/// Returns the number of runs that shrinking may take. The slower a failure, the fewer.
+/// Returns the number of runs that shrinking `failure` may take. A failure that is slow to
+/// reproduce gets fewer runs. `cases` is the check's number of scripts.
 fn allowed_runs<L: Protocol>(failure: &Failure<L>, cases: u32) -> u32 {
     match failure.fault.termination() {
         Some(Termination::Hung(_)) => WAITING_RUNS,
@@ -116,8 +130,11 @@ struct Shrinker<'s, L: Protocol> {
 }
 
 impl<L: Protocol> Shrinker<'_, L> {
-    /// Runs a candidate, and makes it the best failure if it fails in the same way. Returns whether
-    /// it did. Nothing runs if the candidate was tried before or no runs are left.
+    /// Runs `candidate`, a simpler version of the failing script. If the candidate fails in the
+    /// same way, it replaces `self.best`, the smallest failure so far. Returns whether `self.best`
+    /// was replaced.
+    ///
+    /// Nothing runs if the candidate was tried before, or if shrinking has used up its runs.
     fn try_candidate(&mut self, candidate: &[L::Step]) -> bool {
         if self.runs_left == 0 {
             return false;
@@ -160,7 +177,8 @@ impl<L: Protocol> Shrinker<'_, L> {
         self.best.script.len().saturating_sub(self.suffix.len())
     }
 
-    /// Drops the steps after the failure. Needs a run, since the property may depend on them.
+    /// Tries to drop the steps after the failing step. This needs a run, since the property may
+    /// depend on those steps.
     fn truncate_after_fault(&mut self) {
         self.drop_unreached_steps();
 
@@ -189,8 +207,8 @@ impl<L: Protocol> Shrinker<'_, L> {
         }
     }
 
-    /// Removes runs of consecutive steps: halves, then quarters, and so on. Single steps are tried
-    /// again until none can be removed.
+    /// Tries to remove chunks of consecutive steps from the failing script: halves, then quarters,
+    /// and so on. Single steps are tried again until no step can be removed.
     fn remove_chunks(&mut self) {
         let mut size = self.body_len().div_ceil(2);
         while size > 0 && self.runs_left > 0 {
@@ -223,7 +241,8 @@ impl<L: Protocol> Shrinker<'_, L> {
     /// Learns which values the arguments of steps may take, and stores that in `self.domain`. The
     /// values come from the generated `samples` and from `original`, the script before shrinking.
     ///
-    /// Only the kinds of step that are still in the best script are considered.
+    /// Only the kinds of step (enum variants) that are still in `self.best`, the smallest failing
+    /// script so far, are considered.
     fn learn_domain(&mut self, samples: &[Vec<L::Step>], original: &[L::Step]) {
         // Of consecutive equal samples, a few copies are enough.
         let mut scripts = vec![original];
@@ -317,7 +336,8 @@ impl<L: Protocol> Shrinker<'_, L> {
         }
     }
 
-    /// Returns the steps of a script in JSON, if they are in the domain and end with the suffix.
+    /// Decodes a script from JSON. Returns `None` unless its steps have valid arguments and the
+    /// script ends with the fixed suffix.
     fn decode_if_valid(&self, script: &Value) -> Option<Vec<L::Step>> {
         for step in script.as_array()?.iter().take(self.body_len()) {
             if !self.domain.allows(step) {

@@ -16,11 +16,11 @@ use crate::timeouts::Hang;
 #[cfg(test)]
 mod tests;
 
-/// The usual number of items in a [burst](PropertyRunner::burst): more than a buffer of 10,000
-/// holds.
+/// The usual number of items in a [burst](PropertyRunner::burst), which is an unusually large
+/// script. The number is enough to overflow a buffer of 10,000 items.
 pub const BURST: u16 = 11_000;
 
-/// The faults for which a script is skipped.
+/// The faults that a check treats as harmless. A script that ends in such a fault is skipped.
 #[derive(Clone, Copy)]
 pub(super) enum Tolerance {
     Nothing,
@@ -143,7 +143,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         find_unfinished_step(&transcript, script.len())
     }
 
-    /// Runs a burst. The burst gets its own allowance of time, so that a slow burst does not make
+    /// Checks `property` on a burst, which is an unusually large script, and ignores the faults in
+    /// `tolerance`. The burst gets its own allowance of time, so that a slow burst does not make
     /// the rest of the check exceed the total time limit.
     fn run_burst(
         &mut self,

@@ -57,7 +57,8 @@ fn has_literal(type_name: &str) -> bool {
     }
 }
 
-/// A comma-separated list of values between two delimiters.
+/// A Rust expression under construction: a comma-separated list of values between two delimiters,
+/// such as `vec![` and `]`.
 #[derive(Default)]
 struct Expression {
     /// The name of the enum variant; empty for other values.

@@ -12,7 +12,8 @@ use crate::subject::Termination;
 use crate::timeouts::{Cost, Hang, Hangs, Timeouts};
 use crate::wire::Status;
 
-/// The measurements of one batch.
+/// The measurements of one batch, which is a number of iterations of a workload that are timed
+/// together.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Batch {
     /// CPU time of all threads.
@@ -48,9 +49,10 @@ pub(crate) struct BenchProcess {
     timeouts: Timeouts,
     /// The hangs confirmed by the public checks, which reduce the timeouts.
     pub hangs: Hangs,
-    /// The baseline's `peak`, which calibrates reduced timeouts.
+    /// The time of the baseline's slowest request (its `peak`), from which the reduced timeouts
+    /// after a hang are derived.
     pub reference: Cost,
-    /// The highest cost of a request for the current workload.
+    /// The highest CPU time and waiting time of any request for the current workload.
     pub peak: Cost,
     /// Iterations since the workload was set up.
     pub age: u64,
@@ -76,12 +78,14 @@ impl BenchProcess {
         }
     }
 
-    /// Returns a new instance with the same command and timeouts.
+    /// Returns a `BenchProcess` with the same command and timeouts, whose process has not started
+    /// yet.
     pub(crate) fn another(&self) -> Self {
         Self::new(&self.launcher, self.timeouts)
     }
 
-    /// Moves the running process, with its workload, to a new instance.
+    /// Moves the running process, with its prepared workload, out of `self` into a new
+    /// `BenchProcess`.
     pub(crate) fn detach(&mut self) -> Self {
         Self {
             process: self.process.take(),
@@ -91,7 +95,7 @@ impl BenchProcess {
         }
     }
 
-    /// Terminates `other` and adds its CPU time to this total.
+    /// Ends the process of `other`, and adds its CPU time to the total of `self`.
     pub(crate) fn absorb(&mut self, other: Self) {
         self.spent += other.cpu();
     }
@@ -101,8 +105,8 @@ impl BenchProcess {
         self.spent + self.process.as_ref().map(Process::cpu).unwrap_or_default()
     }
 
-    /// Sets up a workload in a new process. The heap and the threads of the old one would depend on
-    /// how long it was sampled.
+    /// Sets up a workload in a new process. The old process is not reused, because its heap and its
+    /// threads would depend on how long it was measured.
     pub(crate) fn prepare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
         self.spent = self.cpu();
         self.process = None;
@@ -126,11 +130,16 @@ impl BenchProcess {
         self.run(iterations)
     }
 
-    /// Runs a timed batch.
+    /// Runs the prepared workload `iterations` times. Returns the CPU time of this batch, with the
+    /// results and allocations that the process reports.
     pub(crate) fn run(&mut self, iterations: u64) -> Result<Batch, BenchError> {
+        // Some workloads need a new input for each iteration. The inputs are made before timing
+        // starts.
         let inputs = self.make_inputs(iterations)?;
 
         let cpu_before = self.cpu();
+
+        // `age` counts the iterations since the workload was set up.
         self.age += iterations;
 
         let outcome = self.request(&WorkRequest::Run { iterations })?;
@@ -170,8 +179,9 @@ impl BenchProcess {
         Ok(InputCost { cpu, bytes })
     }
 
-    /// Sends `request`, starting a process if necessary, and returns the outcome if the workload
-    /// ran. A process that gives no valid reply is killed.
+    /// Sends `request` to the process that runs the workloads, which is started if necessary, and
+    /// returns the outcome of the request. Fails if the workload panics or does not compile. Also
+    /// fails, and kills the process, if there is no valid reply.
     ///
     /// Also updates `self.peak`, the highest CPU time and waiting time of any request for this
     /// workload.
@@ -192,8 +202,9 @@ impl BenchProcess {
         let reference_cost = self.reference;
         let limits = self.hangs.timeouts(self.timeouts, reference_cost);
 
-        // A valid reply repeats the nonce, which identifies the process. If no reply arrives,
-        // `diagnose` tells how the process ended, and fails only if the host is at fault.
+        // A valid reply repeats the nonce, a random number that the judge gave to this process. If
+        // no reply arrives, `diagnose` tells how the process ended, and fails only if the host is
+        // at fault.
         process.send(request);
         let received = handshake.and_then(|()| process.receive::<WorkReply>(limits));
         let answer = match received {

@@ -19,7 +19,8 @@ const TOO_QUICK: &str = "not measured: the operation is too quick to time, compa
     its input; the budget should do more work on each input";
 
 impl Bench {
-    /// Returns the iterations per batch for comparing both processes: at least `iterations`.
+    /// Returns the number of iterations that makes a batch long enough to compare the times of the
+    /// baseline and the submission. The number is at least `iterations`.
     pub(super) fn calibrate_pair(&mut self, mut iterations: u64) -> Result<u64, BenchError> {
         loop {
             let (length, inputs) = self.time_shortest_pair(iterations)?;
@@ -30,9 +31,9 @@ impl Bench {
         }
     }
 
-    /// Times batches of `iterations` calls in the baseline and in the submission. Returns the
-    /// duration of a batch, from the fastest run of each process, and the cost of making the inputs
-    /// in each process.
+    /// Times batches of `iterations` calls in the baseline and in the submission (the candidate).
+    /// Returns one duration, which `Settings::length` derives from the fastest batch of each
+    /// process, and the cost of making the inputs in each process.
     fn time_shortest_pair(
         &mut self,
         iterations: u64,
@@ -46,6 +47,8 @@ impl Bench {
             candidate = candidate.min(batches.candidate.cpu);
             inputs = [batches.baseline.inputs, batches.candidate.inputs];
 
+            // Repeat only if the batch is just long enough, which load on the host could have
+            // caused.
             let length = self.settings.length(baseline, candidate);
             if self.settings.is_settled(length) {
                 break;
@@ -77,8 +80,9 @@ impl Bench {
     }
 }
 
-/// Extrapolates the iterations that take a little longer than `target`, given that `iterations`
-/// took `cost`. The growth is capped, since cost may be superlinear.
+/// Estimates the number of iterations that take a little longer than `target`, given that
+/// `iterations` took the time `cost`. The number grows at most tenfold, since the time may be
+/// superlinear.
 ///
 /// Fails with an inconclusive verdict if making the `inputs` of the larger batch would cost too
 /// much. A shorter batch is no remedy: the request itself would take much of the time, and slow

@@ -8,11 +8,12 @@ use std::time::Duration;
 use nix::time::{clock_getcpuclockid, clock_gettime};
 use nix::unistd::Pid;
 
-/// The longest tick that can time a batch of a millisecond.
+/// The longest tick that a CPU clock may have and still time a batch of one millisecond.
 const MAX_TICK: Duration = Duration::from_micros(100);
-/// Long steps that prove a coarse clock. A single one may be an interrupt or a page fault.
+/// The number of long ticks in a row that prove a clock to be coarse. A single long tick may be due
+/// to an interrupt or a page fault.
 const LONG_STEPS: usize = 8;
-/// Readings after which a clock that does not advance counts as coarse.
+/// The number of readings after which a clock that does not advance counts as coarse.
 const MAX_READINGS: usize = 5_000_000;
 
 /// Returns whether this host's CPU clock is missing or too coarse to time a batch.
@@ -24,7 +25,8 @@ pub(super) fn is_coarse() -> bool {
     has_long_ticks(readings)
 }
 
-/// Returns `false` if any of the clock's first [`LONG_STEPS`] advances is at most [`MAX_TICK`].
+/// Returns whether successive `readings` of a clock advance only in long ticks. The result is
+/// `false` if any of the first [`LONG_STEPS`] advances is at most [`MAX_TICK`].
 fn has_long_ticks(mut readings: impl Iterator<Item = Duration>) -> bool {
     let Some(mut previous) = readings.next() else {
         return true;

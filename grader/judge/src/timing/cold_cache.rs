@@ -8,16 +8,17 @@ use std::time::Duration;
 
 use super::Order;
 
-/// Batches of one process.
+/// The CPU times of the batches that one process ran.
 #[derive(Default)]
 struct Batches {
-    /// Batches that followed the other process.
+    /// The times of the batches that ran right after a batch of the other process.
     first: Vec<Duration>,
-    /// Batches that followed the same process.
+    /// The times of the batches that ran right after a batch of the same process.
     second: Vec<Duration>,
 }
 
-/// Batches of both processes.
+/// Detects timing with cold CPU caches, from the batch times of the baseline and of the submission
+/// (the candidate).
 #[derive(Default)]
 pub(crate) struct ColdCacheDetector {
     baseline: Batches,
@@ -25,10 +26,13 @@ pub(crate) struct ColdCacheDetector {
 }
 
 impl ColdCacheDetector {
-    /// Tolerated speedup of the second batch: up to 0.05 is normal, 0.1 to 0.35 means eviction.
+    /// The fraction by which a process's second batch in a row may be faster than its first before
+    /// the caches count as cold. Up to 0.05 is normal, and 0.1 to 0.35 means eviction.
     const GAIN: f64 = 0.1;
 
-    /// Records a pair. The order alternates, so the process that ran first also ran last before.
+    /// Records the CPU times of one batch of the baseline and one of the submission, which ran in
+    /// `order`. The order alternates, so the process that ran first also ran last in the previous
+    /// pair.
     pub(super) fn add(&mut self, order: Order, baseline: Duration, candidate: Duration) {
         match order {
             Order::BaselineFirst => {

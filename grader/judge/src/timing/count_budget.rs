@@ -5,9 +5,10 @@ use super::stats::Interval;
 use super::{Bench, BenchError, Order};
 use crate::wire::{Point, Status};
 
-/// Calls made before allocations are counted, so that one-off allocations are left out.
+/// The number of calls that are made before allocations are counted, so that one-off allocations
+/// are left out.
 const UNCOUNTED_CALLS: u64 = 2;
-/// Calls over which allocations are averaged.
+/// The number of calls over which allocations are averaged.
 const COUNTED_CALLS: u64 = 8;
 
 impl Bench {
@@ -50,7 +51,8 @@ impl Bench {
     }
 }
 
-/// Returns the outcome for the submission's exact value in `point`.
+/// Returns the outcome of a budget whose value is counted exactly: `point.submission` must be at
+/// most `limit`.
 fn exact_outcome(point: Point, limit: f64, samples: usize, unit: &str) -> Outcome {
     let value = point.submission;
     let verdict = if value <= limit {

@@ -11,11 +11,12 @@ use crate::wire::{Point, Status};
 /// The unit of a growth budget, for messages.
 const UNIT: &str = "for the exponent k, where time grows as size^k";
 
-/// A few samples decide only if their exponents are this far from the limit.
+/// The distance from a growth budget's limit that the measured exponents must have to decide the
+/// verdict when there are too few samples for a confidence interval.
 const MARGIN: f64 = 0.2;
 
-/// The submission's workload at one size. A process for each size lets samples interleave without
-/// repeating the setup.
+/// The measurements of the submission's workload at one size. Each size has its own process, so
+/// that the sizes can be timed in turn without repeating the setup.
 struct Series {
     size: u64,
     /// The iterations per batch.
@@ -26,8 +27,9 @@ struct Series {
 }
 
 impl Bench {
-    /// Measures whether the submission's time grows with an exponent of at most `limit` over
-    /// `sizes`. A failed outcome has the costs of the submission and the reference at each size.
+    /// Measures a growth budget. The submission's time on `workload` is assumed to grow as size to
+    /// the power k over `sizes`, and the budget passes if k is at most `limit`. A failed outcome
+    /// also has the times of the submission and the reference at each size, for the report's plot.
     pub(super) fn measure_growth(
         &mut self,
         workload: &str,
@@ -40,6 +42,8 @@ impl Bench {
             all_series.push(self.start_series(workload, size)?);
         }
 
+        // `sampling` collects estimates of the exponent until they decide the verdict or take too
+        // long.
         let mut sampling = Sampling::new(self.settings, limit, MARGIN, UNIT);
         while sampling.needs_samples() {
             self.sample_exponent(workload, &mut all_series, &mut sampling)?;
@@ -53,8 +57,9 @@ impl Bench {
             self.candidate.absorb(series.process);
         }
 
-        // The exponent is the submission's alone: `start_series` ran the reference only to compare
-        // results and set timeouts. After a failure, it is timed properly for the report's plot.
+        // The exponent depends only on the submission: `start_series` ran the reference only to
+        // compare results and set timeouts. After a failure, the reference is also timed, for the
+        // plot.
         let outcome = sampling.outcome();
         let mut points = Vec::new();
         if let (Status::Failed, ..) = outcome {
@@ -75,7 +80,8 @@ impl Bench {
         Ok(with_points(outcome, points))
     }
 
-    /// Sets up the workload at `size`, checks its first results, and calibrates its batches.
+    /// Sets up the workload at `size` in a process of the submission, compares its first results
+    /// with the baseline's, and finds the number of iterations per timed batch.
     fn start_series(&mut self, workload: &str, size: u64) -> Result<Series, BenchError> {
         self.prepare_and_compare(workload, size)?;
         self.run_pair(1, Order::BaselineFirst)?;
@@ -90,10 +96,12 @@ impl Bench {
         })
     }
 
-    /// Times one batch at each size, and adds the exponent that fits these times to `sampling`.
+    /// Takes one sample for a growth budget: times one batch of iterations at each size, and adds
+    /// to `sampling` the exponent k for which these times best fit size to the power k.
     ///
-    /// Each series has the process and the measured costs of one size. The CPU time of this call is
-    /// reported to `sampling` as effort, of which it allows a limited amount.
+    /// Each element of `all_series` holds the submission's process and the measured times for one
+    /// size. The CPU time of this call is reported to `sampling` as effort, which `sampling`
+    /// limits.
     fn sample_exponent(
         &self,
         workload: &str,
@@ -105,7 +113,8 @@ impl Bench {
 
         for series in all_series {
             // A workload's age is the number of iterations since its set-up. State builds up and
-            // may slow it down, so it is set up again before it gets older than `max_age` batches.
+            // may slow the workload down, so the workload is set up again before its age exceeds
+            // `max_age` batches.
             let iterations = series.iterations;
             let age_after_batch = series.process.age + self.settings.with_warm_up(iterations);
             if age_after_batch > self.settings.max_age * iterations {

@@ -11,7 +11,9 @@ pub(super) fn over_limit_message(limit: f64, unit: &str) -> String {
     format!("over the limit: at most {limit} {unit}")
 }
 
-/// Builds the outcome of a completed measurement.
+/// Builds the outcome of a budget whose measurement was completed. `interval` is the measured value
+/// with its bounds, and `samples` is the number of samples behind it. `limit` and `unit` appear in
+/// the message.
 pub(super) fn measured(
     verdict: Status,
     interval: Interval,

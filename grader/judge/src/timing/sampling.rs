@@ -7,19 +7,22 @@ use super::settings::Settings;
 use super::stats::{self, Interval, Z};
 use crate::wire::Status;
 
-/// Number of samples that suffices if they are long, hence less noisy, and far from the limit.
+/// The number of samples that suffices for a verdict if the samples take long, which makes them
+/// less noisy, and are far from the budget's limit.
 const MIN_LONG_SAMPLES: usize = 5;
 
-/// Number of samples that are taken however long they take.
+/// The fewest samples that are taken for a budget, however long each sample takes.
 const MIN_SAMPLES: usize = 3;
 
-/// The samples of one budget.
+/// The samples of the quantity that one budget limits, and the CPU time (the effort) spent on
+/// taking them.
 pub(crate) struct Sampling {
     settings: Settings,
     samples: Vec<f64>,
     effort: Duration,
     limit: f64,
-    /// Distance from the limit required when there are too few samples for an interval.
+    /// The distance from the limit that the samples must have to decide the verdict, when there are
+    /// too few samples for a confidence interval.
     margin: f64,
     /// The unit, for messages.
     unit: &'static str,
@@ -54,8 +57,8 @@ impl Sampling {
         self.samples.clear();
     }
 
-    /// Returns whether the time or sample allowance is used up. Time alone never ends the sampling,
-    /// or the slowest code would be left undecided.
+    /// Returns whether sampling must stop because it has taken too many samples or too much CPU
+    /// time. CPU time alone never ends the sampling, or the slowest code would be left undecided.
     pub(crate) fn is_spent(&self) -> bool {
         let count = self.samples.len();
         if count >= self.settings.max_samples {
@@ -97,7 +100,8 @@ impl Sampling {
         }
     }
 
-    /// Decides from the range of the samples if it is at least `margin` from the limit.
+    /// Returns the verdict and the range of the samples, if the whole range, without outliers, is
+    /// at least `margin` away from the limit.
     fn decide_by_range(&self) -> Option<(Status, Interval)> {
         if self.samples.len() < MIN_SAMPLES {
             return None;
@@ -130,7 +134,8 @@ impl Sampling {
     }
 }
 
-/// A decision, once the interval lies wholly on one side of the limit.
+/// Returns `Passed` if `interval` lies wholly below `limit`, `Failed` if it lies wholly above, and
+/// `None` otherwise.
 fn decide(interval: Interval, limit: f64) -> Option<Status> {
     if interval.high < limit {
         Some(Status::Passed)

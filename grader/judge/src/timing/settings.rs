@@ -4,27 +4,29 @@ use std::time::Duration;
 
 use super::clock;
 
-/// Parameters of a measurement.
+/// The parameters with which time and growth budgets are measured. A *batch* is a number of
+/// iterations of a workload that are timed together.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Settings {
     /// Minimum CPU time of one baseline batch.
     pub batch: Duration,
     /// Untimed iterations before each batch, as a fraction of the batch.
     pub warm_up: f64,
-    /// How often the batch size may triple because of cold caches.
+    /// The number of times that the batch size may triple because batches were timed with cold CPU
+    /// caches.
     pub cold_retries: u32,
-    /// Batches stop growing once the submission needs this long for one.
+    /// The submission's CPU time for one batch at which batches stop growing.
     pub longest: Duration,
-    /// Calibrated batches after which a workload is set up again. A measurement on an idle host
-    /// needs fewer.
+    /// The number of batches after which a workload is set up again, so that its state does not
+    /// keep building up. A measurement on an idle host needs fewer batches.
     pub max_age: u64,
-    /// Runs used to calibrate the batch size.
+    /// The most runs with which one batch size is tried during calibration.
     pub calibration_runs: usize,
-    /// Samples before the first decision.
+    /// The number of samples that are needed before a confidence interval decides the verdict.
     pub min_samples: usize,
     /// Mean CPU time per sample above which fewer samples suffice.
     pub long: Duration,
-    /// Samples after which the result is inconclusive.
+    /// The number of samples after which an undecided budget is inconclusive.
     pub max_samples: usize,
     /// Total CPU time after which a few samples suffice, if they are far from the limit.
     pub effort: Duration,
@@ -54,18 +56,21 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// Returns whether a batch is clearly too short or long enough, and needs no further run.
+    /// Returns whether a batch that took the time `length` is too short or clearly long enough, so
+    /// that calibration need not time it again.
     pub(super) fn is_settled(&self, length: Duration) -> bool {
         length < self.batch || length > self.batch * 8
     }
 
-    /// Returns the iterations that timing `iterations` takes, with the warm-up.
+    /// Returns the total number of iterations that timing a batch of `iterations` takes, including
+    /// the untimed warm-up.
     pub(super) fn with_warm_up(&self, iterations: u64) -> u64 {
         iterations + (iterations as f64 * self.warm_up) as u64
     }
 
-    /// Returns the length of a pair of batches, for comparison with [`Self::batch`]. It is the
-    /// baseline's time, unless the submission is so slow that it reaches [`Self::longest`] first.
+    /// Returns one duration for a batch of the baseline and a batch of the submission
+    /// (`candidate`), for comparison with [`Self::batch`]. The duration is the baseline's time,
+    /// unless the submission is so slow that its batches reach [`Self::longest`] first.
     pub(super) fn length(&self, baseline: Duration, candidate: Duration) -> Duration {
         let scale = self.batch.as_secs_f64() / self.longest.as_secs_f64();
         baseline.max(candidate.mul_f64(scale))

@@ -1,6 +1,7 @@
 //! Statistics of measurements: pure functions on slices.
 
-/// The normal quantile of confidence intervals: an error rate below 0.1 % on each side.
+/// The width of confidence intervals, in standard deviations of the normal distribution. This value
+/// gives an error rate below 0.1 % on each side.
 pub const Z: f64 = 3.3;
 
 /// A median with a confidence interval.
@@ -40,7 +41,8 @@ pub fn median_interval(samples: &[f64], z: f64) -> Option<Interval> {
 /// One in this many samples is trimmed from each end as an outlier.
 pub const OUTLIER_RATIO: usize = 7;
 
-/// Returns the median and the trimmed range, or `None` if there are no finite samples.
+/// Returns the median of `samples` and their range without the outliers at each end, or `None` if
+/// no sample is finite.
 pub fn range(samples: &[f64]) -> Option<Interval> {
     let sorted = sort_finite(samples);
     let outliers = sorted.len() / OUTLIER_RATIO;

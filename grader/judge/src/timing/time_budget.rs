@@ -12,7 +12,8 @@ use crate::wire::{Point, Status};
 /// The unit of a time budget, for messages.
 const UNIT: &str = "times the reference's CPU time";
 
-/// A few samples decide only if they are this fraction of the limit away from it.
+/// The fraction of a time budget's limit by which the samples must differ from the limit to decide
+/// the verdict, when there are too few samples for a confidence interval.
 const MARGIN: f64 = 0.25;
 
 /// Batches grow by this factor if they were timed with cold caches.
@@ -20,7 +21,7 @@ const COLD_FACTOR: u64 = 3;
 /// Batches grow by this factor if they were shorter than calibrated.
 const SHORT_FACTOR: u64 = 2;
 
-/// The samples that were taken with one batch size.
+/// The samples of a time budget that were taken with one batch size.
 struct Measurement {
     /// The iterations per batch.
     iterations: u64,
@@ -58,10 +59,10 @@ impl Bench {
 
     /// Samples the ratio of the submission's time to the reference's, and compares it with `limit`.
     ///
-    /// A sample compares one batch of iterations of each. If the batches turn out too short, or
-    /// were timed with cold CPU caches, the samples are discarded and taken again with larger
-    /// batches. Once the allowance of time or samples is spent, the last samples decide even if
-    /// they are unreliable.
+    /// A sample compares one batch of iterations of the submission with one batch of the reference.
+    /// If the batches turn out too short, or were timed with cold CPU caches, the samples are
+    /// discarded and taken again with larger batches. Once the allowance of time or samples is
+    /// spent, the last samples decide even if they are unreliable.
     fn measure_ratio(
         &mut self,
         workload: &str,
@@ -74,6 +75,7 @@ impl Bench {
         let mut min_iterations = 1;
         let mut cold_retries = 0;
         loop {
+            // `calibrate_pair` finds a number of iterations that makes a batch long enough to time.
             let mut measurement = Measurement {
                 iterations: self.calibrate_pair(min_iterations)?,
                 cold_retries,
@@ -84,6 +86,7 @@ impl Bench {
 
             let is_reliable = !measurement.is_cold && !self.has_short_batches(&measurement);
             if is_reliable || sampling.is_spent() {
+                // A failed outcome also gets the times of a typical sample, for the report's plot.
                 return Ok(with_points(
                     sampling.outcome(),
                     measurement.median_point(size),
@@ -100,9 +103,9 @@ impl Bench {
         }
     }
 
-    /// Times pairs of batches, one of the reference (the baseline) and one of the submission (the
-    /// candidate), which take turns going first. Adds each pair to `measurement`, and the ratio of its
-    /// times to `sampling`.
+    /// Takes samples for a time budget. Each sample times a batch of iterations of the reference
+    /// (the baseline) and a batch of the submission (the candidate), which take turns going first.
+    /// Adds each pair of batches to `measurement`, and the ratio of their times to `sampling`.
     ///
     /// Stops when no more samples are needed, or sets `measurement.is_cold` and stops if cold CPU
     /// caches call for a retry with larger batches.
@@ -114,14 +117,15 @@ impl Bench {
         sampling: &mut Sampling,
     ) -> Result<(), BenchError> {
         let iterations = measurement.iterations;
-        // New inputs fill the caches alike, whichever process ran before.
+        // A workload that takes new inputs is never retried for cold caches, because making the
+        // inputs fills the caches equally, whichever process ran before.
         let may_retry =
             measurement.cold_retries < self.settings.cold_retries && !self.baseline.takes_inputs;
 
         // A workload's age is the number of iterations since its set-up. State builds up and may
-        // slow it down, so it is set up again at `max_age`. Each retry for cold caches has
-        // multiplied the batch size by `COLD_FACTOR`, which is divided out so that the maximum age
-        // stays the same.
+        // slow the workload down, so the workload is set up again at `max_age`. Each retry for cold
+        // caches has multiplied the batch size by `COLD_FACTOR`, which is divided out so that the
+        // maximum age stays the same.
         let max_age =
             self.settings.max_age * iterations / COLD_FACTOR.pow(measurement.cold_retries);
 
@@ -141,7 +145,8 @@ impl Bench {
                 let candidate = pair.candidate.cpu;
                 let ratio = candidate.as_secs_f64() / baseline.as_secs_f64().max(1e-9);
 
-                // The time of both batches counts against the effort that `sampling` allows.
+                // `sampling` limits the total CPU time (the effort). Both batches count, and so
+                // does making their inputs.
                 let effort = baseline + candidate;
                 sampling.add(ratio, effort);
                 sampling.spend(pair.baseline.inputs.cpu + pair.candidate.inputs.cpu);
@@ -177,7 +182,8 @@ impl Bench {
 }
 
 impl Measurement {
-    /// Returns the costs per iteration in the pair with the median ratio, for the plot.
+    /// Returns the submission's and the reference's time per iteration, for the report's plot. The
+    /// times come from the sample with the median ratio.
     fn median_point(&self, size: u64) -> Option<Point> {
         let mut points = Vec::new();
         for pair in &self.pairs {

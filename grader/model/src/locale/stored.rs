@@ -7,10 +7,12 @@ use fluent_bundle::FluentArgs;
 use super::{Language, bundle, current};
 use crate::message::Message;
 
-/// How deeply nested messages are translated. It limits the work on an edited scorecard.
+/// The number of levels of nested messages that are translated. The limit bounds the work on a
+/// scorecard that somebody has edited.
 const MAX_DEPTH: usize = 3;
 
-/// Implements `msg!`. An unknown ID, which the tests rule out, becomes the text.
+/// Creates the message `id` with its English text. `args` holds the name and value of each
+/// variable. This implements `msg!`. An unknown ID, which the tests rule out, becomes the text.
 pub fn create_message(id: &str, args: Vec<(&str, Message)>) -> Message {
     let args: BTreeMap<String, Message> = args
         .into_iter()
@@ -29,8 +31,8 @@ pub fn create_message(id: &str, args: Vec<(&str, Message)>) -> Message {
     }
 }
 
-/// Returns `message` in the current language. Literal text stays as it is, and so does a message of
-/// another version whose ID or variables this one does not know.
+/// Returns `message` in the current language. Literal text stays as it is. So does a message that
+/// another release of the program has stored, if this release does not know its ID or variables.
 pub fn translate_stored(message: &Message) -> String {
     translate(message, current(), MAX_DEPTH)
 }
@@ -47,7 +49,9 @@ fn translate(message: &Message, language: Language, depth: usize) -> String {
     message.text.clone()
 }
 
-/// Formats the message `id`. Returns `None` if this version lacks it, or needs other arguments.
+/// Formats the message `id` in `language`, translating nested messages in `args` down to `depth`
+/// levels. Returns `None` if this release of the program lacks the message, or needs other
+/// arguments.
 fn render(
     id: &str,
     args: &BTreeMap<String, Message>,

@@ -1,4 +1,5 @@
-//! Statistics of one exercise: groups of students with the same failures, and suspect checks.
+//! Statistics of one exercise: groups of students with the same failures, and *suspect* checks,
+//! which strong students fail unusually often and which may therefore be unfair.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -9,13 +10,15 @@ use moulinette_model::ids::CheckId;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
 
-/// A student who passes this share of the other checks is strong, as is the top quarter.
+/// The share of the other checks that a student must pass to count as *strong* when a check is
+/// reviewed for fairness. The top quarter of the class also counts as strong.
 const STRONG_PASS_RATE: f64 = 0.9;
-/// A suspect check is failed by at least this many strong students.
+/// The number of strong students who must fail a check before it is suspected of being unfair.
 const MIN_FAILURES: usize = 3;
-/// A suspect check is failed by at least this share of strong students.
+/// The share of strong students who must fail a check before it is suspected of being unfair.
 const MIN_FAILURE_RATE: f64 = 0.25;
-/// The size of a stored example. The student's report has the whole text.
+/// The most lines that the class page shows of an example failure. The student's report has the
+/// whole text.
 const EXAMPLE_LINES: usize = 40;
 const EXAMPLE_COLUMNS: usize = 240;
 
@@ -24,7 +27,8 @@ pub(super) struct ExerciseStats {
     pub(super) title: String,
     pub(super) checks: Vec<CheckStats>,
     positions: HashMap<CheckId, usize>,
-    /// Keyed by the state and by the positions of the failed checks in `checks`.
+    /// The groups of students who fail alike. The key is the stage that grading reached, and the
+    /// positions of the failed checks in `checks`.
     pub(super) groups: BTreeMap<(State, Vec<usize>), Group>,
 }
 
@@ -43,8 +47,9 @@ struct StudentResult {
 }
 
 impl StudentResult {
-    /// Returns the student's strength: the share of the other checks that the student passes. This
-    /// check is left out, or the strong students would simply be the students who pass it.
+    /// Returns the student's strength: the share of all other checks that the student passes.
+    /// `rows` has the totals of each student. The check of this result is left out, or the strong
+    /// students would simply be the students who pass that check.
     fn strength(self, rows: &[Row]) -> f64 {
         let all = rows[self.row].checks;
         let others = Ratio {
@@ -59,21 +64,24 @@ impl StudentResult {
 #[derive(Debug, Default)]
 pub(super) struct Group {
     pub(super) rows: Vec<usize>,
-    /// The row of one member of the group, with one of that member's failures as an example. `None`
-    /// for a group of one student, which bounds the size of the page.
+    /// An example failure: the index of one member in the class's table, and the text of one of
+    /// that member's failures. `None` for a group of one student, which bounds the size of the
+    /// page.
     pub(super) example: Option<(usize, String)>,
 }
 
-/// A check with its failure rates among strong students and among the others.
+/// A check that may be unfair, with its failure rates among strong students (who pass most other
+/// checks) and among the other students.
 pub(super) struct Suspect<'a> {
     pub(super) check: &'a CheckStats,
     pub(super) strong: Ratio,
     pub(super) others: Ratio,
-    /// The rows of the strong students who fail the check.
+    /// The strong students who fail the check, as indices into the class's table.
     pub(super) rows: Vec<usize>,
 }
 
-/// Returns the checks whose verdict is about the student's work, not about the grader.
+/// Returns the checks of `exercise` whose verdict says something about the student's work.
+/// Inconclusive checks are left out, and so are all checks of a missing or unfinished exercise.
 pub(super) fn decided(exercise: &ExerciseScore) -> impl Iterator<Item = &CheckScore> {
     let is_graded = !matches!(exercise.state, State::Missing | State::Unfinished);
     let checks = exercise.checks.iter();
@@ -81,7 +89,8 @@ pub(super) fn decided(exercise: &ExerciseScore) -> impl Iterator<Item = &CheckSc
 }
 
 impl ExerciseStats {
-    /// Records the result of the student in `row`, and groups them with others who fail alike.
+    /// Records one student's result in the exercise, and groups the student with others who fail in
+    /// the same way. `row` is the student's index in the class's table.
     pub(super) fn add(&mut self, row: usize, card: &Scorecard, exercise: &ExerciseScore) {
         self.title.clone_from(&exercise.title);
         let failed = match exercise.state {
@@ -102,14 +111,16 @@ impl ExerciseStats {
         }
     }
 
-    /// Records the verdicts of the student in `row` of the class table. Returns the checks that did
-    /// not pass, as sorted indices into `self.checks`.
+    /// Records the verdicts of one student, whose index in the class's table is `row`. Returns the
+    /// checks that did not pass, as sorted indices into `self.checks`.
     fn record_checks(&mut self, row: usize, exercise: &ExerciseScore) -> Vec<usize> {
         // The unchanged starter code may pass up to a tenth of the checks, so only a student who
         // passes more has certainly begun the exercise.
         let is_started = exercise.passed() * 10 > exercise.checks.len();
 
         let mut failed = Vec::new();
+
+        // `decided` leaves out inconclusive checks, and `earns` is true only for a pass.
         for check in decided(exercise) {
             let position = self.find_or_add(check);
             let passed = check.verdict.earns();
@@ -135,7 +146,7 @@ impl ExerciseStats {
         failed
     }
 
-    /// Returns the position of `check` in `checks`, to which a new one is added.
+    /// Returns the position of `check` in `self.checks`, and adds the check if it is not there yet.
     fn find_or_add(&mut self, check: &CheckScore) -> usize {
         if let Some(&position) = self.positions.get(&check.id) {
             return position;
@@ -151,8 +162,9 @@ impl ExerciseStats {
         position
     }
 
-    /// Returns the checks that strong students fail often, and at least twice as often as the
-    /// exercise's other checks.
+    /// Returns the checks that may be unfair: strong students, who pass most other checks, fail
+    /// them often, and at least twice as often as the exercise's other checks. `rows` has the
+    /// totals of each student.
     pub(crate) fn suspects(&self, rows: &[Row]) -> Vec<Suspect<'_>> {
         let mut all: Vec<_> = self
             .checks
@@ -180,8 +192,9 @@ impl CheckStats {
     /// nobody has a result. The result also lists the strong students who fail it, as indices into
     /// `rows`, the table of the class. The caller decides whether the check is really suspect.
     ///
-    /// A student's strength is the fraction of their other checks that they pass. They are strong
-    /// if it is in the top quarter, or at least `STRONG_PASS_RATE`.
+    /// A student's strength is the fraction of their other checks that they pass. A student is
+    /// strong if that fraction is in the top quarter of the class, or is at least
+    /// `STRONG_PASS_RATE`.
     fn failure_rates(&self, rows: &[Row]) -> Option<Suspect<'_>> {
         let mut strengths: Vec<f64> = self
             .results
@@ -192,6 +205,7 @@ impl CheckStats {
         let upper_quartile = strengths.get(strengths.len() * 3 / 4)?;
         let threshold = upper_quartile.min(STRONG_PASS_RATE);
 
+        // Each `Ratio` counts the students who fail, out of all students that it records.
         let mut rates = Suspect {
             check: self,
             strong: Ratio::default(),
@@ -213,7 +227,8 @@ impl CheckStats {
     }
 }
 
-/// Describes one failure of an exercise, with a counterexample if there is any.
+/// Returns the lines that describe one problem of a student's exercise: the first compiler error,
+/// the reason for a refusal, or the failed check with the shortest counterexample.
 fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
     match exercise.state {
         State::BuildFailed => exercise.errors.first().map(view::compile_error),
@@ -235,7 +250,8 @@ fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
     }
 }
 
-/// Cuts long examples in the middle: the first lines name the failure, and the last expose it.
+/// Joins the `lines` of an example failure, shortened for the class page. Excess lines are cut from
+/// the middle, because the first lines name the failure and the last lines expose it.
 fn shorten(mut lines: Vec<String>) -> String {
     values::fit(&mut lines, EXAMPLE_COLUMNS);
     if lines.len() > EXAMPLE_LINES {

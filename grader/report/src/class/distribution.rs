@@ -8,7 +8,8 @@ use plotters::prelude::*;
 use super::ClassPage;
 use moulinette_model::points::Points;
 
-/// The last bin also holds the maximum and marks above it.
+/// The number of bins of the histogram. The last bin also holds the maximum mark and marks above
+/// it.
 const BINS: usize = 20;
 const PASSED: RGBColor = RGBColor(67, 131, 195);
 const FAILED: RGBColor = RGBColor(224, 130, 60);
@@ -16,8 +17,11 @@ const GREY: RGBColor = RGBColor(128, 128, 128);
 
 /// Renders the numbers of students by outcome, the mean and median mark, and the histogram.
 ///
-/// The last three count a student who awaits hand marks with the automatic part, and say so.
+/// In the mean, the median and the histogram, a student who awaits hand marks counts with the
+/// automatic part of the mark. The labels then say so.
 pub(super) fn render(page: &ClassPage) -> Markup {
+    // A row is one student. It has a `mark`, or an `automatic_part` while hand marks are awaited,
+    // or neither.
     let mut marks: Vec<f64> = page
         .rows
         .iter()
@@ -78,6 +82,7 @@ pub(super) fn render(page: &ClassPage) -> Markup {
 /// Draws the number of students per range of marks as SVG, with a line at the pass mark.
 ///
 /// The range from zero to `maximum`, the highest mark of the scale, is divided into `BINS` bins.
+/// `axis` is the label of the horizontal axis.
 fn histogram(
     marks: &[f64],
     pass_mark: f64,
@@ -130,7 +135,8 @@ fn histogram(
     Ok(svg)
 }
 
-/// Returns a bar for each bin that is not empty, a little narrower than the bin's `width`.
+/// Returns the bars of a histogram, given the number of students in each bin. Empty bins get no
+/// bar, and each bar is a little narrower than the bin's `width`.
 fn bars(counts: [u32; BINS], width: f64, color: RGBColor) -> Vec<Rectangle<(f64, u32)>> {
     let mut bars = Vec::new();
     for (bin, count) in counts.into_iter().enumerate() {

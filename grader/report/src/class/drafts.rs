@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::layout::text;
 use crate::{count, escape};
 
-/// The number of groups of students that are shown with their input.
+/// The number of groups of students that are shown with their counterexample, for each draft. The
+/// students of a group give the same answer to the same input.
 const SHOWN_GROUPS: usize = 3;
 
 /// A draft check, with the results of running it on the class.
@@ -54,7 +55,8 @@ pub struct Difference {
     pub actual: String,
 }
 
-/// Renders the section. The drafts that the most students fail come first.
+/// Renders the section of the class page on drafts. The drafts that the most students fail come
+/// first.
 pub(super) fn render(drafts: &[Draft]) -> Markup {
     let mut drafts: Vec<&Draft> = drafts.iter().collect();
     drafts.sort_by_key(|draft| Reverse(draft.dissenters.len()));

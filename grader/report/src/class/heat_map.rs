@@ -10,8 +10,11 @@ use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
 use moulinette_score::scorecard::State;
 
-/// Renders the table with its key, a search box, a row per student and a last row of means.
+/// Renders the table of marks by student and exercise, with a legend, a search box, a row per
+/// student and a last row of means.
 pub(super) fn render(page: &ClassPage) -> Markup {
+    // `column` renders a sortable heading. `shade` returns the CSS class that colours a cell by its
+    // mark.
     html! {
         p.faint {
             "Click a heading to sort, or a cell to open the report. "
@@ -42,7 +45,8 @@ pub(super) fn render(page: &ClassPage) -> Markup {
     }
 }
 
-/// Renders a student's row: their name, their mark or the reason for none, and a cell per exercise.
+/// Renders a student's row in the table of marks: the name, the overall mark or the reason why
+/// there is none, and a cell per exercise.
 fn student(page: &ClassPage, row: &Row) -> Markup {
     let name = escape::line(&row.student.name);
     let same_name = page
@@ -75,7 +79,9 @@ fn student(page: &ClassPage, row: &Row) -> Markup {
     }
 }
 
-/// Renders a student's mark in the exercise `id`, or the key's symbol for why there are no points.
+/// Renders the table cell with a student's mark in the exercise `id`. If the exercise has no points
+/// because it is missing, refused, not graded or does not compile, the cell shows a symbol for that
+/// reason.
 fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
     let Some(cell) = row.cells.get(id) else {
         return html! { td data-value="" {} };
@@ -99,7 +105,8 @@ fn mean(page: &ClassPage, id: &ExerciseId) -> Option<Points> {
         .map(Points::from_hundredths)
 }
 
-/// Drops the decimals that a cell has no room for. Rounds down, so that only full marks look full.
+/// Rounds `mark` so that it fits into a table cell: to tenths on a scale below 100, and otherwise
+/// to a whole number. Rounds down, so that only full marks look full.
 fn round_for_cell(mark: Points, scale: Scale) -> Points {
     let step = if scale.maximum() < Points::FULL {
         10

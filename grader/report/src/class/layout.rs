@@ -7,7 +7,7 @@ use crate::escape;
 const STYLE: &str = concat!(include_str!("../page.css"), include_str!("page.css"));
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
 
-/// Wraps `body` in a document that loads no other file.
+/// Wraps `body` in a complete HTML page that loads no other file.
 pub fn document(title: &str, body: &Markup) -> String {
     let title = escape::line(title);
     let page = html! {
@@ -39,7 +39,8 @@ pub(crate) fn sections(sections: &[(&str, &str, Markup)]) -> Markup {
     }
 }
 
-/// Returns the heading of a sortable column. Cells sort by their numeric `data-value`, or by text.
+/// Returns the heading of a sortable column. Cells sort by their numeric `data-value` attribute, or
+/// else by their text.
 pub fn column(title: &str) -> Markup {
     html! { th { button { (title) } } }
 }

@@ -15,6 +15,8 @@ use moulinette_score::scorecard::State;
 /// The number of checks or students named where a list must be short.
 const SHOWN: usize = 3;
 
+/// Renders all sections of the class page. `similarity` is the relative URL of the similarity
+/// report.
 pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
     let similarity = html! {
         p { a href=(similarity) { "Ranked pairs with matching passages" } ". Similarity never changes a mark." }
@@ -35,7 +37,9 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
     layout::sections(&sections)
 }
 
-/// Lists the checks that strong students fail unusually often, highest failure rate first.
+/// Renders the table of checks that may be unfair, because strong students fail them unusually
+/// often. A student is strong if they pass most other checks. The check with the highest failure
+/// rate comes first.
 fn suspects(page: &ClassPage) -> Markup {
     let mut suspects = Vec::new();
     for (id, stats) in &page.exercises {
@@ -47,6 +51,9 @@ fn suspects(page: &ClassPage) -> Markup {
     if suspects.is_empty() {
         return html! { p { "Strong students fail no check unusually often." } };
     }
+
+    // `ratio` renders a cell such as "40% (4 of 10)". `suspect.rows` has the strong students who
+    // fail the check, and `links` links to the reports of the first few.
     html! {
         p.faint {
             "Students who pass most other checks fail these unusually often. Such a check may be hard, "
@@ -66,7 +73,8 @@ fn suspects(page: &ClassPage) -> Markup {
     }
 }
 
-/// Lists the concepts with the share of students who master each, lowest first.
+/// Renders the table of concepts, each with the share of students who pass all of its checks,
+/// lowest share first.
 fn concepts(page: &ClassPage) -> Markup {
     let mut concepts: Vec<_> = page.concepts.iter().collect();
     concepts.sort_by(|(_, a), (_, b)| a.students.value().total_cmp(&b.students.value()));
@@ -94,8 +102,11 @@ fn failures(page: &ClassPage) -> Markup {
     }
 }
 
-/// Lists the groups of students who fail the same checks, largest first, then those in no group.
+/// Renders the failures in the exercise `id`: the groups of students who fail the same checks,
+/// largest group first, and then the students who share their failures with nobody.
 fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -> Markup {
+    // The key of a group is the stage that grading reached, and the positions of the failed checks
+    // in `stats.checks`. `group.rows` has the group's students.
     let (mut shared, single): (Vec<_>, Vec<_>) = stats
         .groups
         .iter()
@@ -119,7 +130,9 @@ fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -
     }
 }
 
-/// Names what a group has in common: its state, or the checks at the positions in `failed`.
+/// Renders the title of a group of students who fail alike. The title says that their code does not
+/// compile or was refused, or else names the failed checks. `failed` has the positions of those
+/// checks in `stats.checks`.
 fn group_title(stats: &ExerciseStats, state: State, failed: &[usize]) -> Markup {
     html! {
         @if state == State::BuildFailed { "does not compile" }
@@ -146,7 +159,8 @@ fn check_ids(stats: &ExerciseStats, positions: &[usize]) -> Markup {
     }
 }
 
-/// Links to the exercise `id` in the report of each student.
+/// Renders a link to the exercise `id` in the report of each of the students in `rows`, which are
+/// indices into `page.rows`.
 fn links<'a>(
     page: &ClassPage,
     id: &ExerciseId,

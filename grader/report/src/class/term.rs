@@ -13,14 +13,15 @@ use moulinette_model::points::{Points, Weight};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::term::{Statement, TermEntry, Work};
 
-/// The data of the page.
+/// The data of the page that shows the marks of a term to the course staff.
 #[derive(Debug)]
 pub struct TermPage<'a> {
     /// The rules of the term.
     pub rules: &'a CourseRules,
-    /// The assignments, in the order of each statement's entries.
+    /// The assignments, in the order in which each student's `Statement` lists them.
     pub assignments: Vec<TermAssignment>,
-    /// The students. Each `report` is the URL of a statement.
+    /// The students, each with their marks for the term. A student's `report` is the URL of their
+    /// statement.
     pub students: Vec<(Student, &'a Statement)>,
     /// The things that need attention, most urgent first.
     pub attention: Vec<Attention>,
@@ -39,12 +40,14 @@ pub struct TermAssignment {
     pub weight: Weight,
     /// The path of the class directory, or of the file with external marks.
     pub source: String,
-    /// The number of the class's state that was read.
+    /// The number of the class's saved state from which the marks were read. `None` for external
+    /// marks.
     pub state: Option<u32>,
 }
 
 impl TermPage<'_> {
-    /// Renders the page.
+    /// Renders the page of the term for the course staff: the things that need attention, the
+    /// distribution of totals, a table of assignments and a table of students.
     pub fn render(&self) -> String {
         let pass_mark = self.rules.scale.threshold(self.rules.pass_mark);
         let rows = self.students.iter().map(|(student, statement)| Row {
@@ -54,7 +57,8 @@ impl TermPage<'_> {
             ..Row::default()
         });
 
-        // The first two sections are those of a class page whose marks are the totals.
+        // The first two sections are rendered by the code of the class page. It gets a class in
+        // which each student's mark is their total for the term.
         let overview = ClassPage {
             attention: self.attention.clone(),
             pass_mark,
@@ -75,6 +79,8 @@ impl TermPage<'_> {
         layout::document("Term results", &layout::sections(&sections))
     }
 
+    /// Renders the term's rules on free late days, dropped marks and categories, followed by a
+    /// table with a row for each assignment.
     fn assignments(&self) -> Markup {
         let term = &self.rules.term;
         html! {
@@ -142,7 +148,7 @@ impl TermPage<'_> {
                 td { @if let Some(due) = assignment.due { (dates::show(due, &self.rules.time_zone)) } }
                 @for figure in &figures { td.number data-value=(figure) { (figure) } }
 
-                // `state` numbers the version of the class directory that was read.
+                // `state` is the number of the class's saved state from which the marks were read.
                 td {
                     code { (text(&assignment.source)) }
                     @if let Some(state) = assignment.state { " " span.faint { "state " (state) } }
@@ -154,8 +160,8 @@ impl TermPage<'_> {
     /// Renders the table of each student's total and marks. `rows` has the totals, in the order of
     /// `self.students`.
     ///
-    /// A student's statement is their record for the term, with one entry per assignment. Free days
-    /// are days of lateness that a student may use without a deduction.
+    /// A student's `statement` holds their marks for the term, with one item in `entries` per
+    /// assignment. Free days are days of lateness that a student may use without a deduction.
     fn students(&self, rows: &[Row]) -> Markup {
         // Students who share a name are shown with their IDs.
         let mut name_counts = BTreeMap::<&str, usize>::new();
@@ -200,7 +206,9 @@ impl TermPage<'_> {
         }
     }
 
-    /// Renders one mark or the reason for none, struck out if dropped, with any free days it used.
+    /// Renders the table cell with a student's mark in one assignment, or the reason why there is
+    /// no mark. A dropped mark is struck out, and the number of free late days spent is added as a
+    /// superscript.
     fn cell(&self, entry: &TermEntry) -> Markup {
         let (shade, shown) = match &entry.work {
             Work::Marked { mark, .. } | Work::External { mark, .. } => (

@@ -8,7 +8,7 @@ use super::layout::{column, text};
 use super::{ClassPage, Row};
 use crate::markup::prose;
 
-/// A longer list of students is folded.
+/// The most students that an item of the attention list names directly. A longer list is folded.
 const MAX_NAMES: usize = 8;
 
 /// Renders the table of things that need attention, with links to the students concerned.
@@ -59,7 +59,8 @@ pub(super) fn table(page: &ClassPage) -> Markup {
     }
 }
 
-/// Renders a student's row: their team, attempts, days late and adjustments.
+/// Renders a student's row in the table of uploads: the student's team, attempts, days late and
+/// adjustments.
 fn line(row: &Row) -> Markup {
     let student = &row.student;
 

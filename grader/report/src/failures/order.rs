@@ -18,19 +18,20 @@ pub struct Section<'c> {
     pub(crate) failures: Vec<Failure<'c>>,
 }
 
-/// The sort key of a failure. Each field is a reason to show the failure later, and the strongest
-/// reason comes first.
+/// The sort key that orders failures in a report. Each field is a reason to show a failure later,
+/// and the fields are ordered from the strongest reason to the weakest.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
     is_inconclusive: bool,
     is_not_run: bool,
-    /// A budget needs correct results first.
+    /// Whether the check is a budget. Wrong results should be fixed before performance.
     is_budget: bool,
     is_minor_lint: bool,
-    /// When checks of unrelated requirements hang, a wrong answer says more about the cause.
+    /// Whether the check hangs, and so do checks of unrelated requirements. A wrong answer then
+    /// says more about the cause.
     is_one_of_many_hangs: bool,
-    /// The failed check is not critical, and its requirement is not one that a failed critical
-    /// check tests or calls.
+    /// Whether the failure is unrelated to the cap: the check is not critical, and no failed
+    /// critical check tests its requirement or calls that requirement's function.
     is_unrelated_to_cap: bool,
     has_several_requirements: bool,
 }
@@ -40,14 +41,20 @@ struct Ranking<'c> {
     exercise: &'c ExerciseScore,
     /// Whether failures that may explain the cap are shown before the other failures.
     favours_critical: bool,
-    /// The requirements that the failed critical checks test, or whose operations they call.
+    /// The requirements that the failed critical checks test, or whose functions these checks call.
     critical_requirements: Vec<&'c RequirementScore>,
     /// Whether some requirement is tested by every check that hangs.
     hangs_share_a_requirement: bool,
 }
 
 impl<'c> Ranking<'c> {
+    /// Collects the facts about all checks of `exercise` that decide the order in which its
+    /// failures are shown. With `favours_critical`, the failures that may explain a failed critical
+    /// check come first.
     fn new(exercise: &'c ExerciseScore, favours_critical: bool) -> Self {
+        // `open` yields the checks that did not pass, and `candidates` returns the requirements
+        // that a check's outcome can be about. A counterexample may also fail because of another
+        // requirement's function, if it calls that function (`is_called_by`).
         let mut critical_requirements = Vec::new();
         for check in exercise.open().filter(|check| check.critical) {
             critical_requirements.extend(candidates(exercise, check));
@@ -58,7 +65,8 @@ impl<'c> Ranking<'c> {
             }
         }
 
-        // Keep the requirements that every hanging check tests.
+        // Keep the requirements that every hanging check tests. If there is one, the hangs point to
+        // that requirement. A check "hangs" if it runs out of time or of another resource.
         let mut shared = Vec::from_iter(&exercise.requirements);
         for check in exercise.open().filter(|check| hangs(check)) {
             let tested = candidates(exercise, check);
@@ -101,8 +109,9 @@ fn hangs(check: &CheckScore) -> bool {
     !is_budget && matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted)
 }
 
-/// Returns the failures in the order in which to fix them. They are sorted by [`Rank`], then by the
-/// number of affected checks, most first, then by the length of the counterexample, shortest first.
+/// Returns the failures of `exercise` in the order in which to fix them. A failure is a group of
+/// checks with the same cause. Failures are sorted by [`Rank`], then by their number of checks,
+/// most first, then by the length of the counterexample, shortest first.
 pub(crate) fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     let ranking = Ranking::new(exercise, exercise.cap.is_some());
     let mut failures = group(exercise);
@@ -129,9 +138,13 @@ fn counterexample_length(check: &CheckScore) -> (usize, usize) {
     (example.steps.len(), text_length)
 }
 
-/// Groups the failures into sections. The sections are sorted by the [`Rank`] of their first
-/// failure, and then by the position of their requirement in the statement.
+/// Groups the failures of `exercise` into the sections of a report. A *failure* is a group of
+/// checks with the same cause, and a *section* has the failures about the same requirements.
+///
+/// The sections are sorted by the [`Rank`] of their first failure, which puts the most informative
+/// failure first, and then by the position of their requirement in the statement.
 pub(crate) fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
+    // If a critical check did not pass, the failures that may explain this rank first.
     let ranking = Ranking::new(exercise, exercise.failed_critical());
     let mut failures = group(exercise);
     failures.sort_by_cached_key(|failure| (ranking.rank(failure), !failure.is_critical()));
@@ -161,8 +174,9 @@ pub(crate) fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
     sections
 }
 
-/// Returns whether two failures belong in one section. They must be about the same requirements. If
-/// these are several, the failures must also break the same invariant.
+/// Returns whether two failures belong in one section of a report. The failures must be about the
+/// same requirements. If there are several such requirements, the failures must also break the same
+/// invariant.
 fn have_same_subject<'c>(
     exercise: &'c ExerciseScore,
     left: &Failure<'c>,

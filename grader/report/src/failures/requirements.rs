@@ -7,6 +7,8 @@ use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 use super::reason;
 
 /// Returns the requirements that the outcome of `check` can be about, in the statement's order.
+/// These are the requirements that the check tests, narrowed to one if the failure message
+/// identifies it.
 pub(crate) fn candidates<'c>(
     exercise: &'c ExerciseScore,
     check: &CheckScore,
@@ -22,6 +24,8 @@ pub(crate) fn candidates<'c>(
         tested.retain(|requirement| !requirement.only_lists_api);
     }
 
+    // A judge's message may name the violated requirement, and a compiler's message may quote a
+    // missing item that a requirement lists.
     let named = tested.iter().find(|requirement| {
         is_named_by_rule(requirement, check) || lists_missing_item(requirement, check)
     });
@@ -42,8 +46,9 @@ pub(crate) fn only_candidate<'c>(
     }
 }
 
-/// Returns the [`candidates`] of `check` that another failed check shows to be broken. If no other
-/// check does, returns all candidates.
+/// Returns the requirements that the failure of `check` is most likely about. Of its
+/// [`candidates`], the requirements that it can be about, these are the ones that another failed
+/// check shows to be broken. If no other check does, returns all candidates.
 ///
 /// This is only a likelihood, since a submission can have several mistakes.
 pub(crate) fn suspects<'c>(
@@ -55,7 +60,8 @@ pub(crate) fn suspects<'c>(
         return all;
     }
 
-    // A failed check with a single candidate proves that this requirement is broken.
+    // A failed check that can be about only one requirement proves that this requirement is broken.
+    // `open` yields the checks that did not pass.
     let mut broken = Vec::new();
     for other in exercise.open() {
         // A missing item does not explain a wrong answer, nor the reverse.

@@ -11,13 +11,14 @@ use moulinette_model::locale::tr;
 use moulinette_model::run_results::Counterexample;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, Scorecard};
 
-/// Returns the element ID of a failure.
+/// Returns the ID of the HTML element that shows `failure`, for links to that element.
 pub(crate) fn anchor(exercise: &ExerciseScore, failure: &Failure<'_>) -> String {
     format!("{}/{}", exercise.id, failure.first().id)
 }
 
-/// Renders the content of a failure's `details` element: its title, reason, measurements,
-/// counterexample, hint and replay command. `max_rows` limits a space-time diagram.
+/// Renders the content of a failure's `details` element: its title, message, measurements,
+/// counterexample, hint and replay command. `max_rows` limits the rows of the counterexample's
+/// space-time diagram, which shows the messages between nodes.
 ///
 /// A failure is a group of checks with the same cause. The first check represents the group, and
 /// the others are named at the end.
@@ -37,6 +38,9 @@ pub(super) fn render(
         .iter()
         .map(|check| format!("`{}`", check.id))
         .collect();
+
+    // If the broken requirement is not known, show the hints of the requirements that are likely to
+    // be broken.
     let hints = match failure.requirement(exercise) {
         Some(requirement) => vec![view::hint(card, exercise, requirement).join(" ")],
         None => view::likely_hints(exercise, failure, &[]),
@@ -52,6 +56,8 @@ pub(super) fn render(
         @if let Some(example) = &check.counterexample {
             (counterexample(example, max_rows))
         }
+
+        // These lines state the requirement and the invariant that the failure is about.
         @for line in view::subject(exercise, failure) { p { (prose(&line)) } }
         @for hint in hints { p.hint { (prose(&hint)) } }
         @if let Some((label, command)) = replay::suggestion(exercise, check, None) {
@@ -62,7 +68,9 @@ pub(super) fn render(
     }
 }
 
-/// Renders a judge's message as a table, and any other message as it is, with the test's output.
+/// Renders the message of a failure, followed by quoted text such as the test's output. A message
+/// with labelled lines (`rule:`, `call:`, `expected:`, `actual:`) becomes a table. Any other
+/// message is shown as it is.
 fn reason(failure: &Failure<'_>) -> Markup {
     let summary = &failure.first().summary;
     let lines = failure.reason_lines();
@@ -85,7 +93,8 @@ fn reason(failure: &Failure<'_>) -> Markup {
     }
 }
 
-/// Renders the place and the problem of a finding, then the tool's advice and change.
+/// Renders the location and the message of a lint's finding, then the tool's advice and the change
+/// that it suggests.
 fn lint_finding(finding: &LintFinding) -> Markup {
     html! {
         p { strong { (escape::line(&lints::location(finding))) } " " (prose(&lints::problem(finding))) }
@@ -100,7 +109,8 @@ fn lint_finding(finding: &LintFinding) -> Markup {
     }
 }
 
-/// Renders the measurement of a check in words and as a plot, if it has one.
+/// Renders the measurement of a budget in words and as a plot. Renders nothing if `check` has no
+/// measurement.
 fn measurement(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Markup {
     let exercise_timing = card.timing.exercises.get(&exercise.id);
     let timing = exercise_timing.and_then(|timing| timing.checks.get(&check.id));
@@ -114,7 +124,8 @@ fn measurement(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -
     }
 }
 
-/// Renders a counterexample's diagram and its calls, which are folded if there is a diagram.
+/// Renders a counterexample's diagram and its calls. The calls are folded if there is a diagram.
+/// `max_rows` limits the rows of a space-time diagram.
 fn counterexample(example: &Counterexample, max_rows: usize) -> Markup {
     if example.steps.is_empty() {
         return html! {};

@@ -13,18 +13,21 @@ use moulinette_model::locale::tr;
 
 /// The height of a row in pixels, as in `report.css`.
 const ROW_HEIGHT: usize = 40;
-/// The letters of a partition repeat after this many pixels, so that some are always in view.
+/// The distance in pixels at which the letters that name the groups of a network partition are
+/// repeated, so that some are always in view.
 const LETTER_INTERVAL: usize = 8 * ROW_HEIGHT;
 /// The number of arrow colours in `report.css`.
 const COLORS: usize = 6;
-/// Longer labels are truncated. The list of events has them in full.
+/// The most characters of a label in the picture. Longer labels are truncated, and the list of
+/// events has them in full.
 const MAX_LABEL_CHARS: usize = 18;
-/// A lost message ends this many lanes before its receiver.
+/// The distance from its receiver at which the line of a lost message ends. The unit is the
+/// distance between two neighbouring nodes.
 const LOST_GAP: f64 = 0.3;
 /// The share of the way that is drawn for a message that is still in flight.
 const IN_FLIGHT_AT: f64 = 0.3;
 
-/// Returns the arrowheads that all diagrams of a page share.
+/// Returns the SVG definitions of the arrowheads that all diagrams of a page share.
 pub(crate) fn definitions() -> Markup {
     html! {
         svg.definitions aria-hidden="true" {
@@ -38,7 +41,8 @@ pub(crate) fn definitions() -> Markup {
     }
 }
 
-/// Draws `run` with one group per row.
+/// Draws the space-time diagram of `run` as SVG: a vertical line for each node, and one SVG group
+/// for each row of events.
 pub(super) fn render(run: &Run<'_>) -> Markup {
     let mut lanes = Lanes {
         run,
@@ -60,7 +64,7 @@ pub(super) fn render(run: &Run<'_>) -> Markup {
     }
 }
 
-/// Consecutive rows that are drawn alike, from `top` to `bottom` in pixels.
+/// Consecutive rows of a space-time diagram that are drawn alike, from `top` to `bottom` in pixels.
 struct Stretch<'r> {
     /// The first of the rows.
     row: &'r Row<'r>,
@@ -70,7 +74,8 @@ struct Stretch<'r> {
 
 struct Lanes<'r> {
     run: &'r Run<'r>,
-    /// The first words of the message labels. Each has a colour.
+    /// The kinds of message, each of which has a colour. A message's kind is the first word of its
+    /// label.
     kinds: Vec<&'r str>,
 }
 
@@ -79,8 +84,8 @@ impl Lanes<'_> {
         self.between(node, node, 0.0)
     }
 
-    /// Returns the horizontal position that is `share` of the way from one node's line to
-    /// another's.
+    /// Returns the horizontal position that is `share` of the way from the line of the node `from`
+    /// to the line of the node `to`, as a percentage for SVG.
     fn between(&self, from: usize, to: usize, share: f64) -> String {
         let lane = from as f64 + (to as f64 - from as f64) * share;
         format!(
@@ -98,7 +103,8 @@ impl Lanes<'_> {
             % COLORS
     }
 
-    /// Splits the rows wherever two neighbours are not `alike`.
+    /// Splits the diagram's rows into ranges of consecutive rows. A new range starts wherever
+    /// `alike` is false for two neighbouring rows.
     fn stretches(&self, alike: impl Fn(&Row<'_>, &Row<'_>) -> bool) -> Vec<Stretch<'_>> {
         let height = self.run.rows.len() * ROW_HEIGHT;
         let mut stretches = Vec::new();
@@ -126,8 +132,9 @@ impl Lanes<'_> {
         }
     }
 
-    /// Shades each partition, and marks the nodes with the letters of their groups. Walls separate
-    /// the groups unless they interleave, since messages would then cross the walls.
+    /// Shades the rows during which the network is partitioned, and marks each node with the letter
+    /// of its group. Vertical lines (walls) separate the groups, unless the nodes of different
+    /// groups interleave, since messages would then cross the walls.
     fn partitions(&self) -> Markup {
         let mut stretches = self.stretches(|a, b| a.after.groups == b.after.groups);
         stretches.retain(|stretch| !stretch.row.after.groups.is_empty());
@@ -149,14 +156,15 @@ impl Lanes<'_> {
         }
     }
 
-    /// Draws `row`, whose index is `at`. A row has at most one event, the messages sent in
-    /// response, and the states of the nodes afterwards (`row.after`).
+    /// Draws `row` of a space-time diagram as SVG. `at` is the row's index. A row has at most one
+    /// event, the messages sent in response, and the states of the nodes afterwards (`row.after`).
     ///
     /// Each node has a vertical line at `self.x(node)`. Time runs downwards, and the row is at the
     /// height `y(at)`.
     fn row(&self, at: usize, row: &Row<'_>) -> Markup {
         let sent = row.sent.iter().map(|id| &self.run.messages[id]);
-        // An event without a message has no sender, so its node also serves as the sender.
+        // `label` puts the text on the side opposite the sender. An event without a message has no
+        // sender, so its own node is passed as the sender.
         let label_at_node =
             |node: usize, class: &str, text: &str| self.label(at, node, node, class, text);
 
@@ -226,8 +234,9 @@ impl Lanes<'_> {
         }
     }
 
-    /// Labels an event at `node`, opposite the arrow that comes `from` a node. Narrow screens move
-    /// an `outer` label inwards.
+    /// Draws `text` as the label of an event at `node` in the row with index `at`. The label is on
+    /// the side opposite the arrow that comes from the node `from`. Labels of the first and last
+    /// node get the CSS class `outer`, which narrow screens move inwards.
     fn label(&self, at: usize, from: usize, node: usize, class: &str, text: &str) -> Markup {
         let side = if from > node || node == 0 {
             "left"
@@ -243,12 +252,14 @@ fn y(row: usize) -> usize {
     row * ROW_HEIGHT + ROW_HEIGHT / 2 - 2
 }
 
-/// Returns the height at which a message that ends in row `at` starts. Arrows always slope down.
+/// Returns the vertical position in pixels at which the arrow of `message` starts. `at` is the
+/// index of the row in which the arrow ends. Arrows always slope down.
 fn departure(at: usize, message: &Message<'_>) -> usize {
     y(message.row).min(y(at) - 12)
 }
 
-/// Returns a label whose details narrow screens can hide.
+/// Renders the label of an event for SVG. The text after the first word gets an element of its own,
+/// which narrow screens can hide.
 fn caption(label: &str) -> Markup {
     let label = escape::truncate(&escape::line(label), MAX_LABEL_CHARS);
     let (kind, details) = split_kind(&label);

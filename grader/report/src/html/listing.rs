@@ -29,13 +29,14 @@ pub(super) fn render(card: &Scorecard, options: &Options) -> Markup {
     }
 }
 
-/// Returns the ID of the element that shows a line.
+/// Returns the ID of the HTML element that shows `line` of the file `path` in the code listing.
 pub(super) fn anchor(exercise: &ExerciseId, path: &str, line: u32) -> String {
     format!("{exercise}/{path}:{line}")
 }
 
-/// Renders the listing of one file, with each note and comment below its line. The listing starts
-/// unfolded if the file has a note or a comment.
+/// Renders the code of one file, with each note and comment below its line. A *note* is an
+/// automatic result, such as a compiler error, a finding or a panic, and a *comment* is a marker's.
+/// The listing starts unfolded if the file has a note or a comment.
 fn file(exercise: &ExerciseScore, path: &str, source: &str) -> Markup {
     let lines = markup::highlight(path, source);
     let notes = notes::find(exercise, path);
@@ -57,6 +58,7 @@ fn file(exercise: &ExerciseScore, path: &str, source: &str) -> Markup {
                 div.line.commented[is_commented] id=[id] data-number=(number) { code { (line) } }
 
                 @for note in notes.iter().filter(|note| note.line == number) {
+                    // Compiler errors and panics, the first kinds in `NoteKind`, are severe.
                     p.finding.severe[note.kind <= NoteKind::Panic] { (prose(&note.text)) }
                     @if !note.excerpt.is_empty() { pre.finding.severe { (note.excerpt) } }
                 }
@@ -69,7 +71,7 @@ fn file(exercise: &ExerciseScore, path: &str, source: &str) -> Markup {
     }
 }
 
-/// Renders a comment for display between the lines of a listing.
+/// Renders a marker's comment for display between the lines of the student's code.
 fn inline(exercise: &ExerciseScore, comment: &Comment) -> Markup {
     html! {
         aside.comment {

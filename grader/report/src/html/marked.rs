@@ -68,8 +68,8 @@ fn comments_on<'a>(
         .collect()
 }
 
-/// Renders a comment with its file and line, and the points that it deducts. The file and line link
-/// to the listing, if the report has one.
+/// Renders a marker's comment with its file and line, and the points that it deducts. The file and
+/// line link to the student's code, if the report includes the code.
 fn row(exercise: &ExerciseScore, comment: &Comment, options: &Options) -> Markup {
     let id = &exercise.id;
     html! {

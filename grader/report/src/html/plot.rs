@@ -13,13 +13,14 @@ use moulinette_model::run_results::{MeasuredPoint, Measurement};
 /// The colours of the submission, the limit and the reference, legible on light and dark pages.
 const COLORS: [RGBColor; 3] = [RGBColor(224, 104, 48), GREY, RGBColor(56, 132, 214)];
 const GREY: RGBColor = RGBColor(128, 128, 128);
-/// Logarithmic axes need positive, finite values.
+/// The lowest cost that is plotted, since logarithmic axes need positive values.
 const MIN_COST: f64 = 1e-3;
 const MAX_COST: f64 = 1e15;
 /// The factor by which an axis extends beyond its values at each end.
 const AXIS_MARGIN: f64 = 1.4;
 
-/// Renders bars for one input size, or curves and a table for several.
+/// Plots the costs that a budget measured: as bars for one input size, or as curves and a table for
+/// several sizes.
 pub(super) fn render(measurement: &Measurement) -> Markup {
     match measurement.points.as_slice() {
         [] => html! {},
@@ -28,9 +29,10 @@ pub(super) fn render(measurement: &Measurement) -> Markup {
     }
 }
 
-/// Renders three bars for the input size of `point`: the submission's cost, the limit and the
-/// reference's cost. The largest takes the full width.
+/// Renders three bars for a budget that was measured at one input size, `point`: the submission's
+/// cost, the limit and the reference's cost. The largest value takes the full width.
 fn one_size(measurement: &Measurement, point: &MeasuredPoint) -> Markup {
+    // A series is one of these three values. `names` and `costs` list them in the same order.
     let names = series_names();
     let costs = costs(measurement, point);
     let largest = costs.into_iter().fold(MIN_COST, f64::max);
@@ -57,8 +59,9 @@ fn one_size(measurement: &Measurement, point: &MeasuredPoint) -> Markup {
     }
 }
 
-/// Renders the submission's cost, the limit and the reference's cost by input size, as curves and
-/// as a table. The coloured headings of the table are also the legend of the curves.
+/// Renders the costs that a budget measured at several input sizes, as curves and as a table. There
+/// are three *series*: the submission's cost, the limit and the reference's cost. The coloured
+/// headings of the table are also the legend of the curves.
 fn growth(measurement: &Measurement) -> Markup {
     html! {
         figure.plot {
@@ -86,7 +89,8 @@ fn growth(measurement: &Measurement) -> Markup {
     }
 }
 
-/// Returns the names of the series, in the order of [`COLORS`].
+/// Returns the names of the three plotted series (submission, limit and reference), in the order of
+/// [`COLORS`].
 fn series_names() -> [String; 3] {
     [
         tr!("plot-submission"),
@@ -95,7 +99,7 @@ fn series_names() -> [String; 3] {
     ]
 }
 
-/// Returns the CSS that gives an element the colour of a series.
+/// Returns the CSS that gives an element the colour of the plotted series with the index `series`.
 fn fill(series: usize) -> String {
     let RGBColor(red, green, blue) = COLORS[series];
     format!("background:rgb({red},{green},{blue})")
@@ -114,7 +118,8 @@ fn format_cost(measurement: &Measurement, cost: f64) -> String {
     }
 }
 
-/// Returns the submission's cost, the limit and the reference's cost at `point`.
+/// Returns the submission's cost, the highest allowed cost and the reference's cost at the input
+/// size of `point`.
 fn costs(measurement: &Measurement, point: &MeasuredPoint) -> [f64; 3] {
     let first = measurement.points.first().unwrap_or(point);
     let limit = match measurement.unit.as_str() {

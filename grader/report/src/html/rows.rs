@@ -7,10 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use moulinette_model::diagram::{Event, SpaceTime, Step};
 
-/// States up to this many characters are drawn in full on the node's line.
+/// The most characters of a *badge*, the short form of a node's state that is drawn on the node's
+/// line. A state up to this length is drawn in full.
 const MAX_BADGE_CHARS: usize = 14;
 
-/// A message and the row in which it was sent.
+/// A message between two nodes, and the index of the diagram's row in which it was sent.
 pub struct Message<'d> {
     pub(super) row: usize,
     pub(super) from: usize,
@@ -20,34 +21,37 @@ pub struct Message<'d> {
     pub(super) in_flight: bool,
 }
 
-/// One moment of a run.
+/// One row of a space-time diagram: an event, the messages sent in response, and the states of the
+/// nodes afterwards.
 #[derive(Default)]
 pub struct Row<'d> {
-    /// The step that begins in this row, if any.
+    /// The step of the script that begins in this row, if any.
     pub(super) step: Option<&'d Step>,
-    /// Whether the row belongs to the violating step.
+    /// Whether the row belongs to the step of the script that violates the property.
     pub(super) violates: bool,
     pub(super) event: Option<&'d Event>,
     /// The node at which the event happens.
     pub(super) node: Option<usize>,
-    /// The IDs of the messages sent.
+    /// The IDs of the messages that are sent in this row.
     pub(super) sent: Vec<u32>,
-    /// The short form of each state whose short form changed.
+    /// The short form of each node's new state, by node index, for the nodes whose short form
+    /// changed in this row.
     pub(super) badges: BTreeMap<usize, &'d str>,
     pub(super) after: Snapshot<'d>,
 }
 
-/// The nodes and the network at one moment.
+/// The states of the nodes and of the network at one moment.
 #[derive(Clone, Default)]
 pub struct Snapshot<'d> {
     pub(super) states: BTreeMap<usize, &'d str>,
     pub(super) crashed: BTreeSet<usize>,
-    /// The groups of the partition; empty if there is none.
+    /// The groups of nodes into which the network is partitioned; empty if there is no partition.
     pub(super) groups: &'d [Vec<usize>],
 }
 
 impl Snapshot<'_> {
-    /// Returns the index of the group that contains `node`.
+    /// Returns the index of the network partition's group that contains `node`, or the number of
+    /// groups if no group does.
     pub(super) fn group(&self, node: usize) -> usize {
         self.groups
             .iter()
@@ -56,7 +60,8 @@ impl Snapshot<'_> {
     }
 }
 
-/// A run in rows. The first row has no event and stands for everything before the others.
+/// The events of a counterexample, arranged in the rows of a space-time diagram. The first row has
+/// no event, and stands for everything that happened before the other rows.
 pub struct Run<'d> {
     pub(super) nodes: &'d [String],
     pub(super) rows: Vec<Row<'d>>,
@@ -66,10 +71,11 @@ pub struct Run<'d> {
 }
 
 impl<'d> Run<'d> {
-    /// Arranges `diagram` and keeps its last `max_rows` rows.
+    /// Arranges the events of a space-time `diagram` in rows, and keeps the last `max_rows` rows. A
+    /// row holds one event at a node, and the messages that the node sends in response.
     ///
-    /// One more row precedes them. It has no event, and holds the state that all omitted rows lead
-    /// to.
+    /// One more row precedes the kept rows. That row has no event, and holds the states of the
+    /// nodes after all omitted rows.
     pub(super) fn new(diagram: &'d SpaceTime, max_rows: usize) -> Self {
         let mut run = Self {
             nodes: &diagram.nodes,
@@ -95,7 +101,7 @@ impl<'d> Run<'d> {
             }
         }
 
-        // Replace the leading rows with a single one. They are the rows of the earlier events, and
+        // Replace the leading rows with a single row. These are the rows of the earlier events, and
         // all rows before the last `max_rows`. Omitting a row of a step makes the run `truncated`.
         let last_excess_row = (run.rows.len() - 1).saturating_sub(max_rows);
         run.truncated |= last_excess_row > last_earlier_row;
@@ -122,7 +128,8 @@ impl<'d> Run<'d> {
         });
     }
 
-    /// Puts `event` into the last row if that is free, and otherwise into a new one.
+    /// Puts `event`, which happens at `node`, into the last row if that row has no event yet, and
+    /// otherwise into a new row. Returns the states after that row, for the caller to update.
     fn place(&mut self, event: &'d Event, node: Option<usize>) -> &mut Snapshot<'d> {
         if self.last_row().event.is_some() {
             self.push_row();
@@ -133,7 +140,8 @@ impl<'d> Run<'d> {
         &mut row.after
     }
 
-    /// Records `event` in the last row or in a new one, and applies it to that row's snapshot.
+    /// Records `event` in the last row of the space-time diagram or in a new row, and applies the
+    /// event to that row's snapshot.
     ///
     /// A snapshot holds the states of the nodes, the crashed nodes and the partition of the
     /// network. `place` puts the event into a row, and returns the snapshot after that row.
@@ -162,6 +170,8 @@ impl<'d> Run<'d> {
                 };
                 self.messages.insert(id, message);
             }
+
+            // `end_flight` marks the message as no longer in flight, and puts the event into a row.
             Event::Deliver { id } | Event::Lose { id } => self.end_flight(event, id),
             Event::State { node, ref text } => self.set_state(node, text),
             Event::Local { node, .. } => {
@@ -201,8 +211,9 @@ impl<'d> Run<'d> {
         self.place(event, receiver);
     }
 
-    /// Records the state of `node` in the last row, with a badge if its short form changed. A first
-    /// state gets a badge only if the row's event happens at that node.
+    /// Records the state of `node` in the last row. If the state's short form changed, the row also
+    /// gets that short form as a *badge* to draw. A node's first state gets a badge only if the
+    /// row's event happens at that node.
     fn set_state(&mut self, node: usize, state: &'d str) {
         let row = self.last_row();
         let needs_badge = match row.after.states.insert(node, state) {
@@ -214,7 +225,8 @@ impl<'d> Run<'d> {
         }
     }
 
-    /// Merges the rows up to and including `first` into one.
+    /// Replaces the rows up to and including the index `first` with one row, which has no event and
+    /// only holds the resulting states.
     fn merge_rows_through(&mut self, first: usize) {
         let step = self.rows[..=first].iter().rev().find_map(|row| row.step);
         let after = self.rows[first].after.clone();
@@ -234,7 +246,9 @@ impl<'d> Run<'d> {
     }
 }
 
-/// Returns a short state in full, or else the role before its first comma or bracket, if short.
+/// Returns the short form of a node's `state`, to draw on the node's line. This is the whole state
+/// if it is short. Otherwise it is the text before the first comma or bracket, such as `Leader`, if
+/// that text is short and plain.
 fn badge(state: &str) -> Option<&str> {
     if fits_badge(state) {
         return Some(state);

@@ -11,9 +11,13 @@ use crate::escape;
 use moulinette_model::diagram::{Event, SpaceTime};
 use moulinette_model::locale::tr;
 
-/// Renders the last `max_rows` rows of `diagram` as a list and a picture, with the final state of
-/// each node. The controls for stepping through the rows are hidden until the script enables them.
+/// Renders a space-time diagram, which shows the messages between nodes with one row per event. The
+/// last `max_rows` rows are shown both as a list and as a picture, followed by the final state of
+/// each node. The controls for stepping through the rows are hidden until the page's JavaScript
+/// enables them.
 pub(super) fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
+    // `run` has the events arranged in rows. The `after` of a row holds the states of the nodes
+    // after that row.
     let run = Run::new(diagram, max_rows);
     let last = run.rows.len() - 1;
     html! {
@@ -24,6 +28,8 @@ pub(super) fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
                         span { (tr!("diagram-step")) }
                         @for name in run.nodes { b { (escape::line(name)) } }
                     }
+
+                    // `entry` renders a row as a list item, and `lanes` draws the picture.
                     ol { @for at in 0..=last { (entry(&run, at)) } }
                     (lanes::render(&run))
                 }
@@ -44,7 +50,9 @@ pub(super) fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
     }
 }
 
-/// Renders the list item of row `at`: the step that begins there, its event, and the new states.
+/// Renders the row with index `at` of a space-time diagram as a list item: the script's step that
+/// begins there, the row's event, and the nodes whose states changed. `run` has all rows of the
+/// diagram.
 ///
 /// Row 0 has no event. It stands for the start of the run, or for the events that were omitted.
 fn entry(run: &Run<'_>, at: usize) -> Markup {
@@ -66,6 +74,8 @@ fn entry(run: &Run<'_>, at: usize) -> Markup {
         0 => tr!("diagram-start"),
         _ => describe(run, row),
     };
+
+    // `violates` marks the rows of the step that violates the property.
     html! {
         li class=[row.violates.then_some("violates")] data-step=[row.step.map(|step| step.number)] {
             @if let Some(step) = row.step {
@@ -92,7 +102,8 @@ fn state(snapshot: &Snapshot<'_>, node: usize) -> String {
     }
 }
 
-/// Describes the event of a row and the messages sent in it. A broadcast is named only once.
+/// Describes the event of a diagram's row and the messages sent in that row. A message that is sent
+/// to several nodes is named only once.
 fn describe(run: &Run<'_>, row: &Row<'_>) -> String {
     let mut parts = Vec::new();
     if let Some(description) = describe_event(run, row) {
@@ -140,7 +151,7 @@ fn route(run: &Run<'_>, id: u32) -> String {
     format!("{sender} → {receiver} {}", message.label)
 }
 
-/// Formats a partition as `n1 n2 | n3`.
+/// Formats the groups of nodes in a network partition, as in `n1 n2 | n3`.
 fn groups(run: &Run<'_>, snapshot: &Snapshot<'_>) -> String {
     let mut groups = vec![Vec::new(); snapshot.groups.len() + 1];
     for (node, name) in run.nodes.iter().enumerate() {

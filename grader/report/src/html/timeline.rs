@@ -8,7 +8,9 @@ use crate::escape;
 use moulinette_model::diagram::{Operation, Placement};
 use moulinette_model::locale::tr;
 
-/// Renders a grid with one row per call or return. Boxes share a row only if they are concurrent.
+/// Renders the timeline of concurrent `operations`, for a history that is not linearizable. The
+/// timeline is a grid with a column per client, a row per call or return, and a box per operation.
+/// Boxes share a row only if their operations are concurrent.
 pub(super) fn render(operations: &[Operation]) -> Markup {
     let mut operations: Vec<&Operation> = operations.iter().collect();
     operations.sort_by_key(|operation| operation.called_at);

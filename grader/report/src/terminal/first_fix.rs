@@ -8,23 +8,26 @@ use crate::failures::Failure;
 use crate::page::{BOLD, DIM, FAILED, PLAIN, Page, WARNING};
 use crate::{lints, values, view};
 
-/// Lines shown of a finding or a compiler error.
+/// The most lines that are shown of a finding or a compiler error.
 const MAX_CODE_LINES: usize = 6;
-/// A counterexample is shown if it has at most this many calls.
+/// The most calls that a counterexample may have to be shown in the summary.
 const MAX_CALLS: usize = 7;
-/// The lines that these calls may take once they are wrapped.
+/// The most lines that the calls of a counterexample may take in the summary, once they are
+/// wrapped.
 const MAX_CALL_LINES: usize = 10;
-/// Lines shown of a failure message: enough for a rule, a call and two values.
+/// The most lines that are shown of a failure message: enough for a rule, a call and two values.
 const MAX_REASON_LINES: usize = 6;
-/// Lines shown of a test's output: enough for a small difference from a snapshot.
+/// The most lines that are shown of a test's output: enough for a small difference from a snapshot.
 const MAX_PRINTED_LINES: usize = 14;
-/// The columns before the second line of a wrapped message, and before each line of an excerpt.
+/// The indentation, in columns, of the second line of a wrapped message and of each line of quoted
+/// output.
 const WRAPPED_INDENT: usize = 4;
-/// Findings shown of each lint.
+/// The most findings that are shown of each lint.
 const MAX_LINT_FINDINGS: usize = 3;
 
-/// Returns a heading that names the first thing to fix: the first compiler error, or else the first
-/// failure, or else the penalties.
+/// Returns a heading that names the first thing to fix in `exercise`: the first compiler error, or
+/// else the first of `failures`, or else the penalties. A failure is a group of checks with the
+/// same cause.
 pub(crate) fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
     if let Some(error) = exercise.errors.first() {
         let label = tr!("state-build-failed");
@@ -50,8 +53,11 @@ pub(crate) fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Str
     )
 }
 
-/// Writes the text under the [`heading`]: the first compiler error, failure or finding, then one
-/// line that counts the others of its kind and lists the deductions.
+/// Writes the first thing to fix in `exercise`, below its [`heading`]: the first compiler error, or
+/// else the first failure, or else the first finding. One more line counts the other problems of
+/// that kind, and lists the penalties and the late deduction.
+///
+/// `failures` has the failed checks, grouped by cause, in the order in which to fix them.
 pub(crate) fn write_first_fix(
     page: &mut Page,
     card: &Scorecard,
@@ -86,7 +92,8 @@ pub(crate) fn write_first_fix(
         page.text(2, DIM, &tr!("also", text = view::join_phrases(remarks)));
     }
 
-    // Findings are quick to fix, and need not wait until all tests pass.
+    // Also show the findings of failed lints (`has_own_section`). They are quick to fix, and need
+    // not wait until all tests pass.
     for failure in failures.iter().skip(1) {
         if has_own_section(failure) {
             page.text(2, BOLD, &failure.title());
@@ -102,7 +109,9 @@ fn has_own_section(failure: &Failure<'_>) -> bool {
     !check.findings.is_empty() && check.verdict != Verdict::NotRun
 }
 
-/// Counts the problems of the same kind as the one that is shown, and lists the deductions.
+/// Returns phrases about the problems of `exercise` besides the first, which is shown in detail.
+/// The phrases count the other problems of the same kind (compiler errors, failures or findings),
+/// and list the penalties and the late deduction.
 fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<String> {
     let (message, total) = if !exercise.errors.is_empty() {
         ("other-errors", exercise.errors.len())
@@ -127,8 +136,9 @@ fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<S
     remarks
 }
 
-/// Writes the start of a failure's message and any measurement. The calls of the counterexample
-/// follow if there are only a few, or if the failure is a race between threads.
+/// Writes the start of a failure's message and any measurement, for the summary in a terminal. A
+/// failure is a group of checks with the same cause, which its first check represents. The calls of
+/// the counterexample follow if there are only a few, or if the failure is a race between threads.
 fn write_failure(
     page: &mut Page,
     card: &Scorecard,
@@ -137,6 +147,8 @@ fn write_failure(
 ) {
     let check = failure.first();
     let mut reason = failure.reason_lines();
+
+    // Code that reached a `todo!()` needs only one line.
     if failure.is_todo() {
         page.clipped(2, FAILED, &reason.join(" "));
         return;
@@ -153,7 +165,9 @@ fn write_failure(
     } else {
         FAILED
     };
-    // Values are shortened to about two lines, around their difference. Other lines lose their end.
+    // `fit` shortens the lines with expected and actual values to about two terminal lines each,
+    // around their difference, and returns their indices. Other lines are cut off after
+    // `max_wrapped_lines`.
     let value_lines = values::fit(&mut reason, 2 * (page.width - WRAPPED_INDENT));
     let max_wrapped_lines = if reason.len() == 1 { 3 } else { 2 };
     for (index, line) in reason.iter().enumerate() {
@@ -170,6 +184,8 @@ fn write_failure(
             page.excerpt(2, style, line, max_lines);
         }
     }
+
+    // Excerpts are quoted text, such as the output of a test. Only lints have findings.
     write_excerpts(page, failure);
     lints::write(page, 2, &check.findings, MAX_LINT_FINDINGS);
     if let Some(measurement) = view::measurement(card, exercise, check) {
@@ -197,7 +213,8 @@ fn write_failure(
     }
 }
 
-/// Writes the most useful lines of each excerpt.
+/// Writes the most useful lines of each block of text that is quoted below `failure`, such as the
+/// output of a test.
 fn write_excerpts(page: &mut Page, failure: &Failure<'_>) {
     for mut excerpt in failure.excerpts() {
         page.text(2, PLAIN, &excerpt.heading);
@@ -208,7 +225,8 @@ fn write_excerpts(page: &mut Page, failure: &Failure<'_>) {
     }
 }
 
-/// Returns whether `line` is one of the threads' turns, which follow the message of a race.
+/// Returns whether `line` describes one turn that a thread took. Such lines end the failure message
+/// of a race.
 fn is_turn_of_race(line: &str) -> bool {
     line.starts_with("thread ")
 }

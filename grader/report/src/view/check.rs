@@ -10,8 +10,8 @@ use super::{MAX_INLINE_CHARS, concept, on_one_line};
 use crate::failures::{Failure, Section, candidates, suspects};
 use crate::{escape, lints};
 
-/// A failure that may be about more requirements than this number gets no hint, because most of the
-/// hints would mislead.
+/// The most requirements whose hints are shown for one failure. A failure that may be about more
+/// requirements gets no hint, because most of the hints would mislead.
 const MAX_HINTS: usize = 2;
 
 /// Describes a failure in plain text: verdict, reason, requirements and counterexample.
@@ -51,8 +51,9 @@ pub fn subject(exercise: &ExerciseScore, failure: &Failure<'_>) -> Vec<String> {
     lines
 }
 
-/// Returns the heading of a section of failures. A section about one requirement is headed by that
-/// requirement alone, because its failures may break different invariants.
+/// Returns the lines of the heading for a section, a group of failures about the same requirements.
+/// A section about one requirement is headed by that requirement alone, because its failures may
+/// break different invariants.
 pub fn section_heading(exercise: &ExerciseScore, section: &Section<'_>) -> Vec<String> {
     let first = &section.failures[0];
     match candidates(exercise, first.first()).as_slice() {
@@ -103,7 +104,8 @@ pub fn requirement(requirement: &RequirementScore) -> String {
     tr!("labelled", label = requirement.id, text = text)
 }
 
-/// Returns the lines that point to the reading and the concepts to review, never to a solution.
+/// Returns the lines of the hint for `requirement`: the course's hint, or else the advice to read
+/// the statement again, followed by the concepts to review.
 pub fn hint(
     card: &Scorecard,
     exercise: &ExerciseScore,
@@ -170,7 +172,8 @@ pub fn steps(example: &Counterexample) -> impl Iterator<Item = String> {
     example.steps.iter().flat_map(step)
 }
 
-/// Returns the escaped lines of one step: the call, then the expected and actual values.
+/// Returns the escaped lines of one step of a counterexample: the call, then the expected and
+/// actual values as Rust comments.
 pub fn step(step: &CounterexampleStep) -> Vec<String> {
     let call = escape::line(&step.call);
     let actual = escape::line(&step.actual);

@@ -13,7 +13,8 @@ use moulinette_score::scorecard::{
 use super::{first_checks, points};
 use crate::escape;
 
-/// Lists the criteria that did not earn full points, then the [`cap`] and the [`deductions`].
+/// Returns lines that explain the points that a graded exercise lost: the automatic criteria that
+/// did not earn full points, then the [`cap`], then the penalties and lateness ([`deductions`]).
 pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
     if exercise.state != State::Graded {
         return Vec::new();
@@ -33,7 +34,8 @@ pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
     lines
 }
 
-/// States the points of a criterion, as a lower bound if one of its checks was inconclusive.
+/// Returns a line with the points of a criterion. The points are stated as a lower bound if one of
+/// the criterion's checks was inconclusive.
 fn criterion_points(exercise: &ExerciseScore, criterion: &CriterionScore) -> String {
     let Score { earned, possible } = criterion.points;
     let mut share = tr!("part-of", part = earned, total = points(possible));
@@ -53,7 +55,8 @@ fn criterion_points(exercise: &ExerciseScore, criterion: &CriterionScore) -> Str
     tr!("labelled", label = label, text = share)
 }
 
-/// States the cap, the uncapped points and the critical checks that caused it.
+/// Returns a sentence that states the cap on an exercise's points, the points without the cap, and
+/// the critical checks that caused it. Returns `None` if the exercise is not capped.
 pub fn cap(exercise: &ExerciseScore) -> Option<String> {
     let cap = exercise.cap.as_ref()?;
     Some(tr!(
@@ -122,7 +125,8 @@ pub fn lateness(late: &Lateness) -> String {
     )
 }
 
-/// Returns whether a finding was penalised or got the exercise refused.
+/// Returns whether `finding` is of a kind that cost the exercise a penalty, or for which the
+/// exercise was refused.
 pub fn costs_points(exercise: &ExerciseScore, finding: &Finding) -> bool {
     if exercise.state != State::Refused {
         return exercise
@@ -143,7 +147,7 @@ pub fn costs_points(exercise: &ExerciseScore, finding: &Finding) -> bool {
     finding.kind == refused_for
 }
 
-/// Returns the findings of an exercise, with those that cost points first.
+/// Returns the findings of an exercise. The findings that cost points come first.
 pub fn findings(exercise: &ExerciseScore) -> Vec<&Finding> {
     let mut findings: Vec<&Finding> = exercise.findings.iter().collect();
     findings.sort_by_cached_key(|finding| (!costs_points(exercise, finding), finding.kind));

@@ -7,10 +7,11 @@ use moulinette_model::run_results::{CheckRecord, CompileError};
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::Scorecard;
 
-/// A step of watch mode. Runs never overlap, so an event belongs to the last one that started.
+/// An event of watch mode. Gradings never overlap, so an event belongs to the grading that started
+/// last.
 #[derive(Debug, Clone, Copy)]
 pub enum Update<'a> {
-    /// A run of an exercise with this many checks has started.
+    /// The grading of an exercise has started. The number is the count of its checks.
     Started(&'a ExerciseId, usize),
     /// The submission does not compile.
     Errors(&'a [CompileError]),
@@ -22,20 +23,21 @@ pub enum Update<'a> {
         public: &'a [CheckRecord],
         /// The results of the counterexamples.
         replayed: &'a [CheckRecord],
-        /// The time since the run started.
+        /// The time since the grading started.
         elapsed: Duration,
     },
-    /// The run is complete. The scorecard also has the exercises of earlier runs.
+    /// The grading of this exercise is complete. The scorecard also has the exercises that were
+    /// graded earlier.
     Finished(&'a ExerciseId, &'a Scorecard),
-    /// The run was stopped in favour of newer sources.
+    /// The grading was stopped because the sources have changed again.
     Cancelled,
-    /// The run was stopped by this fault of the host or the grader.
+    /// The grading was stopped by a fault of the host or the grader, which the text describes.
     Failed(&'a str),
-    /// No run is in progress or due.
+    /// No grading is in progress or due.
     Waiting,
 }
 
-/// How a check's result compares with its previous one.
+/// How a check's result compares with its previous result in watch mode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Change {
     /// The check failed and now passes.
@@ -49,7 +51,7 @@ pub enum Change {
 }
 
 impl Change {
-    /// Compares a verdict with the last conclusive one.
+    /// Compares a check's verdict `now` with its last conclusive verdict, `before`.
     pub fn between(before: Option<Verdict>, now: Verdict) -> Self {
         match (before.map(Verdict::earns), now) {
             (Some(false), Verdict::Passed) => Self::Fixed,

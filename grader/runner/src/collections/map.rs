@@ -9,7 +9,8 @@ use super::search;
 /// A map that iterates in the order of its keys.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VecMap<K, V> {
-    /// Apart from the values, so that maps with the same key type share the code for it.
+    /// The sorted keys. They are stored apart from the values, so that maps with the same key type
+    /// share the code that handles keys.
     keys: Vec<K>,
     values: Vec<V>,
 }

@@ -1,6 +1,6 @@
 //! The interface between the callbacks of instrumented code and the scheduler.
 
-/// The timeout of a futex wait that has none.
+/// The timeout value that stands for a futex wait without a timeout.
 pub const NO_TIMEOUT: u64 = u64::MAX;
 /// The result of [`Hooks::wait`] after a wake.
 pub const WOKEN: i32 = 0;
@@ -10,17 +10,18 @@ pub const NOT_EMULATED: i32 = -1;
 /// The functions that `instrumentation/callbacks.rs` calls during a race, on any thread.
 #[repr(C)]
 pub struct Hooks {
-    /// Precedes each atomic operation.
+    /// Called before each atomic operation.
     pub point: extern "C" fn(),
-    /// Precedes `sched_yield`.
+    /// Called before `sched_yield`.
     pub spin: extern "C" fn(),
     /// Replaces a futex wait on a word, with a timeout in nanoseconds or [`NO_TIMEOUT`]. Returns
     /// [`WOKEN`], [`NOT_EMULATED`] or an error number.
     pub wait: unsafe extern "C" fn(word: *const u32, expected: u32, timeout: u64) -> i32,
-    /// Accompanies a futex wake. Returns the number of threads woken besides the kernel's.
+    /// Called on a futex wake. Returns the number of threads that the scheduler has woken, in
+    /// addition to the threads that the kernel wakes.
     pub wake: extern "C" fn(word: *const u32) -> u32,
-    /// Precedes any other blocking call.
+    /// Called before a blocking call other than a futex wait.
     pub leave: extern "C" fn(),
-    /// Follows that call.
+    /// Called after a blocking call other than a futex wait.
     pub enter: extern "C" fn(),
 }

@@ -10,13 +10,14 @@ mod executor;
 #[cfg(feature = "tokio")]
 pub(crate) use executor::Executor;
 
-/// Runs each operation on a new thread.
+/// Runs each of two racing operations on a new thread under `schedule`, and returns the log of how
+/// they ran.
 pub(crate) fn run(schedule: Schedule, operations: Operations<'_>) -> Log {
     run_with(schedule, operations, None)
 }
 
-/// Runs each operation on a new thread and `helper` on this one, and returns the course of the
-/// race.
+/// Runs each of two racing operations on a new thread under `schedule`, and returns the log of how
+/// they ran. In an async race, `helper` runs the runtime's tasks on the calling thread.
 fn run_with(schedule: Schedule, operations: Operations<'_>, helper: Option<&dyn Fn()>) -> Log {
     let plan = Plan {
         first: usize::from(schedule.is_reversed),

@@ -24,7 +24,8 @@ mod locked;
 
 use locked::{Locked, STATE, lock};
 
-/// A yield counts as this many atomic operations towards a streak.
+/// The number of atomic operations that one yield counts as. A thread that performs too many in a
+/// row must let another thread run.
 const YIELD_COST: u32 = 400;
 
 const EAGAIN: i32 = 11;
@@ -51,21 +52,23 @@ thread_local! {
     static INDEX: Cell<Option<usize>> = const { Cell::new(None) };
     /// Whether this thread runs the scheduler, whose own atomic operations call the hooks too.
     static IS_INSIDE: Cell<bool> = const { Cell::new(false) };
-    /// Whether atomic operations are points of preemption.
+    /// Whether this thread's atomic operations are counted as places at which the thread can be
+    /// preempted.
     static IS_COUNTED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Runs two operations on two new threads, and `helper` on this one. Propagates the first panic.
+/// Runs a race: two operations on two new threads, of which only one runs at a time. Propagates the
+/// first panic of a thread.
 ///
 /// `plan` says where the threads are preempted, and the returned record says how they actually ran.
-/// In an async race, `helper` runs the tasks of the runtime.
+/// If the operations are async, `helper` runs the tasks of their runtime, on the calling thread.
 pub fn run(
     plan: Plan,
     operations: [&mut (dyn FnMut() + Send); 2],
     helper: Option<&dyn Fn()>,
 ) -> Record {
-    // The state and the hooks are global, so only one race can run at a time. While the hooks are
-    // installed, atomic operations and futex calls enter the scheduler.
+    // The hooks are the functions through which atomic operations and futex calls enter the
+    // scheduler. The hooks and the state are global, so only one race can run at a time.
     let _exclusive = lock(&EXCLUSIVE);
     *lock(&STATE) = Some(State::new(plan, helper.is_some()));
     MOULINETTE_HOOKS.store(ptr::from_ref(&HOOKS).cast_mut(), SeqCst);
@@ -125,7 +128,8 @@ fn suspend(thread: usize, status: Status) {
     without_hooks(|| Locked::with_turn(thread).update(|state| state.suspend(thread, status)));
 }
 
-/// Runs `code` with its atomic operations counted as points of preemption, or not.
+/// Runs `code`. `is_counted` says whether the atomic operations in `code` count as places at which
+/// the schedule can preempt this thread.
 pub fn counted<T>(is_counted: bool, code: impl FnOnce() -> T) -> T {
     let before = IS_COUNTED.replace(is_counted);
     let result = code();
@@ -133,7 +137,7 @@ pub fn counted<T>(is_counted: bool, code: impl FnOnce() -> T) -> T {
     result
 }
 
-/// The next job of the helper.
+/// The next job of the helper thread, which drives the tokio runtime during an async race.
 #[cfg(feature = "tokio")]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Job {
@@ -143,7 +147,8 @@ pub enum Job {
     Wait,
 }
 
-/// Returns the helper's next job, or `None` once both operations have returned.
+/// Waits until the helper thread, which drives the tokio runtime during an async race, has a job,
+/// and returns that job. Returns `None` once both operations have returned.
 #[cfg(feature = "tokio")]
 pub fn next_job() -> Option<Job> {
     without_hooks(|| {
@@ -168,7 +173,7 @@ pub fn next_job() -> Option<Job> {
     })
 }
 
-/// Lets the helper run tasks before this operation goes on.
+/// Lets the helper thread run the runtime's ready tasks before the calling operation goes on.
 #[cfg(feature = "tokio")]
 pub fn run_tasks() {
     step(|state, _| {
@@ -179,7 +184,8 @@ pub fn run_tasks() {
     });
 }
 
-/// Runs `code` with the hooks disabled on this thread. Drop the lock on the state inside it.
+/// Runs `code` so that its atomic operations and futex calls do not enter the scheduler. If `code`
+/// locks the race's state, it must release the lock before it returns.
 fn without_hooks<T>(code: impl FnOnce() -> T) -> T {
     IS_INSIDE.set(true);
     let result = code();
@@ -187,13 +193,15 @@ fn without_hooks<T>(code: impl FnOnce() -> T) -> T {
     result
 }
 
-/// Returns the index of this thread if a hook applies to it.
+/// Returns the index of this thread in the race, or `None` if the thread is not part of the race or
+/// is already inside the scheduler.
 fn controlled_thread() -> Option<usize> {
     let index = INDEX.get()?;
     if IS_INSIDE.get() { None } else { Some(index) }
 }
 
-/// Changes the state on behalf of a controlled thread, which then waits for its turn.
+/// Applies `change` to the race's state on behalf of the calling thread, which then waits for its
+/// turn to run. Does nothing on a thread that the scheduler does not control.
 fn step(change: impl FnOnce(&mut State, usize)) {
     let Some(thread) = controlled_thread() else {
         return;
@@ -205,7 +213,7 @@ fn step(change: impl FnOnce(&mut State, usize)) {
     });
 }
 
-/// Precedes an atomic operation, at which the thread may be preempted.
+/// The hook that is called before each atomic operation. The calling thread may be preempted here.
 extern "C" fn point() {
     step(|state, thread| {
         if thread != HELPER && IS_COUNTED.get() {
@@ -217,22 +225,27 @@ extern "C" fn point() {
     });
 }
 
-/// A thread that yields may be waiting for another in a loop.
+/// The hook that is called when a thread yields. Such a thread may be waiting for another thread in
+/// a loop, so the yield brings the next switch closer.
 extern "C" fn spin() {
     step(|state, thread| state.spend(thread, YIELD_COST));
 }
 
-/// Emulates a futex wait: unless `word` has changed, this thread gives up its turn until it is
-/// woken or `timeout` nanoseconds have passed. See [`Hooks::wait`] for the result.
+/// Emulates a futex wait for a thread of a race, in which only the thread that has the *turn* runs.
+/// If `word` still holds `expected`, this thread gives up its turn until it is woken or `timeout`
+/// nanoseconds have passed. See [`Hooks::wait`] for the result.
 ///
 /// # Safety
 ///
 /// `word` must point to a futex.
 unsafe extern "C" fn wait(word: *const u32, expected: u32, timeout: u64) -> i32 {
+    // The kernel performs the wait of a thread that the scheduler does not control.
     let Some(thread) = controlled_thread() else {
         return NOT_EMULATED;
     };
 
+    // `without_hooks` keeps the scheduler's own locking from entering the scheduler again.
+    // `with_turn` locks the race's state once this thread has the turn.
     without_hooks(|| {
         let mut locked = Locked::with_turn(thread);
         // SAFETY: a futex is an aligned word that is accessed atomically and outlives its waits.

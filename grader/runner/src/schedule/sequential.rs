@@ -24,7 +24,7 @@ pub(crate) fn run(schedule: Schedule, mut operations: Operations<'_>) -> Log {
     }
 }
 
-/// Runs `code`. There are no points of preemption to count.
+/// Runs `code`. This build is not instrumented, so there are no atomic operations to count.
 pub(crate) fn counted<T>(_is_counted: bool, code: impl FnOnce() -> T) -> T {
     code()
 }

@@ -5,30 +5,32 @@ use std::backtrace::Backtrace;
 /// The index of the thread that drives an async runtime. The operations are threads 0 and 1.
 pub const HELPER: usize = 2;
 
-/// Atomic operations in a row after which a thread must let another run, since it may be spinning.
+/// The number of atomic operations in a row after which a thread must let another thread run, since
+/// it may be waiting in a loop.
 const MAX_STREAK: u32 = 4000;
 
-/// Later switches are not recorded.
+/// The most switches between threads that are recorded for one run of a race.
 const MAX_SWITCHES: usize = 12;
 
-/// The preemptions of one run.
+/// The schedule of one run of a race: which thread starts, and where the threads are preempted.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Plan {
     /// The thread that starts.
     pub first: usize,
-    /// The index of the atomic operation before which each thread is preempted. With none, the
-    /// second thread starts only after the first has returned.
+    /// For each thread, the index of the atomic operation before which the thread is preempted. If
+    /// both are `None`, the second thread starts only after the first has returned.
     pub pauses: [Option<u32>; 2],
     /// Whether to capture a backtrace at each switch.
     pub locates: bool,
-    /// Whether the last preemption is only recorded, and nothing after it.
+    /// Whether the last preemption is recorded but not carried out. Nothing is recorded after that
+    /// preemption.
     pub is_dry: bool,
 }
 
 /// The reason why a thread stopped running.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stop {
-    /// The plan preempted it.
+    /// The plan preempted the thread.
     Preempted,
     /// The thread blocked or was spinning.
     Waited,
@@ -43,11 +45,11 @@ pub struct Switch {
     pub thread: usize,
     /// The reason why the thread stopped.
     pub stop: Stop,
-    /// The place where it stopped, if the plan asks for it.
+    /// The backtrace at which the thread stopped, if the plan asks for backtraces.
     pub backtrace: Option<Backtrace>,
 }
 
-/// The record of one run.
+/// The record of how the two threads ran in one run of a race.
 #[derive(Debug, Default)]
 pub struct Record {
     /// The number of atomic operations of each thread.
@@ -69,7 +71,7 @@ pub enum Status {
     Futex(usize),
     /// The thread is in another blocking call.
     Outside,
-    /// The helper waits until it is needed.
+    /// The helper thread, which drives an async runtime, waits until it is needed.
     Standby,
     /// The thread has ended, or does not exist.
     Done,
@@ -85,15 +87,17 @@ pub struct State {
     pub status: [Status; 3],
     /// Increases whenever the running thread calls the scheduler.
     pub progress: u64,
-    /// Whether an operation has asked the helper to run tasks.
+    /// Whether an operation has asked the helper thread to run the async runtime's tasks.
     pub tasks_are_due: bool,
     /// The record so far.
     pub record: Record,
     /// The operation that ran last.
     current: usize,
-    /// The cost spent since the last switch. See [`MAX_STREAK`].
+    /// The number of atomic operations since the last switch between threads. A yield counts as
+    /// many operations. See [`MAX_STREAK`].
     streak: u32,
-    /// The last stop of the current operation. It is a switch only if the other one runs next.
+    /// The reason and backtrace of the current operation's last stop. The stop is recorded as a
+    /// switch only if the other operation runs next.
     pending_stop: Option<(Stop, Option<Backtrace>)>,
     is_recording: bool,
 }
@@ -146,7 +150,8 @@ impl State {
         }
     }
 
-    /// Adds to the streak of `thread`. After a long one, the next ready thread runs.
+    /// Adds `cost` to the number of atomic operations that `thread` has performed in a row. If the
+    /// number gets too large, the thread may be waiting in a loop, so the next ready thread runs.
     pub fn spend(&mut self, thread: usize, cost: u32) {
         self.streak += cost;
         if self.streak < MAX_STREAK {
@@ -163,7 +168,8 @@ impl State {
         }
     }
 
-    /// Takes the turn from `thread`, which cannot go on, and gives it to another if possible.
+    /// Sets the `status` of `thread`, which cannot go on, and passes the turn to another thread
+    /// that can run, if there is one.
     pub fn suspend(&mut self, thread: usize, status: Status) {
         self.status[thread] = status;
         if status != Status::Done {

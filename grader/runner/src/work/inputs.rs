@@ -23,14 +23,16 @@ struct Inputs<I> {
     used: usize,
 }
 
-/// Boxes an operation that changes or consumes its input. Each call gets a new input from `make`,
-/// whose time and allocations are not measured.
+/// Boxes the operation of a workload that changes or consumes its input. Each call gets a new input
+/// from `make`, whose time and allocations are not measured.
 pub fn work_on<I: 'static>(
     make: impl Fn() -> I + 'static,
     mut operation: impl FnMut(&mut I) -> u64 + 'static,
 ) -> Work {
     let shared = Rc::new((make, RefCell::new(Inputs::empty())));
 
+    // The judge asks for all inputs of a timed batch in advance. Store the function that makes them
+    // in `LATEST`, from where the runner takes it after setting up the workload.
     let for_judge = Rc::clone(&shared);
     LATEST.set(Some(Box::new(move |count| {
         let (make, inputs) = &*for_judge;
@@ -41,6 +43,7 @@ pub fn work_on<I: 'static>(
         inputs.values.extend((0..count).map(|_| make()));
     })));
 
+    // Each call of the operation takes the next unused input.
     work(move || {
         let (make, inputs) = &*shared;
         let Inputs { values, used } = &mut *inputs.borrow_mut();

@@ -22,7 +22,9 @@ fn requested_rate() -> Option<f64> {
     std::env::var(SLOWDOWN).ok()?.parse().ok()
 }
 
-/// Calls `twin` on average `extra` times per call. Using a twin leaves the results unchanged.
+/// Returns an operation that calls `operation` once and `twin`, a second instance of the same
+/// workload, `extra` times on average. Calling a second instance leaves the results of `operation`
+/// unchanged.
 fn with_extra_calls(mut operation: Work, mut twin: Work, extra: f64) -> Work {
     let mut due = 0.0;
     work(move || {

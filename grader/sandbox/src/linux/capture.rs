@@ -3,7 +3,8 @@
 use crate::config::Profile;
 use crate::job::Job;
 
-/// The end of standard error survives truncation, because it says why a program aborted.
+/// The number of bytes at the end of standard error that survive truncation. The end is kept
+/// because it says why a program aborted.
 const TAIL_BYTES: usize = 1024;
 
 /// An output stream of a job.
@@ -14,7 +15,8 @@ pub(super) enum Stream {
     Channel,
 }
 
-/// The output so far. Standard output and error share the limit; the channel is counted apart.
+/// The output that a job has written so far. Standard output and standard error share one size
+/// limit. The channel (descriptor 4) has the same limit to itself.
 #[derive(Default)]
 pub(super) struct Capture {
     stdout: Vec<u8>,
@@ -23,7 +25,8 @@ pub(super) struct Capture {
     stderr_tail: Vec<u8>,
     channel: Vec<u8>,
     limit: usize,
-    /// A compiler's or a judge's output is parsed, so it must be complete.
+    /// Whether the output must be complete, because it is parsed. That is so for a compiler and a
+    /// judge.
     needs_all_output: bool,
     /// Whether any bytes were dropped.
     pub(crate) truncated: bool,
@@ -80,7 +83,8 @@ impl Capture {
         self.stderr_tail.drain(..excess);
     }
 
-    /// Appends the tail to standard error, and shortens the rest to stay within the limit.
+    /// Returns the job's output. The saved end of standard error is appended to standard error, and
+    /// the earlier output is shortened to stay within the limit.
     pub(crate) fn finish(mut self) -> Output {
         self.stderr.truncate(self.limit - self.stderr_tail.len());
         self.stderr.append(&mut self.stderr_tail);

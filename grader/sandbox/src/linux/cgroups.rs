@@ -25,7 +25,8 @@ use crate::Limits;
 mod hierarchy;
 mod mounts;
 
-/// Retries when other graders remove the parent group while a group is being created in it.
+/// The number of times that creating a control group is retried. Other graders may remove the
+/// parent group while a group is being created in it.
 const MAX_RETRIES: usize = 1000;
 
 /// The control groups of one sandbox.
@@ -34,12 +35,13 @@ pub(super) struct Cgroups {
     kind: Kind,
     /// Distinguishes the sandboxes of one process, so that each removes only its own groups.
     number: u32,
-    /// The slots whose groups this grader has used.
+    /// The sandbox slots whose control groups this grader has used.
     used: Mutex<BTreeSet<u32>>,
 }
 
 impl Cgroups {
-    /// Finds a writable hierarchy and removes stale groups.
+    /// Finds a writable hierarchy of control groups, and removes the groups that dead graders have
+    /// left there.
     pub(crate) fn open() -> Result<Self, NoHierarchy> {
         static OPENED: AtomicU32 = AtomicU32::new(0);
 
@@ -53,7 +55,7 @@ impl Cgroups {
         Ok(groups)
     }
 
-    /// Returns the group of a slot.
+    /// Returns the files of the control group that belongs to the sandbox slot `slot`.
     pub(crate) fn group(&self, slot: u32) -> Group {
         let directories = self.directories(slot);
         let (members_file, events_file) = match self.kind {
@@ -73,7 +75,8 @@ impl Cgroups {
         }
     }
 
-    /// Gives the group of a slot the limits of a job; the caller holds the slot.
+    /// Creates the control group of the sandbox slot `slot` if necessary, and sets its limits on
+    /// memory and tasks from `limits`. The caller must have reserved the slot.
     pub(crate) fn prepare(&self, slot: u32, limits: &Limits) -> io::Result<()> {
         if let Ok(mut used) = self.used.lock() {
             used.insert(slot);
@@ -91,8 +94,8 @@ impl Cgroups {
         set_limit(pids_directory, "pids.max", limits.tasks)
     }
 
-    /// Limits a group's memory and swap together to `bytes`. Errors for swap are ignored, because a
-    /// machine without swap has no file for it.
+    /// Limits a control group's memory and swap together to `bytes`. Errors about swap are ignored,
+    /// because a machine without swap has no file for that limit.
     fn limit_memory(&self, group: &Path, bytes: u64) -> io::Result<()> {
         match self.kind {
             Kind::Unified(_) => {
@@ -148,7 +151,8 @@ impl Cgroups {
             .collect()
     }
 
-    /// Returns the parent group in each hierarchy. That of the memory controller is the first.
+    /// Returns the directory of the parent group in each hierarchy. The memory controller's
+    /// hierarchy comes first.
     fn roots(&self) -> Vec<&Path> {
         match &self.kind {
             Kind::Unified(root) => vec![root],
@@ -176,7 +180,8 @@ impl Cgroups {
         }
     }
 
-    /// Removes the groups that this grader has used; its jobs have ended.
+    /// Removes the control groups that this grader has used. Call this after all its jobs have
+    /// ended.
     pub(crate) fn close(&self) {
         let used_slots = match self.used.lock() {
             Ok(used) => used.clone(),
@@ -210,8 +215,9 @@ fn owner_of(group_name: &OsStr) -> Option<i32> {
     owner.parse().ok()
 }
 
-/// Returns the end of the names of this PID namespace's groups. Containers may share a hierarchy,
-/// and a process ID from another one means nothing here.
+/// Returns the suffix with which the names of this PID namespace's control groups end. Containers
+/// may share a hierarchy of groups, and the process ID in another container's group name means
+/// nothing here.
 fn namespace_suffix() -> &'static str {
     static SUFFIX: LazyLock<String> = LazyLock::new(|| {
         let namespace = fs::metadata("/proc/self/ns/pid").map_or(0, |metadata| metadata.ino());

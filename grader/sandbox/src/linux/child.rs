@@ -1,4 +1,5 @@
-//! The sandbox child: the code that runs as `moulinette __sandbox POLICY PROGRAM ARGS...`.
+//! The sandbox child: the helper process that is started with the arguments `__sandbox POLICY
+//! PROGRAM ARGS...`. `POLICY` holds the child's instructions as JSON.
 //!
 //! ```text
 //! grader ── supervise ── enter, then the program in the same process        (Sandbox::run)
@@ -41,7 +42,8 @@ mod usage;
 mod view;
 mod wall_clock;
 
-/// Acts as the sandbox child if this process was started as one, and returns its exit status.
+/// Acts as the sandbox child, the helper process that confines or supervises a job, if this process
+/// was started as such a child. Returns the child's exit status, or `None` for any other process.
 ///
 /// Call this first in `main`, before any thread is started or any file is opened.
 pub fn run_if_child() -> Option<ExitCode> {
@@ -52,7 +54,8 @@ pub fn run_if_child() -> Option<ExitCode> {
     Some(main(arguments))
 }
 
-/// Runs the stage that the policy names. `arguments` are those after `__sandbox`.
+/// Runs the sandbox child. `arguments` are the arguments after `__sandbox`: the child's
+/// instructions as JSON (a `Policy`), which name its role, followed by the job's command line.
 fn main(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
     let Some(policy) = arguments.next().and_then(parse_policy) else {
         eprintln!("moulinette: `{ARGUMENT}` is used by moulinette itself; see `moulinette --help`");
@@ -73,7 +76,7 @@ fn parse_policy(argument: OsString) -> Option<Policy> {
     serde_json::from_slice(argument.as_bytes()).ok()
 }
 
-/// Kills every process of the policy's control group and user.
+/// Kills every process of the control group and of the user that `policy` names.
 fn clean_up(policy: &Policy) -> ExitCode {
     if let Some(group) = &policy.group {
         group.kill();

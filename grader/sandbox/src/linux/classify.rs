@@ -7,7 +7,8 @@ use crate::{Clock, Resource, Termination};
 
 /// The exit status of a Rust program that panics.
 const PANIC_STATUS: i32 = 101;
-/// Messages of failed allocations. They count only if the program then aborts.
+/// The messages with which programs report a failed allocation. A message counts as running out of
+/// memory only if the program then aborts.
 const OUT_OF_MEMORY: &[&[u8]] = &[
     b"memory allocation of ",
     b"LLVM ERROR: out of memory",
@@ -22,7 +23,8 @@ const THREAD_WITHOUT_STACK: &[&[u8]] = &[
     b"failed to set up alternative stack guard page",
 ];
 
-/// Classifies the end that the supervisor reported.
+/// Converts `end`, the way in which the supervisor saw a job end, to the termination that the
+/// sandbox's caller receives.
 ///
 /// A Rust program that runs out of threads or memory panics or aborts. Its message in `stderr`
 /// tells these cases from other panics and aborts.

@@ -35,7 +35,7 @@ pub(super) struct Finished {
 ///
 /// The supervisor is the process that runs the job, enforces its limits and reports how it ended.
 /// The report in the result is empty if the supervisor died or had to be killed. `lease` reserves a
-/// user ID and a control group for the job, if it has any.
+/// user ID and a control group for the job; it is `None` if the job gets neither.
 pub(super) fn supervise(
     job: &Job,
     argv: &[OsString],
@@ -51,6 +51,7 @@ pub(super) fn supervise(
     job.supervisor_pid
         .store(supervisor.as_raw().cast_unsigned(), Ordering::Relaxed);
 
+    // Write the job's input and collect its output, until the supervisor has sent its report.
     let received = runtime.block_on(pipes.communicate(job, supervisor));
     let has_report = matches!(
         received,
@@ -109,11 +110,11 @@ pub(super) fn command_line(job: &Job) -> Command {
     command
 }
 
-/// Combines the supervisor's `report` with the job's captured output. `elapsed` is used as the
-/// wall-clock time if the supervisor measured none.
+/// Builds the outcome of a finished `job` from the supervisor's `report` and the job's output in
+/// `capture`. `elapsed` is used as the wall-clock time if the supervisor measured none.
 pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Duration) -> Outcome {
-    // `truncated` says that some output was dropped. `overflow` says that the caller needs the
-    // dropped part, which ends the job.
+    // `truncated` says that some output was dropped at the size limit. `overflow` says that the
+    // dropped part was needed, as a compiler's output is, so the job was killed.
     let overflow = capture.overflow;
     let truncated = capture.truncated;
     let Output {

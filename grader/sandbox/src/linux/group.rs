@@ -9,7 +9,8 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde::{Deserialize, Serialize};
 
-/// The files of a control group. With version 1, it spans several hierarchies.
+/// The files of a control group. With version 1 of control groups, a group spans several
+/// hierarchies.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Group {
     /// The file that lists and accepts members, in each hierarchy.
@@ -28,7 +29,8 @@ impl Group {
         Ok(())
     }
 
-    /// Kills all members. There are some only if a supervisor was killed.
+    /// Kills all processes in the control group. The group has processes left only if a supervisor
+    /// was killed.
     pub(crate) fn kill(&self) {
         for file in &self.members {
             let members = fs::read_to_string(file).unwrap_or_default();
@@ -48,7 +50,8 @@ impl Group {
         counter(&events, "oom_kill")
     }
 
-    /// Returns how often the group has reached its own memory limit, rather than that of a parent.
+    /// Returns how often the control group has reached its own memory limit, as opposed to a parent
+    /// group's limit.
     pub(crate) fn memory_limit_hits(&self) -> u64 {
         let read = |name| {
             let file = Path::new(&self.events).with_file_name(name);

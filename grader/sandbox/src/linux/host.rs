@@ -8,7 +8,7 @@ use super::identity::{is_root, read_own};
 use super::users::{LARGE, SMALL, UserRange, is_job_user};
 use crate::error::{SandboxError, system};
 
-/// The required capabilities and their bit numbers.
+/// The capabilities that are needed to run jobs as separate users, each with its bit number.
 const NEEDED: [(&str, u32); 4] = [
     ("CAP_CHOWN", 0),
     ("CAP_KILL", 5),
@@ -34,7 +34,8 @@ pub(super) enum NoUsers {
     FixedGroups,
 }
 
-/// Returns the users that jobs can run as.
+/// Returns the range of user IDs that jobs can run as, or the reason why this host cannot give jobs
+/// users of their own.
 pub(super) fn users() -> Result<UserRange, NoUsers> {
     if !is_root() {
         return Err(NoUsers::NotRoot);
@@ -72,7 +73,9 @@ fn missing_capability(status: &str) -> Option<&'static str> {
     None
 }
 
-/// Returns whether one line of an ID map covers a range and its guard IDs.
+/// Returns whether one line of `map`, the text of `/proc/self/uid_map` or `gid_map`, covers the IDs
+/// of `range` and their guard IDs. A guard ID is used while the processes of a job's user are
+/// killed.
 fn is_mapped(map: &str, range: UserRange) -> bool {
     let start = u64::from(range.first);
     // The range is followed by as many guard IDs.

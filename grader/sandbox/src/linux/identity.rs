@@ -17,13 +17,14 @@ pub(super) fn host_user() -> u32 {
     only_mapped_user(&read_own("uid_map")).unwrap_or(geteuid().as_raw())
 }
 
-/// Reads a file of `/proc/self`. One that cannot be read counts as empty: a kernel without user
+/// Reads a file of `/proc/self`. A file that cannot be read counts as empty: a kernel without user
 /// namespaces, for example, has no `uid_map`.
 pub(super) fn read_own(file: &str) -> String {
     fs::read_to_string(format!("/proc/self/{file}")).unwrap_or_default()
 }
 
-/// Returns the outer ID of the namespace's user, if `map` has only one. See `user_namespaces(7)`.
+/// Returns the ID that a user namespace's only user has outside the namespace, or `None` unless
+/// `map`, the text of `uid_map`, maps exactly one user. See `user_namespaces(7)`.
 fn only_mapped_user(map: &str) -> Option<u32> {
     let fields: Vec<&str> = map.split_ascii_whitespace().collect();
     match fields[..] {

@@ -11,7 +11,7 @@ const LANDLOCK_SCOPE: i32 = 6;
 /// A kind of isolation that strict mode requires.
 struct Requirement {
     isolates: &'static str,
-    /// One of these must be active.
+    /// The names of the layers that provide this isolation. At least one must be active.
     layers: &'static [&'static str],
     remedy: &'static str,
 }
@@ -44,7 +44,7 @@ const STRICT_REQUIREMENTS: [Requirement; 4] = [
 pub(super) struct Layers(Vec<Layer>);
 
 impl Layers {
-    /// Creates a list that contains only supervision.
+    /// Creates a list whose only layer is `supervision`, which is always active.
     pub(crate) fn new() -> Self {
         let mut layers = Self(Vec::new());
         layers.add("supervision", LayerState::Active);
@@ -62,8 +62,8 @@ impl Layers {
     /// Adds the state of each probed layer to this list. Returns the isolation settings for jobs,
     /// which turn on every layer that works and is not disabled.
     ///
-    /// A layer is one means of isolation, such as Landlock. `support` says which ones worked when a
-    /// probe process tried them on this host, and `without` names those that are disabled.
+    /// A layer is one means of isolation, such as Landlock. `support` says which layers worked when
+    /// a probe process tried them on this host, and `without` names the layers that are disabled.
     /// `shared_proc` says that the namespaces work only with the host's `/proc`.
     pub(crate) fn add_probed(
         &mut self,
@@ -108,8 +108,8 @@ impl Layers {
         isolation
     }
 
-    /// Records Landlock and its later features. They share its state, unless the kernel is too old
-    /// for them.
+    /// Records the layer `landlock` with the state `landlock`, and a layer for each later feature
+    /// of Landlock. A feature has the same state, unless the kernel is too old for that feature.
     fn add_landlock(&mut self, landlock: &LayerState, support: &Support) {
         self.add("landlock", landlock.clone());
 

@@ -47,7 +47,8 @@ pub(super) struct Received {
 }
 
 impl Pipes {
-    /// Creates the pipes, and returns both ends.
+    /// Creates the pipes of a job and the control socket to its supervisor. Returns the grader's
+    /// ends, and the ends that the supervisor must inherit.
     pub(crate) fn open(job: &Job) -> io::Result<(Self, SupervisorEnds)> {
         let (control, peer) = std::os::unix::net::UnixStream::pair()?;
         control.set_nonblocking(true)?;
@@ -73,8 +74,11 @@ impl Pipes {
         Ok((pipes, ends))
     }
 
-    /// Writes the job's input and collects its output, until the supervisor has reported, died or
-    /// stayed stopped. Asks it to kill a job that is cancelled, stalls or overflows its output.
+    /// Writes the job's input and collects its output, until the supervisor has sent its report,
+    /// has died or has stayed stopped. Returns the output and the report.
+    ///
+    /// Asks the supervisor to kill the job if the job is cancelled, if its watchdog finds that it
+    /// makes no progress (a stall), or if output that is needed exceeds the size limit.
     pub(crate) async fn communicate(mut self, job: &Job, supervisor: Pid) -> io::Result<Received> {
         let capture = RefCell::new(Capture::new(job));
         // This token is cancelled with the job, or by an output stream that exceeds its limit.
@@ -96,6 +100,7 @@ impl Pipes {
             let _ = to_supervisor.shutdown().await;
         };
 
+        // Besides the standard streams, a job may have a channel: a pair of pipes for messages.
         let stdin = self.stdin;
         let channel_in = self.channel_in;
         let [stdout, stderr, channel_out] = &mut self.outputs;
@@ -214,8 +219,8 @@ async fn write_and_close(mut pipe: Sender, bytes: &[u8]) {
     let _ = pipe.write_all(bytes).await;
 }
 
-/// Completes when the supervisor has been stopped or frozen for [`STOP_TIMEOUT`]. There is no
-/// deadline, because the job's limits do not count the time that a loaded host takes.
+/// Completes when the supervisor has been stopped or frozen for [`STOP_TIMEOUT`]. A supervisor that
+/// is not stopped has no deadline, because a job's limits do not count the delays of a loaded host.
 async fn wait_for_suspension(supervisor: Pid) {
     let mut seconds_held = 0;
     while seconds_held < STOP_TIMEOUT.as_secs() {
@@ -228,8 +233,8 @@ async fn wait_for_suspension(supervisor: Pid) {
     }
 }
 
-/// Returns whether a process is stopped by a signal (`T`) or a debugger (`t`), or in an
-/// uninterruptible sleep (`D`), as a frozen one is.
+/// Returns whether a process is stopped by a signal (`T`) or a debugger (`t`), or is in an
+/// uninterruptible sleep (`D`), which is the state of a frozen process.
 fn is_held(pid: Pid) -> bool {
     let stat = Process::new(pid.as_raw()).and_then(|process| process.stat());
     stat.is_ok_and(|stat| matches!(stat.state, 'T' | 't' | 'D'))

@@ -38,10 +38,12 @@ const CONFINING_LAYERS: [&str; 9] = [
 /// Runs jobs as supervised processes.
 #[derive(Debug)]
 pub struct ProcessSandbox {
-    /// The executable of the sandbox child.
+    /// The executable that is started as the sandbox child, the helper process that confines or
+    /// supervises a job.
     executable: PathBuf,
     mode: SandboxMode,
-    /// Slots for jobs, if they have users or groups.
+    /// The sandbox slots, each of which reserves a user ID and a control group for one job. `None`
+    /// if jobs get neither.
     slots: Option<Slots>,
     /// Whether each job runs as its slot's user.
     has_users: bool,
@@ -65,7 +67,8 @@ impl ProcessSandbox {
         Self::without(executable, mode, &Without::new())
     }
 
-    /// Like [`Self::new`], but disables the isolation layers that `without` names.
+    /// Like [`Self::new`], but disables the isolation layers that `without` names. `executable` is
+    /// started as the helper process that confines each job.
     ///
     /// In strict mode, this fails if a layer that the mode requires is not active.
     pub fn without(
@@ -93,6 +96,8 @@ impl ProcessSandbox {
             return Ok(sandbox);
         }
 
+        // Probe the host, and turn on each layer that works. `below_strict` then describes each
+        // requirement of strict mode that is not met.
         sandbox.detect_layers(without)?;
         if mode == SandboxMode::Strict {
             let missing = sandbox.layers.below_strict();
@@ -128,8 +133,11 @@ impl ProcessSandbox {
         self.landlock_abi
     }
 
-    /// Parses the supervisor's report. Returns `None` if it is missing and the job cannot be the
-    /// cause.
+    /// Parses the report of the supervisor that has `finished`. A valid report shows that the
+    /// supervisor has killed the job's processes, so the `lease` is told to skip its own cleanup.
+    ///
+    /// If the report is missing and the job may have killed its supervisor, returns a report that
+    /// the job was killed. If the job cannot be the cause, returns `None`.
     fn read_report(
         &self,
         job: &Job,
@@ -178,6 +186,9 @@ impl Sandbox for ProcessSandbox {
         } else {
             Channel::None
         };
+
+        // The policy holds the instructions for the supervisor, which gets them on its command
+        // line.
         let policy = self.policy(job, Stage::Supervise, lease.as_ref(), channel);
 
         let started = Instant::now();

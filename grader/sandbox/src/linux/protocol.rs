@@ -8,31 +8,37 @@ use serde::{Deserialize, Serialize};
 use super::group::Group;
 use crate::{Limits, Network, Profile};
 
-/// The first argument of a sandbox child.
+/// The first command-line argument of a sandbox child, the helper process that confines or
+/// supervises a job.
 pub(crate) const ARGUMENT: &str = "__sandbox";
 
-/// The descriptor from which a program reads its channel. It follows the standard streams.
+/// The file descriptor from which a sandboxed program reads its channel, the pipes that carry its
+/// messages. The number follows those of the standard streams.
 pub(super) const CHANNEL_IN: i32 = 3;
-/// The descriptor to which a program writes its channel.
+/// The file descriptor to which a sandboxed program writes the messages of its channel.
 pub(super) const CHANNEL_OUT: i32 = 4;
 /// The descriptor of the supervisor's control socket, and of the error pipe in *enter*.
 ///
 /// The supervisor writes the program's process ID (four bytes, big-endian), and later a JSON
 /// [`Report`]. The grader shuts its side down to stop the job.
 pub(super) const CONTROL: i32 = 5;
-/// The descriptor of the slot's lock file, which the supervisor holds until it exits.
+/// The file descriptor of the lock file that reserves a job's user ID and control group. The
+/// supervisor holds the lock until it exits.
 pub(super) const LOCK: i32 = 6;
-/// The number of slots, which limits the concurrent jobs on one host.
+/// The number of sandbox slots, which limits the concurrent jobs on one host. A slot reserves a
+/// user ID and a control group for one job.
 pub(super) const SLOT_COUNT: u32 = 256;
-/// The layer that stands for `RLIMIT_DATA`.
+/// The name under which `RLIMIT_DATA` is listed among the isolation layers.
 pub(super) const DATA: &str = "rlimit-data";
-/// The layer that stands for `RLIMIT_AS`.
+/// The name under which `RLIMIT_AS` is listed among the isolation layers.
 pub(super) const ADDRESS_SPACE: &str = "rlimit-as";
 
-/// How long a stopped process is waited for. Then its job is ended, so that it can be run again.
+/// The time for which the sandbox waits for a stopped process to be continued. After that time the
+/// job is ended, so that it can be run again.
 pub(super) const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The instructions for a sandbox child.
+/// The instructions for a sandbox child, the helper process that confines or supervises a job: its
+/// role, and the job's sandbox settings. This is unrelated to the course's policy on submissions.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Policy {
     /// The child's role.
@@ -49,7 +55,7 @@ pub(super) struct Policy {
     pub(crate) reads: Vec<OsString>,
     /// The network access.
     pub(crate) network: Network,
-    /// Whether a submission's program may start others.
+    /// Whether a submission's program may start other programs.
     pub(crate) children: bool,
     /// Whether resource limits and no-new-privs are applied.
     pub(crate) confined: bool,
@@ -68,7 +74,7 @@ pub(super) struct Policy {
 /// The layers of confinement that a host may lack.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(super) struct Isolation {
-    /// The owner of the namespaces, if they are used.
+    /// The way in which the job's namespaces are created, or `None` if namespaces are not used.
     pub(crate) namespaces: Option<Owner>,
     /// Whether the supervisor has created a PID namespace.
     pub(crate) processes: bool,
@@ -102,11 +108,11 @@ pub(super) enum Stage {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Channel {
-    /// Both are closed.
+    /// Descriptors 3 and 4 are closed.
     None,
-    /// Both are inherited.
+    /// Descriptors 3 and 4 are inherited from the grader.
     Inherited,
-    /// The child's standard input and output are moved there.
+    /// The sandbox child's standard input and output are moved to descriptors 3 and 4.
     Stdio,
 }
 
@@ -115,11 +121,11 @@ pub(super) enum Channel {
 pub(super) struct Report {
     /// How the program ended.
     pub(crate) end: End,
-    /// The cpu time of all processes of the job, nanoseconds.
+    /// The CPU time of all processes of the job, in nanoseconds.
     pub(crate) cpu: u64,
     /// The wall-clock time, in nanoseconds.
     pub(crate) wall: u64,
-    /// The largest resident size of a process of the job, bytes.
+    /// The largest resident size of a process of the job, in bytes.
     pub(crate) max_rss: u64,
     /// See [`Outcome::paused`](crate::Outcome::paused).
     pub(crate) paused: bool,
@@ -147,7 +153,7 @@ impl Report {
 pub(super) enum End {
     /// The program exited with this status.
     Exited(i32),
-    /// By a signal that the supervisor did not send.
+    /// The program was killed by this signal, which the supervisor did not send.
     Signalled(i32),
     /// The program exceeded the CPU time limit.
     Cpu,
@@ -159,14 +165,15 @@ pub(super) enum End {
     Memory,
     /// One of the program's processes stayed stopped for [`STOP_TIMEOUT`].
     Suspended,
-    /// The grader stopped it.
+    /// The grader asked the supervisor to stop the program.
     Stopped,
     /// The program could not be started, for the given reason.
     Failed(String),
 }
 
 impl Policy {
-    /// Whether the supervisor is given the lock of a slot.
+    /// Returns whether the job has a user ID or a control group of its own. The supervisor is then
+    /// given the lock file of the slot that reserves them.
     pub(crate) fn has_slot(&self) -> bool {
         self.uid.is_some() || self.group.is_some()
     }
@@ -176,10 +183,12 @@ impl Policy {
         self.profile == Profile::Compile || self.children
     }
 
-    /// Returns the owner of the job's PID namespace, if it needs one and can have one.
+    /// Returns the way in which the job's PID namespace is created, or `None` if the job needs none
+    /// or cannot have one.
     ///
-    /// A job that cannot fork needs none. A user namespace around the supervisor would not map the
-    /// job's own user, who then keeps the job apart instead.
+    /// A job that cannot fork needs no PID namespace. A job with a user ID of its own cannot have
+    /// one inside a user namespace, because the supervisor's user namespace would not map that ID.
+    /// The separate user then isolates the job's processes instead.
     pub(crate) fn pid_namespace(&self) -> Option<Owner> {
         let owner = self.isolation.namespaces?;
         let may_fork = self.starts_programs() || !self.isolation.seccomp;
@@ -203,13 +212,16 @@ impl Policy {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Owner {
-    /// The host's. Root creates the namespaces and then switches to the job's user.
+    /// The host's user namespace. Root creates the other namespaces and then switches to the job's
+    /// user.
     Root,
-    /// A new, unprivileged one. Executing the program drops the capabilities in it.
+    /// A new, unprivileged user namespace. Executing the program drops the capabilities in that
+    /// namespace.
     User,
 }
 
-/// The probe's results. Each error says why a layer is unavailable.
+/// The isolation layers that this host supports, as a probe process has found by trying them. Each
+/// error says why a layer is unavailable.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Support {
     /// The way in which namespaces can be created.
@@ -222,7 +234,8 @@ pub(crate) struct Support {
     pub(crate) group: Result<(), String>,
     /// The resource limits that cannot be lowered: the layer's name, and the reason.
     pub(crate) refused_limits: Vec<(String, String)>,
-    /// Other defects of the host, in the same form.
+    /// Other features that work badly on this host, such as a coarse CPU clock: the layer's name,
+    /// and the reason.
     pub(crate) defects: Vec<(String, String)>,
 }
 

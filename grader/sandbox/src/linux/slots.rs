@@ -35,15 +35,18 @@ pub(super) enum SlotsError {
     Write { directory: PathBuf, source: Errno },
 }
 
-/// Hands out slots.
+/// The host's sandbox slots. A slot is a lock file that reserves a user ID and a control group for
+/// one job.
 #[derive(Debug)]
 pub(super) struct Slots {
     directory: PathBuf,
-    /// The users of jobs, and the place among them where this container starts.
+    /// The range of user IDs for jobs, and the offset in that range at which this container's IDs
+    /// start.
     users: Option<(UserRange, u32)>,
 }
 
-/// Exclusive use of a slot, until dropped.
+/// The exclusive use of a sandbox slot, which provides one job's user ID and control group. The
+/// slot stays reserved until this value is dropped.
 #[derive(Debug)]
 pub struct Lease {
     slot: u32,
@@ -54,7 +57,8 @@ pub struct Lease {
 }
 
 impl Slots {
-    /// Opens the current user's slot directory. With `users`, each slot has a user ID.
+    /// Opens the directory of the current user's lock files, one for each sandbox slot. If `users`
+    /// is given, each slot has a user ID from that range.
     pub(crate) fn open(users: Option<UserRange>) -> Result<Self, SlotsError> {
         let directory = match identity::host_user() {
             0 => PathBuf::from(DIRECTORY),
@@ -100,11 +104,13 @@ impl Slots {
         }
     }
 
-    /// Locks the first free slot.
+    /// Reserves the first free sandbox slot, by locking its file. A slot provides one job's user ID
+    /// and control group.
     pub(crate) fn lease(&self) -> Result<Lease, SandboxError> {
         for index in 0..SLOT_COUNT {
             let uid = self.users.map(|(range, offset)| range.user(offset, index));
-            // Graders that share the directory may start at different users.
+            // Graders that share the directory may start at different user IDs, so a slot is named
+            // after its user ID if it has one.
             let slot = uid.unwrap_or(index);
 
             let action = format!("lock slot {slot} in `{}`", self.directory.display());
@@ -139,12 +145,13 @@ impl Lease {
         self.lock.as_fd()
     }
 
-    /// Sets the command that runs on drop.
+    /// Sets the command that kills the job's remaining processes when the lease is dropped.
     pub(super) fn set_cleanup(&mut self, command: Vec<OsString>) {
         self.cleanup = Some(command);
     }
 
-    /// Cancels that command, because the supervisor has cleaned up.
+    /// Cancels the command that would kill the job's remaining processes on drop, because the
+    /// supervisor has already killed them.
     pub(super) fn skip_cleanup(&mut self) {
         self.cleanup = None;
     }
@@ -165,8 +172,8 @@ impl Drop for Lease {
     }
 }
 
-/// Makes `uid` the owner of a directory and its contents, except hard links to the host's files.
-/// No job runs in the directory, so the walk cannot race with one.
+/// Makes `uid` the owner of a directory and its contents, except hard links to the host's files. No
+/// job is running in the directory, so no job can change the files during the walk.
 pub(super) fn chown_directory(directory: &Path, uid: u32) -> io::Result<()> {
     if fs::symlink_metadata(directory)?.uid() == uid {
         return Ok(());

@@ -45,8 +45,8 @@ pub(super) fn spawn<'a>(
 
 /// Returns the actions that put each descriptor at its number in the new process.
 ///
-/// All of them are first copied to spare numbers, above every source and target, because one
-/// descriptor's source may be another's target.
+/// All descriptors are first copied to spare numbers, above every source and target, because one
+/// descriptor's source may be another descriptor's target.
 fn placing_actions(given: &[(BorrowedFd<'_>, RawFd)]) -> io::Result<PosixSpawnFileActions> {
     let highest = given
         .iter()

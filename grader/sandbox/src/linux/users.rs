@@ -11,19 +11,22 @@ use std::path::Path;
 
 use procfs::process::Process;
 
-/// A range of user IDs for jobs. It is followed by as many IDs for [`guard`].
+/// A range of user IDs for jobs. The range is followed by equally many reserved IDs, which
+/// [`guard`] returns.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct UserRange {
     pub(crate) first: u32,
     pub(crate) count: u32,
 }
 
-/// The usual range. It lies above the IDs that systemd gives to containers.
+/// The usual range of user IDs for jobs. The range lies above the IDs that systemd gives to
+/// containers.
 pub(super) const LARGE: UserRange = UserRange {
     first: 0x7000_0000,
     count: 1 << 25,
 };
-/// The range for containers that map only 65,536 IDs. Neighbours may choose the same user here.
+/// The range of user IDs for jobs in a container that maps only 65,536 IDs. Neighbouring containers
+/// may choose the same user in this range.
 pub(super) const SMALL: UserRange = UserRange {
     first: 61_000,
     count: 256,
@@ -46,7 +49,9 @@ pub(super) fn is_job_user(uid: u32) -> bool {
     guard(uid).is_some()
 }
 
-/// Returns an ID that is reserved together with a job's user, and that no job runs as.
+/// Returns the guard ID of the job's user `uid`, or `None` if `uid` is not a job's user. The guard
+/// ID is reserved together with `uid`, and no job runs as it. The process that kills the job's
+/// processes takes this ID.
 pub(super) fn guard(uid: u32) -> Option<u32> {
     let range = [LARGE, SMALL]
         .into_iter()
@@ -54,8 +59,9 @@ pub(super) fn guard(uid: u32) -> Option<u32> {
     Some(uid + range.count)
 }
 
-/// Returns a number that differs between containers. It stays the same within one, so that a grader
-/// finds the processes that a killed one left. `locks` is the directory of the slots.
+/// Returns the offset at which this container starts in the range of user IDs for jobs. The offset
+/// differs between containers. It stays the same within a container, so that a grader finds the
+/// processes that a killed grader has left. `locks` is the directory of the slots' lock files.
 pub(super) fn container_offset(locks: &Path) -> u32 {
     // The directory may come from a shared image, and the kernel reuses the numbers of namespaces.
     // So neither is enough, and the start time of the container's first process is added.

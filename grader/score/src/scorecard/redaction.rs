@@ -15,8 +15,9 @@ impl Scorecard {
         self.for_platform(audience)
     }
 
-    /// Like [`Scorecard::for_audience`], but keeps withheld results, for a platform that hides
-    /// them.
+    /// Redacts the scorecard like [`Scorecard::for_audience`], but keeps the results that are
+    /// withheld until the due date. This is for a grading platform that itself hides these results
+    /// from students.
     pub fn for_platform(mut self, audience: Audience) -> Self {
         if audience == Audience::Student && self.audience == Audience::Instructor {
             self.audience = Audience::Student;
@@ -27,12 +28,15 @@ impl Scorecard {
 }
 
 impl ExerciseScore {
-    /// Removes all that would show a student the hidden criteria, or the points of hidden checks.
+    /// Removes everything that would show a student the criteria that only instructors see, or the
+    /// points of hidden checks.
     fn redact(&mut self) {
         // The totals would reveal the points of hidden checks.
         self.trust = None;
         self.criteria
             .retain(|criterion| criterion.visibility == Visibility::Public);
+
+        // A marker's comment on a criterion that was just removed is removed too.
         self.comments.retain(|comment| match &comment.criterion {
             Some(id) => self.criteria.iter().any(|criterion| criterion.id == *id),
             None => true,

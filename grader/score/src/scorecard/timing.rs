@@ -20,18 +20,18 @@ pub struct Timing {
     pub(crate) jobs: u32,
     /// Durations of single stages, milliseconds.
     pub(crate) stages_ms: BTreeMap<String, f64>,
-    /// The exercises.
+    /// The timings of each exercise, by its ID.
     pub exercises: BTreeMap<ExerciseId, ExerciseTiming>,
 }
 
 /// How long one exercise took.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct ExerciseTiming {
-    /// Milliseconds.
+    /// The time that grading the exercise took, in milliseconds.
     pub wall_ms: f64,
     /// Whether the results were cached. Check timings are then those of the original run.
     pub(crate) cached: bool,
-    /// The exercise's checks.
+    /// The timings of each check of the exercise, by its ID.
     pub checks: BTreeMap<CheckId, CheckTiming>,
     /// The compiler calls of this grading that had to be repeated.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -45,7 +45,8 @@ impl Scorecard {
             translate(&mut concept.title, &concept.title_translations);
         }
 
-        // While results are withheld, students get this nested scorecard instead.
+        // While the results of hidden checks are withheld, students get the nested scorecard
+        // `before_due` instead.
         if let Some(card) = &mut self.before_due {
             card.translate(language);
         }

@@ -13,16 +13,16 @@ use moulinette_model::message::Message;
 /// The reason why a file of an upload was not loaded.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum FileError {
-    /// The system could not read it.
+    /// The operating system could not read the file.
     #[error(transparent)]
     Io(#[from] io::Error),
-    /// It breaks a limit or a rule, which the message explains to the student.
+    /// The file breaks a limit or a rule, which the message explains to the student.
     #[error(transparent)]
     Refused(Message),
 }
 
 impl FileError {
-    /// Returns the reason for a report. The system's own text is not translated.
+    /// Returns the error as a message for a report. The text of an I/O error is not translated.
     pub(super) fn into_message(self) -> Message {
         match self {
             Self::Io(error) => Message::from(error.to_string()),
@@ -31,7 +31,9 @@ impl FileError {
     }
 }
 
-/// Reads a regular file of at most `limit` bytes. Links must stay inside the canonical `folder`.
+/// Reads the regular file at `path` below `folder`, which must be a canonical path. The upload is
+/// untrusted, so this refuses a file of more than `limit` bytes, a special file such as a named
+/// pipe, and a link that leads out of `folder`.
 pub(super) fn read_inside(folder: &Path, path: &str, limit: u64) -> Result<Vec<u8>, FileError> {
     let real_path = folder.join(path).canonicalize()?;
     if !real_path.starts_with(folder) {

@@ -1,8 +1,9 @@
-//! Reports files that were not graded but may hold the work, such as `src/lib (1).rs`.
+//! Reports *misplaced* files: files that are not graded but may hold the student's solution, such
+//! as `src/lib (1).rs`.
 //!
 //! Names say little, so a file is reported if it defines the same items as a graded file, and is
-//! not part of another package. The result is a note for the student and the instructor, and never
-//! changes a mark.
+//! not part of another Cargo package. The result is a note for the student and the instructor, and
+//! never changes a mark.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,21 +33,26 @@ const MAX_ENTRIES: usize = 5_000;
 /// Folders whose files are not expected to be part of the library.
 const OTHER_TARGETS: [&str; 5] = ["benches", "bin", "examples", "target", "tests"];
 
-/// The texts of files, by path. An archive is listed with an empty text.
+/// The texts of files, by path. A file that is an archive has an empty text.
 type Files = BTreeMap<String, String>;
 
-/// Searches one upload for misplaced work.
+/// Searches one upload for files that are not graded but may hold the student's solution, such as
+/// `src/lib (1).rs`.
 pub(super) struct Search<'a> {
     /// The Rust files outside all exercises, by their path in the upload.
     outside: Files,
     limits: &'a LoadLimits,
-    /// The allowance for opening the archives inside exercises.
+    /// The remaining size limits for extracting the archives that are found inside exercise
+    /// folders.
     budget: RefCell<Budget>,
 }
 
 impl<'a> Search<'a> {
-    /// Reads the Rust files that belong to no exercise and to no other package.
+    /// Prepares the search of one upload, by reading the Rust files that belong to no exercise and
+    /// to no unrelated Cargo package. `layout` says which folders of the upload hold exercises.
     pub(super) fn new(layout: &Layout, limits: &'a LoadLimits) -> Self {
+        // The unassigned folders hold no exercise. If such a folder has a Cargo package and was
+        // matched to no exercise, it is an unrelated project.
         let mut other_packages = BTreeSet::new();
         for folder in &layout.unassigned {
             if folder.label.is_none() && package_name(&folder.path).is_some() {
@@ -72,7 +78,10 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Adds a finding to `outcome` for each file that was not graded but may hold the work.
+    /// Adds a finding to `outcome` for each file that is not graded but looks like another copy of
+    /// a graded file, such as `src/lib (1).rs`. The student may have put the solution there by
+    /// mistake.
+    ///
     /// `outcome` is the result of reading `exercise` from `folder`.
     pub(super) fn annotate(
         &self,
@@ -84,6 +93,8 @@ impl<'a> Search<'a> {
             return outcome;
         };
         let targets = Targets::find(sources, &StudentManifest::read(sources), exercise);
+
+        // `entry` is the path of the crate's root file, such as `src/lib.rs`.
         let Some(entry) = &targets.entry else {
             return outcome;
         };
@@ -91,11 +102,16 @@ impl<'a> Search<'a> {
         // `graded` maps the path of each file that is part of a crate to its text.
         let graded = find_modules(sources, &targets);
         let mut reported = 0;
+
+        // The candidates are the Rust files and archives in the folder, and the Rust files outside
+        // all exercises. Graded files and the crate's data files (`assets`) are skipped.
         for (path, text) in self.read_candidates(folder) {
             if graded.contains_key(&path) || sources.assets.contains_key(&path) {
                 continue;
             }
 
+            // Find the graded file that the candidate resembles. A path with a `stem` is an
+            // archive, whose contents are compared.
             let original = if archive::stem(&path).is_some() {
                 self.find_original_in_archive(&folder.path.join(&path), &graded, entry)
             } else {
@@ -119,8 +135,8 @@ impl<'a> Search<'a> {
         outcome
     }
 
-    /// Returns the path of the `graded` file of which the `archive` may hold another version; see
-    /// [`find_original`].
+    /// Returns the path of a `graded` file that some file in `archive` resembles; see
+    /// [`find_original`]. `entry` is the path of the crate's root file.
     fn find_original_in_archive<'g>(
         &self,
         archive: &Path,
@@ -132,7 +148,8 @@ impl<'a> Search<'a> {
             .find_map(|(path, text)| find_original(path, text, graded, entry))
     }
 
-    /// Returns the Rust files in an archive, or none if it cannot be opened.
+    /// Returns the Rust files in the archive at `path`, or no files if the archive cannot be
+    /// extracted.
     fn read_archive(&self, path: &Path) -> Files {
         let Ok(scratch) = Workdir::create(&env::temp_dir()) else {
             return Files::new();
@@ -174,12 +191,12 @@ impl<'a> Search<'a> {
     }
 }
 
-/// Returns the path of the `graded` file of which the file with this `path` and `text` may be
-/// another version.
+/// Returns the path of the `graded` file of which an ungraded file, with this `path` and `text`,
+/// may be an edited copy. `entry` is the path of the crate's root file, such as `src/lib.rs`.
 ///
-/// A file at the top of the exercise that has the name of the `entry` file is a version of the
-/// entry file. Any other file must define at least half of the public items of a graded file. An
-/// exact copy of a graded file does not count as another version.
+/// A file at the top of the exercise that has the root file's name is taken for a copy of the root
+/// file. Any other file must define at least half of the public items of a graded file. An exact
+/// copy of a graded file yields `None`.
 fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) -> Option<&'a str> {
     if graded.values().any(|other| other == text) {
         return None;
@@ -220,8 +237,9 @@ fn item_name(line: &str) -> Option<&str> {
     }
 }
 
-/// Returns the files of `sources` that may be graded: the root files of the `targets`, and each
-/// file that a graded file declares as a module or includes.
+/// Returns the files of `sources` that may be compiled, and so graded: the root files of the
+/// `targets`, and each file that such a file declares as a module or includes, directly or
+/// indirectly.
 ///
 /// The search looks only at words, so that it also finds the modules that macros declare, and works
 /// on invalid code. It may find too many files.
@@ -244,6 +262,8 @@ fn find_modules(sources: &Sources, targets: &Targets) -> Files {
         // A macro that contains `mod $name` can declare any module.
         let may_declare_any = code.contains("mod $");
 
+        // Take each file whose module names all occur after `mod`, or whose file name ends a
+        // string, as in an `include!` or a `#[path]`.
         let newly_used: Files = unused
             .extract_if(.., |path, _| {
                 let mut roots = root_folders.iter();
@@ -302,8 +322,11 @@ fn read_loose_files(
         })
 }
 
-/// Returns the archives and readable Rust files at most `depth` levels below `folder`, in order.
-/// If `folder` holds a `package`, the folders of other packages are left out.
+/// Returns the relative path and the text of each archive and readable Rust file at most `depth`
+/// levels below `folder`, sorted by name. The text of an archive is empty.
+///
+/// `package` is the name of the Cargo package in `folder`. If it is given, the folders of other
+/// Cargo packages are left out.
 fn read_files(
     folder: &Path,
     depth: usize,
@@ -321,8 +344,10 @@ fn read_files(
         .filter_map(move |entry| read_entry(folder, &entry, limits))
 }
 
-/// Returns whether the search for misplaced work looks at a file or folder. It skips hidden
-/// entries, the folders of [`OTHER_TARGETS`], and the folder of any package other than `package`.
+/// Returns whether to visit a directory entry when looking for ungraded copies of a student's
+/// source files. Hidden files and the folders of [`OTHER_TARGETS`], such as `tests`, are skipped.
+/// If `package` gives the name of the student's Cargo package, the folders of other Cargo packages
+/// are skipped too.
 fn is_searched(entry: &DirEntry, package: Option<&str>) -> bool {
     if entry.depth() == 0 {
         return true;
@@ -335,8 +360,8 @@ fn is_searched(entry: &DirEntry, package: Option<&str>) -> bool {
     !is_skipped && !is_other_package
 }
 
-/// Returns the path below `folder` and the text of `entry`, if the entry is a readable Rust file or
-/// an archive. The text of an archive is empty.
+/// Returns the path below `folder` and the text of a directory `entry`, if the entry is a readable
+/// Rust file or an archive. The text of an archive is empty.
 fn read_entry(folder: &Path, entry: &DirEntry, limits: &LoadLimits) -> Option<(String, String)> {
     let path = entry.path().strip_prefix(folder).ok()?.to_str()?;
     if !entry.file_type().is_file() || path.contains(char::is_control) {

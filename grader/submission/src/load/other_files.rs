@@ -39,13 +39,17 @@ pub struct FileSet {
     pub left_out: BTreeMap<String, String>,
 }
 
-/// Reads the files of the upload in `layout` that are not among the graded Rust sources of
-/// `submission`. A file that cannot be read is only named.
+/// Reads the files of an upload that are not among the graded Rust sources of `submission`, so that
+/// markers can see them. A file that cannot be read is only named. `layout` says which folders of
+/// the upload hold exercises.
 pub(super) fn read(layout: &Layout, submission: &Submission) -> OtherFiles {
+    // Collect all folders that hold an exercise, including further copies of an exercise.
     let folder_lists = layout.copies.values().chain(layout.exercises.values());
     let exercise_folders: Vec<&Folder> = folder_lists.flatten().collect();
 
     let mut other = OtherFiles::default();
+
+    // For each exercise, read the whole folder that was graded, then take out the graded sources.
     for (id, name) in &submission.folders {
         let Some(folder) = exercise_folders.iter().find(|folder| folder.name == *name) else {
             continue;
@@ -59,12 +63,14 @@ pub(super) fn read(layout: &Layout, submission: &Submission) -> OtherFiles {
         other.exercises.insert(id.clone(), files);
     }
 
-    // `unassigned` lists each subfolder too, so one level of each folder is enough.
+    // Read the files outside all exercises. `unassigned` lists each subfolder too, so one level of
+    // each folder is enough.
     for folder in &layout.unassigned {
         other.outside.add_folder(&folder.path, &folder.name, 1);
     }
 
-    // An archive is no text, but its contents were read as a folder, so it is not missing.
+    // An archive in the upload is not text, so it was just listed as left out. Remove it from that
+    // list, since its contents were read as a folder.
     for folder in layout.unassigned.iter().chain(exercise_folders) {
         other.outside.left_out.remove(&folder.name);
     }
@@ -85,12 +91,17 @@ impl FileSet {
         }
     }
 
-    /// Adds the files that are at most `depth` levels below `folder`. The path of each file is
+    /// Adds the files that are at most `depth` levels below `folder`. Each file is stored under
     /// `prefix` followed by its path below `folder`.
+    ///
+    /// The text of a readable file goes into `texts`. Any other file goes into `left_out`, with the
+    /// reason to show to a marker.
     fn add_folder(&mut self, folder: &Path, prefix: &str, depth: usize) {
         let Ok(real_folder) = folder.canonicalize() else {
             return;
         };
+
+        // A link could lead out of the upload.
         if folder.is_symlink() {
             return;
         }

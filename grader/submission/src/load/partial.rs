@@ -29,21 +29,23 @@ use placement::Place;
 /// The maximum number of files or paths that one message names, and of findings about such files.
 const MAX_NAMED: usize = 10;
 
-/// The rule of the findings about files whose place is not certain.
+/// The rule ID of a finding about an uploaded file whose path in the crate is ambiguous.
 const AMBIGUOUS_FILE: &str = "ambiguous-file";
 
-/// The rule of the finding about an upload in which no Rust file has a place.
+/// The rule ID of the finding about an upload in which no Rust file matches a path of the starter
+/// crate.
 const NO_KNOWN_FILE: &str = "no-known-file";
 
 /// The folders of an upload that hold the files of one exercise.
 pub(super) struct Upload<'a> {
     /// The name of the upload itself, such as `week2.zip`.
     pub(super) name: &'a str,
-    /// The folders with the files. No folder is inside another.
+    /// The folders that hold the exercise's files. No folder is inside another.
     pub(super) folders: &'a [&'a Folder],
 }
 
-/// Reads `upload` as a set of files that replace or extend the starter's. `as_crate` is the result
+/// Reads `upload` as a partial upload: a set of files that replace or extend the starter's. Each
+/// file is *placed*, which means that its path in the crate is worked out. `as_crate` is the result
 /// of reading the same upload as a whole crate.
 ///
 /// Returns `None` if `as_crate` should be used: the upload is a whole crate, or none of its Rust
@@ -62,16 +64,22 @@ pub(super) fn read(
         return Ok(None);
     }
     let files = files::read(upload, exercise, limits)?;
+
+    // Do not complete an upload that has a crate root of its own, or that is meant as a whole
+    // crate.
     if has_other_root(&files, exercise) || is_meant_as_crate(&files, exercise) {
         return Ok(None);
     }
 
+    // `places` has, for each file, one path in the crate, several possible paths, or none.
     let places = placement::place(&files, exercise);
     if !has_placed_code(&files, &places) {
         let finding = explain_unknown(&files, as_crate, exercise);
         return Ok(finding.map(|finding| LoadOutcome::Malformed(vec![finding])));
     }
 
+    // Map each path in the crate to its file. Conflicting or ambiguous Rust files make the upload
+    // malformed.
     let placed = match collect(&files, &places, exercise) {
         Ok(placed) => placed,
         Err(findings) => return Ok(Some(LoadOutcome::Malformed(findings))),
@@ -81,19 +89,25 @@ pub(super) fn read(
     for (path, file) in placed {
         add(&mut sources, path, file);
     }
+
+    // If the student moved a program into `src/bin`, the starter must not supply its own copy.
     replace_moved_programs(&mut sources, exercise);
 
+    // Refuse the upload if its manifest or root file is unreadable, or if it is unclear which
+    // program to grade.
     let refusal = find_unreadable(&sources, exercise)
         .or_else(|| find_ambiguous_program(&sources, &files, exercise));
     if let Some(finding) = refusal {
         return Ok(Some(LoadOutcome::Malformed(vec![finding])));
     }
 
+    // Tell the student about the files that could not be placed, and so are not graded.
     report_unknown(&mut sources, &files, &places);
     Ok(Some(LoadOutcome::Received(sources)))
 }
 
-/// Returns whether one of the uploaded `files` is Rust code that fits the library or a program.
+/// Returns whether any of the uploaded `files` is Rust code that may belong to the library or a
+/// program. `places` has each file's possible path in the crate.
 fn has_placed_code(files: &[File], places: &[Place]) -> bool {
     files.iter().zip(places).any(|(file, place)| match place {
         Place::At(path) => file.is_rust() && !is_outside_build(path),
@@ -102,10 +116,11 @@ fn has_placed_code(files: &[File], places: &[Place]) -> bool {
     })
 }
 
-/// Returns the sources to which the placed files are added.
+/// Returns the sources to which the files of a partial upload are added. `as_crate` is the result
+/// of reading the upload as a whole crate.
 ///
-/// If all `files` were uploaded at their paths in the crate, these are the sources that were read
-/// `as_crate`, which also have the files that only macros name. Otherwise the sources are empty.
+/// If all `files` were uploaded at their paths in the crate, the result is the sources of
+/// `as_crate`, which also have the files that only macros name. Otherwise the result is empty.
 fn initial_sources(as_crate: &LoadOutcome, files: &[File]) -> Sources {
     let LoadOutcome::Received(sources) = as_crate else {
         return Sources::default();
@@ -121,12 +136,13 @@ fn initial_sources(as_crate: &LoadOutcome, files: &[File]) -> Sources {
     sources
 }
 
-/// Returns the finding for an upload in which none of the Rust `files` has a place, with a list of
-/// the starter's files.
+/// Returns the finding for an upload in which none of the Rust `files` matches a path of the
+/// starter crate. The finding lists the starter's files. `as_crate` is the result of reading the
+/// upload as a whole crate.
 ///
-/// Returns `None` unless the upload has no manifest, was refused as a crate (`as_crate`), and the
-/// starter has several Rust files. Only then could the usual advice, to put the code into the
-/// crate's root file, be wrong.
+/// Returns `None` unless the upload has no manifest, was refused as a whole crate, and the starter
+/// has several Rust files. Only then could the usual advice, to put the code into the crate's root
+/// file, be wrong.
 fn explain_unknown(files: &[File], as_crate: &LoadOutcome, exercise: &Exercise) -> Option<Finding> {
     let is_code = |path: &str| path.ends_with(".rs") && !is_outside_build(path);
     let mut names = Vec::new();
@@ -152,8 +168,8 @@ fn explain_unknown(files: &[File], as_crate: &LoadOutcome, exercise: &Exercise) 
     Some(note(NO_KNOWN_FILE, "", message))
 }
 
-/// If `outcome` refuses an upload because none of its Rust files has a place, returns the message
-/// that says so.
+/// If `outcome` refuses an upload because none of its Rust files matches a path of the starter
+/// crate, returns the message that says so.
 pub(super) fn unknown_files_reason(outcome: &LoadOutcome) -> Option<&Message> {
     let LoadOutcome::Malformed(findings) = outcome else {
         return None;
@@ -165,7 +181,7 @@ pub(super) fn unknown_files_reason(outcome: &LoadOutcome) -> Option<&Message> {
 }
 
 /// For each program that the student has moved into `src/bin`, records the program's original path
-/// as uploaded too. The starter's version would otherwise be added and graded.
+/// as uploaded too. The starter's copy of the program would otherwise be added and graded.
 fn replace_moved_programs(sources: &mut Sources, exercise: &Exercise) {
     for (path, name) in sources.uploaded_as.clone() {
         if let Some(program) = files::moved_program(&path, exercise) {
@@ -175,7 +191,7 @@ fn replace_moved_programs(sources: &mut Sources, exercise: &Exercise) {
     }
 }
 
-/// Returns a finding if the manifest or the entry file was uploaded and cannot be read.
+/// Returns a finding if the manifest or the crate's root file was uploaded and cannot be read.
 fn find_unreadable(sources: &Sources, exercise: &Exercise) -> Option<Finding> {
     if let Some(reason) = sources.skipped.get(student_manifest::FILE) {
         return Some(report_unreadable_manifest(reason.clone()));
@@ -191,8 +207,8 @@ fn find_unreadable(sources: &Sources, exercise: &Exercise) -> Option<Finding> {
 }
 
 /// Returns a finding if the exercise is a single program, and the upload lacks that program but has
-/// a program of another name. The other program may be the work or a scratch file, so grading
-/// either version would be a guess.
+/// a program of another name. The other program may be the student's solution or a scratch file, so
+/// choosing between it and the starter's program would be a guess.
 fn find_ambiguous_program(
     sources: &Sources,
     files: &[File],
@@ -212,8 +228,8 @@ fn find_ambiguous_program(
     Some(note(AMBIGUOUS_FILE, name, message))
 }
 
-/// Returns whether `outcome` shows that the upload has files of the starter, even if their places
-/// are ambiguous.
+/// Returns whether `outcome`, the result of reading an upload, shows that some uploaded files match
+/// files of the starter, even if a match is ambiguous.
 pub(super) fn is_recognised(outcome: &LoadOutcome) -> bool {
     match outcome {
         LoadOutcome::Received(sources) => sources.is_partial(),
@@ -254,20 +270,21 @@ fn has_declared_root(sources: &Sources) -> bool {
     false
 }
 
-/// Returns whether the student's library has its root in a `lib.rs` that is not the starter's entry
-/// file. If the starter completed such an upload, the starter's entry file would be graded in place
-/// of the student's work.
+/// Returns whether the student's library has its root in a `lib.rs` that is not the starter's root
+/// file, `exercise.entry`. If the starter completed such an upload, the starter's root file would
+/// be graded in place of the student's work.
 fn has_other_root(files: &[File], exercise: &Exercise) -> bool {
     let is_library = targets::entry_program(exercise).is_none();
     if !is_library {
         return false;
     }
 
-    // The entry file is `src/crdt.rs`, for example, and the student has a `lib.rs` anywhere.
+    // The starter's root file is `src/crdt.rs`, for example, and the student has a `lib.rs`
+    // anywhere.
     let has_lib_rs = files.iter().any(|file| file_name(&file.path) == "lib.rs");
     let is_renamed = has_lib_rs && file_name(&exercise.entry) != "lib.rs";
 
-    // The student has no entry file, but a `lib.rs` beside the folder `src`.
+    // The student lacks the starter's root file, but has a `lib.rs` beside the folder `src`.
     let has_entry = files.iter().any(|file| file.path == exercise.entry);
     let is_at_top = |file: &File| file.has_full_path && file.path == "lib.rs";
     let is_moved = !has_entry && files.iter().any(is_at_top);
@@ -275,8 +292,8 @@ fn has_other_root(files: &[File], exercise: &Exercise) -> bool {
     is_renamed || is_moved
 }
 
-/// Returns whether the uploaded `files` are meant as a whole crate: they have a manifest and a
-/// `src/`, and either the entry file or every other Rust file of the starter.
+/// Returns whether the uploaded `files` are meant as a whole crate: they include a manifest, a
+/// `src/`, and either the crate's root file or every other Rust file of the starter.
 fn is_meant_as_crate(files: &[File], exercise: &Exercise) -> bool {
     let has = |path: &str| files.iter().any(|file| file.path == path);
     let mut modules = exercise.starter.files.keys().filter(|path| {
@@ -288,7 +305,9 @@ fn is_meant_as_crate(files: &[File], exercise: &Exercise) -> bool {
     has(student_manifest::FILE) && has_source_folder && is_whole
 }
 
-/// Returns the uploaded files that have a place, by their path in the crate.
+/// Returns the `files` of a partial upload by their path in the crate. `places` says, for each
+/// file, whether one path fits (`At`), several paths fit (`AnyOf`) or none fits. Files without a
+/// single path are left out.
 ///
 /// Fails with findings if a Rust file fits several paths, or if two files with different contents
 /// fit the same path.
@@ -297,16 +316,20 @@ fn collect<'a>(
     places: &'a [Place],
     exercise: &Exercise,
 ) -> Result<BTreeMap<&'a str, &'a File>, Vec<Finding>> {
+    // `own_files` lists the files of which tests see the submission's own copy, such as data that
+    // students edit.
     let own_files = &exercise.tests.own_files;
     let mut placed = BTreeMap::new();
     let mut findings = Vec::new();
     for (file, place) in files.iter().zip(places) {
         let name = file.name.as_str();
         let message = match place {
-            // The course's version of a test is graded, so the uploaded version does not matter.
+            // For any other test or example, the uploaded copy does not matter, since the course's
+            // copy is used.
             Place::At(path) if is_outside_build(path) && !own_files.contains(path) => continue,
             Place::At(path) => {
-                // The first file takes the place. A second file is harmless only if it is equal.
+                // The first file takes the path. A second file is harmless only if its contents are
+                // equal.
                 let first: &File = placed.entry(path.as_str()).or_insert(file);
                 if first.contents == file.contents {
                     continue;
@@ -340,12 +363,16 @@ fn describe_ambiguity(name: &str, paths: &[String]) -> Message {
     msg!("files-ambiguous-file", name = name, paths = paths)
 }
 
-/// Adds the uploaded `file` to `sources` at `path`, unless that path is taken. If the file is
-/// unreadable, records the reason among the skipped files.
+/// Adds the uploaded `file` to `sources` at `path` in the crate, unless that path is taken. The
+/// file becomes the manifest, Rust code or an asset (a data file). If the file is unreadable, the
+/// reason is recorded in `sources.skipped`.
 fn add(sources: &mut Sources, path: &str, file: &File) {
     if sources.uploaded_as.contains_key(path) {
         return;
     }
+
+    // `uploaded_as` maps each path in the crate to the name under which the student uploaded the
+    // file. `has_full_path` means that the file was uploaded at its path in the crate.
     let name = if file.has_full_path { path } else { &file.name };
     let path = path.to_owned();
     sources.uploaded_as.insert(path.clone(), name.to_owned());
@@ -373,11 +400,13 @@ fn add(sources: &mut Sources, path: &str, file: &File) {
     }
 }
 
-/// Adds a finding to `sources` for each of the uploaded `files` that may hold work but has no
-/// certain place, and so is not graded.
+/// Adds a finding to `sources` for each file of a partial upload that is not graded because its
+/// path in the crate is unknown or ambiguous. `places` has the result of the search for that path,
+/// for each of the `files`.
 fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
-    // Reading the upload as a crate could not see the modules that the starter's files declare, so
-    // it may have reported a file as misplaced that has a place after all.
+    // The upload was first read as a whole crate. That reading could not see the modules that the
+    // starter's files declare, so it may have reported a file as an ungraded copy of another file
+    // (`MISPLACED_ENTRY`). Withdraw that finding if the file has a path in the crate after all.
     let is_placed = |name: &String| places.contains(&Place::At(name.clone()));
     sources
         .findings
@@ -385,11 +414,16 @@ fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
 
     let mut new_findings = Vec::new();
     for (file, place) in files.iter().zip(places) {
+        // `has_full_path` means that the upload is laid out like the crate, so `file.path` is the
+        // file's path in the crate.
         let name = if file.has_full_path {
             &file.path
         } else {
             &file.name
         };
+
+        // Skip files that are graded after all, and files such as tests, examples and extra
+        // programs.
         let is_loaded = file.has_full_path && sources.uploaded_as.contains_key(name);
         let is_other_target = is_outside_build(&file.path) || file.path.starts_with("src/bin/");
         if is_loaded || is_other_target {
@@ -402,8 +436,8 @@ fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
             Place::At(_) | Place::Unknown => continue,
         };
 
-        // An earlier finding about the file keeps its message, which says more: it may name the
-        // graded file of which this file is another version.
+        // An earlier finding about the file keeps its message, which says more: the message may
+        // name the graded file of which this file is a copy. Only the finding's rule ID changes.
         let mut earlier = sources.findings.iter_mut();
         match earlier.find(|finding| finding.file == *name) {
             Some(finding) if finding.rule == MISPLACED_ENTRY => finding.rule = UNPLACED_FILE.into(),

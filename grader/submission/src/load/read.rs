@@ -75,7 +75,7 @@ const WORKSPACE_LEVELS: usize = 3;
 /// Maximum number of Rust files that are named when the entry file is missing.
 const MAX_SUGGESTED: usize = 10;
 
-/// Reads from `folder` the manifest of one exercise, and the files that its library and its
+/// Reads from `folder` the manifest of one exercise, and the files that the exercise's library and
 /// programs may need.
 ///
 /// # Errors
@@ -95,15 +95,19 @@ pub(super) fn exercise(
     let mut reader = Reader::new(folder, limits);
     if let Err(error) = reader.load_manifests() {
         let finding = report_unreadable_manifest(error.into_message());
+
+        // `finish` returns this outcome, unless a read failed because of the host.
         return reader.finish(|_| LoadOutcome::Malformed(vec![finding]));
     }
-    // A submission's build script is never run. That is reported only if the build needs it.
+    // A submission's build script is never run. Record it as skipped, which is reported only if the
+    // build needs it. With `generated`, the reference's build script supplies the outputs instead.
     if !exercise.generated && folder.join(BUILD_SCRIPT).exists() {
         let skipped = &mut reader.sources.skipped;
         skipped.insert(BUILD_SCRIPT.to_owned(), msg!("files-build-script"));
     }
 
-    // Every possible crate root is loaded, because the choice depends on their contents.
+    // The candidates are the paths at which a library or a program may have its root file. All are
+    // loaded, because the choice depends on their contents.
     let manifest = StudentManifest::read(&reader.sources);
     let mut candidates = targets::candidates(&manifest, exercise);
     reader.load_existing(&candidates);
@@ -123,11 +127,16 @@ pub(super) fn exercise(
         && candidates
             .iter()
             .any(|path| reader.sources.skipped.contains_key(path));
+
+    // `entry` is the root file of the crate that the exercise is about. Without it, nothing is
+    // graded.
     if targets.entry.is_none() || is_program_unreadable {
         let finding = reader.explain_missing_entry(&candidates, &exercise.entry);
         return reader.finish(|_| LoadOutcome::Malformed(vec![finding]));
     }
 
+    // Load every file whose name occurs in the loaded code, and the files of which tests see the
+    // submission's own copy, such as data that students edit.
     reader.load_named_files(&targets);
     reader.load_existing(&exercise.tests.own_files);
     reader.finish(LoadOutcome::Received)
@@ -140,10 +149,10 @@ pub(super) fn report_unreadable_manifest(reason: Message) -> Finding {
     note("unreadable", student_manifest::FILE, message)
 }
 
-/// A file or folder that was listed.
+/// A file or folder that was found in an exercise's folder.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Listed {
-    /// Relative to the exercise folder.
+    /// The path, relative to the exercise's folder.
     path: String,
     is_dir: bool,
 }
@@ -154,9 +163,10 @@ struct Reader<'a> {
     folder: PathBuf,
     limits: &'a LoadLimits,
     sources: Sources,
-    /// Words of the loaded files. Any of them may be a module name.
+    /// The words in the loaded files. Any word may be the name of a module.
     words: HashSet<String>,
-    /// Words of lines with a string literal. Any of them may be part of an included path.
+    /// The words on lines with a string literal. Any word may be part of the path of an included
+    /// file.
     quoted_words: HashSet<String>,
     loaded_bytes: u64,
     listed_entries: usize,
@@ -226,8 +236,9 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// Returns the manifest of the closest workspace above the exercise, if it affects the build:
-    /// the exercise's `manifest` inherits from it, or it sets the exercise's profiles.
+    /// Returns the text of the manifest of the closest workspace above the exercise, if that
+    /// workspace affects the build: the exercise's `manifest` inherits values from the workspace,
+    /// or the workspace sets the exercise's profiles.
     fn find_workspace(&self, manifest: &str) -> Option<String> {
         for parent in self.folder.ancestors().skip(1).take(WORKSPACE_LEVELS) {
             let Ok(bytes) = read_inside(parent, student_manifest::FILE, self.limits.file_bytes)
@@ -277,8 +288,8 @@ impl<'a> Reader<'a> {
         roots
     }
 
-    /// Loads files and lists folders until no loaded file names another one. The paths of the
-    /// `targets` count as named from the start.
+    /// Loads every file that the crate may need, starting from the root files of the `targets`.
+    /// Macros can declare modules, so this goes by words instead of parsing.
     ///
     /// A file or folder is named if the words of its name occur in the loaded code, as `mod clock;`
     /// names `clock.rs`. Loading a file adds its words, which may name further files.
@@ -287,7 +298,8 @@ impl<'a> Reader<'a> {
             self.add_words(path);
         }
 
-        // Start with the entries of the exercise's own folder.
+        // `unnamed` holds the files and folders that no loaded code has named yet. Start with those
+        // directly in the exercise's folder.
         let mut unnamed = self.list("");
         loop {
             let named: Vec<Listed> = unnamed
@@ -316,7 +328,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns whether the loaded code may refer to the file or folder at `path`, because the code
-    /// has every word of its name. If the entry cannot be a module, only the lines with a string
+    /// has every word of its name. For a file that cannot be a module, only the lines with a string
     /// literal count.
     fn is_named(&self, path: &str, is_dir: bool) -> bool {
         if path == "target" {
@@ -333,8 +345,8 @@ impl<'a> Reader<'a> {
         words(name.trim_end_matches(".rs")).all(|word| known.contains(word))
     }
 
-    /// Returns the sorted entries of a folder, as far as [`MAX_ENTRIES`] allows. Those whose name
-    /// is not printable text are left out.
+    /// Returns the files and subfolders directly in `folder`, sorted, up to [`MAX_ENTRIES`]. Names
+    /// that are not printable text are left out.
     ///
     /// `folder` and the returned paths are relative to the exercise's folder. The limit applies to
     /// all calls together. An error ends the list, and is recorded if the host is to blame.
@@ -448,9 +460,10 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// Returns the finding for an exercise without a crate root. If one of the possible roots, the
-    /// `candidates`, could not be loaded, the finding says why. Otherwise it lists the Rust files
-    /// that were uploaded in place of the expected `entry`.
+    /// Returns the finding for an exercise without a crate root. If one of the possible root files,
+    /// the `candidates`, could not be loaded, the finding says why. Otherwise the finding lists the
+    /// Rust files that were uploaded in place of `entry`, the expected root file, such as
+    /// `src/lib.rs`.
     fn explain_missing_entry(&mut self, candidates: &[String], entry: &str) -> Finding {
         for path in candidates {
             if let Some(reason) = self.sources.skipped.get(path) {

@@ -1,4 +1,4 @@
-//! Reads an upload that may hold several versions of an exercise, such as `hw.zip` and `hw-2.zip`.
+//! Reads an upload that may hold several copies of an exercise, such as `hw.zip` and `hw-2.zip`.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -15,35 +15,40 @@ use moulinette_model::locale::msg;
 /// The maximum number of copies of one exercise that are read. Older copies are passed over.
 const MAX_VERSIONS: usize = 10;
 
-/// The versions of the work in one upload.
+/// The successive submissions in one upload, such as `hw.zip` and `hw-2.zip`.
 #[derive(Debug)]
 pub struct Versions {
-    /// The versions, oldest first. There is at least one.
+    /// The submissions, oldest first. There is at least one.
     pub versions: Vec<Version>,
-    /// Whether the order of the versions follows from known times. Otherwise it is a guess from
-    /// their names.
+    /// Whether the order of `versions` follows from known times. Otherwise the order is a guess
+    /// from the names of files and folders.
     pub is_ordered: bool,
-    /// The folders whose sources differ from every version but are not graded, such as backups.
+    /// The paths of the folders that are not graded although they may hold different sources, such
+    /// as backups.
     pub passed_over: Vec<String>,
 }
 
-/// One version of the work in an upload, which has one copy of each exercise.
+/// One of the successive submissions in an upload, such as `hw-2.zip`. It has one copy of each
+/// exercise.
 #[derive(Debug)]
 pub struct Version {
-    /// The folder of each exercise for which this version chose among several different copies.
+    /// The path of the chosen folder of each exercise of which the upload has several different
+    /// copies.
     pub folders: Vec<String>,
-    /// The files of this version.
+    /// The files of this submission.
     pub submission: Submission,
 }
 
-/// Reads all exercises of `course` like [`super::read`], once for each version.
+/// Reads an upload that may hold several copies of an exercise, such as `hw.zip` and `hw-2.zip`, as
+/// a series of submissions, oldest first. Each submission is a `Version`, and is read like
+/// [`super::read`].
 ///
-/// A copy is a folder that holds one exercise, and a version has one copy of each exercise. The
-/// last version has the latest copies, the one before it the previous copy where there is one, and
-/// so on. Identical copies count once.
+/// The last submission has the latest copy of each exercise of `course`. Each earlier submission
+/// goes back one copy, for the exercises that have an older copy. Identical copies count once.
 ///
-/// `times` maps the name of each entry at the top of the upload to its time; larger is later. The
-/// `known` exercises are not read, but their folders are not mistaken for those of others.
+/// `times` maps the name of each file or folder at the top of the upload to its time; larger is
+/// later. `known` lists further exercises that are not graded. Their folders are recognised only so
+/// that they are not mistaken for a graded exercise.
 ///
 /// # Errors
 ///
@@ -56,11 +61,12 @@ pub fn read_versions(
     times: &BTreeMap<String, u64>,
 ) -> Result<Versions, LoadError> {
     let layout = locate::locate_copies(path, &locate::sought(course), known)?;
-    // An ordinary read takes the best-ranked folder of each exercise. Every version starts from it.
+    // An ordinary read takes only the best-matching folder of each exercise. Every submission of
+    // the series starts from that result.
     let ordinary = read_layout(&layout, course, limits)?;
 
     let mut is_ordered = true;
-    // The folders that are in no version, such as backups.
+    // The folders that are not graded in any submission, such as backups.
     let mut passed_over = Vec::new();
     // The history of an exercise is the list of its distinct copies, latest first.
     let mut histories = BTreeMap::new();
@@ -88,12 +94,15 @@ pub fn read_versions(
     }
 
     let version_count = histories.values().map(Vec::len).max().unwrap_or(1).max(1);
-    // This search reports files that were not graded but may hold the work.
+    // This search reports files that are not graded but may hold the solution, such as `src/lib
+    // (1).rs`.
     let misplaced = misplaced::Search::new(&layout, limits);
 
     let mut versions = Vec::new();
-    // Age 0 is the latest version, so the oldest comes first.
+    // Age 0 is the latest submission, so the oldest comes first.
     for age in (0..version_count).rev() {
+        // Replace each exercise that has a history with its copy of this age, then read the
+        // ungraded files, which markers see.
         let mut version = assemble(&ordinary, &histories, age, course, &misplaced);
         version.submission.other_files = other_files::read(&layout, &version.submission);
         versions.push(version);
@@ -106,10 +115,11 @@ pub fn read_versions(
     })
 }
 
-/// A folder that may hold a version of an exercise.
+/// A folder that may hold a copy of an exercise.
 struct Candidate<'a> {
     folder: &'a Folder,
-    /// The time of the entry at the top of the upload that contains the folder.
+    /// The time of the file or folder at the top of the upload that contains this folder; larger is
+    /// later.
     time: Option<u64>,
     /// Whether [`locate`] gives the folder the best rank.
     is_preferred: bool,
@@ -117,17 +127,18 @@ struct Candidate<'a> {
     is_backup: bool,
 }
 
-/// A candidate that was read.
+/// A folder with a copy of an exercise, and the result of reading that folder.
 struct LoadedCopy<'a> {
     candidate: Candidate<'a>,
     outcome: LoadOutcome,
 }
 
-/// Orders the `folders` of one exercise: the latest first, and backups last. Among those with the
-/// same time, the `preferred` ones come first, and then the name decides.
+/// Sorts the `folders` that hold copies of one exercise: the latest first, and backups last. Among
+/// folders with the same time, the `preferred` folders come first, and then the name decides.
 ///
-/// The `preferred` folders are those with the best rank. Any other folder is left out if it lies
-/// inside another copy. `times` has the time of each entry at the top of the upload.
+/// The `preferred` folders are those that match the exercise best. Any other folder is left out if
+/// it lies inside another copy. `times` maps the name of each file or folder at the top of the
+/// upload to its time.
 fn sort_latest_first<'a>(
     folders: &'a [Folder],
     preferred: &[Folder],
@@ -145,6 +156,8 @@ fn sort_latest_first<'a>(
             folder,
             time: times.get(top_entry).copied(),
             is_preferred,
+            // A spare copy is a folder with a word such as `old`, `backup` or `starter` in its
+            // path.
             is_backup: !is_preferred && locate::is_spare_copy(&folder.name),
         });
     }
@@ -171,8 +184,9 @@ fn is_nested(folder: &Folder, folders: &[Folder]) -> bool {
         .any(|outer| outer.depth < folder.depth && folder.path.starts_with(&outer.path))
 }
 
-/// Reads the first [`MAX_VERSIONS`] candidates, which are sorted latest first, and returns the
-/// distinct copies. Of identical ones, the latest is kept.
+/// Reads the `candidates`, which are folders with copies of `exercise`, sorted latest first. At
+/// most [`MAX_VERSIONS`] are read. Returns the distinct copies, keeping the latest of identical
+/// copies.
 ///
 /// Backups are never among these copies. The second list names the folders that were passed over:
 /// the backups that differ from every returned copy, and the candidates that were not read.
@@ -190,6 +204,7 @@ fn read_distinct<'a>(
             continue;
         }
 
+        // Read the folder as a whole crate, unless it turns out to be a partial upload.
         let as_crate = read::exercise(&folder.path, exercise, limits)?;
         let upload = partial::Upload {
             name: "",
@@ -219,11 +234,12 @@ fn has_falling_times(history: &[LoadedCopy<'_>]) -> bool {
     })
 }
 
-/// Returns the version that is `age` steps before the latest.
+/// Builds one submission of an upload that has several copies of some exercises. `age` is 0 for the
+/// latest submission, 1 for the previous submission, and so on.
 ///
-/// It starts from `ordinary`, which has the best-ranked folder of each exercise. Each history lists
-/// the copies of one exercise, latest first. That exercise is replaced by its copy at index `age`,
-/// or by its oldest copy if the history is too short.
+/// The result starts from `ordinary`, which has the best-matching folder of each exercise.
+/// `histories` lists the distinct copies of some exercises, latest first. Each such exercise is
+/// replaced by its copy at index `age`, or by its oldest copy if the list is too short.
 fn assemble(
     ordinary: &Submission,
     histories: &BTreeMap<&ExerciseId, Vec<LoadedCopy<'_>>>,
@@ -239,7 +255,8 @@ fn assemble(
         };
         let folder = copy.candidate.folder;
 
-        // Add findings for files that were not graded but may hold the work.
+        // Add findings for files that are not graded but may hold the solution, such as `src/lib
+        // (1).rs`.
         let outcome = misplaced.annotate(copy.outcome.clone(), folder, &course[id]);
         submission.exercises.insert(id.clone(), outcome);
         submission.folders.insert(id.clone(), folder.name.clone());
@@ -253,7 +270,7 @@ fn assemble(
         // The note that says which folder was graded must name this copy.
         replace_folder_note(&mut submission, id, shown_name);
 
-        // A version lists only the folders that were chosen among several distinct copies.
+        // List only the folders that were chosen among several distinct copies.
         if history.len() > 1 {
             folders.push(shown_name.to_owned());
         }

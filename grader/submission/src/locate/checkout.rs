@@ -12,12 +12,18 @@ use super::folder::Folder;
 use super::identify::{self, Contents, Match, is_spare_copy, package_name};
 use moulinette_model::ids::ExerciseId;
 
-/// For each exercise, the names of the packages in the folders where the course expects it.
+/// For each exercise, the names of the Cargo packages in the folders where the course expects the
+/// exercise.
 type ExpectedPackages = BTreeMap<ExerciseId, BTreeSet<String>>;
 
-/// Removes the label of each folder whose name resembles an exercise, but whose package is another
-/// crate of the course's checkout.
+/// Prevents an unrelated crate from being graded when the upload is a checkout of a whole course,
+/// in which `loops_advanced` may resemble the exercise `loops`.
+///
+/// A folder's label says which exercise the folder seems to hold. This removes the label if the
+/// name of the folder's Cargo package shows that the folder is another crate. `course` has the
+/// folder name that each exercise sets, if any.
 pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
+    // For each exercise that is at its expected path, get the names of the Cargo packages there.
     let expected = find_expected_packages(folders, course);
     // An upload without any crate in its expected place is no checkout.
     if expected.is_empty() {
@@ -48,14 +54,16 @@ pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
             && is_exercise_missing
             && shares_only_a_word
             && match_package(&package, &label.id).is_none();
+
+        // A package is unexpected if the exercise's real crate was found, and has another name.
         if is_unrelated || has_unexpected_package(folder, &expected) {
             folder.label = None;
         }
     }
 }
 
-/// Returns whether the exercise in the label of `folder` was found at its expected place, and the
-/// package there has another name than the package in `folder`.
+/// Returns whether `folder` seems to hold an exercise that was also found at its expected path, but
+/// in a Cargo package of another name.
 fn has_unexpected_package(folder: &Folder, expected: &ExpectedPackages) -> bool {
     let Some(label) = &folder.label else {
         return false;
@@ -67,8 +75,9 @@ fn has_unexpected_package(folder: &Folder, expected: &ExpectedPackages) -> bool 
     package_name(&folder.path).is_some_and(|name| !expected_names.contains(&name))
 }
 
-/// Returns the package names of the crates that are in the folders where the course expects its
-/// exercises.
+/// Returns, for each exercise, the names of the Cargo packages in the `folders` that are at the
+/// path where the course expects the exercise. A folder's label says which exercise the folder
+/// seems to hold.
 ///
 /// If several folders qualify for one exercise, and some of their packages are named after the
 /// exercise, only those names are kept.
@@ -87,6 +96,8 @@ fn find_expected_packages(folders: &[Folder], course: &Sought) -> ExpectedPackag
     }
 
     for (id, packages) in &mut expected {
+        // `Match` is ordered from best to worst. Up to `OtherCase`, the name is the ID except for
+        // case and separators.
         let is_namesake = |package: &String| {
             match_package(package, id).is_some_and(|quality| quality <= Match::OtherCase)
         };
@@ -108,14 +119,14 @@ fn is_in_place(folder: &Folder, id: &ExerciseId, course: &Sought) -> bool {
     match course.get(id) {
         Some(Some(setting)) => path.ends_with(setting),
         // A numbered exercise has no single expected place, because any folder with its number,
-        // such as `ex03-final`, is a version of the exercise.
+        // such as `ex03-final`, is a copy of the exercise.
         Some(None) => id.number().is_none() && path.ends_with(id.as_str()),
         None => false,
     }
 }
 
-/// Returns how well the name of a `package` matches the exercise `id`, or `None` if it does not
-/// match.
+/// Returns how well `package`, the name of a Cargo package, matches the exercise `id`, or `None` if
+/// it does not match.
 fn match_package(package: &str, id: &ExerciseId) -> Option<Match> {
     let (named, quality) = identify::by_name(package, slice::from_ref(id))?;
     (named == *id).then_some(quality)

@@ -33,12 +33,13 @@ pub struct Label {
     pub(super) id: ExerciseId,
     /// How well the folder's name, or other evidence, matches the exercise.
     pub(super) quality: Match,
-    /// The depth of the folder that got the label. The folders below that folder inherit the label.
+    /// The depth in the upload of the folder that was matched to the exercise. The folders below
+    /// that folder inherit the match.
     pub(super) depth: usize,
 }
 
-/// A key that sorts the candidates for one exercise, with the best candidate first. The fields are
-/// compared in order.
+/// A key that sorts the folders that may hold one exercise, with the best folder first. The fields
+/// are compared in order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Rank {
     has_no_code: bool,
@@ -107,7 +108,8 @@ impl Folder {
         }
     }
 
-    /// Labels the folder with the exercise `id`, in place of any inherited label.
+    /// Records that the folder seems to hold the exercise `id`, in place of any exercise inherited
+    /// from a folder above. `quality` says how good the evidence is.
     pub(super) fn assign(&mut self, id: ExerciseId, quality: Match) {
         self.label = Some(Label {
             id,
@@ -116,7 +118,7 @@ impl Folder {
         });
     }
 
-    /// Returns whether the folder is labelled with the exercise `id`.
+    /// Returns whether the folder seems to hold the exercise `id`.
     pub(super) fn holds(&self, id: &ExerciseId) -> bool {
         self.label.as_ref().is_some_and(|label| label.id == *id)
     }
@@ -125,20 +127,22 @@ impl Folder {
         self.contents != Contents::Empty
     }
 
-    /// Returns whether the folder has a label that it did not inherit from a folder above it.
+    /// Returns whether this folder itself was matched to an exercise, instead of inheriting the
+    /// match from a folder above.
     pub(super) fn has_own_label(&self) -> bool {
         self.label
             .as_ref()
             .is_some_and(|label| label.depth == self.depth)
     }
 
-    /// Returns whether the folder has a label, and the label was given to a folder inside the
-    /// upload. A label that comes from the upload's own name does not count.
+    /// Returns whether this folder, or a folder above it inside the upload, was matched to an
+    /// exercise. A match of the whole upload does not count.
     pub(super) fn is_labelled_by_subfolder(&self) -> bool {
         self.label.as_ref().is_some_and(|label| label.depth > 0)
     }
 
-    /// Returns whether the folder may be graded as the exercise in its label.
+    /// Returns whether the folder may be graded as the exercise in its label, which is the exercise
+    /// that the folder seems to hold.
     ///
     /// The less code a folder has, the clearer its label must be. A crate may inherit its label,
     /// and loose files need a label of their own. A folder without code must be a subfolder whose
@@ -157,7 +161,8 @@ impl Folder {
         }
     }
 
-    /// Returns the key that sorts this folder among the candidates for its exercise.
+    /// Returns the key that sorts this folder among the folders that may hold the same exercise.
+    /// The smallest key is the best.
     pub(super) fn rank(&self) -> Rank {
         let quality = self.label.as_ref().map(|label| label.quality);
         let label_depth = self.label.as_ref().map_or(0, |label| label.depth);

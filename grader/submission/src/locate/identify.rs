@@ -9,7 +9,7 @@ use super::Sought;
 use moulinette_course::manifest::Manifest;
 use moulinette_model::ids::ExerciseId;
 
-/// Larger manifests are not read for their package name.
+/// The size limit, in bytes, of a manifest that is read to learn the name of its Cargo package.
 const MAX_MANIFEST_BYTES: u64 = 64 << 10;
 
 /// The words that may precede the number of an exercise. A longer word comes before any word that
@@ -20,7 +20,7 @@ const EXERCISE_WORDS: [&str; 4] = ["exercise", "exercice", "exo", "ex"];
 const SPARE_WORDS: &str =
     "old backup bak copy orig draft template starter handout ancien copie sauvegarde brouillon";
 
-/// How a folder was matched to an exercise, most reliable first.
+/// The way in which a folder's name or contents matched an exercise, most reliable first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Match {
     /// The name is the ID, as in `ex03`.
@@ -31,7 +31,8 @@ pub enum Match {
     Prefix,
     /// The name only contains or resembles the ID, as in `ex3`, `Exercise 3` or `alice_ex03`.
     Loose,
-    /// The folder was matched by its package's name, or because only one exercise was requested.
+    /// The folder was matched by the name of its Cargo package, or because only one exercise was
+    /// requested.
     Inferred,
 }
 
@@ -72,8 +73,9 @@ fn has_rust_file(folder: &Path, max_depth: usize) -> bool {
     })
 }
 
-/// Returns the exercise that a folder name refers to. If several IDs of `course` fit, the longest
-/// wins. In a course of numbered exercises, the result may be a number that the course lacks.
+/// Returns the exercise that a folder's `name` refers to, and how well the name matches. If several
+/// IDs of `course` match equally well, the longest wins. In a course of numbered exercises, such as
+/// `ex03`, the result may be an exercise that the course lacks.
 pub(super) fn by_name(name: &str, course: &[ExerciseId]) -> Option<(ExerciseId, Match)> {
     let name_words = words(name);
     let mut matches = Vec::new();
@@ -112,7 +114,8 @@ fn match_slug(name: &str, name_words: &[String], id: &ExerciseId) -> Option<Matc
     Some(quality)
 }
 
-/// Returns the exercise whose `folder` setting is the longest that `path` ends with.
+/// Returns the exercise whose configured folder name `path` ends with. If several exercises
+/// qualify, the longest folder name wins.
 pub(crate) fn by_folder<'c>(path: &Path, course: &'c Sought) -> Option<&'c ExerciseId> {
     let mut matches = Vec::new();
     for (id, setting) in course {
@@ -161,7 +164,7 @@ fn leading_exercise(words: &[String]) -> Option<ExerciseId> {
     ExerciseId::from_folder(&format!("ex{number:02}"))
 }
 
-/// Returns the name of the package in the folder's Cargo.toml.
+/// Returns the name of the Cargo package in the folder's Cargo.toml.
 pub(crate) fn package_name(folder: &Path) -> Option<String> {
     let path = folder.join("Cargo.toml");
     let metadata = path.symlink_metadata().ok()?;
@@ -173,7 +176,8 @@ pub(crate) fn package_name(folder: &Path) -> Option<String> {
     manifest.package_name().map(str::to_owned)
 }
 
-/// Returns the exercise that the package name in the folder's Cargo.toml refers to.
+/// Returns the exercise of `course` that the Cargo package in `folder` is named after, and how well
+/// the name matches.
 pub(crate) fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<(ExerciseId, Match)> {
     by_name(&package_name(folder)?, course)
 }

@@ -26,9 +26,10 @@ pub struct Layout {
     pub(crate) name: String,
     /// All folders of the upload that have Rust code.
     pub(super) with_code: Vec<Folder>,
-    /// The exercises that were found, and that are known by name but not graded.
+    /// The exercises whose folders were found, but which are not graded because the grader knows
+    /// only their IDs.
     pub(crate) others: BTreeSet<ExerciseId>,
-    /// Folders that contain no exercise.
+    /// The paths of the topmost folders that contain no exercise.
     pub(crate) ignored: Vec<String>,
     /// The visited folders that belong to no exercise, including the upload itself.
     pub(crate) unassigned: Vec<Folder>,
@@ -36,7 +37,7 @@ pub struct Layout {
     pub(crate) notes: Vec<Message>,
     /// Whether the upload contains no exercise at all, requested or not.
     pub(crate) is_empty: bool,
-    /// Whether the upload is a folder named after the only exercise in it. Never true of an
+    /// Whether the upload is a folder named after the only exercise in it. This is never true of an
     /// archive, whose name the student chose.
     pub(crate) is_single_exercise: bool,
     /// Keeps extracted files on disk until the layout is dropped.
@@ -44,14 +45,16 @@ pub struct Layout {
 }
 
 impl Layout {
-    /// Chooses the folders of the exercise `id` among the `candidates`, and adds a note if the
-    /// choice is not obvious.
+    /// Chooses the folder of the exercise `id` among the `candidates`, which are the upload's
+    /// folders that may hold some exercise. Adds a note for the student if the choice is not
+    /// obvious.
     ///
-    /// The folders that share the best rank go to `self.exercises`. Every folder with a crate of
-    /// the exercise goes to `self.copies`, best first.
+    /// A folder's rank says how well the folder matches; the smallest rank is the best. The folders
+    /// that share the best rank go to `self.exercises`. Every folder with a crate of the exercise
+    /// goes to `self.copies`, best first.
     ///
-    /// `recognised` lists all exercises. Another note is added if the package in the chosen folder
-    /// is named after a different exercise.
+    /// `recognised` lists all exercises. Another note is added if the Cargo package in the chosen
+    /// folder is named after a different exercise.
     pub(super) fn choose(
         &mut self,
         id: &ExerciseId,
@@ -92,11 +95,12 @@ impl Layout {
         self.exercises.insert(id.clone(), best_folders);
     }
 
-    /// Returns the folders that may hold the files of the exercise `id`, for reading it as a
-    /// partial upload.
+    /// Returns the folders that may hold the files of the exercise `id`, for reading these files as
+    /// a partial upload.
     ///
-    /// If the exercise has a crate, that is its only folder, and if several crates tie there is no
-    /// folder. Otherwise the result has the outermost folders with code of the exercise.
+    /// If the exercise's best folder is a crate, only that folder is returned. If several crates
+    /// match equally well, the result is empty. Otherwise the result has the outermost folders with
+    /// code of the exercise.
     pub(crate) fn folders_with_files(&self, id: &ExerciseId) -> Vec<&Folder> {
         match self.exercises[id].as_slice() {
             [best] if best.contents == Contents::Crate => return vec![best],
@@ -113,8 +117,9 @@ impl Layout {
             folders.retain(|folder| !is_backup(folder));
         }
 
-        // Compare the paths on disk. An archive is extracted elsewhere, so its folders are kept
-        // even if the archive itself is inside another of these folders.
+        // Keep only the outermost folders, by comparing the paths on disk. An archive is extracted
+        // elsewhere, so its folders are kept even if the archive itself is inside another of these
+        // folders.
         let paths: BTreeSet<&Path> = folders.iter().map(|folder| folder.path.as_path()).collect();
         folders.retain(|folder| {
             let mut outer_paths = folder.path.ancestors().skip(1);
@@ -129,6 +134,9 @@ impl Layout {
         let name = chosen.name.as_str();
         // The whole upload and the subfolders of the chosen one were no real alternatives.
         rejected.retain(|other| other.depth > 0 && !Path::new(&other.name).starts_with(name));
+
+        // A name is unusual if it matches worse than `ex03-paxos` does for `ex03`, as `alice_ex03`
+        // does.
         let has_unusual_name = chosen
             .label
             .as_ref()
@@ -150,7 +158,8 @@ impl Layout {
         }
     }
 
-    /// Adds a note if the package in the `chosen` folder is named after another exercise.
+    /// Adds a note if the Cargo package in the folder `chosen` for the exercise `id` is named after
+    /// another of the `recognised` exercises.
     fn note_other_package(&mut self, id: &ExerciseId, chosen: &Folder, recognised: &[ExerciseId]) {
         let Some((other, quality)) = identify::by_package(&chosen.path, recognised) else {
             return;

@@ -17,7 +17,7 @@ use moulinette_model::message::Message;
 
 /// Maximum number of nested folders and archives above an exercise.
 const MAX_DEPTH: usize = 10;
-/// The search goes no deeper once it has seen this many folders.
+/// The number of folders after which the search of an upload goes no deeper.
 const MAX_FOLDERS: usize = 10_000;
 /// Maximum number of archives that are opened in one upload.
 const MAX_ARCHIVES: usize = 100;
@@ -25,14 +25,15 @@ const MAX_ARCHIVES: usize = 100;
 /// Folders that tools create.
 const GENERATED: [&str; 3] = ["target", "__MACOSX", "node_modules"];
 
-/// A breadth-first search in name order, so that the result is deterministic.
+/// A search of an upload for the folders of exercises. The search is breadth-first and in name
+/// order, so that the result is deterministic.
 #[derive(Default)]
 pub struct Search {
     /// The visited folders.
     pub(super) folders: Vec<Folder>,
     /// Parts of the upload that could not be read, as messages for the student.
     pub(super) notes: Vec<Message>,
-    /// Owns the extracted files.
+    /// The temporary folder that holds the extracted archives.
     pub(super) scratch: Option<Workdir>,
     /// Archives that were seen but not opened yet.
     pub(super) archives: VecDeque<Folder>,
@@ -51,7 +52,9 @@ impl Search {
         }
     }
 
-    /// Visits `root` and the folders below it, and queues the archives in them.
+    /// Visits `root` and the folders below it, labels each with the exercise that it seems to hold,
+    /// and queues the archives in them. The search does not descend into a crate that is named
+    /// after an exercise.
     pub(super) fn walk(&mut self, root: Folder) -> Result<(), LoadError> {
         let mut queue = VecDeque::from([root]);
         while let Some(mut folder) = queue.pop_front() {
@@ -75,9 +78,9 @@ impl Search {
         Ok(())
     }
 
-    /// Labels `folder` with the exercise that its package is named after. A label from a folder's
-    /// name is better evidence and stays, if the name is the folder's own, or is exactly the ID of
-    /// an exercise.
+    /// Labels `folder` with the exercise that its Cargo package is named after. A label says which
+    /// exercise a folder seems to hold. A label that came from a folder's name is better evidence
+    /// and stays, if the name is this folder's own, or is exactly the ID of an exercise.
     fn label_by_package(&self, folder: &mut Folder) {
         // The name of an uploaded archive counts only if nothing inside identifies the code.
         let is_uploaded_archive = folder.depth == 0 && folder.archived;
@@ -106,7 +109,8 @@ impl Search {
             return Err(LoadError::Unreadable { path, source });
         }
 
-        // A closed folder such as `lost+found` matters only if it is named after an exercise.
+        // A folder without read permission, such as `lost+found`, matters only if it is named after
+        // an exercise.
         let is_harmless =
             source.kind() == io::ErrorKind::PermissionDenied && folder.label.is_none();
         if is_host_fault(&source) && !is_harmless {
@@ -121,10 +125,13 @@ impl Search {
         Ok(())
     }
 
-    /// Returns the subfolders of `parent` that are worth visiting, and queues its archives.
+    /// Returns the subfolders of `parent` that are worth visiting, and queues the archives in
+    /// `parent`. Each is labelled with the exercise that its name refers to, if any.
     fn list(&mut self, parent: &Folder) -> io::Result<Vec<Folder>> {
         let mut entries = fs::read_dir(&parent.path)?.collect::<io::Result<Vec<_>>>()?;
         entries.sort_by_cached_key(fs::DirEntry::file_name);
+
+        // The subfolders of a library's `src/` are modules, and may share a name with an exercise.
         let holds_modules = parent.path.ends_with("src") && parent.path.join("lib.rs").is_file();
 
         let mut children = Vec::new();
@@ -146,7 +153,8 @@ impl Search {
         Ok(children)
     }
 
-    /// Labels a folder with the exercise that `name` refers to, if any.
+    /// Records that `folder` seems to hold the exercise that `name` refers to, if any.
+    /// `may_be_module` says whether the folder is directly in a library's `src/`.
     fn label_by_name(&self, folder: &mut Folder, name: &str, may_be_module: bool) {
         let Some((id, quality)) = identify::by_name(name, &self.course) else {
             return;
@@ -158,7 +166,9 @@ impl Search {
         }
     }
 
-    /// Extracts an archive and walks its contents. A bad archive becomes a note.
+    /// Extracts an archive of the upload into a temporary folder, and searches the contents for
+    /// exercises. A damaged or oversized archive becomes a note for the student. Only a fault of
+    /// the host is an error.
     pub(super) fn open(&mut self, archive: Folder) -> Result<(), LoadError> {
         self.opened += 1;
         if self.opened > MAX_ARCHIVES {
@@ -175,7 +185,8 @@ impl Search {
             .file_name()
             .unwrap_or_default()
             .to_string_lossy();
-        // A successful extraction returns the number of entries that it rejected.
+        // `self.budget` holds the upload's remaining size limits. A successful extraction returns
+        // the number of files that it rejected, such as links.
         match archive::extract(&archive.path, &destination, &mut self.budget) {
             Ok(0) => {}
             Ok(rejected) => self.notes.push(msg!(

@@ -98,7 +98,8 @@ fn is_qualifier(tokens: &Tokens, at: usize) -> bool {
     }
 }
 
-/// Returns the index after the item whose keyword is at `start`.
+/// Returns the token index after the item whose keyword, such as `fn`, is at the token index
+/// `start`.
 fn item_end(tokens: &Tokens, start: usize) -> usize {
     let needs_semicolon = matches!(
         tokens.keyword(start),

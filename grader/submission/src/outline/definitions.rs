@@ -12,7 +12,8 @@ use crate::tokens::{Kind, Tokens};
 pub struct Definition {
     /// The name of the item.
     pub name: String,
-    /// The type of the `impl` block around the item, or the trait that declares the item.
+    /// The name of the type of the `impl` block around the item, or of the trait that declares the
+    /// item.
     pub owner: Option<String>,
     /// The trait that declares the item, or that the `impl` block around the item implements.
     pub trait_name: Option<String>,
@@ -20,7 +21,7 @@ pub struct Definition {
     pub header: Arc<BTreeSet<String>>,
     /// Whether the item contains an `impl` block.
     pub has_impl: bool,
-    /// The text of the item from its keyword on, without attributes and visibility.
+    /// The byte range of the item from its keyword on, without attributes and visibility.
     pub bytes: Range<usize>,
     /// For a function that belongs to no trait, the byte offset after the brace that opens its
     /// body.
@@ -40,7 +41,8 @@ struct Block {
 }
 
 impl Definition {
-    /// Returns the name of the definition, as `Owner::name` if it has an owner.
+    /// Returns the name of the definition, as `Type::name` if the definition is in an `impl` block
+    /// or a trait.
     pub fn path(&self) -> String {
         match &self.owner {
             Some(owner) => format!("{owner}::{}", self.name),
@@ -49,14 +51,16 @@ impl Definition {
     }
 }
 
-/// Returns the one of the sorted `definitions` that contains the byte at `offset`, if there is one.
+/// Returns the definition that contains the byte at `offset`, if any. `definitions` must be in
+/// source order.
 pub(super) fn find(definitions: &[Definition], offset: usize) -> Option<&Definition> {
     let index = definitions.partition_point(|definition| definition.bytes.end <= offset);
     let candidate = definitions.get(index)?;
     candidate.bytes.contains(&offset).then_some(candidate)
 }
 
-/// Returns the definitions in a file, and the names of the traits that the file declares. A
+/// Returns the definitions in the `tokens` of a file, and the names of the traits that the file
+/// declares. A definition is a function, macro, constant, static, type alias or renamed import. A
 /// definition inside another definition is not listed.
 pub(super) fn read(tokens: &Tokens) -> (Vec<Definition>, Vec<String>) {
     let mut definitions = Vec::new();
@@ -70,6 +74,7 @@ pub(super) fn read(tokens: &Tokens) -> (Vec<Definition>, Vec<String>) {
         let keyword = tokens.keyword(at).unwrap_or_default();
 
         if let Some(name) = defined_name(tokens, at) {
+            // Find the definition's last token or group: a body in braces, or a semicolon.
             let last = match keyword {
                 "fn" | "macro_rules" => find_body(tokens, at),
                 _ => find_semicolon(tokens, at),
@@ -96,8 +101,8 @@ pub(super) fn read(tokens: &Tokens) -> (Vec<Definition>, Vec<String>) {
     (definitions, traits)
 }
 
-/// Returns the definition of `alias` if `name as alias` starts at `at`. Outside functions and
-/// constants, those words can only rename an import.
+/// Returns the definition of `alias` if `name as alias` starts at the token index `at`. Outside
+/// functions and constants, those words can only rename an import.
 fn read_renamed_import(tokens: &Tokens, at: usize) -> Option<Definition> {
     if tokens.keyword(at + 1) != Some("as") {
         return None;
@@ -151,8 +156,12 @@ fn find_sibling(tokens: &Tokens, start: usize, is_wanted: impl Fn(usize) -> bool
     last
 }
 
-/// Reads the header of the `impl` block or the trait whose keyword is at `start`, and whose opening
-/// brace is at `body`. Returns `None` if invalid code has no bracket there.
+/// Reads the header of the `impl` block or the trait whose keyword is at the token index `start`,
+/// and whose opening brace is at the token index `body`. Returns `None` if invalid code has no
+/// bracket there.
+///
+/// In the result, `owner` is the name of the implementing type, or of the declared trait, and
+/// `header` has the words of an `impl` header.
 fn read_block(tokens: &Tokens, start: usize, body: usize) -> Option<Block> {
     let (_, close) = tokens.group(body)?;
     if tokens.keyword(start) == Some("trait") {
@@ -206,13 +215,14 @@ fn starts_impl(tokens: &Tokens, at: usize) -> bool {
     tokens.keyword(at) == Some("impl") && !starts_type && !follows_borrow
 }
 
-/// Describes the definition of `name` that consists of the tokens `code`. `block` is the `impl`
-/// block or the trait around the definition.
+/// Describes the function, macro, constant or alias `name`, which consists of the token range
+/// `code`. `block` is the `impl` block or the trait around the definition, if any.
 fn describe(tokens: &Tokens, name: &str, code: Range<usize>, block: Option<&Block>) -> Definition {
     let owner = block.and_then(|block| block.owner.clone());
     let trait_name = block.and_then(|block| block.trait_name.clone());
     let header = block.map(|block| Arc::clone(&block.header));
 
+    // `body` is the byte offset after the opening brace, for a function that belongs to no trait.
     let mut body = None;
     let is_function = tokens.keyword(code.start) == Some("fn");
     if is_function && trait_name.is_none() {

@@ -20,13 +20,13 @@ const ITEM_KEYWORDS: [&str; 6] = ["fn", "impl", "struct", "enum", "trait", "mod"
 pub struct Fragment {
     /// The role of the fragment in the code.
     pub kind: FragmentKind,
-    /// The text of the fragment in the file.
+    /// The byte range of the fragment in the file.
     pub bytes: Range<usize>,
     /// The name of the definition around the fragment, such as `List::push`. Empty outside all
     /// definitions.
     pub scope: String,
-    /// The scope and the tokens of the fragment, as a text that does not depend on layout or
-    /// comments.
+    /// The name of the enclosing definition and the tokens of the fragment, as a text that does not
+    /// depend on layout or comments.
     pub exact: String,
     /// The same text as `exact`, but without the names of parameters, which students may change.
     /// The key of an outer attribute ends with a digest of the code that the attribute applies to.
@@ -55,11 +55,16 @@ struct Splitter<'a> {
     fragments: Vec<Fragment>,
     /// The indices in `fragments` of the attributes that apply to the next code.
     pending_attributes: Vec<usize>,
-    /// The index of the `;` of the latest `use` declaration.
+    /// The token index of the `;` of the latest `use` declaration.
     import_end: usize,
 }
 
-/// Splits the `tokens` of a file into fragments. `definitions` are the definitions in that file.
+/// Splits the `tokens` of a file into fragments, which lints compare with the starter's. A fragment
+/// is one attribute, or the code between two separators: braces, semicolons, and the commas between
+/// fields or match arms.
+///
+/// `definitions` are the functions and other named items of the file. Each fragment records the
+/// definition around it.
 pub(super) fn split(tokens: &Tokens, definitions: &[Definition]) -> Vec<Fragment> {
     let mut splitter = Splitter {
         tokens,
@@ -114,7 +119,8 @@ fn is_separator(tokens: &Tokens, at: usize, enclosing: Option<&Delimiter>) -> bo
 }
 
 impl Splitter<'_> {
-    /// Adds the attribute that consists of the tokens `code`, and whose name is at `name`.
+    /// Adds a fragment for the attribute in the token range `code`. `name` is the token index of
+    /// the attribute's name.
     fn add_attribute(&mut self, name: usize, code: Range<usize>) {
         let name = self.tokens.word(name);
         let is_outer = self.tokens.attribute_style(code.start) == AttributeStyle::Outer;
@@ -129,7 +135,8 @@ impl Splitter<'_> {
         self.fragments.push(self.describe(kind, code));
     }
 
-    /// Adds the fragment that consists of the tokens `code`, unless there are no such tokens.
+    /// Adds a fragment for the token range `code`, which is no attribute, unless the range is
+    /// empty.
     fn add_code(&mut self, code: Range<usize>) {
         if code.is_empty() {
             return;
@@ -146,8 +153,9 @@ impl Splitter<'_> {
         }
         let fragment = self.describe(self.classify(&code), code);
 
-        // Tie the preceding attributes to this code. A digest keeps their keys short, however many
-        // attributes a long fragment has.
+        // Tie the preceding attributes to this code, by appending a digest of the code to their
+        // keys. A key is the text by which a fragment is compared with the starter's. The digest
+        // keeps the keys short, however many attributes a long fragment has.
         let digest = blake3::hash(fragment.key.as_bytes()).to_hex();
         for index in self.pending_attributes.drain(..) {
             self.fragments[index].key += digest.as_str();
@@ -176,7 +184,12 @@ impl Splitter<'_> {
         FragmentKind::Code
     }
 
-    /// Returns the fragment of this `kind` that consists of the tokens `code`.
+    /// Returns the fragment of this `kind` that consists of the token range `code`.
+    ///
+    /// The fragment gets two texts for comparison with the starter, neither of which depends on
+    /// layout. `exact` has all tokens. `key` leaves out the parameter names of a signature, which
+    /// students may change. Both start with the `scope`, the name of the enclosing definition, such
+    /// as `List::push`.
     fn describe(&self, kind: FragmentKind, code: Range<usize>) -> Fragment {
         let tokens = self.tokens;
         let bytes = tokens.bytes_of(&code);
@@ -217,8 +230,8 @@ fn is_parameter_name(tokens: &Tokens, at: usize) -> bool {
     tokens.word(name).is_some() && tokens.punct(name + 1, ':') && !tokens.separator(name + 1)
 }
 
-/// Returns the text that stands for the token at `at` in the keys of a fragment. All lifetimes have
-/// the same text, and so have all parameters of macros.
+/// Returns the text that stands for the token at `at` when a fragment is compared with the
+/// starter's. All lifetimes have the same text, and so have all parameters of macros.
 fn spell(tokens: &Tokens, at: usize) -> String {
     match tokens.kind(at) {
         Some(Kind::Word { name: text, .. } | Kind::Literal(text)) => text.to_string(),

@@ -1,4 +1,5 @@
-//! Finds the types and the macro calls that are outside all definitions.
+//! Finds the types and the macro calls that are outside all functions, constants and other
+//! definitions.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -6,8 +7,8 @@ use std::ops::Range;
 use super::definitions::{self, Definition};
 use crate::tokens::Tokens;
 
-/// The macros of the standard library whose calls are not listed, because they add no code of their
-/// own to their input.
+/// The macros of the standard library whose calls are left out of a file's outline, because these
+/// macros add no code of their own to their input.
 const TRANSPARENT_MACROS: [&str; 3] = ["include", "cfg_select", "thread_local"];
 
 /// The declaration of a struct, an enum or a union.
@@ -15,7 +16,7 @@ const TRANSPARENT_MACROS: [&str; 3] = ["include", "cfg_select", "thread_local"];
 pub struct TypeDeclaration {
     /// The name of the type.
     pub name: String,
-    /// The names of an enum's variants, which code can import. Other types have none.
+    /// The names of an enum's variants, which code can import. The list is empty for other types.
     pub variants: Vec<String>,
     /// The words in the declaration, including the type's name.
     pub mentions: BTreeSet<String>,
@@ -24,14 +25,15 @@ pub struct TypeDeclaration {
 /// A call of a macro in the place of an item.
 #[derive(Debug)]
 pub struct Invocation {
-    /// The text of the call in the file.
+    /// The byte range of the call in the file.
     pub bytes: Range<usize>,
     /// The words in the call, including the name of the macro.
     pub mentions: BTreeSet<String>,
 }
 
-/// Returns the types and the macro calls of a file that are outside its `definitions`. A macro call
-/// inside another call is not listed, and neither is a type inside another type.
+/// Returns the structs, enums and unions, and the macro calls, that a file has outside its
+/// `definitions`, which are its functions, macros, constants and aliases. A macro call inside
+/// another call is not listed, and neither is a type inside another type.
 pub(super) fn read(
     tokens: &Tokens,
     definitions: &[Definition],
@@ -51,6 +53,8 @@ pub(super) fn read(
             continue;
         }
 
+        // Transparent macros, such as `thread_local!`, add no code of their own, so their calls are
+        // not listed.
         if at >= invocation_end
             && !TRANSPARENT_MACROS.contains(&word)
             && let Some(bracket) = tokens.macro_arguments(at)
@@ -74,7 +78,8 @@ pub(super) fn read(
     (types, invocations)
 }
 
-/// Describes the type `name`. Its keyword is at `keyword`, and its `{` or its `;` at `body`.
+/// Describes the struct, enum or union `name`. `keyword` is the token index of its keyword, and
+/// `body` is the token index of its `{` or its `;`.
 fn describe_type(tokens: &Tokens, name: &str, keyword: usize, body: usize) -> TypeDeclaration {
     // The fields of a variant are in brackets of their own, which `siblings` skips.
     let mut variants = Vec::new();

@@ -4,16 +4,16 @@ use proc_macro2::Delimiter;
 
 use crate::tokens::Tokens;
 
-/// Number of leading segments that are kept. No rule needs more.
+/// The number of leading segments of a path that are kept. No policy rule needs more.
 const MAX_SEGMENTS: usize = 4;
 
 /// A path in an import, a type or an expression.
 pub(super) struct Path<'t> {
     /// The leading segments, without `self` and `*`.
     pub(super) segments: Vec<&'t str>,
-    /// Index of the first token, or of the leaf in a `use` tree.
+    /// The index of the path's first token. In a `use` tree, this is the first token of the leaf.
     pub(super) at: usize,
-    /// For an import, the name that it defines, or `*`.
+    /// For an import, the name that the import defines, or `*` for a glob.
     pub(super) binding: Option<&'t str>,
 }
 
@@ -25,17 +25,19 @@ struct UseGroup<'t> {
     prefix: Vec<&'t str>,
 }
 
-/// Segments that are joined by `::`.
+/// The segments of a path, which `::` joins.
 struct Segments<'t> {
-    /// As in [`Path::segments`].
+    /// The first segments, without `self` and `*`, as in [`Path::segments`].
     leading: Vec<&'t str>,
-    /// The last one that is not `self`. An import defines this name.
+    /// The last segment that is not `self`. An import defines this name.
     last: Option<&'t str>,
-    /// The index of the token after them.
+    /// The index of the token after the last segment.
     end: usize,
 }
 
-/// Returns the paths in source order. Any word counts as a path, unless it follows a `.`.
+/// Returns the Rust paths in a file, in source order, so that the policy can find uses of
+/// restricted items. Any word counts as a path, unless it follows a `.`. A `use` tree such as
+/// `std::{fs, io}` yields one path for each leaf.
 pub(super) fn list(tokens: &Tokens) -> Vec<Path<'_>> {
     let mut paths = Vec::new();
     // The braces of `use` trees that enclose the current token, innermost last.
@@ -98,7 +100,8 @@ fn segment(tokens: &Tokens, at: usize) -> Option<&str> {
     }
 }
 
-/// Reads the segments at `start`, as a continuation of `prefix`.
+/// Reads the segments of the path that begins at the token index `start`. `prefix` has the segments
+/// before the enclosing braces of a `use` tree, such as `std` in `std::{fs, io}`.
 ///
 /// `leading` gets the first `MAX_SEGMENTS` segments, without `self` and `*`. `last` is the final
 /// segment other than `self`. For `std::io::*`, `leading` is `["std", "io"]` and `last` is `*`.

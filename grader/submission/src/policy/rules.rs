@@ -7,14 +7,15 @@ use moulinette_model::verdict::{Finding, FindingKind};
 /// A policy rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rule {
-    /// Stable name, shown on the scorecard.
+    /// The stable name of the rule, which the scorecard shows.
     pub id: &'static str,
-    /// The ID of the message that gives the reason for the rule, and the alternative.
+    /// The ID of the message that gives the reason for the rule, and says what to use instead.
     advice: &'static str,
 }
 
 impl Rule {
-    /// Returns a violation by `subject` at a 1-based line and column.
+    /// Returns the finding that this rule is violated in `file`, at a 1-based line and column.
+    /// `subject` names the offending code, such as `std::fs`.
     pub fn finding(self, file: &str, (line, column): (u32, u32), subject: Message) -> Finding {
         Finding {
             kind: FindingKind::Policy,
@@ -64,10 +65,10 @@ const PANIC_HOOK: Rule = Rule {
     advice: "policy-panic-hook",
 };
 
-/// Library items whose use has a penalty.
+/// The items of one module of `std` or `tokio` whose use violates the policy.
 pub(super) struct Restricted {
     pub(super) rule: Rule,
-    /// A path of two segments.
+    /// The path of the module, which has two segments, such as `std::fs`.
     pub(super) module: &'static str,
     /// The restricted items of the module. Empty means the whole module.
     items: &'static [&'static str],
@@ -117,7 +118,9 @@ impl Restricted {
         Some(format!("{}::{item}", self.module))
     }
 
-    /// Returns the names relevant to this rule that `use path::*` imports.
+    /// Returns the names that `use path::*` imports and that can lead to these restricted items.
+    /// For `std::process::exit`, these are `process` if `path` is `std`, and the restricted items
+    /// if `path` is `std::process`.
     pub(super) fn children(&self, path: &[&str]) -> Vec<&'static str> {
         match self.module.split_once("::") {
             Some((library, module)) if path == [library] => vec![module],

@@ -12,7 +12,7 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::Finding;
 
-/// Maximum number of further lines that a finding lists.
+/// The maximum number of further line numbers that one finding lists.
 const MAX_OTHER_LINES: usize = 4;
 
 /// Number of segments that identify a restricted item, as in `std::process::exit`.
@@ -23,13 +23,14 @@ type Imports<'t> = BTreeMap<&'t str, Vec<&'t str>>;
 
 /// A path into `std` or `tokio`, with its imported name expanded.
 struct FullPath<'t> {
-    /// The index of its token.
+    /// The index of the path's first token.
     at: usize,
     segments: Vec<&'t str>,
 }
 
-/// Returns the findings of each file: one for each restricted module that it uses, and one if it
-/// has an unsafe attribute. Anything that the exercise allows is not reported.
+/// Returns the policy findings of `files`, each given as its path and its tokens. A file gets one
+/// finding for each restricted module that it uses, such as `std::fs`, and one if it has an unsafe
+/// attribute. Anything that the exercise allows is not reported.
 pub(super) fn scan(files: &[(&str, Tokens)], exercise: &Exercise) -> Vec<Finding> {
     // Files that `include_str!` or `include_bytes!` reads are data, and are not scanned.
     let mut data_files = BTreeSet::new();
@@ -49,6 +50,7 @@ pub(super) fn scan(files: &[(&str, Tokens)], exercise: &Exercise) -> Vec<Finding
             findings.push(finding);
         }
 
+        // List the file's paths into `std` and `tokio`, with imported names expanded.
         let mut paths = resolve_paths(tokens);
         // A case observes the status of a whole process, so exiting is a part of the task.
         if exercise.tests.has_cases {
@@ -66,8 +68,9 @@ pub(super) fn scan(files: &[(&str, Tokens)], exercise: &Exercise) -> Vec<Finding
     findings
 }
 
-/// Returns a finding at the first of `paths` that uses a `restricted` item. Its message lists the
-/// other lines that use one.
+/// Returns a finding at the first of `paths`, the Rust paths in `file`, that uses a `restricted`
+/// item. The finding's message lists the other lines that use such an item. Returns `None` if there
+/// is no use.
 fn report(
     restricted: &Restricted,
     file: &str,
@@ -123,8 +126,9 @@ fn resolve_paths(tokens: &Tokens) -> Vec<FullPath<'_>> {
     expand_paths(tokens, &paths, &mut imports)
 }
 
-/// Returns the full form of those `paths` that start with a name in `imports`. After
-/// `use std::process as p;`, the path `p::exit` becomes `std::process::exit`.
+/// Returns the full form of each of the `paths` that starts with a name in `imports`, which maps
+/// imported names to their full paths. After `use std::process as p;`, the path `p::exit` becomes
+/// `std::process::exit`.
 ///
 /// A path that is itself an import adds the name that it defines, its binding, to `imports`.
 fn expand_paths<'t>(
@@ -146,7 +150,8 @@ fn expand_paths<'t>(
         segments.truncate(ITEM_SEGMENTS);
 
         match path.binding {
-            // A glob import defines many names. Only those that lead to restricted items are added.
+            // A glob import defines many names. Only the names that lead to restricted items are
+            // added.
             Some("*") => import_glob(&segments, imports),
             Some(name) => {
                 imports.insert(name, segments.clone());
@@ -163,7 +168,7 @@ fn expand_paths<'t>(
     expanded
 }
 
-/// Adds the names of `use module::*` that matter to a rule.
+/// Adds to `imports` the names that `use module::*` defines and that can lead to a restricted item.
 fn import_glob<'t>(module: &[&'t str], imports: &mut Imports<'t>) {
     for restricted in RESTRICTED {
         for name in restricted.children(module) {

@@ -22,9 +22,12 @@ pub(super) fn find_attribute(file: &str, tokens: &Tokens) -> Option<Finding> {
     None
 }
 
-/// Returns the unsafe code in the exported macros of a file. The compiler does not lint it, because
-/// it is expanded in the tests' crates, and with their `cfg`. So the macros are taken from the
-/// `enabled` tokens, but their bodies from `all`.
+/// Returns a finding for each exported macro of `file` that has unsafe code. The compiler does not
+/// report such code, because the macro is expanded in the crates of the tests, and with their `cfg`
+/// options.
+///
+/// The macros are therefore found in `enabled`, the tokens that the library's `cfg` keeps, but
+/// their bodies are read from `all`, which has every token of the file.
 pub(super) fn find_in_exported_macros(file: &str, enabled: &Tokens, all: &Tokens) -> Vec<Finding> {
     let exported = exported_macros(enabled);
 
@@ -44,8 +47,8 @@ pub(super) fn find_in_exported_macros(file: &str, enabled: &Tokens, all: &Tokens
     findings
 }
 
-/// Returns the line and column of each `macro_rules` that follows a `macro_export`. Unlike an
-/// index, they do not change when other tokens are removed.
+/// Returns the line and column of each `macro_rules` that follows a `macro_export`. Unlike a token
+/// index, a line and a column do not change when other tokens are removed.
 fn exported_macros(tokens: &Tokens) -> BTreeSet<(u32, u32)> {
     let mut positions = BTreeSet::new();
     let mut follows_export = false;
@@ -62,8 +65,8 @@ fn exported_macros(tokens: &Tokens) -> BTreeSet<(u32, u32)> {
     positions
 }
 
-/// Returns a finding for the first `unsafe` in a macro's `body`, or for an attribute that needs
-/// none in older editions.
+/// Returns a finding for the first `unsafe` in the token range `body` of a macro. An attribute such
+/// as `no_mangle` counts too, although older editions allow it without `unsafe`.
 fn find_in_body(file: &str, tokens: &Tokens, body: Range<usize>) -> Option<Finding> {
     for at in body {
         let Some(word) = tokens.keyword(at) else {

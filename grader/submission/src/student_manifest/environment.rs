@@ -10,8 +10,9 @@ use moulinette_model::text::plain;
 const MAX_VARIABLE: usize = 1000;
 
 impl StudentManifest {
-    /// Returns the variables that cargo derives from the manifest, for `env!`. Without a valid
-    /// manifest, the package has the name `default_name`.
+    /// Returns the environment variables that cargo derives from the manifest, as names and values,
+    /// so that `env!` works although the grader calls rustc directly. Without a valid manifest, the
+    /// Cargo package has the name `default_name`.
     pub fn environment(&self, default_name: &str) -> Vec<(&'static str, String)> {
         let default_version = semver::Version::new(0, 0, 0);
         let default_package = Package::new(default_name, default_version.clone());

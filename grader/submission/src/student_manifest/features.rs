@@ -11,18 +11,20 @@ use moulinette_course::manifest::types::Dependency;
 /// [`MAX_NAME_BYTES`], this keeps the compiler's command line within the kernel's limit.
 const MAX_ITEMS: usize = 100;
 
-/// A dependency of the library on this platform, with the default features enabled.
+/// A dependency that cargo would link to a submission's library, on this platform and with the
+/// default features enabled.
 #[derive(Debug)]
 pub struct ActiveDependency<'a> {
     /// The name by which the submission's code imports the dependency.
     pub name: String,
-    /// The package name, with `_` in place of `-`.
+    /// The name of the dependency's Cargo package, with `_` in place of `-`.
     pub package: String,
     /// The version and the other settings that the manifest gives.
     pub entry: &'a Dependency,
-    /// The dependency's features that the entry or the package's `[features]` ask for.
+    /// The dependency's features that the manifest enables, in the dependency's own settings or in
+    /// `[features]`.
     pub features: BTreeSet<&'a str>,
-    /// The TOML keys that lead to the entry, for [`StudentManifest::line`].
+    /// The TOML keys that lead to the dependency in the manifest, for [`StudentManifest::line`].
     pub keys: Vec<&'a str>,
 }
 
@@ -61,6 +63,8 @@ impl StudentManifest {
             }
         }
 
+        // `enabled` has everything that the default features turn on, including optional
+        // dependencies.
         let enabled = parsed.enabled_by_default();
         let mut active = Vec::new();
         for (table_keys, table) in tables {
@@ -88,14 +92,16 @@ impl StudentManifest {
     }
 }
 
-/// Returns whether cargo links the dependency `key`: either the dependency is not optional, or it
-/// is among the values that the default features have `enabled`.
+/// Returns whether cargo links the dependency `key`, whose settings are `entry`. An optional
+/// dependency is linked only if it is in `enabled`, the set of everything that the default features
+/// turn on.
 fn is_linked(key: &str, entry: &Dependency, enabled: &BTreeSet<&str>) -> bool {
     !entry.optional() || enabled.contains(key) || enabled.contains(format!("dep:{key}").as_str())
 }
 
-/// Returns the features that are asked of the dependency `key`: the features in its `entry`, and
-/// each feature that `enabled` has as `key/feature` or `key?/feature`.
+/// Returns the features that a manifest enables for the dependency `key`: the features in the
+/// dependency's settings, `entry`, and each feature that `enabled` has as `key/feature` or
+/// `key?/feature`.
 fn requested_features<'a>(
     key: &str,
     entry: &'a Dependency,

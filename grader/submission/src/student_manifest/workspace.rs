@@ -18,7 +18,8 @@ pub(crate) fn is_workspace(text: &str) -> bool {
     CargoManifest::parse(text).is_ok_and(|parsed| parsed.workspace.is_some())
 }
 
-/// Returns whether the manifest of a workspace sets profiles for the crate in its folder `member`.
+/// Returns whether the text of a `workspace` manifest sets profiles that apply to the crate in the
+/// folder `member`, which is relative to the workspace.
 pub(crate) fn sets_profile_of(workspace: &str, member: &Path) -> bool {
     let Ok(root) = CargoManifest::parse(workspace) else {
         return false;

@@ -8,9 +8,9 @@ use moulinette_course::{Course, config, skeleton};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::ExerciseId;
 
-/// Compares the exercise `id` in the `old` and the `new` course. Returns a line that lists the new
-/// tests, a line that lists the removed tests, and a line for each problem that the instructor must
-/// now correct.
+/// Compares the exercise `id` in the `old` course, before an adoption, and in the `new` course,
+/// after the adoption. Returns lines for the instructor: a list of the new tests, a list of the
+/// removed tests, and each problem of the rubric that must now be corrected.
 pub(super) fn compare(old: &Course, new: &Course, id: &ExerciseId) -> Vec<String> {
     let new_checks = match read_checks(new, id) {
         Ok(checks) => checks,
@@ -21,6 +21,7 @@ pub(super) fn compare(old: &Course, new: &Course, id: &ExerciseId) -> Vec<String
 
     // The old checks are unknown if the reference was edited after they were listed.
     if let Ok(old_checks) = read_checks(old, id) {
+        // `missing_from(a, b)` returns the checks of `a` that `b` lacks.
         let added = missing_from(&new_checks, &old_checks);
         let gone = missing_from(&old_checks, &new_checks);
         for (heading, checks) in [("new tests", &added), ("tests that are gone", &gone)] {

@@ -19,7 +19,8 @@ use crate::written::digest;
 use moulinette_course::listing::Listing;
 use moulinette_model::ids::ExerciseId;
 
-/// The inputs and the result of merging one exercise. Files are listed by path in the course.
+/// The inputs and the result of merging a newly adopted exercise with the course's copy. Files are
+/// listed by path in the course.
 pub(super) struct Merged {
     /// The files that the course has now.
     pub(super) old: Files,
@@ -27,22 +28,23 @@ pub(super) struct Merged {
     pub(super) adopted: Files,
     /// The result: the files that the course is to have.
     pub(super) files: Files,
-    /// The decision for each file that differs between `old` and `adopted`, except exercise.toml
-    /// and the listing.
+    /// For each file that differs between `old` and `adopted`, which copy wins. exercise.toml and
+    /// the listing are not included.
     pub(super) outcomes: BTreeMap<String, Outcome>,
 }
 
-/// The decision about a file that differs between the course and the new exercise.
+/// The way in which a merge resolves a file that differs between the course and the newly adopted
+/// exercise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Outcome {
-    /// The adopted version wins, and no edit of the instructor is lost.
+    /// The newly adopted file wins, and no edit of the instructor is lost.
     Updated,
-    /// The adopted version wins. The instructor may have edited the old version, so it is backed
-    /// up.
+    /// The newly adopted file wins. The instructor may have edited the course's file, so that file
+    /// is backed up.
     Replaced,
-    /// The old version stays, because only the instructor has added, changed or removed the file.
+    /// The course's file stays, because only the instructor has added, changed or removed the file.
     Kept,
-    /// The instructor's statement or rubric stays, although the adopted version has changed too.
+    /// The instructor's statement or rubric stays, although the newly adopted file has changed too.
     KeptOutdated,
 }
 
@@ -59,8 +61,8 @@ impl Merged {
         paths
     }
 
-    /// Returns the paths of the files in the template, the reference and the helpers for which the
-    /// instructor's edit wins over the adopted version.
+    /// Returns the paths of the files in the starter, the reference and the path crates for which
+    /// the instructor's edit wins over the newly adopted file.
     pub(super) fn kept_crate_files(&self) -> Vec<String> {
         let mut paths = Vec::new();
         for (path, outcome) in &self.outcomes {
@@ -73,14 +75,17 @@ impl Merged {
     }
 }
 
-/// Merges the `adopted` files of the exercise `id` with the `old` files that the course has for it.
+/// Does a three-way merge of the files of the exercise `id`. `adopted` holds the files that this
+/// adoption has made from the crates, and `old` the files that the course has now. `record` holds
+/// the digests of the files that the last adoption wrote, which show whether the instructor has
+/// edited a file since.
 pub(super) fn merge(
     id: &ExerciseId,
     record: &Record,
     old: Files,
     adopted: Files,
 ) -> Result<Merged, AdoptError> {
-    // The result starts as the adopted version, and takes over the old files that win.
+    // The result starts as the newly adopted files, and takes over the course's files that win.
     let mut files = adopted.clone();
     let mut outcomes = BTreeMap::new();
 
@@ -109,13 +114,18 @@ pub(super) fn merge(
             continue;
         }
 
-        // Any other file is taken as a whole from one side.
+        // Any other file is taken as a whole from one side. If only one side has changed the file,
+        // that side wins. If both have, the instructor's statement and rubric win, and for other
+        // files the newly adopted copy wins.
         let is_meant_to_be_edited = *path == statement_path(id) || *path == rubric_path(id);
         let outcome = if is_meant_to_be_edited {
             versions.prefer_old()
         } else {
             versions.prefer_adopted()
         };
+
+        // Both of these outcomes mean that the course's copy wins, even if the instructor has
+        // deleted the file.
         if matches!(outcome, Outcome::Kept | Outcome::KeptOutdated) {
             match old.get(path) {
                 Some(bytes) => files.insert(path.clone(), bytes.clone()),
@@ -133,7 +143,9 @@ pub(super) fn merge(
     })
 }
 
-/// The digests of the three versions of one file. `None` means that a version lacks the file.
+/// The digests of three copies of one file: as the last adoption wrote it (`recorded`), as the
+/// course has it now (`old`), and as this adoption made it (`adopted`). `None` means that the file
+/// is absent.
 struct Versions {
     recorded: Option<String>,
     old: Option<String>,
@@ -141,8 +153,8 @@ struct Versions {
 }
 
 impl Versions {
-    /// Decides about a file that is copied from a crate. If both the course and the crate have
-    /// changed the file, the adopted version wins.
+    /// Resolves the merge of a file that is copied from an instructor's crate. If the file has
+    /// changed both in the course and in the crate, the newly adopted copy wins.
     fn prefer_adopted(&self) -> Outcome {
         if self.old == self.recorded {
             Outcome::Updated
@@ -155,9 +167,9 @@ impl Versions {
         }
     }
 
-    /// Decides about the statement or the rubric. If both the instructor and the adoption have
-    /// changed the file, the instructor's version stays. A deleted file is restored, because every
-    /// exercise needs it.
+    /// Resolves the merge of the statement or the rubric. If both the instructor and the adoption
+    /// have changed the file, the instructor's copy stays. A deleted file is restored, because
+    /// every exercise needs both files.
     fn prefer_old(&self) -> Outcome {
         if self.old == self.recorded || self.old.is_none() {
             Outcome::Updated

@@ -14,13 +14,14 @@ use crate::adopt::{AdoptError, Files};
 use crate::written;
 use moulinette_model::ids::ExerciseId;
 
-/// The path of the record in a course.
+/// The name of the file in a course that lists the files that adoptions wrote, with their digests.
 pub const RECORD: &str = "adopted.lock";
 
 const HEADER: &str =
     "# `moulinette new course` tells your edits from its own files by this record. Commit it.\n";
 
-/// The files as they were adopted, before any edit of the instructor.
+/// The contents of `adopted.lock`: the files as adoption wrote them, before any edit of the
+/// instructor.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Record {
@@ -31,7 +32,7 @@ pub(super) struct Record {
 }
 
 impl Record {
-    /// Reads the record of the course at `root`. A course without the file has an empty record.
+    /// Reads `adopted.lock` of the course at `root`. If the file is missing, the result is empty.
     pub(super) fn read(root: &Path) -> Result<Self, AdoptError> {
         let bytes = read_file(root, RECORD)?.unwrap_or_default();
         let mut record: Self =
@@ -48,7 +49,8 @@ impl Record {
         Ok(record)
     }
 
-    /// Returns the recorded paths that are inside one of the `folders`, such as `reference/ID`.
+    /// Returns the paths in `adopted.lock` that are inside one of the `folders`, such as
+    /// `reference/ID`.
     pub(super) fn paths_in<'a>(
         &'a self,
         folders: &'a BTreeSet<String>,
@@ -58,8 +60,8 @@ impl Record {
         self.files.keys().filter(is_in_folders)
     }
 
-    /// Records the `adopted` files of the exercise `id` and of its helpers, in place of their
-    /// earlier versions.
+    /// Notes the digests of the `adopted` files of the exercise `id` and of its path crates, in
+    /// place of the digests from an earlier adoption.
     pub(super) fn insert(&mut self, id: &ExerciseId, adopted: &Files) -> Result<(), AdoptError> {
         let folders = paths::folders(adopted);
         let outdated: Vec<String> = self.paths_in(&folders).cloned().collect();

@@ -11,20 +11,23 @@ use toml_edit::{DocumentMut, Item, TableLike};
 
 use crate::adopt::error::ExistingError;
 
-/// The three versions of a value or a table. `None` means that a version lacks it.
+/// The three sides of a merge of one TOML value or table. `None` means that the key is absent on
+/// that side.
 struct Versions<'a, T> {
-    /// The version that the last adoption wrote.
+    /// The value that the last adoption wrote.
     recorded: Option<&'a T>,
-    /// The version in the course, which the instructor may have edited.
+    /// The value that the course has now, which the instructor may have edited.
     own: Option<&'a T>,
-    /// The version that this adoption has made.
+    /// The value that this adoption has generated.
     adopted: Option<&'a T>,
 }
 
-/// Returns the instructor's `own` exercise.toml, with the changes applied that lead from the
-/// `recorded` settings to the newly `adopted` settings.
+/// Does a three-way merge of an exercise.toml, and returns the new text. `own` is the file that the
+/// course has now, `recorded` holds the settings that the last adoption wrote, and `adopted` is the
+/// file that this adoption has generated.
 ///
-/// Without recorded settings, every key of `own` except `entry` counts as the instructor's choice.
+/// Without recorded settings, every key of `own` counts as the instructor's choice, except `entry`,
+/// the path of the crate's root file.
 pub(super) fn merge(
     recorded: Option<&Table>,
     own: &[u8],
@@ -44,13 +47,18 @@ pub(super) fn merge(
     Ok(document.to_string().into_bytes())
 }
 
-/// Applies to `output`, which is the instructor's table, the changes between the recorded and the
-/// adopted version of that table.
+/// Does a three-way merge of one table of exercise.toml, by editing `output`, the table in the
+/// instructor's file.
+///
+/// `tables` has three sides: `recorded` is the table that the last adoption wrote, `adopted` is the
+/// table that this adoption has generated, and `own` is the instructor's present table. Each change
+/// from `recorded` to `adopted` is applied, unless the instructor has changed the same key.
 fn merge_table(
     tables: Versions<'_, Table>,
     output: &mut dyn TableLike,
 ) -> Result<(), ExistingError> {
-    // A key that no adoption has written is the instructor's, and is never touched.
+    // Visit only the keys that the last adoption or this adoption has generated. Any other key is
+    // the instructor's, and is never touched.
     let adopted_tables = tables.recorded.into_iter().chain(tables.adopted);
     let keys: BTreeSet<&String> = adopted_tables.flat_map(Table::keys).collect();
 
@@ -66,7 +74,8 @@ fn merge_table(
             continue;
         }
 
-        // A subtable is merged key by key.
+        // A subtable is merged key by key. `convert` succeeds if each side has a table here, or
+        // nothing.
         if let Some(subtables) = values.convert(Value::as_table) {
             if !output.contains_key(key) {
                 output.insert(key, toml_edit::table());
@@ -83,8 +92,9 @@ fn merge_table(
             continue;
         }
 
-        // Both sides have changed the value, so the instructor's value stays unless it is a list.
-        // `kinds` cannot be merged as a list, because a missing `kinds` stands for all kinds.
+        // Both sides have changed the value, so the instructor's value stays, except that lists are
+        // merged. The list `kinds`, of the kinds of tests to grade, cannot be merged, because a
+        // missing `kinds` stands for all kinds.
         if key != "kinds"
             && let Some(lists) = values.convert(Value::as_array)
         {
@@ -110,8 +120,8 @@ impl<'a> Versions<'a, Value> {
     }
 }
 
-/// Returns the instructor's list, without the items that this adoption has removed from the
-/// recorded list, and with the items that this adoption has added.
+/// Does a three-way merge of a list in exercise.toml. Returns the instructor's list, with the
+/// additions and removals applied that this adoption makes to the list of the last adoption.
 fn merge_list(lists: Versions<'_, Vec<Value>>) -> Vec<Value> {
     let recorded = lists.recorded.cloned().unwrap_or_default();
     let adopted = lists.adopted.cloned().unwrap_or_default();
@@ -154,9 +164,8 @@ pub(super) fn without_hidden_checks(bytes: &[u8]) -> Result<Vec<u8>, ExistingErr
     Ok(table.to_string().into_bytes())
 }
 
-/// Returns the keys, such as `limits.threads`, in which two versions of an exercise.toml differ.
-/// Each key comes with its value in the `second` version, or with `None` if that version lacks the
-/// key.
+/// Returns the keys, such as `limits.threads`, in which two texts of an exercise.toml differ. Each
+/// key comes with its value in `second`, or with `None` if `second` lacks the key.
 pub(super) fn differences(
     first: &[u8],
     second: &[u8],

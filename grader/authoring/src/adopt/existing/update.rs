@@ -34,7 +34,8 @@ impl Update {
         for exercise in new_exercises {
             exercises.insert(exercise.name.id.clone(), existing.merge(exercise)?);
         }
-        // Exercises share helpers, so all exercises are merged before the record changes.
+        // Exercises share path crates, so all exercises are merged before the digests for
+        // `adopted.lock` change.
         for (id, merged) in &exercises {
             existing.record.insert(id, &merged.adopted)?;
         }
@@ -70,8 +71,12 @@ impl Update {
         Ok(report)
     }
 
-    /// Returns the report on the exercise `id`: a heading, and an indented line for each change.
-    /// An added exercise usually has nothing to report, and then gets an empty text.
+    /// Returns the text that tells the instructor what an adoption did to the exercise `id`: a
+    /// heading, and an indented line for each change. An added exercise usually has nothing to
+    /// report, and then gets an empty text.
+    ///
+    /// `old_course` and `new_course` are the course before and after the adoption. `backups` is the
+    /// folder with the copies of replaced files.
     fn describe_exercise(
         &self,
         id: &ExerciseId,
@@ -79,11 +84,15 @@ impl Update {
         new_course: &Course,
         backups: &str,
     ) -> Result<String, AdoptError> {
+        // `merged` is the result of merging the newly adopted files with the course's files.
+        // `is_known` says whether the course had the exercise before.
         let merged = &self.exercises[id];
         let is_known = self.existing.exercises.contains_key(id);
         let changed_settings = describe_changed_settings(id, merged)?;
         let has_changed = !merged.changed_paths().is_empty() || !changed_settings.is_empty();
 
+        // List the files, the changed settings, the settings in which the instructor's value won,
+        // and the new and removed tests.
         let mut lines = describe_files(id, merged, backups, is_known);
         lines.extend(changed_settings);
         lines.extend(describe_kept_settings(id, merged)?);
@@ -109,12 +118,16 @@ impl Update {
         Ok(report)
     }
 
-    /// Writes the merged files below `root`, and the backups into its subfolder `backups`. The
-    /// backups are written first and the record last, so that an interrupted update loses nothing
-    /// and can be repeated.
+    /// Writes the merged files of all exercises into the course at `root`, and removes the files
+    /// that are gone. A replaced file that the instructor may have edited is first copied into the
+    /// subfolder `backups`. `adopted.lock` is written last, so that an interrupted update loses
+    /// nothing and can be repeated.
     fn write(&self, root: &Path, backups: &str) -> Result<(), AdoptError> {
         let mut changed = self.shared.clone();
         let mut removed = BTreeSet::new();
+
+        // `merged.old` holds the files that the course has now, and `merged.files` the files that
+        // it is to have.
         for merged in self.exercises.values() {
             for (path, bytes) in &merged.old {
                 if merged.outcomes.get(path) == Some(&Outcome::Replaced) {
@@ -149,12 +162,15 @@ fn free_backup_folder(root: &Path) -> String {
     format!("{BACKUPS}/{number}")
 }
 
-/// Returns a line for each file that differed between the course and the new exercise, which says
-/// what happened to the file. `is_known` tells whether the course had the exercise before. If it
-/// did not, the added files are not listed.
+/// Returns a line for each file that differed between the course and the newly adopted exercise
+/// `id`. The line says what the merge did with the file. `backups` is the folder with the copies of
+/// replaced files. `is_known` tells whether the course had the exercise before; if not, the added
+/// files are not listed.
 fn describe_files(id: &ExerciseId, merged: &Merged, backups: &str, is_known: bool) -> Vec<String> {
     let mut lines = Vec::new();
     for (path, outcome) in &merged.outcomes {
+        // `old` holds the course's files before the merge, and `adopted` the files that this
+        // adoption made from the crates.
         let existed = merged.old.contains_key(path);
         let is_adopted = merged.adopted.contains_key(path);
         let verb = match (existed, is_adopted) {
@@ -165,6 +181,8 @@ fn describe_files(id: &ExerciseId, merged: &Merged, backups: &str, is_known: boo
         // Hidden checks and translations are never adopted, so keeping them is no news.
         let is_written_by_hand = !is_adopted && path.starts_with(&format!("exercises/{id}/"));
 
+        // With `Updated` and `Replaced`, the newly adopted file has won. With the other outcomes,
+        // the course's file has won.
         lines.push(match outcome {
             Outcome::Updated if !existed && !is_known => continue,
             Outcome::Updated => format!("{verb} `{path}`"),

@@ -11,13 +11,13 @@ use crate::adopt::{AdoptError, Files, standalone_manifest};
 
 /// Collects the copied files of one exercise.
 pub(super) struct Copier<'h> {
-    /// The helpers of the whole course.
+    /// The path crates of the whole course.
     helpers: &'h mut Helpers,
     /// The files that were copied so far, by path in the course.
     pub(super) files: Files,
-    /// The names in `crates/` of the helpers that were copied so far.
+    /// The names in `crates/` of the path crates that were copied so far.
     pub(super) helper_names: BTreeSet<String>,
-    /// The names of the copied helpers that are the unsolved starters of other exercises.
+    /// The names of the copied path crates that are the unsolved starters of other exercises.
     pub(super) unsolved_helpers: Vec<String>,
 }
 
@@ -38,7 +38,8 @@ impl<'h> Copier<'h> {
         }
     }
 
-    /// Adds a crate as a `folder` of the course, and adds the helpers that the crate depends on.
+    /// Adds the crate `copy` as a `folder` of the course, and adds the path crates that it depends
+    /// on.
     pub(super) fn add_crate(
         &mut self,
         folder: &str,
@@ -71,16 +72,20 @@ impl<'h> Copier<'h> {
             return Ok(".".to_owned());
         }
 
-        // If `dir` holds the solution of an exercise, `helper` is the starter of that exercise, so
-        // that students never get the solution.
+        // `helper` is the crate to copy, and `name` its folder in `crates/`. If `dir` holds the
+        // solution of an exercise, `helper` is the starter of that exercise, so that students never
+        // get the solution.
         let (helper, name) = self.helpers.resolve(&dir)?;
+
+        // If that starter still lacks the solution's code, remember the starter as a likely cause
+        // of a failed trial.
         if self.helpers.is_unsolved(&dir) {
             self.unsolved_helpers.push(name.clone());
         }
 
         let is_new = self.helper_names.insert(name.clone());
         if is_new {
-            // The tests of a helper are never built.
+            // The tests of a path crate are never built.
             let mut copy = CrateCopy::read(&helper)?;
             copy.manifest.remove("dev-dependencies");
             self.add_crate(&format!("crates/{name}"), copy)?;

@@ -13,7 +13,8 @@ const POINTS_TABLE: &str = "| Criterion | Points | Requirements |\n|---|---:|---
 
 /// The keys of exercise.toml that describe an exercise.
 pub(super) struct Description {
-    /// The name of the starter's folder, or else of the starter's package.
+    /// The exercise's title: the name of the starter's folder, or else the starter's Cargo package
+    /// name.
     pub(super) title: String,
     /// The first line of the description in the starter's manifest.
     pub(super) summary: String,

@@ -11,21 +11,26 @@ pub(in crate::adopt) struct Notes {
     pub(crate) differences: Differences,
     /// The starter's test files that are not graded, because the reference lacks them.
     pub(crate) ungraded_test_files: Vec<String>,
-    /// The solution's own tests that other tests replace: file names, `unit tests` and `doctests`.
+    /// The solution's own tests that were replaced by other tests. Each string is a file name,
+    /// `unit tests` or `doctests`.
     pub(crate) replaced_tests: Vec<String>,
     /// Whether the exercise's crate of tests has doctests, which are not graded.
     pub(crate) drops_doctests: bool,
     /// The warnings about `.cargo/config.toml`, such as the settings that are not applied.
     pub(crate) config_warnings: BTreeSet<String>,
-    /// The helpers that are the unsolved starters of other exercises.
+    /// The names of the path crates that are the unsolved starters of other exercises.
     pub(super) unsolved_helpers: Vec<String>,
-    /// The solution's dependencies that were removed, because students must not get them.
+    /// The names of the solution's dependencies that were removed, because students must not get
+    /// them.
     pub(super) withheld_dependencies: Vec<String>,
 }
 
 impl Notes {
-    /// Returns the `reason` why a trial has failed, with a line for each fact that may explain it.
+    /// Takes the `reason` why a trial has failed, and returns it with a further line for each known
+    /// fact about the crates that may explain the failure.
     pub(super) fn add_likely_causes(&self, mut reason: String) -> String {
+        // The solution depends on another exercise's crate, and was built with that exercise's
+        // unsolved starter.
         if let Some(name) = self.unsolved_helpers.first() {
             reason += &format!(
                 "\nit was built with the starter of `{name}`, since students get the sources of path crates"

@@ -20,11 +20,12 @@ pub(super) fn tested_dependency<'c>(tests: &'c Crate, pair: &Pair) -> Option<&'c
     dependencies.find(|dependency| exercise_names.contains(&dependency.name.as_str()))
 }
 
-/// Returns the table `[dev-dependencies]` that the reference needs for the tests of the crate
-/// `tests`. The table has every dependency in that crate's `manifest` except the exercise itself.
+/// Returns the table `[dev-dependencies]` that the reference needs in order to run the tests of the
+/// separate crate `tests`. The table has every dependency in that crate's `manifest`, except the
+/// dependency on the exercise `pair` itself.
 ///
-/// If the exercise uses another version of a crate, the dependency is renamed to `NAME_for_tests`,
-/// both in the table and in the `files` of the tests.
+/// If the exercise uses an incompatible release of the same crate, the dependency is renamed to
+/// `NAME_for_tests`, both in the table and in the `files` of the tests.
 pub(super) fn for_reference(
     tests: &Crate,
     manifest: &Manifest,
@@ -39,6 +40,9 @@ pub(super) fn for_reference(
         if is_exercise {
             continue;
         }
+
+        // `key` is the dependency's name in the manifest, and `entry` the TOML table with its
+        // settings.
         let key = dependency.rename.as_ref().unwrap_or(&dependency.name);
         let Some(mut entry) = find_entry(manifest, key) else {
             continue;
@@ -92,8 +96,8 @@ fn release_series(requirement: &VersionReq) -> Option<(u64, Option<u64>)> {
     Some((lowest.major, lowest.minor.filter(|_| lowest.major == 0)))
 }
 
-/// Makes the `features` that the tests ask for default features of `manifest`. A feature that the
-/// manifest lacks is declared.
+/// Adds `features`, which a crate of tests enables, to the default features of `manifest`. A
+/// feature that the manifest lacks is declared.
 pub(super) fn enable_features(manifest: &mut Manifest, features: &[String]) {
     let empty_list = || Value::Array(Vec::new());
 

@@ -8,8 +8,11 @@ use moulinette_course::Course;
 use moulinette_course::translation::{self, Translation, comments};
 use moulinette_model::language::Language;
 
-/// Returns a problem for each comment of the starter that lacks a translation, for each file whose
-/// code the translation changes, and for each translation of a comment that no longer exists.
+/// Checks the translation of the comments of exercise `id`'s starter into `language`. The course
+/// keeps these translations in a separate TOML file.
+///
+/// Returns a problem for each comment that lacks a translation, for each file whose code the
+/// translation changes, and for each translation of a comment that no longer exists.
 ///
 /// If the file of translations is needed but missing, returns a single problem that proposes a text
 /// for the file.
@@ -30,6 +33,7 @@ pub(super) fn check(course: &Course, id: &str, language: Language) -> Vec<Proble
     };
 
     for (path, original) in course.texts(&checker.folder) {
+        // This also appends the untranslated comments to `checker.proposed_file`.
         checker.find_untranslated(&path, &original);
         checker.compare_code(&path, &original);
     }
@@ -55,22 +59,28 @@ struct Checker {
     language: Language,
     translation: Translation,
     translation_path: String,
-    /// The file and the key of each comment so far.
+    /// The file path and the key of each comment that was found so far. The key identifies the
+    /// comment in the file of translations.
     seen_comments: BTreeSet<(String, String)>,
-    /// The entries that the translation lacks, as TOML with the original texts.
+    /// TOML text with a line for each comment that lacks a translation. The lines hold the
+    /// untranslated comments, for the author to translate.
     proposed_file: String,
     problems: Vec<Problem>,
 }
 
 impl Checker {
-    /// Reports the comments of the starter's file `path` that lack a translation. Also adds them to
-    /// `self.proposed_file`, the text that is proposed if the file of translations is missing.
+    /// Reports the comments that lack a translation in one file of the starter. `path` is the
+    /// file's path, and `original` is its text.
+    ///
+    /// Also adds these comments to `self.proposed_file`, the TOML text that the author is offered
+    /// as a start if the file of translations is missing.
     fn find_untranslated(&mut self, path: &str, original: &str) {
         let mut missing_entries = String::new();
 
         for comment in comments::find(path, original) {
-            // The file of translations identifies a comment by its key. Comments with the same key
-            // share one entry, so only the first of them needs it, and a blank comment needs none.
+            // The file of translations has a line `key = "text"` for each comment, called an entry
+            // here. Comments with the same key share one entry, so only the first such comment
+            // needs an entry. A blank comment needs none.
             let is_first = self
                 .seen_comments
                 .insert((path.to_owned(), comment.key.clone()));
@@ -108,7 +118,7 @@ impl Checker {
         }
     }
 
-    /// Reports each entry of the translation whose comment the starter no longer has.
+    /// Reports each translation of a comment that the starter no longer has.
     fn find_stale(&mut self) {
         for (path, key, line) in self.translation.entries() {
             if !self

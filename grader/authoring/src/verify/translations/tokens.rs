@@ -83,7 +83,8 @@ fn flatten(stream: TokenStream, tokens: &mut Vec<String>) {
     }
 }
 
-/// Quotes both sequences around their first difference. Returns `None` if they are equal.
+/// Compares two sequences of tokens, and returns a message that quotes both around their first
+/// difference. Returns `None` if the sequences are equal.
 pub(super) fn first_difference(expected: &[String], actual: &[String]) -> Option<String> {
     let longest = expected.len().max(actual.len());
     let position = (0..longest).find(|index| expected.get(*index) != actual.get(*index))?;

@@ -7,16 +7,16 @@ use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 use crate::partial::token_text::words;
 
-/// An element of either side of a rule.
+/// An element of the left or the right side of a `macro_rules!` rule.
 pub(super) enum Piece {
     /// A token that stands for itself.
     Token(TokenTree),
     /// Pieces between a pair of delimiters.
     Group(Delimiter, Vec<Piece>),
-    /// `$name`, or in a matcher `$name:specifier`.
+    /// A macro variable: `$name`, or `$name:specifier` on the left side of a rule.
     Variable {
         name: String,
-        /// The kind of fragment, such as `expr`. Empty in a transcriber.
+        /// The fragment specifier, such as `expr`. Empty on the right side of a rule.
         specifier: String,
     },
     Repetition(Repetition),
@@ -27,11 +27,11 @@ pub(super) struct Repetition {
     pub(super) body: Vec<Piece>,
     /// The tokens between two repetitions of the body, such as `,`. May be empty.
     pub(super) separator: Vec<Piece>,
-    /// `*`, `+` or `?`.
+    /// The repetition operator: `*`, `+` or `?`.
     pub(super) operator: String,
 }
 
-/// A side of the `=>` in a rule.
+/// A side of the `=>` in a `macro_rules!` rule.
 #[derive(Clone, Copy)]
 pub(super) enum Side {
     /// The left side, which a call must match.
@@ -40,7 +40,7 @@ pub(super) enum Side {
     Transcriber,
 }
 
-/// Parses the tokens of one side of a rule.
+/// Parses the tokens of one side of a `macro_rules!` rule.
 pub(super) fn parse(stream: TokenStream, side: Side) -> Vec<Piece> {
     let tokens = Vec::from_iter(stream);
     let words = words(&tokens);
@@ -55,9 +55,11 @@ pub(super) fn parse(stream: TokenStream, side: Side) -> Vec<Piece> {
     pieces
 }
 
-/// Returns the piece that `tokens` start with, and the number of its tokens. `words` has the text
-/// of each token. `side` says whether they are from the matcher, left of the rule's `=>`, or from
-/// the transcriber, right of it.
+/// Parses the first piece of one side of a `macro_rules!` rule: a variable, a repetition, a
+/// delimited group or a plain token. Returns the piece and the number of `tokens` that it takes up.
+///
+/// `words` has the text of each token. `side` says whether the tokens are from the matcher, left of
+/// the rule's `=>`, or from the transcriber, right of the `=>`.
 fn parse_first(tokens: &[TokenTree], words: &[String], side: Side) -> (Piece, usize) {
     let starts_with_dollar = words[0] == "$";
     match tokens {
@@ -93,8 +95,8 @@ fn parse_first(tokens: &[TokenTree], words: &[String], side: Side) -> (Piece, us
     }
 }
 
-/// Given the `words` after `$(..)`, returns how many come before the repetition's operator. Returns
-/// `None` if there is no operator.
+/// Returns the number of tokens in the separator of a macro repetition, such as 1 for `$(..),*`.
+/// `words` has the text of the tokens after `$(..)`. Returns `None` if no operator follows.
 fn separator_length(words: &[String]) -> Option<usize> {
     let first_operator = words
         .iter()
@@ -107,7 +109,7 @@ fn separator_length(words: &[String]) -> Option<usize> {
     Some(first_operator)
 }
 
-/// Returns the names of the variables in `pieces`, at any depth.
+/// Returns the names of the macro variables (`$name`) in `pieces`, at any depth.
 pub(super) fn variables(pieces: &[Piece]) -> Vec<&String> {
     let mut names = Vec::new();
     for piece in pieces {

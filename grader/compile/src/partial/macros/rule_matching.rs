@@ -20,24 +20,24 @@ const OPERATORS: &[&str] = &[
     "^=", "&=", "|=", "<<=", ">>=", "..", "...", "..=", "<-",
 ];
 
-/// The fragments that a rule matched, by variable.
+/// The code that each variable of a `macro_rules!` rule has matched, by the variable's name.
 pub(super) type Captures = BTreeMap<String, Capture>;
 
-/// The value of a variable.
+/// The code that one variable of a `macro_rules!` rule has matched.
 pub(super) enum Capture {
-    /// A fragment.
+    /// One piece of code, such as an expression or an identifier.
     One {
-        /// The fragment's tokens, on one line.
+        /// The matched tokens, on one line.
         text: String,
-        /// Whether the fragment needs parentheses to stay one operand, like `2 + 3` in `$value *
-        /// 2`.
+        /// Whether the code needs parentheses to stay one operand, like `2 + 3` in `$value * 2`.
         needs_parentheses: bool,
     },
-    /// One value for each round of a repetition.
+    /// One value for each iteration of a `$(..)` repetition.
     Many(Vec<Capture>),
 }
 
-/// Returns the transcriber of the first of `rules` that matches `arguments`, and its captures.
+/// Finds the first of a macro's `rules` that matches the `arguments` of a call. Returns the rule's
+/// right side, and the code that each of the rule's variables has matched.
 pub(super) fn select_rule(
     rules: TokenStream,
     arguments: &TokenStream,
@@ -61,13 +61,16 @@ pub(super) fn select_rule(
     None
 }
 
-/// Matches `pieces` against all of `tokens`. Fails if tokens are left over.
+/// Matches `pieces`, the left side of a macro's rule, against all of `tokens`, and adds the values
+/// of the variables to `captures`. Fails if tokens are left over.
 fn match_all(pieces: &[Piece], tokens: TokenStream, captures: &mut Captures) -> syn::Result<()> {
     let parser = |input: ParseStream<'_>| match_pieces(pieces, input, captures);
     parser.parse2(tokens)
 }
 
-/// Consumes the start of `input` that `pieces` match, and adds their variables to `captures`.
+/// Matches `pieces`, from the left side of a `macro_rules!` rule, against the start of a call's
+/// arguments, `input`. Consumes the matched tokens, and adds the code that each `$variable` has
+/// matched to `captures`. Fails if the input does not match.
 fn match_pieces(
     pieces: &[Piece],
     input: ParseStream<'_>,
@@ -96,8 +99,11 @@ fn match_pieces(
     Ok(())
 }
 
-/// Consumes as many rounds of `repetition` as possible. Each of its variables captures a list with
-/// one value for each round.
+/// Matches a `$(..)` repetition of a `macro_rules!` rule against the start of `input`, as often as
+/// possible, and consumes the matched tokens. Each match of the repetition's body is one round.
+///
+/// For each `$variable` in the body, `captures` gets a list with one value for each round. Fails if
+/// the operator is `+` and nothing matches.
 fn match_repetition(
     repetition: &Repetition,
     input: ParseStream<'_>,
@@ -105,13 +111,16 @@ fn match_repetition(
 ) -> syn::Result<()> {
     let mut rounds: Vec<Captures> = Vec::new();
     while !input.is_empty() {
-        // A round that fails halfway must consume nothing, so it is tried on a fork.
+        // A round that fails halfway must consume nothing, so try the round on a fork. Every round
+        // but the first starts with the separator.
         let fork = input.fork();
         let mut round = Captures::new();
         if !rounds.is_empty() && match_pieces(&repetition.separator, &fork, &mut round).is_err() {
             break;
         }
         let is_match = match_pieces(&repetition.body, &fork, &mut round).is_ok();
+
+        // A body that matches no tokens would repeat forever.
         let has_advanced = fork.cursor() != input.cursor();
         if !is_match || !has_advanced {
             break;
@@ -134,7 +143,8 @@ fn match_repetition(
     Ok(())
 }
 
-/// Consumes one fragment of the kind `specifier`, and returns its text.
+/// Consumes from `input` the code that a macro variable with this `specifier`, such as `expr`,
+/// matches. Returns the text of that code.
 fn capture_fragment(specifier: &str, input: ParseStream<'_>) -> syn::Result<Capture> {
     let mut cursor = input.cursor();
     skip_fragment(specifier, input)?;
@@ -157,8 +167,8 @@ fn capture_fragment(specifier: &str, input: ParseStream<'_>) -> syn::Result<Capt
     })
 }
 
-/// Advances `input` past one fragment of the kind `specifier`, such as `expr`. Fails if `input`
-/// does not start with such a fragment.
+/// Advances `input` past the code that a macro variable with this `specifier`, such as `expr`,
+/// matches. Fails if `input` does not start with such code.
 fn skip_fragment(specifier: &str, input: ParseStream<'_>) -> syn::Result<()> {
     match specifier {
         "block" => input.parse::<syn::Block>().map(drop),

@@ -11,9 +11,9 @@ use super::pieces::{Piece, Repetition, Side, parse, variables};
 use super::rule_matching::{Capture, Captures};
 use crate::partial::token_text::{delimit, one_line};
 
-/// Returns the right side of a rule, `template`, with each `$name` replaced by its value in
-/// `captures`. A local variable of the template gets the suffix `_of_macro` if its name is in
-/// `renamed`.
+/// Returns the expansion of a `macro_rules!` rule: its right side, `template`, with each `$name`
+/// replaced by the value in `captures`. A local variable of the template gets the suffix
+/// `_of_macro` if its name is in `renamed`.
 ///
 /// Returns `None` if the repetitions in the template do not fit the captured lists.
 pub(super) fn transcribe(
@@ -29,23 +29,26 @@ pub(super) fn transcribe(
     printer.print(&parse(template.clone(), Side::Transcriber), Context::Code)
 }
 
-/// The kind of text that is printed.
+/// The kind of place in which a macro's expansion is printed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Context {
     Code,
-    /// Fragments get no parentheses here, because test names may derive from an attribute's text.
+    /// The inside of an attribute. Substituted expressions get no parentheses here, because test
+    /// names may derive from an attribute's text.
     Attribute,
 }
 
 struct Printer<'a> {
     captures: &'a Captures,
     renamed: &'a BTreeSet<String>,
-    /// The current round of each enclosing repetition, outermost first.
+    /// The current iteration of each enclosing `$(..)` repetition, outermost first.
     rounds: Vec<usize>,
 }
 
 impl Printer<'_> {
-    /// Prints `pieces` on one line. Returns `None` if their repetitions do not fit the captures.
+    /// Returns the expansion of `pieces`, from the right side of a macro's rule, as one line of
+    /// code. Returns `None` if the repetitions in `pieces` do not fit the values of the macro's
+    /// variables.
     fn print(&mut self, pieces: &[Piece], context: Context) -> Option<String> {
         let mut text = String::new();
         for piece in pieces {
@@ -68,7 +71,8 @@ impl Printer<'_> {
         Some(text)
     }
 
-    /// Prints a token of the template after the text `preceding`, and renames it if necessary.
+    /// Returns the text of a `token` of a macro's right side, which follows the text `preceding`. A
+    /// local variable that clashes with a variable of the caller is renamed.
     fn print_token(&self, token: &TokenTree, preceding: &str) -> String {
         // `path::name` and `value.name` are not variables, but `0..name` is one.
         let is_member =
@@ -82,7 +86,8 @@ impl Printer<'_> {
         }
     }
 
-    /// Prints the current value of `$name`. Returns `None` if that is a list.
+    /// Returns the code to substitute for the macro variable `$name`. Returns `None` if the value
+    /// is a list, which can only be used inside a repetition.
     fn print_variable(&self, name: &str, context: Context) -> Option<String> {
         match self.value(name) {
             Some(Capture::One {
@@ -97,13 +102,13 @@ impl Printer<'_> {
             }
             Some(Capture::Many(_)) => None,
             None if name == "crate" => Some(" crate ".to_owned()),
-            // It belongs to a macro that this one defines.
+            // An unknown variable belongs to a macro that this macro defines, so it stays.
             None => Some(format!(" ${name} ")),
         }
     }
 
-    /// Prints the body of `repetition` once for each value of the first variable in it that is a
-    /// list. Returns `None` if no variable is.
+    /// Expands a `$(..)` repetition: prints its body once for each value of the body's first
+    /// variable that is a list. Returns `None` if no variable of the body is a list.
     fn print_repetition(&mut self, repetition: &Repetition, context: Context) -> Option<String> {
         let count = self.count_rounds(&repetition.body)?;
 
@@ -118,7 +123,8 @@ impl Printer<'_> {
         Some(format!(" {} ", rows.join(&format!(" {separator} "))))
     }
 
-    /// Returns the length of the first list among the variables in `body`.
+    /// Returns how often a `$(..)` repetition with this `body` repeats: the length of the first
+    /// list among the values of the body's variables.
     fn count_rounds(&self, body: &[Piece]) -> Option<usize> {
         for name in variables(body) {
             if let Some(Capture::Many(values)) = self.value(name) {
@@ -128,8 +134,9 @@ impl Printer<'_> {
         None
     }
 
-    /// Returns the value of `$name` in the current rounds. A variable that was captured outside a
-    /// repetition has the same value in all rounds of it.
+    /// Returns the value of the macro variable `$name` in the current iteration of each enclosing
+    /// repetition. A variable that was captured outside a repetition has the same value in all
+    /// iterations.
     fn value(&self, name: &str) -> Option<&Capture> {
         let mut capture = self.captures.get(name)?;
         for &round in &self.rounds {

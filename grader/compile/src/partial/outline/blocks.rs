@@ -17,7 +17,7 @@ use syn::ItemMacro;
 use crate::partial::token_text::{last_segment, one_line, words};
 use moulinette_course::source_edit::bytes;
 
-/// The macros that treat each function or static in them separately.
+/// The macros of other crates that treat each function or static in their arguments separately.
 const BLOCKS: [&str; 6] = [
     "lazy_static",
     "paste",
@@ -34,22 +34,25 @@ const INNER_ATTRIBUTE_TOKENS: usize = 3;
 #[derive(Debug, Default)]
 pub(super) struct Block {
     pub(super) items: Vec<BlockItem>,
-    /// A text that ends the call and starts another with the same settings. May be empty.
+    /// The text that ends the call and starts another call with the same settings. Empty if the
+    /// call is never split.
     pub(super) divider: String,
 }
 
 /// A function or static in a [`Block`].
 #[derive(Debug)]
 pub(super) struct BlockItem {
-    /// The identifier, or an empty string if it has no plain one.
+    /// The item's name. Empty if the name is no plain identifier, as with `[<..>]` in `paste!`.
     pub(super) name: String,
     pub(super) whole: Range<usize>,
     pub(super) is_test: bool,
 }
 
 impl Block {
-    /// Splits the arguments of `call`, which was parsed from `text`. The result is empty unless
-    /// the macro is among the [`BLOCKS`], those known to treat each item separately.
+    /// Finds the functions and statics in the arguments of a macro `call` such as `proptest! { ..
+    /// }`, so that each can be disabled on its own. `text` is the source of the call's file. The
+    /// result is empty unless the macro is among the [`BLOCKS`], which are known to treat each item
+    /// separately.
     pub(super) fn of(call: &ItemMacro, text: &str) -> Self {
         let name = last_segment(&call.mac.path);
         if !BLOCKS.contains(&name.as_str()) {
@@ -87,7 +90,9 @@ impl Block {
     }
 }
 
-/// Returns the text that ends `call` and starts it again, such as `} proptest ! {#![config]`.
+/// Returns the text that ends the macro `call` and starts another call of the same macro, such as
+/// `} proptest ! {#![config]`. `settings` is the call's inner attribute, if any, and `text` is the
+/// source of the call's file.
 fn divider(call: &ItemMacro, settings: &[TokenTree], text: &str) -> String {
     let delimiters = call.mac.delimiter.span();
     let open_bytes = delimiters.open().byte_range();
@@ -102,9 +107,13 @@ fn divider(call: &ItemMacro, settings: &[TokenTree], text: &str) -> String {
     format!("{close}{semicolon} {head}{open}{settings}")
 }
 
-/// Splits `tokens` into items, and descends into modules. The macros have a syntax of their own, so
-/// an item is simply taken to end with `;` or with a body in braces.
+/// Splits `tokens`, the arguments of a macro such as `proptest!`, into functions and statics,
+/// including those in nested modules. `text` is the source of the file.
+///
+/// Such macros have a syntax of their own, so an item is simply taken to end with `;` or with a
+/// body in braces.
 fn split_items(tokens: &[TokenTree], text: &str) -> Vec<BlockItem> {
+    // `words` has the text of each token. A whole group in braces is the single word `{`.
     let words = words(tokens);
     let mut items = Vec::new();
     let mut start = 0;
@@ -141,8 +150,9 @@ fn contains(words: &[String], wanted: &str) -> bool {
     words.iter().any(|word| word == wanted)
 }
 
-/// Returns the word after `fn`, `static` or `static ref`. The result is empty if there is none, or
-/// if `paste!` builds the name from `[<..>]`.
+/// Returns the name of the function or static whose tokens are `words`: the word after `fn`,
+/// `static` or `static ref`. The result is empty if there is no such word, or if `paste!` builds
+/// the name from `[<..>]`.
 fn item_name(words: &[String]) -> &str {
     let mut follows_keyword = false;
     for word in words {

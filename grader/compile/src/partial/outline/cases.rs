@@ -19,34 +19,36 @@ use syn::{Attribute, Expr, FnArg, ItemFn, MetaList, Token};
 use crate::partial::token_text::{first_segment, last_segment, one_line};
 use moulinette_course::source_edit::bytes;
 
-/// The word that is put into the replacement of a disabled case, so that the case's test gets
-/// another name.
+/// The word that marks a disabled input of a parameterized test. The word gives the test that is
+/// generated from that input another name.
 pub(in crate::partial) const DISABLED_CASE: &str = "not_compiled_case";
 
-/// One case of a parameterized test.
+/// One input of a parameterized test, such as a `#[case(..)]` of rstest or an element of
+/// `#[values(..)]`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(in crate::partial) struct Case {
-    /// The number of the list that the case belongs to, within its function. The cases of one list
-    /// have arguments of the same types.
+    /// The index of the list that this input belongs to, within its test function. All `#[case]`
+    /// attributes form one list, and each `#[values]` forms another. The inputs of one list have
+    /// the same types.
     pub(crate) list: usize,
-    /// The position of the case in its list, from 1.
+    /// The position of this input in its list, from 1.
     pub(crate) number: usize,
     syntax: Syntax,
-    /// The arguments, on one line.
+    /// The source text of the input's arguments, on one line.
     arguments: String,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Syntax {
-    /// `#[case(..)]`.
+    /// The input is an attribute `#[case(..)]` of rstest.
     Rstest,
-    /// `#[test_case(..)]`.
+    /// The input is an attribute `#[test_case(..)]`.
     TestCase,
     /// An element of `#[values(..)]` or `#[test_matrix(..)]`.
     Value,
 }
 
-/// A case that has no position yet.
+/// An input of a parameterized test that has not been numbered yet.
 struct Entry {
     whole: Range<usize>,
     syntax: Syntax,
@@ -54,8 +56,9 @@ struct Entry {
 }
 
 impl Case {
-    /// Returns the code that replaces this disabled case, whose source is `text`. The code has the
-    /// arguments of `intact`, another case of the same list, and a new name.
+    /// Returns the code that replaces this disabled input of a parameterized test, whose source is
+    /// `text`. The code has the arguments of `intact`, another input of the same list, and a new
+    /// name. Removing the input instead would renumber the tests after it.
     ///
     /// `stub` is the path of a function that takes a message and does not return.
     pub(crate) fn replacement(&self, text: &str, intact: &Self, stub: &str) -> String {
@@ -73,7 +76,8 @@ impl Case {
     }
 }
 
-/// Returns the cases of `function`, which was parsed from `text`, with their byte ranges.
+/// Returns the inputs of the parameterized test `function`, each with its byte range in the source
+/// `text`.
 pub(super) fn cases(function: &ItemFn, text: &str) -> Vec<(Range<usize>, Case)> {
     let mut cases = Vec::new();
     for (list, entries) in lists(function, text).into_iter().enumerate() {
@@ -90,8 +94,12 @@ pub(super) fn cases(function: &ItemFn, text: &str) -> Vec<(Range<usize>, Case)> 
     cases
 }
 
-/// Returns the lists of cases of `function`. The first has its `#[case]` and `#[test_case]`
-/// attributes. Each `#[values]`, and each dimension of a `#[test_matrix]`, is a further list.
+/// Returns the inputs (cases) of a parameterized test `function`, as written with the crates rstest
+/// and test-case. `text` is the source of the function's file.
+///
+/// The inputs are grouped into lists whose members have the same types. The first list has the
+/// `#[case]` and `#[test_case]` attributes. Each `#[values]`, and each dimension of a
+/// `#[test_matrix]`, is a further list.
 fn lists(function: &ItemFn, text: &str) -> Vec<Vec<Entry>> {
     let is_rstest = function.attrs.iter().any(is_rstest_attribute);
 
@@ -144,7 +152,7 @@ fn all_attributes(function: &ItemFn) -> Vec<&Attribute> {
     attributes
 }
 
-/// Reads `#[test_case(arguments; "name")]`.
+/// Reads the test input in an attribute `#[test_case(arguments; "name")]`, without the name.
 fn test_case_entry(meta: &MetaList) -> Entry {
     let mut arguments = TokenStream::new();
     for token in meta.tokens.clone() {
@@ -161,7 +169,8 @@ fn test_case_entry(meta: &MetaList) -> Entry {
     }
 }
 
-/// Returns a list for each array or tuple in `#[test_matrix([1, 2], (3, 4))]`.
+/// Returns a list of test inputs for each array or tuple in an attribute such as `#[test_matrix([1,
+/// 2], (3, 4))]`.
 fn matrix_dimensions(meta: &MetaList, text: &str) -> Vec<Vec<Entry>> {
     let mut dimensions = Vec::new();
     for argument in expressions(&meta.tokens) {
@@ -174,7 +183,7 @@ fn matrix_dimensions(meta: &MetaList, text: &str) -> Vec<Vec<Entry>> {
     dimensions
 }
 
-/// Makes a case of each of `values`, which were parsed from `text`.
+/// Makes an input of a parameterized test from each of `values`, which were parsed from `text`.
 fn value_entries<'e>(values: impl IntoIterator<Item = &'e Expr>, text: &str) -> Vec<Entry> {
     let mut entries = Vec::new();
     for value in values {
@@ -187,7 +196,8 @@ fn value_entries<'e>(values: impl IntoIterator<Item = &'e Expr>, text: &str) -> 
     entries
 }
 
-/// Parses the comma-separated expressions at the start of `tokens`. Returns none on a syntax error.
+/// Parses the comma-separated expressions at the start of `tokens`. Returns an empty list on a
+/// syntax error.
 fn expressions(tokens: &TokenStream) -> Vec<Expr> {
     parse_expressions.parse2(tokens.clone()).unwrap_or_default()
 }

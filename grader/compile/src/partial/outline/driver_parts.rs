@@ -17,7 +17,7 @@ use moulinette_course::source_edit::bytes;
 pub(in crate::partial) struct Initializer {
     /// The field's name.
     pub(crate) field: String,
-    /// Name and value, `clocks: BTreeMap::new()` or `clocks`.
+    /// The byte range of the whole initializer, such as `clocks: BTreeMap::new()` or `clocks`.
     pub(crate) whole: Range<usize>,
 }
 
@@ -40,8 +40,8 @@ impl Outline {
             .position(|part| part.name == initializer.field && self.is_driver_field(part))
     }
 
-    /// Marks the functions that a macro call such as `runner::workloads! { compare }` names as
-    /// required, so that they are never removed.
+    /// Marks as required each function that a macro call such as `runner::workloads! { compare }`
+    /// names, so that the function is never removed. `items` are the top-level items of the file.
     pub(super) fn require_macro_arguments(&mut self, items: &[Item]) {
         let mut named = Vec::new();
         for item in items {
@@ -61,12 +61,13 @@ impl Outline {
     }
 }
 
-/// Returns whether this is the `Driver` type that the runner instantiates.
+/// Returns whether a type with this `name` and `visibility` is the `Driver` that the runner
+/// instantiates.
 pub(super) fn is_driver_type(name: &Ident, visibility: &Visibility) -> bool {
     name == "Driver" && !matches!(visibility, Visibility::Inherited)
 }
 
-/// Returns the fields of each `Self { .. }` and `Driver { .. }` in `item`.
+/// Returns the field initializers of each `Self { .. }` and `Driver { .. }` expression in `item`.
 pub(super) fn initializers(item: &ItemImpl) -> Vec<Initializer> {
     let mut search = InitializerSearch::default();
     search.visit_item_impl(item);

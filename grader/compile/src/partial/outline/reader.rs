@@ -40,7 +40,7 @@ struct Reader<'a> {
     /// The module that is being read.
     module: Module,
     is_driver: bool,
-    /// For each imported name, the first segment of its path.
+    /// For each imported name, the first segment of its path, such as `std`.
     import_roots: BTreeMap<String, String>,
 }
 
@@ -64,10 +64,12 @@ impl Reader<'_> {
         }
     }
 
-    /// Records the parts of one item other than an import.
+    /// Adds one item of the checks to the file's outline, as *parts*: pieces of code that partial
+    /// compilation can disable separately. Imports are handled by the caller.
     ///
-    /// A struct, union or enum becomes a part of the kind `Data`, with its fields as children. An
-    /// `extern crate` item is a part only in tests, so that of a driver is never disabled.
+    /// A struct, union or enum becomes a part of the kind `Data`, with its fields as children.
+    /// `bytes` returns the byte range of an item. An `extern crate` item is a part only in tests,
+    /// so it is never disabled in a driver.
     fn read_item(&mut self, item: &Item) {
         match item {
             Item::Fn(item) => self.read_function(item),
@@ -89,6 +91,7 @@ impl Reader<'_> {
             }
             Item::Impl(item) => self.read_impl(item),
             Item::Trait(item) => self.read_trait(item),
+            // These items can only be removed as a whole.
             Item::Const(item) => self.add_other(&item.ident, bytes(item)),
             Item::Static(item) => self.add_other(&item.ident, bytes(item)),
             Item::Type(item) => self.add_other(&item.ident, bytes(item)),
@@ -99,7 +102,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Records a free function, with its cases as children if it is a parameterized test.
+    /// Adds a free function to the outline. If the function is a parameterized test, its inputs
+    /// become children of the function.
     fn read_function(&mut self, item: &ItemFn) {
         let function = self.add_function(&item.sig, Some(&item.block), bytes(item));
         self.outline.parts[function].is_test = item.attrs.iter().any(is_test_attribute);
@@ -129,10 +133,12 @@ impl Reader<'_> {
         }
     }
 
-    /// Records an `impl` block, with its methods and other members as children. In reports, a
-    /// method is named `Trait::method`, or `Type::method` if the block implements no trait.
+    /// Adds an `impl` block to the file's outline, with its methods and other members as children,
+    /// so that each can be disabled separately. In reports, a method is named `Trait::method`, or
+    /// `Type::method` if the block implements no trait.
     ///
-    /// The block and its other members are added with an empty name.
+    /// The block and its associated types and constants have no identifier, so their `name` is
+    /// empty.
     fn read_impl(&mut self, item: &ItemImpl) {
         let type_name = match &*item.self_ty {
             Type::Path(ty) => last_segment(&ty.path),
@@ -155,6 +161,9 @@ impl Reader<'_> {
             if let ImplItem::Fn(method) = member {
                 let method_index =
                     self.add_function(&method.sig, Some(&method.block), bytes(method));
+
+                // `make_method` makes the function a child of the block, named
+                // `method_prefix::name`.
                 self.make_method(method_index, impl_index, &method_prefix);
             } else {
                 self.add_child(Kind::Member, "", bytes(member), impl_index);
@@ -162,7 +171,9 @@ impl Reader<'_> {
         }
     }
 
-    /// Adds the part for `impl Trait for Type`, without its members, and returns its index.
+    /// Adds the block `impl Trait for Type`, without its members, to the file's outline, and
+    /// returns the block's index there. In a driver, the blocks that the runner relies on are
+    /// marked as required, so that partial compilation never removes them.
     fn add_trait_impl(
         &mut self,
         item: &ItemImpl,
@@ -189,7 +200,8 @@ impl Reader<'_> {
             self.require(index);
         }
 
-        // Remember the field initializers, so that an error in one can disable just that field.
+        // Remember the field initializers in `Driver::default`, so that an error in one initializer
+        // disables only that field.
         if is_constructor {
             self.outline.initializers.extend(initializers(item));
         }
@@ -229,7 +241,9 @@ impl Reader<'_> {
         self.module.pop();
     }
 
-    /// Records an `extern crate` item, with each name in its `#[macro_use(a, b)]` as a child.
+    /// Adds an `extern crate` item to the file's outline. Each macro name in the item's
+    /// `#[macro_use(a, b)]` becomes a child, so that a macro which the submission lacks can be
+    /// removed from the list on its own.
     fn read_extern_crate(&mut self, item: &ItemExternCrate) {
         let name = match &item.rename {
             Some((_, alias)) => alias,
@@ -256,7 +270,7 @@ impl Reader<'_> {
         }
     }
 
-    /// Adds a function and returns its index.
+    /// Adds a function to the outline, and returns its index. `whole` is the function's byte range.
     fn add_function(
         &mut self,
         signature: &Signature,
@@ -270,7 +284,8 @@ impl Reader<'_> {
         self.add(kind, &signature.ident.to_string(), whole)
     }
 
-    /// Makes the function `index` a child of `parent`, which is reported as `owner::name`.
+    /// Makes the function `index` a method of the `impl` or trait `parent`. Reports call the method
+    /// `owner::name`.
     fn make_method(&mut self, index: usize, parent: usize, owner: &str) {
         let method = &mut self.outline.parts[index];
         method.qualified_name = format!("{owner}::{}", method.name);
@@ -286,7 +301,8 @@ impl Reader<'_> {
         index
     }
 
-    /// Adds `fields` as children of `parent`. They are reported as `owner::name` or `owner::0`.
+    /// Adds `fields` to the outline as children of the type `parent`. Reports call a field
+    /// `owner::name` or `owner::0`.
     fn add_fields(&mut self, fields: &Fields, parent: usize, owner: &str) {
         for (position, field) in fields.iter().enumerate() {
             let name = match &field.ident {
@@ -306,8 +322,8 @@ impl Reader<'_> {
         self.add(Kind::Other, &name.to_string(), whole);
     }
 
-    /// Adds a part inside the part `parent`, and returns it. If `name` is empty, reports use the
-    /// parent's name.
+    /// Adds a piece of code with the byte range `whole` to the outline, as a child of the item
+    /// `parent`, and returns the new child. If `name` is empty, reports use the parent's name.
     fn add_child(
         &mut self,
         kind: Kind,
@@ -324,7 +340,8 @@ impl Reader<'_> {
         &mut parts[index]
     }
 
-    /// Adds a part to the current module and returns its index.
+    /// Adds a piece of code with the byte range `whole` to the outline, in the current module, and
+    /// returns its index.
     fn add(&mut self, kind: Kind, name: &str, whole: Range<usize>) -> usize {
         self.outline.parts.push(Part {
             kind,
@@ -339,8 +356,8 @@ impl Reader<'_> {
         self.outline.parts.len() - 1
     }
 
-    /// Protects the part `index` from removal if the file is a driver. In a file of tests nothing
-    /// is protected, because no generated code refers to its items.
+    /// Protects the item `index` from removal if the file is a driver. In a file of tests nothing
+    /// is protected, because no generated code refers to the file's items.
     fn require(&mut self, index: usize) {
         self.outline.parts[index].is_required = self.is_driver;
     }

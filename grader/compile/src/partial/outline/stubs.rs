@@ -9,7 +9,8 @@ use syn::{ReturnType, Signature, Type, TypeImplTrait, TypeParamBound};
 use crate::partial::token_text::last_segment;
 use moulinette_course::source_edit::instead;
 
-/// The kind of stub that can replace a function body.
+/// The kind of stub that can replace the body of a disabled function. A stub reports the compile
+/// error when it runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::partial) enum Stub {
     /// A call that does not return.
@@ -38,7 +39,8 @@ impl Stub {
         }
     }
 
-    /// Returns the block `{ function("reason") }`, with as many lines as `body`.
+    /// Returns the replacement for a disabled function's `body`: the block `{ function("reason")
+    /// }`, with as many lines as `body`.
     pub(crate) fn replace(self, body: &str, function: &str, reason: &str) -> String {
         let call = format!("{function}({reason:?})");
         match self {

@@ -31,7 +31,8 @@ impl Round<'_> {
         }
     }
 
-    /// Disables the part `index` if its own code, without that of its children, uses `name`.
+    /// Disables the item, method or field `index` if its own code, without the code of its
+    /// children, uses the removed type `name`. `loss` is the reason to report.
     fn disable_if_user(&mut self, index: usize, name: &str, loss: &Loss) {
         let uses = self.own_uses(index, name);
         let part = &self.outline.parts[index];
@@ -49,10 +50,11 @@ impl Round<'_> {
         }
     }
 
-    /// Returns the byte ranges where the part `index` uses `name` as the start of a path, as in
-    /// `Clock` or `Clock::new()`. The type or other item that defines `name` has no such uses.
+    /// Returns the byte ranges where the item, method or field `index` of a driver uses the removed
+    /// type `name` as the start of a path, as in `Clock` or `Clock::new()`. The item that defines
+    /// `name` has no such uses.
     ///
-    /// All of a function is searched. In any other part, the children (its fields or methods) are
+    /// All of a function is searched. In any other item, the children (its fields or methods) are
     /// skipped, because they are disabled separately.
     fn own_uses(&self, index: usize, name: &str) -> Vec<Range<usize>> {
         let parts = &self.outline.parts;

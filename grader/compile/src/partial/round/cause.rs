@@ -13,8 +13,12 @@ use crate::partial::losses::MAX_MESSAGE_CHARS;
 use crate::partial::outline::Part;
 
 impl Round<'_> {
-    /// Returns the reason to report for an `error` at `place` in `part`. An error caused by an
-    /// earlier edit inherits that edit's reason.
+    /// Returns the reason to show the student for a compiler `error` at the bytes `place` of
+    /// `part`, an item, method or field of the checks.
+    ///
+    /// The error may result from an earlier round, which removed a name that this code uses. The
+    /// error would then mean nothing to the student, so the reason for that removal is returned
+    /// instead.
     pub(super) fn cause(&self, part: &Part, place: &Range<usize>, error: &Message) -> Loss {
         let reasons_by_removed_name = &self.editor.causes;
         for name in quoted_names(error) {
@@ -30,7 +34,8 @@ impl Round<'_> {
             line = place.clone();
         }
 
-        // The message quotes no removed name. Look for one in the code, nearest first.
+        // The message quotes no removed name. Look for a removed name in the code, nearest to the
+        // error first.
         for surroundings in [place, &line, &part.whole] {
             for identifier in self.outline.identifiers.within(surroundings) {
                 if let Some(inherited) = reasons_by_removed_name.get(&identifier.text) {
@@ -66,7 +71,7 @@ fn quoted_names(error: &Message) -> Vec<&str> {
     names
 }
 
-/// Extends `place` to cover the whole of its first line.
+/// Extends the byte range `place` in `text` to cover the whole of its first line.
 fn extend_to_line(text: &str, place: &Range<usize>) -> Range<usize> {
     let line_start = match text[..place.start].rfind('\n') {
         Some(newline) => newline + 1,

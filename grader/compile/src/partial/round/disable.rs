@@ -11,10 +11,12 @@ use crate::partial::outline::{Kind, Part, Stub};
 use crate::partial::{Loss, Role, count_newlines, macros};
 
 impl Round<'_> {
-    /// Disables the part `index` with the smallest possible edit. `fault` describes its error, and
-    /// `loss` is the reason to report. Returns `false` if no edit is left to make.
+    /// Plans the smallest edit that disables the part `index` of the checks. A part is an item, a
+    /// method, a field or one input of a parameterized test. `fault` describes the part's compiler
+    /// error, and `loss` is the reason to report. Returns `false` if no edit is left to make.
     ///
-    /// A part that `is_required` is one that generated code refers to, so it cannot be removed.
+    /// If a part `is_required`, generated code refers to the part, which therefore cannot be
+    /// removed.
     pub(super) fn disable(&mut self, index: usize, fault: Fault, loss: &Loss) -> bool {
         // This round already removes the part or its parent, which fixes the error.
         if self.is_gone(index) {
@@ -32,10 +34,10 @@ impl Round<'_> {
                 true
             }
             Kind::Member => self.disable_parent(index, loss),
-            // A struct or enum that must stay gets `()` as the type of every field.
+            // A required struct or enum (`Data`) gets `()` as the type of every field.
             Kind::Data if part.is_required => self.blank_fields(index, loss),
-            // Removing a case of a parameterized test would renumber the cases after it, so it is
-            // replaced with a renamed copy of another case.
+            // Removing an input (`Case`) of a parameterized test would renumber the inputs after
+            // it, so it is replaced with a renamed copy of another input.
             Kind::Case(_) => {
                 self.record(index, Action::Replace, loss);
                 true
@@ -57,7 +59,8 @@ impl Round<'_> {
         }
     }
 
-    /// Disables the part that contains the part `index`. Returns `false` if that is impossible.
+    /// Disables the item around the method, field or member `index`. Returns `false` if that is
+    /// impossible.
     fn disable_parent(&mut self, index: usize, loss: &Loss) -> bool {
         match self.outline.parts[index].parent {
             Some(parent) => self.disable(parent, Fault::DECLARATION, loss),
@@ -65,8 +68,12 @@ impl Round<'_> {
         }
     }
 
-    /// Gives the function `index` a stub if that may help, and otherwise removes it or its `impl`.
-    /// Returns `false` if it must stay and already has a stub.
+    /// Disables the function `index` of the checks. If the error is in the body, the body is
+    /// replaced with a stub, which reports `loss` when called. Otherwise the function, or its whole
+    /// trait `impl`, is removed.
+    ///
+    /// A function that generated code requires is never removed. Returns `false` if such a function
+    /// cannot get a stub or already has a stub.
     fn disable_function(&mut self, index: usize, fault: Fault, loss: &Loss) -> bool {
         let function = &self.outline.parts[index];
         let can_stub = self.can_stub(function);
@@ -104,8 +111,8 @@ impl Round<'_> {
         *stub != Stub::Impossible && !Stub::is_stub(self.source(body), &self.editor.stub)
     }
 
-    /// Changes the type `ty` of the field `index` to `()`. Disables the whole struct or enum
-    /// instead if that is not allowed, or was done in an earlier round.
+    /// Disables the field `index` by changing its type, at the bytes `ty`, to `()`. Disables the
+    /// whole struct or enum instead if that change is not allowed, or was made in an earlier round.
     fn disable_field(&mut self, index: usize, ty: &Range<usize>, loss: &Loss) -> bool {
         // A test may assert that the type has a trait or a size, which depends on the field.
         let may_change_type = self.editor.role != Role::Tests;
@@ -118,7 +125,8 @@ impl Round<'_> {
         true
     }
 
-    /// Changes the type of every field of the part `index` to `()`. Returns whether any changed.
+    /// Changes the type of every field of the struct or enum `index` to `()`. Returns whether any
+    /// field changed.
     fn blank_fields(&mut self, index: usize, loss: &Loss) -> bool {
         let mut has_changed = false;
         for field in self.outline.children(index) {
@@ -132,8 +140,9 @@ impl Round<'_> {
         has_changed
     }
 
-    /// Turns the macro call `index` into smaller parts, so that the next error points to one of
-    /// them. Returns `false` if the call can be neither expanded nor split.
+    /// Plans to expand the macro call `index`, or else to split it into one call for each item
+    /// inside. The next round's error then points to a single item. Returns `false` if the call can
+    /// be neither expanded nor split.
     fn divide_call(&mut self, index: usize) -> bool {
         if self.divisions.contains_key(&index) {
             return true;
@@ -155,8 +164,9 @@ impl Round<'_> {
         can_split
     }
 
-    /// Disables every part that can be disabled. Parts without an error of their own get the reason
-    /// of the round's first error.
+    /// Disables all code of this file that can be disabled, as the last resort of partial
+    /// compilation. Items that generated code requires stay, but lose their function bodies and
+    /// field types. Code without an error of its own gets the round's first error as its reason.
     pub(crate) fn disable_everything(&mut self) {
         let general_loss = self.first_loss.clone().unwrap_or_else(|| Loss {
             message: "the checks do not compile with this API".to_owned(),

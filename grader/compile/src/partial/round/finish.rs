@@ -12,12 +12,13 @@ use crate::partial::scopes::Removed;
 use crate::partial::{Disabled, Loss};
 use moulinette_course::source_edit::{Patch, blank, instead, patch};
 
-/// The edited text, with the parts and names that the round disabled.
+/// The result of one round of partial compilation on one file: the edited text, and the code and
+/// names that were disabled.
 pub(in crate::partial) struct Edited {
     pub(crate) text: String,
-    /// The parts that were disabled.
+    /// The items, methods, fields and test inputs that were disabled.
     pub(crate) lost: Vec<Disabled>,
-    /// The names that went out of a scope.
+    /// The names that were removed, each with the module that had the name.
     pub(crate) removed: Vec<Removed>,
     /// The reason for the round's first error.
     pub(crate) first_loss: Option<Loss>,
@@ -26,13 +27,15 @@ pub(in crate::partial) struct Edited {
 }
 
 impl Round<'_> {
-    /// Applies the recorded edits, and returns the new text with a record of the disabled parts.
+    /// Ends a round of partial compilation: applies the planned edits to the file's text. Returns
+    /// the new text with a record of the disabled parts (items, methods, fields and test inputs).
     pub(crate) fn finish(mut self) -> Edited {
-        // A disabled case of a parameterized test is replaced with a copy of another case. If there
-        // is none to copy, the whole test is removed.
+        // A disabled input (case) of a parameterized test is replaced with a copy of another input.
+        // If no input is left to copy, the whole test is removed.
         self.remove_tests_without_cases();
 
         // Erase the imports that failed, and the initializers of fields that the submission lacks.
+        // A patch is a byte range with its replacement.
         let mut patches = Vec::new();
         for import in &self.outline.imports {
             patches.extend(import.patches(self.text));
@@ -41,7 +44,8 @@ impl Round<'_> {
             patches.push(self.erase(initializer));
         }
 
-        // A division expands a macro call, or splits it into one call for each item.
+        // A division expands a macro call, or splits it into one call for each item. A call that is
+        // removed anyway (`is_gone`) needs no division.
         for (&index, division) in &self.divisions {
             if !self.is_gone(index) {
                 patches.extend(self.division_patches(index, division));
@@ -76,7 +80,8 @@ impl Round<'_> {
         }
     }
 
-    /// Returns the patch that replaces or removes the part `index`.
+    /// Returns the change of the text that disables the item, method, field or test input `index`:
+    /// a byte range and its replacement. Line numbers do not change.
     fn edit_patch(&self, index: usize, edit: &Edit) -> Patch {
         let part = &self.outline.parts[index];
         if edit.action == Action::Remove {
@@ -85,6 +90,7 @@ impl Round<'_> {
 
         let stub_function = &self.editor.stub;
         match &part.kind {
+            // The body becomes a call of `stub_function`, which reports the reason at run time.
             Kind::Function {
                 body: Some(body),
                 stub,
@@ -93,7 +99,10 @@ impl Round<'_> {
                 let new_body = stub.replace(self.source(body), stub_function, &reason);
                 (body.clone(), new_body)
             }
+
+            // The field's type becomes `()`.
             Kind::Field { ty } => (ty.clone(), instead(self.source(ty), "(", ")")),
+            // An input of a parameterized test gets the arguments of another input that compiles.
             Kind::Case(case) if let Some(intact) = self.intact_case(index) => {
                 let new_case = case.replacement(self.source(&part.whole), intact, stub_function);
                 self.overwrite(&part.whole, &new_case)
@@ -119,8 +128,8 @@ impl Round<'_> {
         patches
     }
 
-    /// If `part` is a field of the driver, whose type becomes `()`, returns the patches that
-    /// initialize it with `()`.
+    /// If `part` is a field of the type `Driver`, whose type becomes `()`, returns the patches that
+    /// initialize the field with `()`.
     fn initializer_patches(&self, part: &Part) -> Vec<Patch> {
         if !self.outline.is_driver_field(part) {
             return Vec::new();
@@ -145,8 +154,8 @@ impl Round<'_> {
         (bytes.clone(), instead(self.source(bytes), code, ""))
     }
 
-    /// Removes each parameterized test that has a disabled case, but no intact case whose arguments
-    /// could replace it.
+    /// Removes each parameterized test that has a disabled input, but no intact input whose
+    /// arguments could replace the disabled input.
     fn remove_tests_without_cases(&mut self) {
         for (index, edit) in self.edits.clone() {
             let part = &self.outline.parts[index];
@@ -159,7 +168,8 @@ impl Round<'_> {
         }
     }
 
-    /// Returns whether the disabled case `index` may get the arguments of another case.
+    /// Returns whether the disabled input `index` of a parameterized test may get the arguments of
+    /// another input.
     fn can_replace_case(&self, index: usize) -> bool {
         if self.intact_case(index).is_none() {
             return false;
@@ -174,14 +184,15 @@ impl Round<'_> {
             .any(|(other, _)| self.edits.contains_key(other))
     }
 
-    /// Returns whether the case `index` was already replaced in an earlier round.
+    /// Returns whether the input `index` of a parameterized test was already replaced in an earlier
+    /// round.
     fn is_replacement(&self, index: usize) -> bool {
         self.source(&self.outline.parts[index].whole)
             .contains(DISABLED_CASE)
     }
 
-    /// Returns the cases in the same list as the case `index` that no earlier round replaced, each
-    /// with its own index.
+    /// Returns the inputs of a parameterized test that are in the same list as the input `index`,
+    /// and that no earlier round replaced. Each input comes with its index in the outline.
     fn original_cases(&self, index: usize) -> Vec<(usize, &Case)> {
         let part = &self.outline.parts[index];
         let Kind::Case(own) = &part.kind else {
@@ -203,7 +214,8 @@ impl Round<'_> {
         cases
     }
 
-    /// Returns the first case in the same list as the case `index` that no round has disabled.
+    /// Returns the first input of a parameterized test that is in the same list as the input
+    /// `index`, and that no round has disabled.
     fn intact_case(&self, index: usize) -> Option<&Case> {
         let (_, case) = self
             .original_cases(index)

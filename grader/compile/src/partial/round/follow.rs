@@ -9,7 +9,7 @@ use crate::partial::{Loss, Module};
 
 /// A use of a removed name that the compiler might accept with another meaning.
 struct StaleUse<'r> {
-    /// The index of the part that contains the use.
+    /// The index in the outline of the item, method or field that contains the use.
     part: usize,
     /// The byte offset of the use.
     offset: usize,
@@ -36,9 +36,9 @@ impl Round<'_> {
         }
     }
 
-    /// Records the names that are lost when the part `index` is removed: its own name and the names
-    /// of its children. Methods and fields are left out, because they are not in any module's
-    /// scope.
+    /// Records the names that go out of scope when the item `index` is removed: the item's own name
+    /// and the names of its children. Methods and fields are left out, because they are not in any
+    /// module's scope.
     pub(super) fn remove_from_scope(&mut self, index: usize, loss: &Loss) {
         let mut removed_parts = self.outline.children(index);
         removed_parts.push(index);
@@ -60,8 +60,9 @@ impl Round<'_> {
         }
     }
 
-    /// Disables each part that uses one of the `removed` names, and might still compile with
-    /// another meaning. All users of a removed type are disabled, which also saves a compilation.
+    /// Disables each item of the tests that uses one of the `removed` names, and might still
+    /// compile with another meaning. All users of a removed type are disabled, which also saves a
+    /// compilation.
     pub(crate) fn follow(&mut self, removed: &[Removed], scopes: &Scopes) {
         for stale in self.find_stale_uses(removed, scopes) {
             let part = &self.outline.parts[stale.part];
@@ -101,7 +102,8 @@ impl Round<'_> {
         stale_uses
     }
 
-    /// Returns whether `identifier`, in `part`, may compile with another meaning without `removed`.
+    /// Returns whether `identifier`, inside the item `part`, may compile with another meaning now
+    /// that the name `removed` is gone.
     fn may_change(
         &self,
         identifier: &Identifier,
@@ -118,7 +120,7 @@ impl Round<'_> {
         scopes.may_change(removed, identifier, module, is_variable)
     }
 
-    /// Returns whether a pattern in `part` has this `name`.
+    /// Returns whether a pattern inside the item `part` declares a variable with this `name`.
     fn binds_variable(&self, part: &Part, name: &str) -> bool {
         self.outline
             .identifiers

@@ -10,7 +10,8 @@ use crate::partial::outline::Kind;
 use crate::partial::scopes::GLOB;
 use crate::partial::{Loss, Role};
 
-/// Error codes for a member that the trait does not declare. Removing the member fixes them.
+/// The error codes for a member that the trait does not declare. Removing the member fixes these
+/// errors.
 const NO_SUCH_MEMBER: [&str; 3] = ["E0407", "E0437", "E0438"];
 
 /// Error codes for initializing a field that does not exist.
@@ -23,7 +24,8 @@ const UNRESOLVED_PATH: [&str; 2] = ["E0432", "E0433"];
 /// removing the test's item would leave the submission's item in its place.
 const DUPLICATE: [&str; 4] = ["E0119", "E0255", "E0428", "E0592"];
 
-/// Empty values. Omitting one for a missing field does not change the meaning of a check.
+/// The expressions that count as empty values. If the submission lacks a field, omitting an
+/// initializer with such a value does not change the meaning of a check.
 const EMPTY_VALUES: [&str; 6] = [
     "None",
     "false",
@@ -34,8 +36,8 @@ const EMPTY_VALUES: [&str; 6] = [
 ];
 
 impl Round<'_> {
-    /// Disables the imports and parts that an error points to. Returns `false` if none of them can
-    /// be disabled.
+    /// Disables the imports, items, methods and fields of the checks that the compiler error `hit`
+    /// points to. Returns `false` if none of them can be disabled.
     pub(crate) fn resolve(&mut self, hit: &Hit<'_>) -> bool {
         if self.editor.role == Role::Tests && DUPLICATE.contains(&hit.message.code.as_str()) {
             self.record_first_loss(&Loss::of(hit.message));
@@ -53,8 +55,9 @@ impl Round<'_> {
         is_resolved
     }
 
-    /// Removes the names at `place` from the `use` item `index`. Returns `false` for a driver's
-    /// import from one of our crates, which the submission cannot have broken.
+    /// Removes the imported names at the bytes `place` from the `use` item `index`, because of the
+    /// compiler's `error`. Returns `false` for a driver's import from the standard library, the
+    /// runner or the protocol, which the submission cannot have broken.
     fn resolve_in_import(&mut self, index: usize, place: &Range<usize>, error: &Message) -> bool {
         let import = &mut self.outline.imports[index];
         if self.editor.role == Role::Driver && import.is_ours() {
@@ -93,8 +96,9 @@ impl Round<'_> {
         loss
     }
 
-    /// Disables the part `index`, which has an error at `place`, or something smaller if that is
-    /// enough. Returns `false` if no edit is left to make.
+    /// Disables the part `index` of the checks, which has a compiler error at the bytes `place`. If
+    /// disabling a single field or initializer is enough, only that is done. Returns `false` if no
+    /// edit is left to make.
     ///
     /// A part is an item, a method or a field of the checks. `hit` holds the compiler's message and
     /// the places in this file that it points to.
@@ -117,6 +121,8 @@ impl Round<'_> {
             return true;
         }
 
+        // `loss` is the reason to show the student. If an earlier edit caused this error, it is the
+        // error behind that edit.
         let loss = self.cause(part, place, hit.message);
         self.record_first_loss(&loss);
 
@@ -144,7 +150,8 @@ impl Round<'_> {
         self.disable(index, fault, &loss)
     }
 
-    /// Returns the fields of the part `index` that the secondary spans of an error point to.
+    /// Returns the indices of the fields of the struct or enum `index` that the secondary spans of
+    /// the error `hit` point to.
     fn mentioned_fields(&self, index: usize, hit: &Hit<'_>) -> Vec<usize> {
         if self.outline.parts[index].kind != Kind::Data {
             return Vec::new();
@@ -162,8 +169,8 @@ impl Round<'_> {
     }
 }
 
-/// Given the range of `name` in the initializer `name: value,`, returns the range of all of it,
-/// comma included. Returns `None` unless the value is one of the [`EMPTY_VALUES`].
+/// Given the byte range of `name` in the initializer `name: value,`, returns the range of the whole
+/// initializer, comma included. Returns `None` unless the value is one of the [`EMPTY_VALUES`].
 fn empty_initializer(text: &str, name: &Range<usize>) -> Option<Range<usize>> {
     let after_colon = text[name.end..].strip_prefix(':')?;
     let (value, after_value) = after_colon.split_at(after_colon.find([',', '}'])?);

@@ -53,12 +53,15 @@ fn mark_api_requirements(exercise: &Exercise, checks: &mut [CheckInfo]) {
 }
 
 /// Returns the hidden checks that the exercise's checks.rs declares. If there are none, returns the
-/// checks of its judge.rs and of that file's modules.
+/// hidden checks of the exercise's hand-written judge.rs and of that file's modules.
 pub(super) fn read_hidden_checks(
     course: &Course,
     id: &ExerciseId,
 ) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
     let expansion = checks::read(course, id).map_err(|problem| vec![problem])?;
+
+    // Each element is a check's name with its header: the requirements and the summary from its doc
+    // comment.
     let mut declared = expansion.map(|it| it.checks).unwrap_or_default();
 
     if declared.is_empty() {
@@ -78,8 +81,8 @@ pub(super) fn read_hidden_checks(
     Ok(checks)
 }
 
-/// Records in each check the IDs of the invariants that list it. Fails if an invariant lists an
-/// unknown check.
+/// Records in each check the IDs of the invariants that list the check. Fails if an invariant lists
+/// an unknown check.
 ///
 /// An invariant is a safety condition that exercise.toml states, with the checks that test it.
 fn link_invariants(
@@ -99,6 +102,9 @@ fn link_invariants(
 
             let name = &invariant.id;
             let message = format!("the invariant `{name}` lists the unknown check `{id}`");
+
+            // The check may be unknown only because `tests.skip` in exercise.toml excludes the
+            // test.
             let remedy = if exercise.tests.skip.contains_key(id) {
                 config::SKIPPED_REMEDY
             } else {

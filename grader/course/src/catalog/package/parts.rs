@@ -10,7 +10,8 @@ use crate::{Course, config};
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::rules::CourseRules;
 
-/// The maximum number of files and modules that are suggested for an entry that selects nothing.
+/// The maximum number of files and modules that an error suggests when a string in an assignment's
+/// `tests` selects nothing.
 const MAX_SUGGESTED: usize = 20;
 
 /// Returns whether any assignment counts only some tests of the exercise `id`.
@@ -19,12 +20,13 @@ pub(in crate::catalog) fn is_divided(id: &ExerciseId, rules: &CourseRules) -> bo
     assignments.any(|assignment| assignment.tests.contains_key(id))
 }
 
-/// Returns the part of `package` that each of its assignments counts. The result is empty if all
-/// assignments count the whole exercise.
+/// Returns the checks of `package` that each of its assignments counts, by the assignment's name.
+/// In course.toml, an assignment's `tests` can list the files, modules or checks that count in an
+/// exercise. The result is empty if all assignments count the whole exercise.
 ///
 /// # Errors
 ///
-/// Reports each entry of `tests` that selects nothing, and each part without points.
+/// Reports each string in `tests` that selects nothing, and each part without points.
 pub(super) fn read(
     course: &Course,
     package: &Package,
@@ -38,6 +40,7 @@ pub(super) fn read(
     let mut reader = PartReader {
         course,
         package,
+        // The exercise's tests, grouped by file, folder and module.
         places: package.suite.places(),
         problems: Vec::new(),
     };
@@ -47,6 +50,8 @@ pub(super) fn read(
             continue;
         }
 
+        // The second argument of `read_part` is the list's key in course.toml, for error messages.
+        // Without a list, the assignment counts every check.
         let part = match assignment.tests.get(id) {
             Some(entries) => reader.read_part(entries, &format!("assignment.{index}.tests.{id}")),
             None => Part {
@@ -74,8 +79,9 @@ struct PartReader<'a> {
 }
 
 impl PartReader<'_> {
-    /// Returns the part that the `entries` of one assignment's `tests` select. `key` is the path of
-    /// that list in course.toml, for error messages.
+    /// Returns the part of the exercise that one assignment counts. `entries` are the strings of
+    /// the assignment's `tests`, each of which names a file, a module or checks. `key` is the path
+    /// of that list in course.toml, for error messages.
     fn read_part(&mut self, entries: &[String], key: &str) -> Part {
         let id = &self.package.exercise.id;
 
@@ -107,8 +113,9 @@ impl PartReader<'_> {
         checks.map(|check| check.id.clone()).collect()
     }
 
-    /// Returns the checks that one `entry` of `tests` selects. The entry is looked up as a file, a
-    /// folder or a module first. Otherwise it is matched like a selector of a rubric.
+    /// Returns the checks that `entry`, one string of an assignment's `tests`, selects. The string
+    /// is looked up as a file, a folder or a module first. Otherwise it is matched like a pattern
+    /// by which a rubric selects checks.
     fn select(&self, entry: &str) -> BTreeSet<CheckId> {
         let place = entry
             .trim_start_matches("./")
@@ -123,7 +130,7 @@ impl PartReader<'_> {
         selected.map(|check| check.id.clone()).collect()
     }
 
-    /// Returns the remedy for an `entry` that selects nothing.
+    /// Returns the remedy for `entry`, a string of an assignment's `tests` that selects no check.
     fn suggest(&self, entry: &str) -> String {
         // The start of the path may be missing, as in `week2.rs` for `tests/week2.rs`.
         for place in self.places.keys() {

@@ -49,7 +49,7 @@ impl Unsupported {
     }
 }
 
-/// Returns the shape of `ty`. [`Shape::of`] describes the arguments.
+/// Returns the structure of the type `ty` in `checks.rs`. [`Shape::of`] describes the arguments.
 pub(super) fn read(
     ty: &Type,
     declarations: &Declarations,
@@ -75,7 +75,7 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// Returns the shape of `ty`, and reads the types inside it recursively.
+    /// Returns the structure of the type `ty`, and reads the types inside `ty` recursively.
     fn read(&mut self, ty: &Type) -> Result<Shape, Unsupported> {
         if self.is_object(ty) {
             return Ok(Shape::Object);
@@ -104,7 +104,8 @@ impl<'a> Reader<'a> {
         self.read(ty).map(Box::new)
     }
 
-    /// Returns whether `ty` is the type of the check's object, written by its name or as `Self`.
+    /// Returns whether `ty` is the type that the check constructs and calls methods on, written by
+    /// its name or as `Self`.
     fn is_object(&self, ty: &Type) -> bool {
         let Some(object) = self.object else {
             return false;
@@ -116,7 +117,9 @@ impl<'a> Reader<'a> {
         is_in_signature && (is_self || is_same_type(object, ty))
     }
 
-    /// Returns the shape of a type of the standard library, given the last `segment` of its path.
+    /// Returns the `Shape` of a type of the standard library, given the last `segment` of its path,
+    /// such as `Vec<u8>`. A shape describes a type's structure, so that code can be generated to
+    /// send and compare its values. Fails for an unsupported type.
     fn read_standard(&mut self, segment: &PathSegment) -> Result<Shape, Unsupported> {
         let name = segment.ident.to_string();
         let shape = match (name.as_str(), type_arguments(segment).as_slice()) {
@@ -140,6 +143,8 @@ impl<'a> Reader<'a> {
                 Shape::Map(name, self.read_boxed(key)?, self.read_boxed(value)?)
             }
             ("Option", [inner]) => Shape::Option(self.read_boxed(inner)?),
+            // `rest` is empty for an alias such as `io::Result<T>`. A check's option `errors`
+            // decides how much of the error's type is kept.
             ("Result", [value, rest @ ..]) => {
                 let error = self.read_error(rest.first().copied())?;
                 Shape::Result(self.read_boxed(value)?, Box::new(error))
@@ -149,8 +154,9 @@ impl<'a> Reader<'a> {
         Ok(shape)
     }
 
-    /// Returns the shape of the `error` type of a `Result`, reduced as the option `errors` says.
-    /// `error` is `None` for an alias such as `io::Result<T>`.
+    /// Returns the structure of the `error` type of a `Result`, as far as the check compares
+    /// errors: not at all, by variant, or whole. `error` is `None` for an alias such as
+    /// `io::Result<T>`.
     fn read_error(&mut self, error: Option<&Type>) -> Result<Shape, Unsupported> {
         match (self.errors, error) {
             (Errors::Any, _) => Ok(Shape::AnyError),
@@ -166,7 +172,9 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Returns the exercise's declaration of `ty`, if it has one.
+    /// Returns the declaration of `ty` in `checks.rs`, the starter or the reference, or `None` if
+    /// the exercise does not declare the type. Fails if the type is generic, or if several types
+    /// have its name.
     fn declaration_of(&self, ty: &Type) -> Result<Option<&'a Declaration>, Unsupported> {
         let (Type::Path(named), Some(segment)) = (ty, last_segment(ty)) else {
             return Ok(None);
@@ -189,9 +197,12 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Returns the shape of `ty`, which the exercise declares as `declaration`.
+    /// Returns the `Shape` of `ty`, an enum, struct or alias that the exercise declares as
+    /// `declaration`. A shape describes a type's structure, so that code can be generated to send
+    /// and compare its values.
     ///
-    /// If `with_fields` is false, the fields of an enum's variants are left out.
+    /// If `with_fields` is false, the fields of an enum's variants are left out. That is for errors
+    /// of which only the variant is compared.
     fn read_declared(
         &mut self,
         ty: &Type,
@@ -199,12 +210,16 @@ impl<'a> Reader<'a> {
         with_fields: bool,
     ) -> Result<Shape, Unsupported> {
         let name = last_segment(ty).ok_or(Unsupported::Kind)?.ident.to_string();
+
+        // `enclosing` has the names of the declarations that are being read, so a name that occurs
+        // again belongs to a recursive type.
         if self.enclosing.contains(&name) {
             return Err(Unsupported::Recursive(name));
         }
 
-        // A path that the author wrote in `checks.rs` is valid there, even if the crate re-exports
-        // the type. A path inside another declaration may not be.
+        // Choose the path by which generated code names the type. A path that the author wrote in
+        // `checks.rs` is valid there, even if the crate re-exports the type. A path inside another
+        // declaration may not be valid there.
         let path = match ty {
             Type::Path(named) if self.enclosing.is_empty() => path_text(&named.path),
             _ => declaration.path.clone(),
@@ -226,6 +241,7 @@ impl<'a> Reader<'a> {
             Item::Struct(item)
                 if self.declarations.is_own(&name) || has_only_public_fields(&item.fields) =>
             {
+                // A struct is stored like an enum with one variant that has no name.
                 let body = self.read_variant(None, &item.fields)?;
                 Shape::Data(with_variants(vec![body]))
             }

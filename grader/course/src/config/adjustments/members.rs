@@ -2,7 +2,7 @@
 
 use crate::config::source::{Source, suggest};
 
-/// A student whom the file may name.
+/// A student of the class, whom `adjustments.toml` may name.
 #[derive(Debug, Clone, Copy)]
 pub struct Member<'a> {
     /// The student's ID.
@@ -13,7 +13,7 @@ pub struct Member<'a> {
     pub attempts: usize,
 }
 
-/// The student or the team that a table names.
+/// The student or the team that a table of `adjustments.toml` names.
 #[derive(Clone, Copy)]
 pub(super) enum Subject<'a> {
     Student(&'a str),
@@ -21,8 +21,8 @@ pub(super) enum Subject<'a> {
 }
 
 impl<'a> Subject<'a> {
-    /// Returns the subject of the table at `path`, or `None` after reporting that it has none or
-    /// two.
+    /// Returns the student or the team that the TOML table at `path` names. Returns `None` after
+    /// reporting a problem if the table has neither key, or both.
     pub(super) fn from_keys(
         student: Option<&'a str>,
         team: Option<&'a str>,
@@ -40,10 +40,11 @@ impl<'a> Subject<'a> {
         }
     }
 
-    /// Returns the IDs of the `members` that `self`, a student or a team, stands for.
+    /// Returns the IDs of the students that `self`, the student or team named in a table of
+    /// `adjustments.toml`, stands for. `members` has all students of the class.
     ///
-    /// Reports a problem with the table at `path` if there are none, or if one of them has no
-    /// upload with the number `attempt`.
+    /// Reports a problem to `source` if no student matches, or if a student has no attempt with the
+    /// number `attempt`. `path` is the table's dotted key, such as `choice.0`.
     pub(super) fn find<'m>(
         self,
         members: &[Member<'m>],
@@ -79,7 +80,8 @@ impl<'a> Subject<'a> {
         }
     }
 
-    /// Returns the name by which this kind of subject refers to `member`.
+    /// Returns the ID of `member` if `self` names a student, and the name of the member's team if
+    /// `self` names a team.
     fn name_of<'m>(self, member: &Member<'m>) -> &'m str {
         match self {
             Self::Student(_) => member.id,
@@ -99,7 +101,8 @@ impl<'a> Subject<'a> {
         source.report(&format!("{path}.{key}"), message, &remedy);
     }
 
-    /// Requires each of `members` to have the attempt with this `number`, from 1.
+    /// Reports a problem to `source` unless each of `members` has an attempt with this `number`,
+    /// counted from 1. `self` is the student or team that the TOML table at `table_path` names.
     fn require_attempt(
         self,
         members: &[Member<'_>],

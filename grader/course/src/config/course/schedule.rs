@@ -12,7 +12,8 @@ use moulinette_model::dates::Origin;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::{Assignment, CourseRules, HiddenResults, LatePolicy};
 
-/// Resolves the dates and exercise IDs of the file. An invalid date is reported, and left out.
+/// Turns the dates of `course.toml` into timestamps, and checks that the file's exercise IDs exist.
+/// An invalid date is reported, and left out.
 pub(super) struct Resolver<'a, 's> {
     pub(super) source: &'a mut Source<'s>,
     /// The IDs of the course's exercises.
@@ -58,8 +59,9 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Requires each due date that an assignment inherits from `[late]` to be after the
-    /// assignment's release. Also requires some due date if `hidden_results` waits for one.
+    /// Requires each due date that an assignment inherits from the table `[late]` to be after the
+    /// assignment's release. Also requires at least one due date if `hidden_results` withholds
+    /// results until the due date.
     pub(super) fn check_dates(&mut self, rules: &CourseRules) {
         for assignment in &rules.assignments {
             self.check_inherited_dates(rules, assignment);
@@ -96,8 +98,9 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Returns the instant of the date at `path`. Returns `None` if it is absent, or after
-    /// reporting that it is invalid.
+    /// Returns the instant of the date `value`, whose TOML key is `path`. `bound` says whether a
+    /// date without a time means the start or the end of its day. Returns `None` if the date is
+    /// absent, or after reporting that it is invalid.
     fn resolve_date(
         &mut self,
         path: &str,
@@ -137,7 +140,9 @@ impl Resolver<'_, '_> {
         self.resolve_date(path, value, Bound::End)
     }
 
-    /// Validates the table `[late]`, and resolves its dates.
+    /// Validates the table `[late]` of `course.toml`, and returns the late policy with its dates as
+    /// timestamps. Problems are reported to `self.source`, each under the dotted path of its TOML
+    /// key.
     pub(super) fn resolve_late(&mut self, table: LateTable) -> LatePolicy {
         let source = &mut *self.source;
         source.require_range(
@@ -149,8 +154,11 @@ impl Resolver<'_, '_> {
         if let Some(days) = table.max_days {
             source.require_range("late.max_days", days, 0..=MAX_DAYS);
         }
+
+        // `floor` is the smallest percentage of the mark that late work keeps, until `max_days`.
         source.require_range("late.floor", table.floor, 0.0..=100.0);
 
+        // Single exercises may have a due date of their own.
         let mut due_by_exercise = BTreeMap::new();
         for (id, date) in table.exercises {
             let path = format!("late.exercises.{id}");
@@ -172,7 +180,9 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Validates the `[[assignment]]` with this index, and resolves its dates.
+    /// Validates the `[[assignment]]` with this `index` in `course.toml`, and returns the
+    /// assignment with its dates as timestamps. Problems are reported to `self.source`, each under
+    /// the dotted path of its TOML key.
     pub(super) fn resolve_assignment(
         &mut self,
         index: usize,
@@ -181,7 +191,10 @@ impl Resolver<'_, '_> {
         let path = format!("assignment.{index}");
         validate_assignment(&table, &path, self.source);
 
+        // A release date without a time means the start of its day.
         let release = self.resolve_date(&format!("{path}.release"), table.release, Bound::Start);
+
+        // Sections of the roster may have due dates of their own.
         let sections = self.resolve_sections(
             &format!("{path}.sections"),
             &table.name,
@@ -193,8 +206,8 @@ impl Resolver<'_, '_> {
         self.require_order(&due_path, &table.name, release, due);
 
         // Only an assignment with a date must name existing exercises here. An assignment without
-        // dates is checked when it is selected, and by `rubric check`. So a course
-        // that was cut down to a few exercises can keep its course.toml.
+        // dates is checked when it is selected, and by the command `rubric check`. So a course that
+        // was cut down to a few exercises can keep its course.toml.
         if release.is_some() || due.is_some() {
             self.require_exercises(index, &table.exercises);
         }
@@ -212,10 +225,13 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Returns the due date of each section (a group of students) of an `assignment`.
+    /// Returns the due date of each section (a group of students) of the assignment with the name
+    /// `assignment`. `sections` has the dates as `course.toml` writes them, in the table whose
+    /// dotted key is `table_path`.
     ///
-    /// Reports a date that is not after the `release`, and a name that the class roster could not
-    /// refer to: one that is empty, has spaces around it, or differs from another only in case.
+    /// Reports a date that is not after the `release`. Also reports a section name that a roster
+    /// could not refer to, because the name is empty, has spaces around it, or differs from another
+    /// name only in case.
     fn resolve_sections(
         &mut self,
         table_path: &str,
@@ -255,6 +271,9 @@ impl Resolver<'_, '_> {
 
 /// Requires an assignment to have a name and distinct exercises, and to select `tests` only of its
 /// own exercises. An assignment with `sections` also needs a `due` date for all other students.
+///
+/// `table` is an `[[assignment]]` of `course.toml`. Problems are reported to `source` under `path`,
+/// the table's dotted key, such as `assignment.0`.
 fn validate_assignment(table: &AssignmentTable, path: &str, source: &mut Source<'_>) {
     source.require_line(&format!("{path}.name"), &table.name);
 
@@ -267,6 +286,7 @@ fn validate_assignment(table: &AssignmentTable, path: &str, source: &mut Source<
         );
     }
 
+    // For each exercise, `tests` can list the files or modules whose tests count.
     for (id, entries) in &table.tests {
         let path = format!("{path}.tests.{id}");
         if !table.exercises.contains(id) {

@@ -36,7 +36,8 @@ fn validate_limit(table: &str, limit: Option<u32>, source: &mut Source<'_>) {
     }
 }
 
-/// Validates each `[[term.category]]`, and rejects a `drop_lowest` for the whole term beside them.
+/// Validates each `[[term.category]]`. If there are categories, rejects a `drop_lowest` (the number
+/// of lowest marks to ignore) for the whole term.
 fn validate_categories(term: &TermRules, source: &mut Source<'_>) {
     let names = term.categories.iter().map(|category| &category.name);
     source.require_unique("term.category.*.name", names);
@@ -60,9 +61,11 @@ fn validate_categories(term: &TermRules, source: &mut Source<'_>) {
     }
 }
 
-/// Validates each `[[term.external]]`, which is a mark from outside the grader, such as an exam.
-/// Its name must differ from those of the `assignments`. If the term has categories, the mark must
-/// be in one.
+/// Validates each `[[term.external]]` of `course.toml`, which is a mark from outside the grader,
+/// such as that of an exam. The mark's name must differ from the names of the `assignments`. If the
+/// term has categories, the mark must be in a category.
+///
+/// Problems are reported to `source`, each under the dotted path of its TOML key.
 fn validate_external_marks(
     term: &TermRules,
     assignments: &[AssignmentTable],

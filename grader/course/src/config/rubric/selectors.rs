@@ -29,8 +29,8 @@ impl Known<'_> {
         self.skipped.iter().any(|id| id.to_string() == selector)
     }
 
-    /// Returns the remedy for a `selector` that matches no check. It is `fallback`, unless the
-    /// selector names a skipped test or resembles the ID of a check.
+    /// Returns the advice to show for a `selector` that matches no check. The advice is `fallback`,
+    /// unless the selector names a skipped test or resembles the ID of a check.
     pub(super) fn remedy_for(self, selector: &str, fallback: &str) -> String {
         if self.is_skipped(selector) {
             return SKIPPED_REMEDY.to_owned();
@@ -47,8 +47,9 @@ enum Match {
     Id,
     /// The selector is a pattern that matches the check's ID.
     Pattern,
-    /// The selector is a requirement or an invariant of the check. The number is its position among
-    /// the check's requirements, which are followed by the check's invariants.
+    /// The selector names a requirement or an invariant that the check tests. The number is the
+    /// position of that name in a list of the check's requirements followed by the check's
+    /// invariants.
     Requirement(usize),
     /// The selector is `*`.
     Any,
@@ -81,8 +82,9 @@ pub(crate) fn selects(selector: &str, check: &CheckInfo) -> bool {
     Match::of(selector, check).is_some()
 }
 
-/// Finds the most specific of the `selectors` that match `check`, and returns the value that is
-/// paired with each of them. There are several values if equally specific selectors match.
+/// Each of `selectors` is a selector, such as `budget/*`, paired with a value. Returns the value of
+/// the most specific selector that matches `check`, or several values if equally specific selectors
+/// match.
 fn best_matches<'a, T>(
     check: &CheckInfo,
     selectors: impl IntoIterator<Item = (&'a String, T)>,
@@ -96,7 +98,8 @@ fn best_matches<'a, T>(
     values_by_match.into_values().next().unwrap_or_default()
 }
 
-/// Reports the selectors of the list at `path` that are repeated or match nothing.
+/// Reports the `selectors` that are repeated or match no check. `path` is the TOML key of their
+/// list, such as `criterion.0.checks`.
 pub(super) fn validate_selectors(
     path: &str,
     selectors: &[String],
@@ -117,11 +120,15 @@ pub(super) fn validate_selectors(
     }
 }
 
-/// Returns the checks of each criterion, in the order of `tables`. Reports a check that no
-/// criterion selects, unless it is `voided`, which means that it counts for nobody.
+/// Returns the checks of each criterion, in the order of `tables`. A criterion lists *selectors*,
+/// such as a check's ID, `budget/*` or `R3`, and each check goes to the criterion with the most
+/// specific selector that matches.
 ///
-/// If several criteria select a check equally well, each gets it. [`super::Rubric::new`] rejects
-/// that later.
+/// `known` lists the exercise's checks. A check that no criterion selects is reported to `source`,
+/// the file being validated, unless the check is `voided` and so counts for nobody.
+///
+/// If several criteria select a check equally well, each gets the check. [`super::Rubric::new`]
+/// rejects such a rubric later.
 pub(super) fn assign_checks<'c>(
     tables: &[CriterionTable],
     known: Known<'c>,
@@ -159,14 +166,15 @@ pub(super) fn assign_checks<'c>(
         }
     }
 
+    // A criterion that lists all its checks by ID also determines their order.
     for (table, selected) in tables.iter().zip(&mut checks_by_criterion) {
         sort_as_listed(selected, &table.checks);
     }
     checks_by_criterion
 }
 
-/// Puts `members` in the order of `selectors`, if each is listed there by its ID. Any other
-/// selection keeps the order of the exercise.
+/// Puts `members`, the checks of a criterion, in the order of the criterion's `selectors`, provided
+/// that the selectors name every member by its ID. Otherwise the order is left unchanged.
 fn sort_as_listed(members: &mut [&CheckInfo], selectors: &[String]) {
     let position = |check: &CheckInfo| {
         selectors
@@ -178,11 +186,12 @@ fn sort_as_listed(members: &mut [&CheckInfo], selectors: &[String]) {
     }
 }
 
-/// Returns the weight of each of the `members`, which are the checks of the criterion with this
-/// index. `table.weights` maps selectors to weights, and a check without one gets the default.
+/// Returns the weight of each of the `members`, which are the checks of the criterion `table`.
+/// `index` is the criterion's position in the file. `table.weights` maps selectors, such as a
+/// check's ID or `budget/*`, to weights. A check that no selector matches weighs 1.
 ///
-/// Reports a selector that matches no member, and a member whose most specific selectors have
-/// different weights.
+/// Reports to `source`, the file being validated, a selector that matches no member, and a member
+/// whose most specific selectors have different weights.
 pub(super) fn assign_weights(
     index: usize,
     table: &CriterionTable,
@@ -205,6 +214,7 @@ pub(super) fn assign_weights(
 
     let mut weighted = Vec::new();
     for check in members {
+        // Take the weights of the most specific selectors that match the check.
         let mut weights = best_matches(check, &table.weights);
         weights.dedup();
         if weights.len() > 1 {

@@ -23,13 +23,16 @@ use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::CheckId;
 
 /// Builds and runs the tests in `listing` on the reference, and returns which of the reference's
-/// files they use. `unlisted` is the context of the exercise before its tests were listed.
+/// files the tests use. The result decides which files students get. `unlisted` is the context of
+/// the exercise before its tests were listed.
 pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<FileUse, RunError> {
     let suite = &unlisted.package.suite;
     if !suite.needs_observation() {
         return Ok(FileUse::default());
     }
 
+    // For the observation, the tests get all files that they might use. Compile them, and note
+    // which files the compiler reads.
     let package = unlisted
         .package
         .for_observation(&unlisted.env.course, listing);
@@ -46,14 +49,19 @@ pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<Fil
         observation.add_files(&mut used, is_secret).await?;
     }
 
+    // Note the files that the tests use and that are also compiled into the solution.
     used.compiled = &used.of_tests() & &built.solution.files;
+
+    // Also find the generated files and environment variables of the build script that students
+    // need.
     if suite.has_build_script {
         observation.add_script_outputs(&mut used).await?;
     }
     Ok(used)
 }
 
-/// The compiled tests of a reference, with what is known about the reference's own code.
+/// The compiled tests of a reference, with the facts about the reference's code that decide whether
+/// the tests or the solution use a file.
 struct Observation<'a> {
     context: &'a Context,
     suite: &'a Suite,
@@ -61,7 +69,7 @@ struct Observation<'a> {
     built: &'a Built,
     /// The reference's code in `src/`, separated from its unit tests.
     code: CrateCode,
-    /// The paths that the solution names outside its tests.
+    /// The string literals of the solution outside its tests, read as file paths.
     solution_paths: Paths,
 }
 
@@ -90,9 +98,14 @@ impl<'a> Observation<'a> {
         }
     }
 
-    /// Runs the secret tests if `is_secret`, and otherwise the public tests. Adds the files that
-    /// they use to `used`. Files that `used` already gives to the tests are not examined again.
+    /// Finds out which of the reference's files the tests use, and adds these files to `used`. This
+    /// decides which files students get. Runs the secret tests if `is_secret`, and otherwise the
+    /// public tests.
+    ///
+    /// Only *undecided* files are examined: files that are published only if a test uses them, and
+    /// that `used` does not give to the tests yet.
     async fn add_files(&self, used: &mut FileUse, is_secret: bool) -> Result<(), RunError> {
+        // `test_paths` has the string literals of the tests, read as file paths.
         let test_paths = Paths::of(&self.test_code(is_secret));
         let mut undecided = &self.suite.undecided - &used.of_tests();
 
@@ -100,7 +113,9 @@ impl<'a> Observation<'a> {
         let included = self.included(&undecided, &test_paths, is_secret);
         undecided.retain(|path| !included.contains(path) && self.may_be_data(path));
 
-        // Then run the tests, to see which of the remaining files they need.
+        // Then run the tests, to see which of the remaining files they need. A file that a string
+        // literal names may be needed without being read, so the tests are also tried without such
+        // files.
         let is_named = |path: &&String| test_paths.names(path) || self.solution_paths.names(path);
         let question = Question {
             tests: self.tests(is_secret),
@@ -117,7 +132,8 @@ impl<'a> Observation<'a> {
             used.failed_with = Some(exercise_key(&self.context.env.course, id));
         }
 
-        // A file that the solution opened of its own accord stays private.
+        // Tests and solution share a process, so their string literals decide who opened a file. A
+        // file that the solution opened of its own accord stays private.
         let (read, of_solution): (BTreeSet<_>, BTreeSet<_>) = reads
             .files
             .into_iter()
@@ -132,8 +148,10 @@ impl<'a> Observation<'a> {
         Ok(())
     }
 
-    /// Returns the `undecided` files that the tests' own code includes, as a module or with a macro
-    /// such as `include_str!`.
+    /// Returns the files among `undecided`, the files that are published only if a test uses them,
+    /// that the tests' own code includes as a module or with a macro such as `include_str!`. The
+    /// tests are the secret tests if `is_secret`, and otherwise the public tests. `test_paths` has
+    /// their string literals.
     fn included(
         &self,
         undecided: &BTreeSet<String>,
@@ -159,7 +177,8 @@ impl<'a> Observation<'a> {
         included
     }
 
-    /// Returns whether the file at `path` could be data that a test reads while it runs.
+    /// Returns whether the reference's file at `path` could be data that a test reads while it
+    /// runs.
     ///
     /// A Rust file counts only if it is part of the solution, or if it is a sample input in
     /// `tests/` that no test is compiled from. A test could read any other Rust file only by
@@ -234,7 +253,9 @@ impl<'a> Observation<'a> {
     }
 
     /// Adds to `used` the outputs of the reference's build script that the starter or the public
-    /// tests are compiled with. The outputs are generated files and environment variables.
+    /// tests are compiled with, and that students therefore need. The outputs are generated files
+    /// and environment variables. All other outputs stay private, since they may reveal the
+    /// solution.
     async fn add_script_outputs(&self, used: &mut FileUse) -> Result<(), RunError> {
         let kit = &self.context.kit;
         let is_generated = |path: &PathBuf| kit.generated.iter().any(|out| path.starts_with(out));
@@ -244,12 +265,15 @@ impl<'a> Observation<'a> {
             return Ok(());
         }
 
+        // `public`, `solution` and `starter` each list the generated files and the variables that
+        // the compiler read for that code.
         let Built {
             public, solution, ..
         } = self.built;
         let starter = self.context.job(Stage::Build, includes::of_starter).await?;
 
-        // As for other files, an output that the solution uses counts only if a test names it.
+        // As for other files, an output that the solution uses counts as used by the tests only if
+        // a string literal of the public tests names it.
         let test_code = self.test_code(false).concat();
         let of_tests = |listed: &BTreeSet<String>, of_solution: &BTreeSet<String>| {
             let mut names = listed.clone();
@@ -271,7 +295,7 @@ fn is_outside_module(path: &str) -> bool {
     path.ends_with(".rs") && !path.starts_with("src/") && !path.starts_with("tests/")
 }
 
-/// Returns whether a string in `code` is `name`, or is a path that ends with it.
+/// Returns whether a string literal in `code` is `name`, or is a path that ends with `name`.
 fn is_quoted(name: &str, code: &str) -> bool {
     code.contains(&format!("\"{name}\"")) || code.contains(&format!("/{name}\""))
 }

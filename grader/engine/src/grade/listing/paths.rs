@@ -9,10 +9,11 @@ use wildmatch::WildMatch;
 
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 
-/// The top-level folders that every package has. Naming one of them does not name the files in it.
+/// The top-level folders that every Cargo package has. A literal that names such a folder does not
+/// name the files in the folder.
 const COMMON_FOLDERS: [&str; 2] = ["src", "tests"];
 
-/// The string literals of some code, read as paths.
+/// The string literals of a solution or of its tests, read as file paths.
 #[derive(Clone)]
 pub(super) struct Paths {
     /// The path components of each literal. A placeholder of a format string is replaced by `*`.
@@ -53,10 +54,14 @@ impl Paths {
         }
     }
 
-    /// Returns a copy without the literals that name `path` only up to its extension.
+    /// Returns a copy of these string literals, without the literals that name the file `path` only
+    /// up to its extension. The literals help to decide whether the tests or the solution chose to
+    /// open the file. Each of the `patterns` is one literal, split at `/`, with `*` for a format
+    /// placeholder.
     ///
     /// For example, the literal `in/one` does not name `in/one.answer`, because other code must
-    /// have added the extension. If one of the literals does supply the extension, all are kept.
+    /// have added the extension. If one of the literals does supply the extension, all literals are
+    /// kept.
     pub(super) fn without_stem_of(&self, path: &str) -> Self {
         let mut kept = self.clone();
         let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
@@ -84,7 +89,8 @@ impl Paths {
             return kept;
         }
 
-        // A placeholder at the end, as in `in/{name}`, stands for the stem.
+        // Drop the literals that end with the stem. A placeholder at the end, as in `in/{name}`, is
+        // assumed to stand for the stem too.
         kept.patterns.retain(|pattern| {
             let ends_with_placeholder = pattern.last().is_some_and(|last| last == "*");
             !ends_with_stem(pattern) && !ends_with_placeholder
@@ -97,10 +103,13 @@ impl Paths {
         self.precision(path) > 0
     }
 
-    /// Returns the number of characters of `path` that the literals spell out together.
+    /// Returns how many characters of the file `path` these string literals spell out together. If
+    /// both the tests and the solution name a file, the side with the greater number is assumed to
+    /// have chosen the file. Each of the `patterns` is one literal, split at `/`, with `*` for a
+    /// format placeholder.
     ///
     /// Returns 0 if no literal names the first folder of the path, since a file's name alone does
-    /// not lead to the file. A leading `src` or `tests` is ignored.
+    /// not lead to the file. A leading `src` or `tests`, which every crate has, is ignored.
     pub(super) fn precision(&self, path: &str) -> usize {
         let names: Vec<&str> = path.split('/').collect();
         // For each component of the path, find the most characters that any literal spells out. A
@@ -150,8 +159,9 @@ fn components(literal: &str) -> Vec<String> {
     relative.map(str::to_owned).collect()
 }
 
-/// Returns how many characters of the file or folder `name` are spelled out by `pattern`, or `None`
-/// if the pattern does not match. Wildcards do not count.
+/// Returns how many characters of the file or folder `name` are spelled out by `pattern`, one path
+/// component of a string literal. Returns `None` if the pattern does not match. Wildcards do not
+/// count.
 ///
 /// The pattern may leave out the extension. An extension counts as one character, and as none in a
 /// pattern such as `*.txt`.

@@ -34,7 +34,9 @@ impl Testing<'_> {
         }
     }
 
-    /// Runs `program` on `case`, in a folder that no other check sees.
+    /// Runs the executable `program` on the arguments and input of `case`, with these time
+    /// `limits`, in a folder that no other check sees. Returns the finished process, whose output
+    /// is not compared yet.
     pub(super) fn execute_case(
         &self,
         case: &Case,
@@ -43,7 +45,8 @@ impl Testing<'_> {
     ) -> Result<Execution, RunError> {
         let exercise = &self.context.package.exercise;
         let suite = &self.context.package.suite;
-        // The folder holds the package, as for a test, and the files of the case.
+        // The folder holds a copy of the Cargo package without secret files, and the files of the
+        // case.
         let mut files = test_files(&self.tests.admitted, suite.files_for(false));
         files.extend(case.working_files());
         let workdir = self.context.workdir()?;
@@ -57,6 +60,8 @@ impl Testing<'_> {
         // The expected output does not count towards the output limit.
         job.limits.output += case.output().map_or(0, |output| output.len() as u64);
 
+        // The program gets the exercise's variables from `[cargo]`, and the seed that fixes the
+        // order of its hash maps.
         let seed = self.options.seed.to_string();
         job.env.extend(suite.cargo.variables(&folder));
         job.env.push(("CARGO_MANIFEST_DIR".into(), folder.into()));
@@ -64,7 +69,8 @@ impl Testing<'_> {
             .push((child_limits::SEED_VARIABLE.into(), seed.into()));
         job.env.extend_from_slice(&self.options.env);
 
-        // The program has no harness, so the token is unused.
+        // A cargo test proves its result with a token, through the harness. The program of a case
+        // has no harness, so the token 0 is unused.
         let mut execution = self.supervise(job, limits, 0)?;
 
         // Output that was cut off cannot be compared.
@@ -75,8 +81,9 @@ impl Testing<'_> {
         Ok(execution)
     }
 
-    /// Compares the finished program with `case`, and returns the record of the check. The record
-    /// has all details, even if the case is secret.
+    /// Compares the output and the status of the finished program, `execution`, with what `case`
+    /// expects, and returns the result of the check `test`. The result has all details, even if the
+    /// case is secret.
     pub(super) fn record_case(
         &self,
         test: &Test,
@@ -112,7 +119,8 @@ impl Testing<'_> {
         record
     }
 
-    /// Returns standard error without the parts that change with every run.
+    /// Returns the standard error of a finished program, without the thread IDs and temporary paths
+    /// that change with every run.
     fn standard_error(&self, outcome: &Outcome) -> String {
         let text = printed::without_thread_ids(&String::from_utf8_lossy(&outcome.stderr));
         self.without_temporary_names(&text, &self.tests.workdir.path().join("crate"))
@@ -137,8 +145,8 @@ impl Testing<'_> {
         }))
     }
 
-    /// Runs the case `id`, which lacks an expected result. Also returns the program's status and
-    /// output, if they can serve as the expected result.
+    /// Runs the case `id`, which lacks an expected result, on the reference. Returns the result of
+    /// the run, and the program's status and output if they can serve as the expected result.
     pub(in crate::run) fn answer(
         &self,
         id: &CheckId,

@@ -10,7 +10,7 @@ pub(super) const PANIC_STATUS: i32 = 101;
 /// The number of equal lines that are shown before the first difference.
 const CONTEXT_LINES: usize = 2;
 
-/// The number of lines that are kept of each output.
+/// The most lines of the expected and of the actual output that a report shows.
 const MAX_LINES: usize = 30;
 
 /// The number of equal characters that are shown before a difference that is far into a long line.
@@ -24,15 +24,16 @@ const NO_ANSWER: &str = "the case has no expected result, because the reference'
 /// The way in which a program has failed its case.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Failure {
-    /// One line for the student.
+    /// A one-line message for the student.
     pub(super) detail: String,
     /// The expected output around the first difference. Empty if the outputs do not differ.
     pub(super) expected: String,
-    /// The program's output at the same place.
+    /// The program's output around the first difference.
     pub(super) actual: String,
 }
 
-/// Returns the failure of a program that exited with `status`, or `None` if it passes `case`.
+/// Compares the exit `status` and the `stdout` of a program with what `case` expects. Returns the
+/// failure, or `None` if the program passes. `stderr` is only searched for the message of a panic.
 pub(super) fn find_failure(
     case: &Case,
     status: i32,
@@ -47,8 +48,9 @@ pub(super) fn find_failure(
     let panic = find_panic(stderr).filter(|_| status == PANIC_STATUS);
 
     // Report the most telling fault: a panic, then a wrong status, then a wrong output. The panic
-    // of `todo!()` is a fault even with the right status. Otherwise, an unwritten program would
-    // pass every case that expects an error.
+    // of `todo!()` (a placeholder) is a fault even with the right status. Otherwise, an unwritten
+    // program would pass every case that expects an error. A case that is not complete lacks an
+    // expected result, and cannot be passed.
     let detail = if let Some((message, place)) = panic
         && (!is_status_right || is_placeholder(message))
     {
@@ -80,7 +82,8 @@ fn describe_status(status: i32, expected: Status) -> String {
     format!("the program exited with status {status} instead of {expected}")
 }
 
-/// Returns the first line of the last panic's message, and its place as `src/main.rs:7`.
+/// Finds the last panic in `stderr`. Returns the first line of the panic's message, and its place
+/// in the form `src/main.rs:7`.
 fn find_panic(stderr: &str) -> Option<(&str, &str)> {
     let (_, report) = stderr.rsplit_once(" panicked at ")?;
     let (with_column, message) = report.split_once(":\n")?;
@@ -115,7 +118,7 @@ fn find_difference(expected: &[u8], actual: &[u8], is_binary: bool) -> Option<Fa
 /// Splits `output` into lines, each with its line break.
 ///
 /// Unless the output `is_binary`, white space at the end of a line and empty lines at the end of
-/// the output are dropped, since a student cannot see them.
+/// the output are dropped, since a student cannot see these.
 fn to_lines(output: &[u8], is_binary: bool) -> Vec<Vec<u8>> {
     let is_break = |byte: &u8| *byte == b'\n';
     if is_binary {
@@ -137,8 +140,8 @@ fn count_equal<T: PartialEq>(
     pairs.take_while(|(left, right)| left == right).count()
 }
 
-/// Returns the `lines` around the first difference, for a report. `row` and `column` give the place
-/// of the difference, and count from 0.
+/// Returns the `lines` of an output around its first difference from another output, for a report.
+/// `row` and `column` give the place of the difference, and count from 0.
 fn excerpt(lines: &[Vec<u8>], row: usize, column: usize) -> String {
     let first = row.saturating_sub(CONTEXT_LINES);
 

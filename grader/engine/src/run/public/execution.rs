@@ -25,9 +25,9 @@ const PROPTEST_FAILURE: &str = "Test failed: ";
 /// The state of the disk at the end of a test.
 #[derive(Clone, Copy)]
 pub(super) enum DiskUse {
-    /// The test stayed within its limit, and the host's disk is not full.
+    /// The test stayed within its disk limit, and the host's disk is not full.
     Within,
-    /// The test's own files reached its limit.
+    /// The test's own files reached the disk limit.
     Exceeded(OutOfDisk),
     /// The host's disk was full, although the test stayed within its limit.
     HostFull,
@@ -43,9 +43,12 @@ pub struct Execution {
 }
 
 impl Execution {
-    /// Reads the `outcome` of a test process whose harness received `token`. `detected` is the hang
-    /// for which the watchdog ended the process, if any.
+    /// Interprets the `outcome` of a finished test process. `token` is the random number that the
+    /// harness received, and must send back with the test's result. `detected` is the hang for
+    /// which the watchdog ended the process, if any.
     pub fn new(mut outcome: Outcome, token: u64, detected: Option<Hang>) -> Self {
+        // Translate the signals by which a program reports that it has reached the memory or
+        // process limit.
         outcome.termination = child_limits::interpret(outcome.termination);
 
         let mut reply = None;
@@ -84,7 +87,8 @@ impl Execution {
         }
     }
 
-    /// Returns the cost of a passed check. The CPU time excludes process startup.
+    /// Returns the CPU time and the wall-clock time of the test, or `None` if the test did not
+    /// pass. The CPU time excludes process startup.
     pub(super) fn cost(&self) -> Option<Cost> {
         let reply = self.reply.as_ref()?;
         if reply.result != TestResult::Passed {
@@ -96,8 +100,8 @@ impl Execution {
         })
     }
 
-    /// Returns the record of the check `id`. Messages call the process `subject`, such as `the
-    /// test`.
+    /// Returns the result of the check `id` that this process ran. `subject` is the phrase by which
+    /// messages refer to the process, such as "the test".
     pub fn record(&self, id: CheckId, subject: &str) -> CheckRecord {
         let (verdict, detail) = self.verdict(subject);
         CheckRecord {
@@ -111,8 +115,8 @@ impl Execution {
         }
     }
 
-    /// Returns the test's standard output without libtest's own lines, then its standard error. In a
-    /// replay, the two are merged.
+    /// Returns what the test printed: its standard output without libtest's own lines, then its
+    /// standard error. In a replay, both streams arrive merged on standard error.
     pub(super) fn printed(&self) -> String {
         let report = self.report();
 
@@ -134,6 +138,8 @@ impl Execution {
             }
             printed += &String::from_utf8_lossy(&self.outcome.stderr);
         }
+
+        // Remove the notice that the harness prints when a thread cannot be started.
         printed.replace(THREAD_NOTICE, "")
     }
 
@@ -142,8 +148,9 @@ impl Execution {
         String::from_utf8_lossy(&self.outcome.stderr).contains(THREAD_NOTICE)
     }
 
-    /// Returns the verdict and the message that explains it. A message about a timeout or a limit
-    /// calls the process `subject`, such as `the test`.
+    /// Returns the verdict of this finished test process, and the message that explains the
+    /// verdict. `subject` is the phrase by which a message about a timeout or a limit refers to the
+    /// process, such as "the test".
     pub(crate) fn verdict(&self, subject: &str) -> (Verdict, String) {
         if let DiskUse::Exceeded(excess) = self.disk {
             return (Verdict::Exhausted, excess.to_string());
@@ -155,16 +162,20 @@ impl Execution {
             );
         }
 
-        // The test process replies with the test's result, and the message and place of any panic.
+        // The harness replies with the test's result, and the message and place of any panic.
+        // Without an authentic reply, the process has crashed or ended early.
         let Some(reply) = &self.reply else {
             return self.describe_crash(subject);
         };
         if self.is_overdue() {
-            // The panic's own message is not shown, because it has the time taken, which varies.
+            // The test's own `#[timeout]` attribute has expired. The panic's message is not shown,
+            // because it has the time taken, which varies.
             let detail = "the test exceeded its own `#[timeout]`";
             return (Verdict::TimedOut, detail.to_owned());
         }
 
+        // Describe the panic, if any. A place in a dependency is shown without the folder of
+        // cargo's registry.
         let panic = match without_registry(&reply.place) {
             "" => truncate(&reply.message),
             place => format!("{} ({})", truncate(&reply.message), truncate(place)),
@@ -202,7 +213,8 @@ impl Execution {
         (is_rstest || is_ntest) && (reply.result == TestResult::Failed || self.should_panic())
     }
 
-    /// Returns libtest's report. In a replay, it is merged into standard error.
+    /// Returns libtest's output, which is the standard output of the process. In a replay, that
+    /// output is merged into standard error.
     fn report(&self) -> String {
         let Outcome { stdout, stderr, .. } = &self.outcome;
         String::from_utf8_lossy(if stdout.is_empty() { stderr } else { stdout }).into_owned()
@@ -210,7 +222,7 @@ impl Execution {
 
     /// Returns whether the test has `#[should_panic]`.
     ///
-    /// libtest prints this before the test starts, so the test cannot change it.
+    /// libtest prints `should panic` before the test starts, so the test cannot forge that text.
     fn should_panic(&self) -> bool {
         let report = self.report();
         report
@@ -218,7 +230,8 @@ impl Execution {
             .is_some_and(|(start, _)| start.ends_with(" - should panic"))
     }
 
-    /// Explains a test that libtest counts as failed. `panic` is empty if it did not panic.
+    /// Returns the message for a test that libtest counts as failed. `panic` describes the test's
+    /// panic, and is empty if the test did not panic.
     fn describe_failure(&self, panic: String) -> String {
         if let Some(note) = self.should_panic_note() {
             return note;
@@ -251,7 +264,8 @@ impl Execution {
         Some(truncate(error.trim()))
     }
 
-    /// Returns the stack overflow or the signal that ended the process, if one did.
+    /// Returns the stack overflow or the signal that ended the process, or `None` if the process
+    /// ended in another way.
     pub(super) fn crash(&self) -> Option<judge::Termination> {
         let Termination::Signalled(signal) = self.outcome.termination else {
             return None;

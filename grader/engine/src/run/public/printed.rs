@@ -24,7 +24,7 @@ pub(super) fn excerpt(output: &str) -> String {
     kept.join("\n")
 }
 
-/// Returns the first lines of `input`.
+/// Returns the first lines of a case's `input`, shortened for a report.
 pub(super) fn start(input: &[u8]) -> String {
     let text = String::from_utf8_lossy(input);
     let mut lines = text.lines();
@@ -47,7 +47,8 @@ pub(super) fn clip(line: &str) -> String {
     }
 }
 
-/// Removes the number from each `thread 'main' (1234) panicked`, because it varies.
+/// Removes the thread's ID from each line such as `thread 'main' (1234) panicked`, because the ID
+/// varies between runs.
 pub(super) fn without_thread_ids(text: &str) -> String {
     let mut cleaned = String::new();
     for line in text.split_inclusive('\n') {

@@ -12,8 +12,9 @@ use moulinette_course::suite::{Suite, Test};
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 
-/// If all public checks passed although a test program had compile errors, gives one of these
-/// checks the verdict `NotCompiled`.
+/// If all public checks passed although a test program had compile errors, changes the verdict of
+/// one of the `checks` to `NotCompiled`. Partial compilation may have disabled code that no test
+/// runs, and a submission for which `cargo test` fails must not get full marks.
 ///
 /// The chosen check is only a stand-in, because results must not depend on the rubric. Scoring
 /// later moves the verdict to the test with the fewest points, so that a further mistake cannot
@@ -33,8 +34,8 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
         return;
     }
 
-    // Find the first test program that did not compile at all, or only with a part disabled.
-    // `chargeable_error` excuses a part that may belong to an ignored test.
+    // Find the first test program that did not compile at all, or only with some code disabled.
+    // `chargeable_error` excuses code that may belong to an ignored test.
     for (&index, built) in &tests.programs {
         let error = match built {
             Ok(program) => chargeable_error(suite, index, program),
@@ -44,7 +45,8 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
             continue;
         };
 
-        // The program's first test takes the failure, or the exercise's first if it has none.
+        // The program's first test takes the failure, or the exercise's first test if the program
+        // has no graded test.
         let charged = graded_tests(suite, index).next().or(suite.tests.first());
         if let Some(test) = charged
             && let Some(check) = checks.iter_mut().find(|check| check.id == test.id)
@@ -73,15 +75,16 @@ fn has_passed(test: &Test, checks: &[CheckRecord]) -> bool {
         .any(|check| check.id == test.id && check.verdict == Verdict::Passed)
 }
 
-/// Returns the error of a disabled part of `program` that must cost a check, if there is one.
-/// `index` is the program's place in the listing.
+/// Returns the compiler error for which code of the test `program` was disabled, if that error must
+/// cost a check. Returns `None` if the disabled code may belong only to tests that are not graded.
+/// `index` is the program's position in the listing.
 fn chargeable_error(suite: &Suite, index: usize, program: &TestProgram) -> Option<String> {
     if let Some(assertion) = program.lost.parts.iter().find(|part| part.is_assertion) {
         return Some(assertion.loss.to_string());
     }
 
     // Other errors may belong to an ignored test, which costs nothing. A file without tests may
-    // hold the helpers of any program.
+    // hold functions that the tests of any program use.
     let listed = &suite.listing.programs;
     let is_excused = if listed[index].tests.is_empty() {
         (0..listed.len()).any(|other| has_ungraded_tests(suite, other))
@@ -94,7 +97,7 @@ fn chargeable_error(suite: &Suite, index: usize, program: &TestProgram) -> Optio
     program.lost.first.as_ref().map(ToString::to_string)
 }
 
-/// Returns the tests of the program with this index that are checks.
+/// Returns the graded tests of the test program at `index` in the listing.
 fn graded_tests(suite: &Suite, index: usize) -> impl Iterator<Item = &Test> {
     suite
         .tests

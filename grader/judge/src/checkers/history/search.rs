@@ -15,36 +15,39 @@ use std::collections::HashMap;
 
 use super::{Recorded, Sequential, UNKNOWN};
 
-/// Bounds the time and memory of a search. Counting steps keeps the verdict independent of the
-/// host.
+/// The most steps of one search for a linearization, which bounds its time and memory. Counting
+/// steps instead of time keeps the verdict independent of the host.
 pub(super) const MAX_STEPS: usize = 1 << 22;
 
-/// The number of subset tests that count as one step.
+/// The number of subset tests that count as one step towards the limit of a search.
 const TESTS_PER_STEP: usize = 32;
 
-/// The result of a search.
+/// The result of a search for a linearization.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Outcome {
-    /// An order explains every result.
+    /// Some order of the operations explains every result.
     Linearizable,
-    /// No order does. Contains a prefix that explains the most results, as indices into the history.
+    /// No order of the operations explains every result. Contains a valid order of some operations
+    /// that explains the most results, as indices into the history.
     NotLinearizable(Vec<usize>),
-    /// The history is too long, or the steps ran out.
+    /// The history is too long, or the search has reached its limit on steps.
     GaveUp,
 }
 
-/// A valid order of some operations.
+/// A valid order of some operations of a history, with which a linearization may start.
 #[derive(Clone, Copy)]
 struct Prefix {
-    /// The operations, as a bit set.
+    /// The operations in this order, as a bit set of their indices in the history.
     done: u64,
-    /// The index of the resulting state.
+    /// The index of the model's state after these operations.
     state: usize,
-    /// The index of the expanded prefix that lacks only the last operation.
+    /// The index in `Search::expanded` of the prefix that lacks only the last operation.
     parent: usize,
 }
 
-/// Searches for a sequential order that respects real-time order and explains every result.
+/// Searches for a sequential order of the concurrent operations in `history` that respects
+/// real-time order and explains every result. `initial` is the state of the sequential model before
+/// any operation.
 ///
 /// Gives up if the history has more than 64 operations, or after `max_steps` steps of the search.
 pub(super) fn linearize<S: Sequential>(
@@ -69,6 +72,8 @@ pub(super) fn linearize<S: Sequential>(
             return Outcome::GaveUp;
         }
 
+        // `visit` returns false if an earlier prefix makes this prefix redundant. `expand` queues
+        // the prefixes that are one operation longer.
         let is_new = search.visit(prefix);
         if is_new {
             search.expand(prefix);
@@ -77,7 +82,8 @@ pub(super) fn linearize<S: Sequential>(
     Outcome::NotLinearizable(search.best_order())
 }
 
-/// A search in progress. Bit `i` of a set stands for the operation `history[i]`.
+/// A search for a linearization in progress. A set of operations is a `u64`, whose bit `i` stands
+/// for the operation `history[i]`.
 struct Search<'a, S: Sequential> {
     history: &'a [Recorded<S::Operation, S::Returned>],
     /// The indices of the operations, in the order of their returns.
@@ -87,28 +93,34 @@ struct Search<'a, S: Sequential> {
     /// For each operation, the set of operations that must take effect before it.
     prerequisites: Vec<u64>,
     states: States<S>,
-    /// The `done` sets of the expanded prefixes, by their known operations and their state.
+    /// The sets of operations of the prefixes that were expanded. The key is a prefix's set of
+    /// operations with a known outcome, and the index of its state.
     visited: HashMap<(u64, usize), Vec<u64>>,
     expanded: Vec<Prefix>,
-    /// The index of the expanded prefix with the most known operations.
+    /// The index in `expanded` of the prefix that has the most operations with a known outcome.
     most_explaining: usize,
-    /// The prefixes to try next. They have the same number of unknown operations.
+    /// The prefixes to try next. They all have the same number of operations with an unknown
+    /// outcome.
     level: Vec<Prefix>,
-    /// The prefixes with one more unknown operation than those of `level`.
+    /// The prefixes that have one more operation with an unknown outcome than the prefixes of
+    /// `level`.
     next_level: Vec<Prefix>,
     steps: usize,
 }
 
 impl<'a, S: Sequential> Search<'a, S> {
-    /// Creates a search that starts from the empty prefix. A prefix is a valid order of some of the
-    /// operations in `history`, and `initial` is the state of the model before any of them.
+    /// Creates a search for a linearization of `history`, which starts from the empty prefix. A
+    /// prefix is a valid order of some of the operations, and `initial` is the state of the
+    /// sequential model before any operation. An operation is *unknown* if its outcome is unknown,
+    /// so that it may take effect at any time after its call, or never.
     fn new(initial: S, history: &'a [Recorded<S::Operation, S::Returned>]) -> Self {
         // Return order is a good first guess for the linearization order.
         let mut by_return: Vec<usize> = (0..history.len()).collect();
         by_return.sort_by_key(|index| history[*index].returned_at);
 
         // Collect the bit set of the operations whose outcome is known. The prerequisites of an
-        // unknown operation are the equal unknown ones that were called before it.
+        // unknown operation are the equal unknown operations that were called before it. Making
+        // these take effect first avoids trying equivalent orders.
         let mut known = 0;
         let mut prerequisites = Vec::new();
         for (index, recorded) in history.iter().enumerate() {
@@ -141,7 +153,8 @@ impl<'a, S: Sequential> Search<'a, S> {
         }
     }
 
-    /// Removes the next prefix to try: the newest of those with the fewest unknown operations.
+    /// Removes and returns the next prefix to try: the newest among the prefixes that have the
+    /// fewest operations with an unknown outcome.
     fn pop(&mut self) -> Option<Prefix> {
         if self.level.is_empty() {
             std::mem::swap(&mut self.level, &mut self.next_level);
@@ -149,8 +162,9 @@ impl<'a, S: Sequential> Search<'a, S> {
         self.level.pop()
     }
 
-    /// Marks `prefix` as visited. Returns `false` if it is redundant, because an earlier prefix
-    /// reached the same state and known operations with a subset of its unknown ones.
+    /// Marks `prefix` as visited. Returns `false` if `prefix` is redundant: an earlier prefix
+    /// reached the same state with the same operations of known outcome, and with only a subset of
+    /// the operations of unknown outcome.
     fn visit(&mut self, prefix: Prefix) -> bool {
         let key = (prefix.done & self.known, prefix.state);
         let rivals = self.visited.entry(key).or_default();
@@ -163,8 +177,10 @@ impl<'a, S: Sequential> Search<'a, S> {
         !is_redundant
     }
 
-    /// Queues every valid prefix that is `prefix` followed by one more operation. A prefix is a
-    /// valid order of some operations, and its field `done` is the bit set of those operations.
+    /// Queues every valid prefix that is `prefix` followed by one more operation, in the search for
+    /// a linearization. A prefix is a valid order of some operations, and its field `done` is the
+    /// bit set of those operations. An operation is *pending* if it is not in the prefix, and
+    /// *unknown* if its outcome is unknown.
     fn expand(&mut self, prefix: Prefix) {
         // Remember the prefix that explains the most results, for the report of a failed search.
         let prefix_index = self.expanded.len();
@@ -223,7 +239,8 @@ impl<'a, S: Sequential> Search<'a, S> {
         UNKNOWN
     }
 
-    /// Returns the operations of the prefix that explains the most results, in order.
+    /// Returns the longest valid order that the search found, counting only operations with a known
+    /// outcome. The items are indices into the history.
     fn best_order(&self) -> Vec<usize> {
         let mut order = Vec::new();
         let mut current = self.most_explaining;
@@ -251,8 +268,9 @@ fn is_subset(part: u64, whole: u64) -> bool {
     part & !whole == 0
 }
 
-/// Returns the set of unknown operations that equal the one at `index` and were called before it.
-/// The set is empty if that operation's outcome is known.
+/// Returns the bit set of the operations with an unknown outcome that equal the operation at
+/// `index` and were called before it. The set is empty if the outcome of the operation at `index`
+/// is known.
 fn earlier_equals<O: PartialEq, R: PartialEq>(history: &[Recorded<O, R>], index: usize) -> u64 {
     let this = &history[index];
     if this.returned_at != UNKNOWN {
@@ -275,7 +293,8 @@ fn earlier_equals<O: PartialEq, R: PartialEq>(history: &[Recorded<O, R>], index:
     set
 }
 
-/// Numbers the states of the model and caches its transitions.
+/// The states of the sequential model that a search has reached, each with an index, and a cache of
+/// the transitions between them.
 struct States<S> {
     all: Vec<S>,
     indices: HashMap<S, usize>,

@@ -11,12 +11,12 @@ use runner::Protocol;
 use super::{COPIES, Replicas, Slot};
 use crate::property::{Case, PropertyRunner, Verdict, Violation, with_suffix};
 
-/// An operation on slots.
+/// An operation on slots, the numbered places that hold replicas or copies of their states.
 #[derive(Debug, Clone, Copy)]
 enum Move {
-    /// Copies the first into the second.
+    /// Copies the state in the first slot into the second slot.
     Save(Slot, Slot),
-    /// Merges the second into the first.
+    /// Merges the state in the second slot into the first slot.
     Merge(Slot, Slot),
 }
 use Move::{Merge, Save};
@@ -26,7 +26,8 @@ const ONE: Slot = COPIES;
 const OTHER: Slot = COPIES + 1;
 const INTERMEDIATE: Slot = COPIES + 2;
 
-/// Operations on the states a, b and c (slots 0 to 2), after which two slots must be equal.
+/// A law of merging: operations on the states a, b and c (in slots 0 to 2), after which two slots
+/// must hold equal states.
 struct Law {
     rule: &'static str,
     moves: &'static [Move],
@@ -91,8 +92,9 @@ const LAWS: &[Law] = &[
     },
 ];
 
-/// Checks that merging is commutative, associative and idempotent on the states that `growth`
-/// builds in slots 0 to 2. Each property runs the configured number of cases.
+/// Checks that merging is commutative, associative and idempotent. `growth` generates the steps
+/// that build the states of replicas 0 to 2, to which the laws are applied. Each law is checked on
+/// the configured number of scripts.
 pub fn laws<L: Protocol>(
     runner: &mut PropertyRunner<'_, L>,
     replicas: &Replicas<L>,
@@ -115,7 +117,7 @@ pub fn laws<L: Protocol>(
 }
 
 /// Checks that replicas that received the same writes are equal, in any delivery order. Runs with
-/// 2, 3 and 6 replicas; `growth(count)` generates writes and merges on slots `0..count`.
+/// 2, 3 and 6 replicas. `growth(count)` generates writes and merges on the replicas `0..count`.
 pub fn converges<L: Protocol, S: Strategy<Value = Vec<L::Step>>>(
     runner: &mut PropertyRunner<'_, L>,
     replicas: &Replicas<L>,
@@ -133,8 +135,8 @@ pub fn converges<L: Protocol, S: Strategy<Value = Vec<L::Step>>>(
     Verdict::Passed
 }
 
-/// Returns moves that deliver the state of each of `count` replicas to every other replica, in a
-/// different order for each receiver.
+/// Returns the copies and merges that deliver the state of each of `count` replicas to every other
+/// replica, in a different order for each receiver.
 fn deliveries(count: Slot) -> Vec<Move> {
     // All states are sent before any is received.
     let mut moves: Vec<Move> = (0..count).map(|from| Save(from, COPIES + from)).collect();
@@ -160,7 +162,8 @@ fn deliveries(count: Slot) -> Vec<Move> {
 /// for a replica or for a copy of its state.
 ///
 /// Each script consists of random steps from `growth`, followed by the copies and merges in
-/// `moves`. A violation quotes `rule`.
+/// `moves`. `replicas` builds the exercise's own steps for copying, merging and reading (`look`). A
+/// violation quotes `rule`.
 fn check_equal<L: Protocol>(
     runner: &mut PropertyRunner<'_, L>,
     replicas: &Replicas<L>,
@@ -186,6 +189,8 @@ fn check_equal<L: Protocol>(
         reads.push(start..suffix.len());
     }
 
+    // `case` is one script with the submission's responses. `illustrate` attaches a diagram to a
+    // violation.
     runner.forall(with_suffix(growth, &suffix), |case| {
         compare_reads(case, suffix.len(), &reads, rule)
             .map_err(|violation| replicas.illustrate(case, violation))
@@ -195,8 +200,9 @@ fn check_equal<L: Protocol>(
 /// Checks that reading each slot (a replica or a copy of its state) gave the same responses as
 /// reading the first slot.
 ///
-/// The script of `case` ends with a suffix of `suffix_length` steps. For each slot, `reads` has the
-/// range of steps within that suffix which read it.
+/// `case` is a script with the submission's responses. The script ends with a suffix of
+/// `suffix_length` steps. For each slot, `reads` has the range of steps within that suffix which
+/// read the slot. A violation quotes `rule`.
 fn compare_reads<L: Protocol>(
     case: &Case<'_, L>,
     suffix_length: usize,

@@ -9,7 +9,7 @@ use super::{COPIES, Replicas, Slot};
 use crate::diagram::{self, Diagram, Trace};
 use crate::property::{Case, Violation};
 
-/// The effect of a step.
+/// The effect that one step of a script has on the replicas.
 enum Action {
     Copy { from: Slot, to: Slot },
     Merge { into: Slot, from: Slot },
@@ -18,14 +18,15 @@ enum Action {
 }
 
 impl<L: Protocol> Replicas<L> {
-    /// Attaches a diagram of `case` to `violation`. The first argument of every step must be the
-    /// slot on which it acts.
+    /// Attaches to `violation` a diagram of `case`, a script with its responses. The first argument
+    /// of every step must be the number of the replica on which the step acts.
     pub fn illustrate(&self, case: &Case<'_, L>, violation: Violation) -> Violation {
         let diagram = self.diagram(case, violation.step);
         violation.diagram(diagram)
     }
 
-    /// Draws `case` up to the step with index `failed`.
+    /// Returns a space-time diagram of `case`, a script with its responses, up to the step with
+    /// index `failed`.
     fn diagram(&self, case: &Case<'_, L>, failed: usize) -> Option<Diagram> {
         let mut calls = Vec::new();
         let mut actions = Vec::new();
@@ -36,8 +37,9 @@ impl<L: Protocol> Replicas<L> {
         draw(&calls, &actions)
     }
 
-    /// Finds the effect of `step` by comparing it with the steps that the constructors build from
-    /// its arguments. Returns `None` if it has no first argument.
+    /// Finds out whether `step` copies, merges, reads or writes a replica, by comparing it with the
+    /// steps that `self` builds from the same arguments. Returns `None` if the step has no first
+    /// argument.
     fn classify(&self, step: &L::Step, response: &L::Response) -> Option<Action> {
         // A step is encoded as its variant's index, followed by its arguments.
         let bytes = postcard::to_stdvec(step).ok()?;
@@ -54,11 +56,13 @@ impl<L: Protocol> Replicas<L> {
     }
 }
 
-/// Draws a script, given the text (`calls`) and the effect (`actions`) of each step. Actions refer
-/// to slots, each of which holds a replica or a copy of its state.
+/// Draws a script on replicas as a space-time diagram, in which copies and merges appear as
+/// messages. `calls` has the text of each step, and `actions` has its effect. Actions refer to
+/// slots, each of which holds a replica or a copy of its state.
 ///
 /// Returns `None` if the script is not worth drawing, for example because it has only one replica.
 fn draw(calls: &[String], actions: &[Action]) -> Option<Diagram> {
+    // The trace has the events to draw for each step.
     let mut trace: Trace = vec![Vec::new(); actions.len()];
     // Consecutive reads of one slot together show its state.
     let mut read_values: Vec<&str> = Vec::new();
@@ -94,7 +98,8 @@ fn draw(calls: &[String], actions: &[Action]) -> Option<Diagram> {
     diagram::from_trace(calls, &trace)
 }
 
-/// Adds a message that carries the content of the slot `from` and arrives at `to` in `step`.
+/// Adds to `trace` a message that carries the content of the slot `from`, and arrives at the slot
+/// `to` in the script's step with index `step`.
 fn add_message(
     trace: &mut Trace,
     actions: &[Action],
@@ -115,7 +120,8 @@ fn without_receiver(call: &str) -> &str {
     method.trim_end_matches(';')
 }
 
-/// Returns whether `slot` is never changed or read, so that a copy in it is a message in flight.
+/// Returns whether `slot`, a numbered place for a replica's state, is never changed or read. A copy
+/// in such a slot stands for a message in flight.
 fn is_message(actions: &[Action], slot: Slot) -> bool {
     actions.iter().all(|action| match action {
         Action::Merge { into: used, .. } | Action::Read(used, _) | Action::Write(used) => {
@@ -125,8 +131,9 @@ fn is_message(actions: &[Action], slot: Slot) -> bool {
     })
 }
 
-/// Returns the replica and the step from which the content of `slot` at `step` was sent. A message
-/// is followed back through the copies that made it.
+/// Returns the replica that sent the state which `slot` holds at `step`, and the index of the step
+/// in which it was sent. If `slot` stands for a message in flight, the state is followed back
+/// through the copies that made it.
 fn origin(actions: &[Action], slot: Slot, step: usize) -> (Slot, usize) {
     if !is_message(actions, slot) {
         return (slot, step);

@@ -11,12 +11,13 @@ use super::{Replicas, Slot};
 use crate::generators::swarm;
 use crate::property::{Case, PropertyRunner, Verdict, Violation};
 
-/// An operation of a replica.
+/// An operation in a history of writes and merges. Each `Slot` is the number of a replica, or of a
+/// copy of its state.
 #[derive(Debug, Clone, Copy)]
 enum Op {
-    /// Writes key 0 or 1.
+    /// The replica writes the key with the index 0 or 1.
     Write(Slot, usize),
-    /// Removes key 0 or 1.
+    /// The replica removes the key with the index 0 or 1.
     Remove(Slot, usize),
     /// Merges the second slot into the first.
     Merge(Slot, Slot),
@@ -25,7 +26,7 @@ enum Op {
 }
 use Op::{Merge, Remove, Save, Write};
 
-/// The slot of a delayed message.
+/// The slot that holds an old copy of a replica's state, which stands for a delayed message.
 pub const OLD: Slot = MESSAGES.start;
 
 /// Two distinct keys. As elements of generic collections, they have the same hash.
@@ -34,10 +35,12 @@ pub const KEYS: [&str; 2] = ["x", "X"];
 /// The number of random histories in a check.
 const RANDOM_CASES: u32 = 16;
 
-/// The replicas 1 to this number write concurrently in [`many_writers`].
+/// The highest number of a replica that writes in [`many_writers`]. The replicas from 1 to this
+/// number write concurrently.
 const LAST_WRITER: Slot = 34;
 
-/// Builds a step from a replica, a key index and a number that is unique within the script.
+/// A function that builds a step which writes or removes a key. It takes a replica, the key's index
+/// and a number that is unique within the script.
 pub type Writer<L> = fn(Slot, usize, u32) -> <L as Protocol>::Step;
 
 /// A property of a script and its responses.
@@ -63,18 +66,23 @@ const FIXED: &[&[Op]] = &[
       Merge(0, 1), Merge(1, 0)],
 ];
 
-/// The histories of one exercise. They use the slots 0 to 34, those of `similar`, and [`MESSAGES`].
+/// The histories of writes and merges on which one exercise's replicas are checked. The histories
+/// use the replica numbers (slots) 0 to 34, those of `similar`, and [`MESSAGES`].
 #[derive(Debug, Clone)]
 pub struct Histories {
-    /// Slots whose names differ little. The first two are paired, then the next two, and so on.
+    /// The numbers of the replicas whose names differ little. The first two replicas are paired,
+    /// then the next two, and so on.
     pub similar: Range<Slot>,
 }
 
 impl Histories {
-    /// Checks `predicate` on the fixed histories, then on long random ones.
+    /// Checks the property `predicate` on fixed histories, then on long random histories. A
+    /// *history* is a sequence of writes, removals, copies and merges on replicas, which
+    /// `steps.script` turns into a script.
     ///
     /// `replicas`, `write` and `remove` build the exercise's own steps for the operations of a
-    /// history. The random histories run only if the fixed ones pass.
+    /// history. `property` runs the scripts. The random histories run only if the fixed histories
+    /// pass.
     pub fn check<L: Protocol>(
         &self,
         property: &mut PropertyRunner<'_, L>,
@@ -105,7 +113,7 @@ impl Histories {
     }
 }
 
-/// The constructors of an exercise's steps.
+/// The functions that build an exercise's own steps for the operations on replicas.
 struct Steps<L: Protocol> {
     write: Writer<L>,
     remove: Writer<L>,
@@ -115,7 +123,8 @@ struct Steps<L: Protocol> {
 }
 
 impl<L: Protocol> Steps<L> {
-    /// Translates `history` to a script that reads the changed slot after each operation.
+    /// Translates `history`, a list of operations on replicas, to a script that reads the changed
+    /// replica after each operation.
     fn script(&self, history: &[Op]) -> Vec<L::Step> {
         let mut script = Vec::new();
         for (index, op) in history.iter().enumerate() {
@@ -134,7 +143,8 @@ impl<L: Protocol> Steps<L> {
     }
 }
 
-/// Attaches a space-time diagram to the violations of `predicate`.
+/// Returns a property that checks `predicate`, and attaches a space-time diagram of the replicas to
+/// each violation.
 pub fn illustrated<L: Protocol>(
     replicas: Replicas<L>,
     predicate: Property<L>,
@@ -142,8 +152,9 @@ pub fn illustrated<L: Protocol>(
     move |case| predicate(case).map_err(|violation| replicas.illustrate(case, violation))
 }
 
-/// Returns the histories that every check runs: [`FIXED`], conflicts within each pair of `similar`
-/// slots, and conflicts among many replicas.
+/// Returns the histories of writes and merges that every check runs: [`FIXED`], conflicts within
+/// each pair of the replicas `similar`, whose names differ little, and conflicts among many
+/// replicas.
 fn fixed(similar: Range<Slot>) -> Vec<Vec<Op>> {
     let mut histories: Vec<_> = FIXED.iter().map(|ops| ops.to_vec()).collect();
 

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{Knowledge, Slot};
 use crate::violation::Violation;
 
-/// The insertions and removals of a script, by step.
+/// The insertions and removals that a script made on a replicated set. Each is identified by the
+/// index of its step.
 #[derive(Debug, Default)]
 pub struct Presence {
     knowledge: Knowledge,
@@ -26,12 +27,12 @@ impl Presence {
         self.removals.insert(step, value.to_owned());
     }
 
-    /// Records a merge.
+    /// Records that the replica `into` has merged the state of the replica `from`.
     pub fn merge(&mut self, into: Slot, from: Slot) {
         self.knowledge.merge(into, from);
     }
 
-    /// Records a copy.
+    /// Records that the state in the slot `from` was copied to the slot `to`.
     pub fn copy(&mut self, from: Slot, to: Slot) {
         self.knowledge.copy(from, to);
     }
@@ -52,7 +53,8 @@ impl Presence {
         values
     }
 
-    /// Returns whether `write` is a removal of `value` that has seen `insertion`.
+    /// Returns whether the step `write` removed `value` on a replica that had received the
+    /// insertion of the step `insertion`.
     fn undoes(&self, write: usize, insertion: usize, value: &str) -> bool {
         let Some(removed) = self.removals.get(&write) else {
             return false;
@@ -60,7 +62,7 @@ impl Presence {
         removed == value && self.knowledge.precedes(insertion, write)
     }
 
-    /// Checks the answer to a membership query.
+    /// Checks `answer`, which `replica` gave in `step` when asked whether its set contains `value`.
     pub fn contains(
         &self,
         step: usize,
@@ -76,7 +78,9 @@ impl Presence {
         Err(Violation::wrong_value(step, is_present, answer).rule(rule))
     }
 
-    /// Checks a query of the whole set. `is_right` receives the expected values.
+    /// Checks `answer`, which `replica` gave in `step` to a query about its whole set. `is_right`
+    /// receives the values that the set must contain, and returns whether `answer` agrees with
+    /// them.
     pub fn all(
         &self,
         step: usize,

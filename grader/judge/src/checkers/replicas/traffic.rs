@@ -14,7 +14,8 @@ use super::{Replicas, Slot};
 /// The default replica slots. Some bugs need three replicas to appear.
 pub const REPLICAS: Range<Slot> = 0..3;
 
-/// The slots of messages in flight. Scripts only copy into them.
+/// The slots that hold messages in flight. A script changes these slots only by copying a replica's
+/// state into them.
 pub const MESSAGES: Range<Slot> = 50..53;
 
 impl<L: Protocol> Replicas<L>
@@ -36,7 +37,8 @@ where
         })
     }
 
-    /// Mixes `writes` with merges and messages.
+    /// Generates one step: a write from `writes`, a merge of two replicas, or the sending or
+    /// delivery of a message.
     pub fn among(
         self,
         replicas: Range<Slot>,
@@ -47,7 +49,8 @@ where
         prop_oneof![4 => writes, 3 => merging, 2 => self.messages(replicas)]
     }
 
-    /// Generates a two-way merge followed by a read of both replicas.
+    /// Generates the steps in which two replicas merge each other's state and are then both read.
+    /// `look` creates the step that reads a replica.
     pub fn meeting(
         self,
         replicas: Range<Slot>,
@@ -84,7 +87,8 @@ where
     vec(step, 1..24)
 }
 
-/// Generates steps mixed with occasional two-way merges.
+/// Generates a script of 1 to 23 parts. Most parts are one step from `step`, and about one in six
+/// is a two-way merge of replicas from `meeting`.
 pub fn some_meetings<S: Strategy>(
     step: S,
     meeting: impl Strategy<Value = Vec<S::Value>>,
@@ -97,8 +101,9 @@ where
     vec(group, 1..24).prop_map(|groups| groups.concat())
 }
 
-/// Returns whether copies target only message slots and writes target only replicas, which
-/// shrinking can break. `written` returns a step's target slot and whether the step is a copy.
+/// Returns whether `steps` copy only into message slots and write only to replicas. Shrinking can
+/// break this rule. `written` returns the slot that a step changes, if any, and whether the step is
+/// a copy.
 pub fn plays_by_the_rules<'s, T: 's>(
     written: impl Fn(&T) -> Option<(Slot, bool)>,
     steps: impl IntoIterator<Item = &'s T>,

@@ -24,7 +24,8 @@ struct KeyedWrite {
     kind: Write,
 }
 
-/// The writes of a script by step, and the order that reads have revealed so far.
+/// The writes that a script made on a replicated map, each identified by the index of its step, and
+/// the order among the writes that reads have revealed so far.
 #[derive(Debug, Default)]
 pub struct Writes {
     knowledge: Knowledge,
@@ -63,21 +64,22 @@ impl Writes {
         self.writes.insert(step, KeyedWrite { key, kind });
     }
 
-    /// Records a merge.
+    /// Records that the replica `into` has merged the state of the replica `from`.
     pub fn merge(&mut self, into: Slot, from: Slot) {
         self.knowledge.merge(into, from);
     }
 
-    /// Records a copy.
+    /// Records that the state in the slot `from` was copied to the slot `to`.
     pub fn copy(&mut self, from: Slot, to: Slot) {
         self.knowledge.copy(from, to);
     }
 
     /// Checks the read of `key` on `replica` in `step`, which returned `shown`.
     ///
-    /// The write whose effect the read shows is the winner. No other write that the replica has
-    /// received may causally follow it, and earlier reads must not have shown that it loses to one
-    /// of them. Its win is recorded for the checks of later reads.
+    /// In a last-writer-wins map, the write whose effect the read shows is the *winner*. No other
+    /// write that the replica has received may causally follow the winner, and no earlier read may
+    /// have shown that the winner loses to such a write. The win is recorded for the checks of
+    /// later reads.
     pub fn read(
         &mut self,
         step: usize,
@@ -85,8 +87,8 @@ impl Writes {
         key: &str,
         shown: Option<u32>,
     ) -> Result<(), Violation> {
-        // Writes are identified by their steps. `heard` has those of `key` that reached the
-        // replica.
+        // Writes are identified by the indices of their steps. `heard` holds the writes of `key`
+        // that have reached the replica.
         let heard = self.heard(replica, key);
         let revealed = match shown {
             Some(value) => Some(self.find_winning_value(step, &heard, value)?),
@@ -123,9 +125,11 @@ impl Writes {
     }
 
     /// Returns the write that explains why a replica has returned `value` in `step`. Writes are
-    /// identified by their steps, and `heard` has those of the key that the replica has received.
+    /// identified by the indices of their steps. `heard` holds the writes of the key that the
+    /// replica has received.
     ///
-    /// Fails if none of them wrote `value`, or if a causally later one has replaced it.
+    /// Fails if no write in `heard` wrote `value`, or if a causally later write has replaced the
+    /// value.
     fn find_winning_value(
         &self,
         step: usize,
@@ -153,9 +157,9 @@ impl Writes {
         Ok(winner)
     }
 
-    /// Returns the removal that explains why a replica has returned no value in `step`. Writes,
-    /// including removals, are identified by their steps, and `heard` has those of the key that the
-    /// replica has received.
+    /// Returns the removal that explains why a replica has returned no value for a key in `step`.
+    /// Writes, including removals, are identified by the indices of their steps. `heard` holds the
+    /// writes of the key that the replica has received.
     ///
     /// Returns `None` if there are no writes, or if the read does not identify one removal. Fails
     /// if all of the causally latest writes are values, so that the replica must return one.

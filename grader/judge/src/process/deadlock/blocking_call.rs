@@ -8,7 +8,8 @@ use std::time::Duration;
 use nix::libc;
 use nix::time::{ClockId, clock_gettime};
 
-/// The descriptor on which a runner receives requests. No other pipe has a writer outside the job.
+/// The file descriptor of the pipe on which a runner receives the judge's requests. No other pipe
+/// has a writer outside the runner and its children.
 const REQUESTS: u64 = 3;
 
 /// The system call in which a thread sleeps.
@@ -22,7 +23,7 @@ pub(super) struct BlockingCall {
 /// The timeout argument of a system call.
 enum Timeout {
     Never,
-    /// A number of milliseconds. A negative one means no timeout.
+    /// A number of milliseconds. A negative number means no timeout.
     Millis(u64),
     /// The address of a `timespec` that counts from the start of the call.
     Relative(u64),
@@ -31,14 +32,17 @@ enum Timeout {
 }
 
 impl BlockingCall {
-    /// Reads the call of the thread whose `/proc` directory is `task`. Returns `None` for a running
-    /// thread, and for a call that is not known to be part of a deadlock.
+    /// Reads the system call in which a thread sleeps. `task` is the thread's `/proc` directory.
+    /// Returns `None` for a running thread, and for a call that is not known to be part of a
+    /// deadlock.
     ///
-    /// `age` is an upper bound on how long the thread has been asleep. Waits for other processes
-    /// and their pipes count only if the job `has_children`.
+    /// `age` is an upper bound on how long the thread has been asleep. `has_children` says whether
+    /// the monitored process has child processes. Only then can a wait for a child or for a pipe be
+    /// part of a deadlock.
     pub(super) fn read(task: &Path, age: Duration, has_children: bool) -> Option<Self> {
         let (number, arguments) = read_syscall(task)?;
 
+        // `poll_timeout` recognizes the calls that wait for file descriptors, such as `epoll_wait`.
         if let Some(timeout) = poll_timeout(number, arguments, has_children) {
             return Some(Self {
                 remaining: timeout.remaining(task, age)?,
@@ -46,6 +50,7 @@ impl BlockingCall {
             });
         }
 
+        // An inner pipe is a pipe that only the monitored process and its children can write to.
         let timeout = match number {
             libc::SYS_wait4 | libc::SYS_waitid if has_children => Timeout::Never,
             libc::SYS_read if has_children && is_inner_pipe(task, arguments[0]) => Timeout::Never,
@@ -135,7 +140,8 @@ fn sleep_timeout(arguments: [u64; 4]) -> Timeout {
     }
 }
 
-/// Returns whether `descriptor` is a pipe that only the job's own processes can write to.
+/// Returns whether `descriptor` is a pipe that only the monitored process and its children can
+/// write to. `task` is the `/proc` directory of the thread that owns the descriptor.
 fn is_inner_pipe(task: &Path, descriptor: u64) -> bool {
     let Ok(target) = fs::read_link(task.join(format!("fd/{descriptor}"))) else {
         return false;

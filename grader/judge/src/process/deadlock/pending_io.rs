@@ -12,8 +12,9 @@ const UNIX_INODE_COLUMN: usize = 6;
 /// The column `tx_queue:rx_queue` of `/proc/net/tcp`.
 const TCP_QUEUES_COLUMN: usize = 4;
 
-/// Returns whether the kernel may still deliver an event to a process that has been idle for
-/// `idle_time`, or `None` if its `/proc` directory cannot be read.
+/// Returns whether the kernel may still deliver an I/O event that wakes a sleeping process, in
+/// which case the process is not deadlocked. `process` is its `/proc` directory, and `idle_time` is
+/// how long it has slept. Returns `None` if the directory cannot be read.
 pub(super) fn is_expected(process: &Path, idle_time: Duration) -> Option<bool> {
     // The links of descriptors read `socket:[1234]`, `anon_inode:[eventfd]` and so on.
     let mut socket_inodes = Vec::new();
@@ -32,7 +33,8 @@ pub(super) fn is_expected(process: &Path, idle_time: Duration) -> Option<bool> {
     }
 
     // Unix sockets deliver at once, so the kernel holds nothing back for them. They are common,
-    // because every tokio runtime has a pair for signals.
+    // because every tokio runtime has a pair for signals. The table `/proc/PID/net/unix` lists
+    // their inodes.
     let unix_table = read_table(process, "unix")?;
     let unix_inodes = column(&unix_table, UNIX_INODE_COLUMN);
     let has_only_unix_sockets = socket_inodes

@@ -8,18 +8,18 @@ use crate::process::error::ReceiveError;
 use crate::subject::{Termination, Transcript};
 use crate::timeouts::{Cost, Hang, Timeouts};
 
-/// Limit on the total size of the replies to one batch.
+/// The limit on the total size of a runner's replies to one batch of scripts, in bytes.
 const MAX_BATCH_BYTES: u64 = 4 << 20;
 
 /// How often a runner replies.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Replies {
     PerScript,
-    /// Slower, but shows in which step the process ends.
+    /// One reply after each step. This is slower, but shows in which step the process ends.
     PerStep,
 }
 
-/// The result of a batch.
+/// The result of sending one batch of scripts to a runner.
 pub(super) struct Exchange<V> {
     /// The transcripts of the scripts that the process survived.
     pub completed: Vec<Transcript<V>>,
@@ -39,17 +39,21 @@ struct Awaited<'a, S> {
 }
 
 impl<L: Protocol> Remote<L> {
-    /// Sends `scripts` as one batch and reads the replies, waiting up to `limits` for each.
+    /// Sends `scripts` to the runner as one batch, and returns the transcripts that its replies
+    /// give. `replies` says whether the runner replies after each script or after each step.
+    /// `limits` are the time limits of each reply.
     ///
-    /// Stops early after a script that gave up polling for a result, which still counts as
-    /// completed. Also stops at a script that crashes, hangs or gets an invalid reply. Its
-    /// transcript is returned as the `failure`, and the runner process is killed.
+    /// Stops early after a script whose driver gave up waiting for a result of the submission
+    /// (`gave_up`); that script still counts as completed. Also stops at a script that crashes,
+    /// hangs or gets an invalid reply. That script's transcript is returned as the `failure`, and
+    /// the runner is killed.
     pub(super) fn exchange(
         &mut self,
         scripts: &[Vec<L::Step>],
         replies: Replies,
         limits: Timeouts,
     ) -> Exchange<L::Response> {
+        // Scripts are numbered consecutively, and each reply must carry its script's number.
         let first_number = self.next_script;
         self.next_script += scripts.len() as u64;
 
@@ -95,12 +99,13 @@ impl<L: Protocol> Remote<L> {
             let gave_up = transcript.gave_up;
             completed.push(transcript);
             if gave_up {
-                // The runner ends a batch there as well.
+                // The runner also skips the rest of the batch after such a script.
                 break;
             }
         }
 
-        // The runner waits now, so this finds an excess that fell between two samples.
+        // The runner's files are measured only now and then while it works. Measure them again now
+        // that the runner is idle. If it has reached the disk limit, the whole batch fails.
         if let Some(process) = &mut self.process
             && let Err(excess) = process.check_disk()
         {
@@ -114,7 +119,8 @@ impl<L: Protocol> Remote<L> {
         Exchange { completed, failure }
     }
 
-    /// If `termination` is a timeout in `script[step]`, records it, which may reduce later limits.
+    /// Records a hang if `termination` is a timeout in the step `script[step]`. A recorded hang may
+    /// reduce the time limits of later scripts.
     fn record_hang(&mut self, termination: Termination, script: &[L::Step], step: usize) {
         if let Termination::Hung(hang @ (Hang::Busy | Hang::Idle)) = termination
             && let Some(reference) = &self.reference
@@ -148,13 +154,15 @@ impl<L: Protocol> Remote<L> {
         }
     }
 
-    /// Returns the next reply to `script` if it can follow the `answers` so far. Otherwise returns
-    /// the reason why the script ends here.
+    /// Waits for the runner's next reply to `script`, and returns the reply if it is valid.
+    /// `answers` holds the script's answers so far. Without a valid reply, returns the termination
+    /// with which the script ends.
     fn read_valid_reply(
         &mut self,
         script: &Awaited<'_, L::Step>,
         answers: &[Answer<L::Response>],
     ) -> Result<Reply<Answer<L::Response>>, Termination> {
+        // Besides the limits of each script, the whole check has a time limit.
         if self.is_out_of_time() {
             return Err(Termination::TooSlow);
         }
@@ -175,9 +183,10 @@ impl<L: Protocol> Remote<L> {
             },
         };
 
-        // The submission controls its process, so nothing in a reply can be taken on trust. It must
-        // make progress, belong to this process and script, stay within the script's steps and the
-        // batch's size limit, and have no answer after a step that failed to return.
+        // The submission controls the runner, so nothing in a reply can be trusted. The reply must
+        // make progress, carry this runner's nonce (a random token) and this script's number, and
+        // stay within the script's steps and the batch's size limit. `is_in_order` requires that no
+        // answer follows a step that failed to return.
         let makes_progress = reply.done || !reply.answers.is_empty();
         let is_awaited = reply.nonce == process.nonce() && reply.script == script.number;
         let fits_script = answers.len() + reply.answers.len() <= script.steps.len();
@@ -194,11 +203,11 @@ impl<L: Protocol> Remote<L> {
         }
     }
 
-    /// Waits for the next reply to `script`, of which `step` steps have been answered.
+    /// Waits for the runner's next reply to `script`, of which `step` steps have been answered.
     ///
     /// Normally the time limits are `full`. Once the submission has been seen to hang, which
-    /// `self.hangs` records, they are reduced according to the time that the reference solution
-    /// needs for the step. Measuring that time is only worthwhile if the shortest possible limits
+    /// `self.hangs` records, the limits are reduced to a multiple of the time that the reference
+    /// needs for the step. Timing the reference is only worthwhile if the shortest possible limits
     /// are exceeded, so the wait has two parts.
     fn receive(
         &mut self,
@@ -224,8 +233,8 @@ impl<L: Protocol> Remote<L> {
             _ => return Err(ReceiveError::Hung(hang)),
         };
 
-        // Time the reference to get the real limits. Subtract the first wait from the limit that it
-        // exceeded: CPU time for `Busy`, and elapsed time for `Idle`.
+        // Time the reference to get the real limits. Subtract the first wait from the limit that
+        // was exceeded: CPU time for `Busy`, and elapsed time for `Idle`.
         let reference_cost = reference.time_step(script, step);
         let mut remaining = self.hangs.timeouts(full, reference_cost);
         if hang == Hang::Busy {

@@ -32,9 +32,9 @@ impl<L: Protocol> Remote<L> {
         self.tolerated >= MAX_TOLERATED
     }
 
-    /// Repeats `scripts` in a new runner that replies after each step. One of the scripts has just
-    /// ended a runner with `termination`. The judge cannot tell which one, because a runner holds
-    /// back its replies to whole scripts.
+    /// Repeats `scripts` in a new runner that replies after each step, to find the script and the
+    /// step at fault. One of the scripts has just ended a runner with `termination`. The judge
+    /// cannot tell which script, because that runner held back its replies to send them together.
     ///
     /// Returns the new transcripts, up to the first script that ends the process again.
     pub(super) fn repeat_stepwise(
@@ -58,6 +58,8 @@ impl<L: Protocol> Remote<L> {
             return transcripts;
         }
 
+        // The failure did not recur, so it is forgiven. Unless its cause is known, it is also kept
+        // in `unreproduced`, to be reported to the grader.
         self.tolerated += 1;
         if !self.is_explained(termination, before) {
             self.unreproduced.push(termination);

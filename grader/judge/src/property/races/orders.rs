@@ -2,7 +2,7 @@
 
 use crate::violation::Violation;
 
-/// The results of each of the two orders.
+/// The results of running two racing operations one after the other, in each of the two orders.
 #[derive(Debug, Default)]
 pub(super) struct Orders {
     /// Indexed by the thread that runs first. `None` until that order has run.
@@ -15,7 +15,7 @@ pub(super) struct Orders {
 struct Order {
     /// The thread that ran first, as reports number it: 1 or 2.
     first_thread: usize,
-    /// A result that varied between runs is `None`.
+    /// The results as text. A result that varied between runs is `None`.
     results: Vec<Option<String>>,
 }
 
@@ -32,7 +32,8 @@ impl Order {
 }
 
 impl Orders {
-    /// Adds a run of one order.
+    /// Records the `results` of a run in which one thread ran before the other. `is_reversed` says
+    /// that the second thread ran first.
     pub(super) fn record(&mut self, is_reversed: bool, results: Vec<String>) {
         self.runs += 1;
 
@@ -57,8 +58,9 @@ impl Orders {
         self.runs
     }
 
-    /// Fails at the first result that rules out both orders. `results` belong to the last steps of
-    /// a script with `step_count` steps.
+    /// Checks that the `results` of a run with preemptions equal those of one of the two sequential
+    /// orders. Fails at the first result that rules out both orders. `results` belong to the last
+    /// steps of a script with `step_count` steps.
     pub(super) fn compare(&self, results: &[String], step_count: usize) -> Result<(), Violation> {
         let first_step = step_count.saturating_sub(results.len());
         let mut possible: Vec<&Order> = self.orders.iter().flatten().collect();

@@ -11,15 +11,17 @@ use super::schedules::is_sequential;
 use crate::property::{Case, Property, Violation};
 use crate::subject::Transcript;
 
-/// The requirement on each run of a race.
+/// The requirement on each run of a race, that is, of a script in which two threads each run an
+/// operation.
 pub(super) enum Oracle<'a, L: Protocol> {
     /// The property holds.
     Invariant(Property<'a, L>),
-    /// These results, which belong to the last steps, are those of a sequential order.
+    /// The results that this function extracts, which belong to the last steps, equal those of a
+    /// run in which one thread finishes before the other starts.
     Atomic(&'a dyn Fn(&Case<'_, L>) -> Vec<String>),
 }
 
-/// A script with a race step.
+/// A script with a race step, in which two threads each run an operation.
 pub(super) struct Race<'a, L: Protocol> {
     /// The one-based index among the scripts of the property.
     pub number: u32,
@@ -41,7 +43,9 @@ impl<L: Protocol> Race<'_, L> {
         script
     }
 
-    /// Evaluates the oracle. A sequential run adds to the outcomes that others are compared with.
+    /// Checks a run under `schedule` against the race's requirement (its oracle). If the race must
+    /// be atomic, a run without preemption only records its results, with which the other runs are
+    /// compared.
     pub(super) fn check(&self, schedule: Schedule, case: &Case<'_, L>) -> Result<(), Violation> {
         let results = match self.oracle {
             Oracle::Invariant(property) => return property(case),
@@ -58,7 +62,8 @@ impl<L: Protocol> Race<'_, L> {
     }
 }
 
-/// Returns the schedule of a script that has exactly one race step.
+/// Returns the thread schedule in the race step of `script`, or `None` unless the script has
+/// exactly one race step.
 pub(in crate::property) fn schedule_of<L: Protocol>(script: &[L::Step]) -> Option<Schedule> {
     let mut schedules = Vec::new();
     for step in script {
@@ -74,7 +79,8 @@ pub(in crate::property) fn schedule_of<L: Protocol>(script: &[L::Step]) -> Optio
     }
 }
 
-/// Returns the log of the race step, if that step returned.
+/// Returns the log in which the race step recorded how its two threads ran, or `None` if that step
+/// did not return.
 pub(super) fn log_of<L: Protocol>(transcript: &Transcript<L::Response>) -> Option<Log> {
     transcript.answers.iter().find_map(|answer| match answer {
         Answer::Returned(response) => L::race_log(response).cloned(),

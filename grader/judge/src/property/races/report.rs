@@ -9,11 +9,12 @@ use crate::property::failure::Failure;
 use crate::property::{Property, PropertyRunner, Verdict};
 use crate::sanitize::sanitize;
 
-/// The number of turns that a report shows.
+/// The most turns that a report shows. A turn is a stretch in which one thread runs.
 const MAX_TURNS: usize = 12;
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Returns the verdict for a failure, with the interleaving in its message.
+    /// Returns the verdict for a race that failed under `schedule`. The verdict's message lists the
+    /// turns in which the two threads ran.
     pub(super) fn report_race(
         &mut self,
         race: &Race<'_, L>,
@@ -35,8 +36,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         verdict
     }
 
-    /// Returns the log of a failed race. If a student will read it, the race runs once more to find
-    /// the source line of each preemption, which is slow.
+    /// Returns the log of the turns that the two threads took in a failed race. If a student will
+    /// read the log, the race runs once more to find the source line of each preemption, which is
+    /// slow.
     fn locate_turns(
         &mut self,
         race: &Race<'_, L>,
@@ -62,7 +64,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 }
 
-/// Adds a line for each of the first turns to the message of a counterexample that shows steps.
+/// Appends a line for each of the first `turns` of the racing threads to the message of the
+/// verdict's counterexample. Does nothing if the counterexample shows no steps.
 fn append_turns(verdict: &mut Verdict, turns: &[Turn]) {
     let (Verdict::Failed(counterexample)
     | Verdict::Crashed(counterexample, _)

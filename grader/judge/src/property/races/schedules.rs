@@ -4,10 +4,12 @@
 
 use runner::schedule::Schedule;
 
-/// The first points of an operation are all tried: one that waits by polling has most of its points
-/// in the loop.
+/// The number of points (atomic operations) at the start of a thread at each of which a preemption
+/// is tried. Later points are only sampled, because a thread that waits by polling has most of its
+/// points in the polling loop.
 const FIRST_POINTS: usize = 256;
-/// Of the later points, this many evenly spaced ones are tried.
+/// The number of evenly spaced points at which a preemption is tried after the first
+/// `FIRST_POINTS`.
 const LATER_POINTS: usize = 48;
 
 /// Returns the schedule in which the thread `first` runs to its end before the other starts.
@@ -23,13 +25,14 @@ pub(super) fn is_sequential(schedule: Schedule) -> bool {
     schedule.pauses == [None, None]
 }
 
-/// Returns `schedule` with a preemption of `thread` before `point`.
+/// Returns `schedule` with a preemption of `thread` before its atomic operation with index `point`.
 pub(super) fn preempt(mut schedule: Schedule, thread: usize, point: usize) -> Schedule {
     schedule.pauses[thread] = Some(point as u32);
     schedule
 }
 
-/// Returns the points at which an operation with `count` points is preempted, in ascending order.
+/// Chooses where to preempt a thread that performs `count` atomic operations. Returns the indices
+/// of the chosen atomic operations, in ascending order.
 pub(super) fn choose_points(count: usize) -> Vec<usize> {
     let early_count = count.min(FIRST_POINTS);
     let mut points: Vec<usize> = (0..early_count).collect();

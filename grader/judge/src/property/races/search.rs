@@ -14,11 +14,14 @@ use crate::subject::Transcript;
 
 /// The number of schedules with two preemptions, for all scripts of a property together.
 const MAX_DOUBLE_SCHEDULES: usize = 256;
-/// Runs of a schedule in which a thread stalls, before the check is undecided.
+/// The number of consecutive runs in which a thread may stall (seem blocked and lose its turn)
+/// before the check is inconclusive.
 const MAX_STALLS: usize = 5;
-/// Runs of each sequential order that must agree on a result before a difference from it counts.
+/// The number of runs without preemption, in each order of the two threads, that must agree on a
+/// result before a difference from that result counts as a failure.
 const ORDER_RUNS: usize = 64;
-/// An outcome that is not atomic must recur in half of this many runs.
+/// The number of times that a race is repeated after an outcome that is not atomic. The failure
+/// counts if it recurs in at least half of the runs.
 const CONFIRMATION_RUNS: usize = 8;
 
 /// The reason why race checks are undecided in a program that is not instrumented.
@@ -28,7 +31,8 @@ const UNCONTROLLED: &str = "races cannot be checked, because this Rust toolchain
 const STALLED: &str = "the order of the threads cannot be controlled, because an operation keeps blocking in a \
     system call or computing for a long time";
 
-/// The result of a step of the search. `Err` ends the search with that verdict, which is no pass.
+/// The result of one stage of the search for a failing schedule. `Err` ends the search with its
+/// verdict, which is never a pass.
 type Searched<T> = Result<T, Box<Verdict>>;
 
 /// A schedule with two preemptions, for one of the races.
@@ -39,8 +43,9 @@ struct DoubleSchedule {
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Checks `oracle` on the schedules of `scripts`. `preferred` is the first schedule to run
-    /// after the sequential ones.
+    /// Runs `scripts`, in each of which two threads race, under many thread schedules. Returns the
+    /// verdict for the first run that fails the requirement `oracle`. `preferred` is the first
+    /// schedule to run after those without preemption.
     pub(super) fn search_races(
         &mut self,
         scripts: Vec<Vec<L::Step>>,
@@ -64,7 +69,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 
     /// Runs each race under the schedules with at most one preemption, and then under a sample of
-    /// the schedules with two. Returns `Err` with the verdict as soon as a run fails.
+    /// the schedules with two preemptions. Returns `Err` with the verdict as soon as a run fails.
     ///
     /// A race is a script in which two threads each run an operation, and a schedule says where the
     /// threads are preempted. The `preferred` schedule is tried early.
@@ -107,11 +112,14 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         race: &Race<'_, L>,
         preferred: Option<Schedule>,
     ) -> Searched<Vec<Schedule>> {
+        // The race step is the step that runs the two threads. It holds the schedule, which says
+        // where the threads are preempted.
         if schedule_of::<L>(&race.script).is_none() {
             return Err(faulty_check("a script must have exactly one race step"));
         }
 
-        // `sequential(n)` runs the thread `n` to its end before the other starts.
+        // Start a new allowance of time. `sequential(n)` is the schedule that runs the thread `n`
+        // to its end before the other starts. Each run returns a log of how the threads ran.
         self.subject.begin();
         let sequential_logs = self.run_schedules(race, &[sequential(0), sequential(1)])?;
 
@@ -135,8 +143,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Ok(doubles)
     }
 
-    /// Runs the schedules in which the thread `first` (0 or 1) starts and is preempted once. That
-    /// can happen before each of its `point_count` atomic operations, which are called points.
+    /// Runs a race between two threads under the schedules in which the thread `first` (0 or 1)
+    /// starts and is preempted once. The thread can be preempted before each of its `point_count`
+    /// atomic operations, which are called points.
     ///
     /// Returns, without running them, the schedules that also preempt the other thread.
     fn try_preempting(
@@ -171,7 +180,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Ok(doubles)
     }
 
-    /// Runs a race under each schedule, and returns one log per schedule if none fails.
+    /// Runs a race between two threads under each of `schedules`, which say where the threads are
+    /// preempted. Returns, for each schedule, the log of how the threads ran. Returns `Err` with
+    /// the verdict as soon as a run fails.
     ///
     /// A run stalls if a thread seems blocked and loses its turn. Such a run has not followed its
     /// schedule, so it is repeated alone. After [`MAX_STALLS`] stalls in a row, the search ends as
@@ -211,7 +222,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Ok(logs)
     }
 
-    /// Applies the oracle to one run. Returns the run's log, unless it has a confirmed failure.
+    /// Checks one run of a race under `schedule` against the race's requirement. Returns the log of
+    /// how the threads ran, or `Err` with the verdict if the run has a confirmed failure.
     fn check_run(
         &mut self,
         race: &Race<'_, L>,
@@ -253,8 +265,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return Ok(true);
         }
 
-        // Repeat the sequential runs, with each thread going first. They record their results in
-        // `race.orders`, which shows the results that vary even without preemption.
+        // Repeat the sequential runs, with each thread going first, unless that was done before.
+        // These runs record their results in `race.orders`, which then shows the results that vary
+        // even without preemption.
         let sequential_runs = race.orders.borrow().runs();
         if sequential_runs < 2 * ORDER_RUNS {
             self.run_schedules(race, &[sequential(0), sequential(1)].repeat(ORDER_RUNS))?;

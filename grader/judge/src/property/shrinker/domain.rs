@@ -8,19 +8,21 @@ use std::ops::RangeInclusive;
 
 use serde_json::Value;
 
-/// Mean occurrences per distinct step from which the sample counts as exhaustive for that kind.
+/// If the distinct steps of one kind occur this often on average in the sample scripts, the sample
+/// is assumed to hold all valid steps of that kind.
 const EXHAUSTIVE_REPEATS: usize = 8;
 
-/// The steps and arguments observed in a sample of scripts.
+/// The steps and arguments observed in a sample of generated scripts. Shrinking takes them as a
+/// guide to which arguments are valid.
 #[derive(Default)]
 pub(super) struct ArgumentDomain {
-    /// Whole steps, for each kind.
+    /// The whole steps that were observed, by the name of the step.
     steps: HashMap<String, Observed>,
     /// Values by path, such as `.put.key`, `.merge.clocks[]` (items) or `.merge.clocks#` (length).
     paths: HashMap<String, Observed>,
 }
 
-/// The values observed at one path.
+/// The values that the sample scripts have in one place, such as one argument of one kind of step.
 #[derive(Default)]
 struct Observed {
     /// The number of observations.
@@ -44,8 +46,9 @@ impl ArgumentDomain {
         });
     }
 
-    /// Returns whether `step` is in the domain. If the sample is exhaustive for its kind, the whole
-    /// step must match, because arguments may depend on each other.
+    /// Returns whether the check could have generated `step`, judging by the sample. If the sample
+    /// seems to hold all steps of this kind, the whole step must be in the sample, because
+    /// arguments may depend on each other.
     pub(super) fn allows(&self, step: &Value) -> bool {
         if let Some(whole_steps) = self.steps.get(kind(step))
             && whole_steps.is_exhaustive()
@@ -59,7 +62,8 @@ impl ArgumentDomain {
         })
     }
 
-    /// Returns the smallest valid number at a path that is at least `wanted`.
+    /// Returns the smallest valid number that is at least `wanted`, for the argument at `path`,
+    /// such as `.put.key`.
     pub(super) fn number_at_least(&self, path: &str, wanted: u64) -> Option<u64> {
         let observed = self.paths.get(path)?;
         if observed.is_range() {
@@ -109,7 +113,8 @@ impl Observed {
         self.distinct.len() * 2 > self.count
     }
 
-    /// Estimates the range of the numbers: from the minimum less the mean gap, to the maximum.
+    /// Estimates the range from which the observed numbers were drawn. The range starts at their
+    /// minimum minus their mean gap, and ends at their maximum.
     fn estimate_range(&self) -> Option<RangeInclusive<u64>> {
         let min = *self.numbers.first()?;
         let max = *self.numbers.last()?;
@@ -134,8 +139,8 @@ fn size(value: &Value) -> Option<u64> {
     }
 }
 
-/// Calls `visit` with the path and the value of each leaf and each list length in `value`, for as
-/// long as it returns `true`. Returns whether it always did.
+/// Calls `visit` with the path and the value of each leaf and each list length in the JSON `value`,
+/// until `visit` returns `false`. Returns whether every call returned `true`.
 ///
 /// For `{"to": [7]}`, it visits `(".to#", 1)` and `(".to[]", 7)`.
 fn visit_leaves(path: &str, value: &Value, visit: &mut impl FnMut(&str, &Value) -> bool) -> bool {
@@ -156,17 +161,17 @@ fn visit_leaves(path: &str, value: &Value, visit: &mut impl FnMut(&str, &Value) 
     }
 }
 
-/// Returns the path of a list's length.
+/// Returns the path that stands for the length of the list at `path`: `.to#` for `.to`.
 fn length_of(path: &str) -> String {
     format!("{path}#")
 }
 
-/// Returns the path of a list's items.
+/// Returns the path that stands for the items of the list at `path`: `.to[]` for `.to`.
 pub(super) fn item_of(path: &str) -> String {
     format!("{path}[]")
 }
 
-/// Returns the path of a field.
+/// Returns the path of the field `name` of the object at `path`, such as `.put.key`.
 pub(super) fn field_of(path: &str, name: &str) -> String {
     format!("{path}.{name}")
 }

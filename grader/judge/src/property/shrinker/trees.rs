@@ -17,14 +17,17 @@ pub(in crate::property) type StepTree<S> = Box<dyn ValueTree<Value = S>>;
 /// Returns the smallest script found that fails in the same way as `failure`. The first step is
 /// never removed.
 ///
-/// `trees` has the proptest value tree of each step of the failing script, from which simpler
-/// arguments are drawn. `cases` is the check's number of scripts, which limits the number of runs.
+/// `run_script` runs a script and returns its failure, if any. `trees` holds the proptest value
+/// tree of each step of the failing script, which supplies simpler arguments. `cases` is the
+/// check's number of scripts, which limits the number of runs.
 pub(in crate::property) fn shrink_trees<L: Protocol>(
     run_script: RunScript<'_, L>,
     failure: Failure<L>,
     mut trees: Vec<StepTree<L::Step>>,
     cases: u32,
 ) -> Failure<L> {
+    // `best` is the smallest failure so far, and `prefix_len` protects the first step. The `domain`
+    // of valid arguments stays empty, because value trees give only valid arguments.
     let mut shrinker = Shrinker {
         run_script,
         runs_left: allowed_runs(&failure, cases),

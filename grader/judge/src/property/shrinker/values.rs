@@ -6,11 +6,12 @@ use serde_json::{Map, Number, Value};
 
 use super::domain::{ArgumentDomain, field_of, item_of};
 
-/// Longer lists are only halved, since editing each item in turn takes quadratic time.
+/// The longest list whose items shrinking edits one by one. A longer list is only halved, since
+/// editing each item in turn takes quadratic time.
 const MAX_EDITED_ITEMS: usize = 48;
 
-/// Returns simplifications of `value`, which is at `path` in a step, simplest first. The caller
-/// filters out invalid ones.
+/// Returns simpler versions of `value`, simplest first. `path` is the place of `value` in a step,
+/// such as `.put.key`. The caller filters out the versions that are invalid.
 pub(super) fn simplify(domain: &ArgumentDomain, path: &str, value: &Value) -> Vec<Value> {
     match value {
         Value::Number(number) => match number.as_u64() {
@@ -71,7 +72,8 @@ fn simplify_text(text: &str) -> Vec<Value> {
 /// and the two halves, the list without each item, and the list with each item simplified. A long
 /// list gets only the first three.
 ///
-/// `path` is the list's place within a step, under which `domain` has the values that are allowed.
+/// `path` is the list's place within a step, such as `.merge.clocks`. `domain` holds the valid
+/// values for each such path.
 fn simplify_list(domain: &ArgumentDomain, path: &str, items: &[Value]) -> Vec<Value> {
     let mut lists = Vec::new();
     if items.len() > 1 {

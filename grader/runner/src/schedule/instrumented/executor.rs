@@ -17,7 +17,8 @@ use tokio::sync::Notify;
 use crate::schedule::scheduler::{self, Job};
 use crate::schedule::{Log, Operations, Schedule};
 
-/// The number of times that the ready tasks run before an operation is considered to wait.
+/// The number of times that the runtime's ready tasks get to run before a pending operation counts
+/// as waiting.
 const TASK_ROUNDS: usize = 4;
 
 /// Runs two futures and the runtime that they use.
@@ -65,8 +66,9 @@ impl<'a> Executor<'a> {
     /// ready.
     ///
     /// A race runs two operations on the submission at the same time, each on its own thread. The
-    /// runtime's spawned tasks run on a third thread, the driver's. `self.changed` notifies that
-    /// thread when this operation is woken or ends.
+    /// race's scheduler lets only one thread run at a time. The runtime's spawned tasks run on a
+    /// third thread, the driver's. `self.changed` notifies the driver's thread when this operation
+    /// is woken or ends.
     pub(crate) fn block_on(&self, mut future: Pin<&mut dyn Future<Output = ()>>) {
         let handle = self.runtime.handle();
         let _notify_at_end = NotifyOnDrop(&self.changed);
@@ -99,7 +101,8 @@ impl<'a> Executor<'a> {
         }
     }
 
-    /// Runs operations that call [`Self::block_on`].
+    /// Runs two racing operations, each of which calls [`Self::block_on`], under `schedule`.
+    /// Meanwhile, the calling thread runs the runtime's tasks.
     pub(crate) fn run(&self, schedule: Schedule, operations: Operations<'_>) -> Log {
         let helper = || {
             while let Some(job) = scheduler::next_job() {
@@ -111,7 +114,8 @@ impl<'a> Executor<'a> {
         super::run_with(schedule, operations, Some(&helper))
     }
 
-    /// Performs a job of the helper. The runtime runs its tasks while this future is pending.
+    /// Performs one job of the helper thread, which drives the tokio runtime during an async race.
+    /// The runtime runs its tasks while this future is pending.
     async fn perform(&self, job: Job) {
         match job {
             Job::RunTasks => {

@@ -5,14 +5,16 @@ use std::time::{Duration, Instant};
 
 use crate::schedule::state::{State, Status};
 
-/// A thread that does not call the scheduler during this many polls loses its turn: it may be in a
-/// blocking call that has no hook. The judge repeats such a run.
+/// The number of polls after which a running thread that has not called the scheduler loses its
+/// turn. The thread may be in a blocking call that the scheduler cannot see. The judge repeats such
+/// a run.
 const STALL_POLLS: u32 = 100;
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// The state of the running race, if there is one.
 pub(super) static STATE: Mutex<Option<State>> = Mutex::new(None);
-/// Signals a change of each thread's status or turn.
+/// One condition variable per thread of a race, which signals that the thread has become ready or
+/// has been given the turn.
 static CHANGED: [Condvar; 3] = [const { Condvar::new() }; 3];
 
 pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -27,7 +29,8 @@ impl Locked {
         Self(lock(&STATE))
     }
 
-    /// Locks the state once `thread` has the turn. It lacks it after a blocking call or a stall.
+    /// Locks the race's state once `thread` has the turn, that is, the right to run. A thread lacks
+    /// the turn after a blocking call, or after it seemed blocked.
     pub(super) fn with_turn(thread: usize) -> Self {
         let mut locked = Self::new();
         locked.state().status[thread] = Status::Ready;
@@ -68,12 +71,14 @@ impl Locked {
         locked
     }
 
-    /// Waits until `thread` has the turn. If it is still blocked at `deadline`, it becomes ready
-    /// and goes on waiting for its turn. Returns the lock, and whether the deadline passed in that
-    /// way.
+    /// Waits until `thread` has the turn. The scheduler runs the threads of a race one at a time,
+    /// and only the thread that has the *turn* may run.
     ///
-    /// Only the thread that has the turn may run. While `thread` is ready, it watches that thread.
-    /// If it makes no progress for `STALL_POLLS` polls, its turn is taken away.
+    /// If `thread` is still blocked at `deadline`, it becomes ready and goes on waiting for its
+    /// turn. Returns the lock on the race's state, and whether that timeout happened.
+    ///
+    /// While `thread` is ready, it watches the running thread. If the running thread makes no
+    /// progress for `STALL_POLLS` polls, the running thread loses its turn.
     pub(super) fn wait_for_turn_until(
         mut self,
         thread: usize,
@@ -94,7 +99,7 @@ impl Locked {
                 polls_without_progress = 0;
             }
 
-            // A blocked thread sleeps until another makes it ready, or its deadline does.
+            // A blocked thread sleeps until another thread makes it ready, or until its deadline.
             if state.status[thread] != Status::Ready {
                 let time_left =
                     deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
@@ -108,6 +113,7 @@ impl Locked {
             }
 
             match state.turn {
+                // No thread has the turn, so this thread takes it.
                 None => state.give(thread),
                 Some(running) if polls_without_progress >= STALL_POLLS => {
                     // The running thread may be in a blocking call that the scheduler cannot see.

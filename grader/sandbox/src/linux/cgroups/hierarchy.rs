@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use super::mounts;
 use crate::linux::identity::read_own;
 
-/// The name of the parent group.
+/// The name of the parent control group, which contains the groups of all jobs.
 pub(super) const NAME: &str = "moulinette";
 
 /// The two versions of control groups.
@@ -27,7 +27,7 @@ pub(in crate::linux) struct NoHierarchy {
     separate: Unusable,
 }
 
-/// The reason why one version cannot be used.
+/// The reason why one version of control groups cannot be used.
 #[derive(Debug, thiserror::Error)]
 enum Unusable {
     #[error("not mounted")]
@@ -44,7 +44,8 @@ enum Unusable {
     Io { group: PathBuf, source: io::Error },
 }
 
-/// Creates the parent group, with version 2 if possible and otherwise with version 1.
+/// Creates the parent of all jobs' control groups, with version 2 of control groups if possible and
+/// otherwise with version 1.
 pub(super) fn create_parent_group() -> Result<Kind, NoHierarchy> {
     let mountinfo = read_own("mountinfo");
     let own_groups = read_own("cgroup");
@@ -56,8 +57,10 @@ pub(super) fn create_parent_group() -> Result<Kind, NoHierarchy> {
     }
 }
 
-/// Creates the version 2 parent group in the nearest writable ancestor of this process's group.
-/// `own_groups` is the text of `/proc/self/cgroup`. The error is that of the last ancestor tried.
+/// Creates the parent of all jobs' control groups with version 2 (the unified hierarchy), in the
+/// nearest writable ancestor of this process's own group. `mountinfo` and `own_groups` are the
+/// texts of `/proc/self/mountinfo` and `/proc/self/cgroup`. On failure, returns the error of the
+/// last ancestor tried.
 fn create_unified(mountinfo: &str, own_groups: &str) -> Result<Kind, Unusable> {
     let mount = mounts::parse(mountinfo)
         .find(|mount| mount.file_system == "cgroup2")
@@ -81,8 +84,8 @@ fn create_unified(mountinfo: &str, own_groups: &str) -> Result<Kind, Unusable> {
     Err(last_error)
 }
 
-/// Creates the version 2 parent group in `ancestor` and returns its directory. A failure leaves no
-/// new group behind.
+/// Creates the parent of all jobs' control groups (version 2) in the group `ancestor`, and returns
+/// its directory. A failure leaves no new group behind.
 fn delegate(ancestor: &Path) -> Result<PathBuf, Unusable> {
     let io_error = |source| Unusable::Io {
         group: ancestor.to_owned(),
@@ -125,12 +128,14 @@ pub(super) fn enable_controllers(group: &Path) -> io::Result<()> {
     fs::write(group.join("cgroup.subtree_control"), "+memory +pids")
 }
 
-/// Creates the version 1 parent groups below this process's own groups.
+/// Creates the parent of all jobs' control groups with version 1, which has separate hierarchies
+/// for memory and pids. Each parent is created below this process's own group. `mountinfo` and
+/// `own_groups` are the texts of `/proc/self/mountinfo` and `/proc/self/cgroup`.
 fn create_separate(mountinfo: &str, own_groups: &str) -> Result<Kind, Unusable> {
     let memory = create_for_controller("memory", mountinfo, own_groups)?;
 
-    // gVisor has a memory controller that stores a limit without applying it. Our own group is
-    // examined, because a grader that ends may already have removed the new one.
+    // gVisor has a memory controller that stores a limit without applying it. This process's own
+    // group is examined, because another grader that ends may already have removed the new group.
     let is_memory_enforced = memory.with_file_name("memory.oom_control").exists();
     let pids = if is_memory_enforced {
         create_for_controller("pids", mountinfo, own_groups)
@@ -147,8 +152,9 @@ fn create_separate(mountinfo: &str, own_groups: &str) -> Result<Kind, Unusable> 
     }
 }
 
-/// Creates the parent group in the version 1 hierarchy of one controller, and returns its
-/// directory.
+/// Creates the parent of all jobs' control groups in the version 1 hierarchy of `controller`, and
+/// returns its directory. `mountinfo` and `own_groups` are the texts of `/proc/self/mountinfo` and
+/// `/proc/self/cgroup`.
 fn create_for_controller(
     controller: &'static str,
     mountinfo: &str,

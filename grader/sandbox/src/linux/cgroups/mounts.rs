@@ -9,7 +9,7 @@ pub(super) struct Mount<'a> {
     root: &'a Path,
     /// `cgroup` for version 1, and `cgroup2` for version 2.
     pub(crate) file_system: &'a str,
-    /// Separated by commas. With version 1, they include the controllers.
+    /// The mount options, separated by commas. With version 1, the options include the controllers.
     pub(crate) options: &'a str,
 }
 

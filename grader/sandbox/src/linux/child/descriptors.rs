@@ -30,8 +30,9 @@ pub(super) fn take(number: RawFd) -> io::Result<OwnedFd> {
     Ok(unsafe { OwnedFd::from_raw_fd(number) })
 }
 
-/// Closes every descriptor from `first` on. Values that own one of them must not be used or dropped
-/// afterwards; the child calls this before it has any.
+/// Closes every file descriptor numbered `first` or higher. A value that owns such a descriptor
+/// must not be used or dropped afterwards; the sandbox child calls this before it has any such
+/// value.
 pub(super) fn close_from(first: RawFd) -> io::Result<()> {
     let unsigned_first = libc::c_uint::try_from(first).map_err(io::Error::other)?;
     // SAFETY: close_range takes three integers and touches no memory of this process. No owned

@@ -31,7 +31,8 @@ use crate::linux::protocol::{CHANNEL_IN, CHANNEL_OUT, CONTROL, Channel, Owner, P
 /// The exit status when the program could not be executed.
 const FAILED: u8 = 125;
 
-/// Executes the program. Returns only on failure, with an exit status.
+/// Confines this process as the sandbox settings `policy` say, then executes `command`. Returns
+/// only on failure, with an exit status.
 pub(super) fn main(policy: &Policy, command: &[OsString]) -> u8 {
     let mut error_pipe = None;
     let Err(error) = exec_program(policy, command, &mut error_pipe);
@@ -45,7 +46,8 @@ pub(super) fn main(policy: &Policy, command: &[OsString]) -> u8 {
     FAILED
 }
 
-/// Isolates this process and executes the program. The order of the steps matters:
+/// Confines this process as `policy`, the sandbox settings of one job, says. Then executes
+/// `command`, the job's program and arguments. The order of the steps matters:
 ///
 /// - Descriptors are arranged before anything is opened.
 /// - Limits and root-owned namespaces come before the change of user, user namespaces after it.
@@ -55,21 +57,27 @@ pub(super) fn main(policy: &Policy, command: &[OsString]) -> u8 {
 /// - Seccomp is last, because it denies calls that the other steps need.
 ///
 /// Returns only on failure. `error_pipe` is an output: if a supervisor started this process, the
-/// pipe to that supervisor is stored there, so that the caller can write the error to it.
+/// pipe to that supervisor is stored there, so that the caller can write the error to the pipe.
 fn exec_program(
     policy: &Policy,
     command: &[OsString],
     error_pipe: &mut Option<OwnedFd>,
 ) -> Result<Infallible> {
     let original_parent = parent_id();
+
+    // Close every file descriptor that the program must not inherit.
     arrange_descriptors(policy, error_pipe)?;
     // A fork of the supervisor inherits its "not dumpable" flag, which makes root the owner of its
     // files in `/proc`. This process must own them.
     prctl::set_dumpable(true)?;
     new_session()?;
     umask(Mode::from_bits_truncate(0o022));
+
+    // An earlier job may have removed the permissions of the working directory.
     restore_owner_permissions(&policy.dir);
 
+    // List the paths that the job may access, for the layers that restrict files. `resolved`
+    // follows the symlinks in the program's parent directories.
     let (given_program, args) = command.split_first().ok_or(ChildError::NoProgram)?;
     let program = view::resolved(Path::new(given_program));
     let restricts_files = policy.isolation.namespaces.is_some() || policy.isolation.landlock;
@@ -79,6 +87,7 @@ fn exec_program(
         Vec::new()
     };
 
+    // `step` makes a function that adds the name of the failed step to an error.
     if let Some(group) = &policy.group {
         group.join().map_err(step("join the control group"))?;
     }
@@ -87,6 +96,7 @@ fn exec_program(
         prefer_for_oom_killer();
     }
 
+    // The task limit is the limit on processes and threads.
     let (task_limit, other_limits): (Vec<_>, Vec<_>) = rlimits::of(policy)
         .into_iter()
         .partition(Rlimit::is_on_tasks);
@@ -117,14 +127,14 @@ fn exec_program(
         seccomp::restrict(Rights::of(policy)).map_err(step("filter system calls"))?;
     }
 
-    // `exec` returns only if it fails. `step` makes a function that adds the name of the failed
-    // step to an error.
+    // `exec` returns only if it fails.
     let error = command.exec();
     Err(step(&format!("start `{}`", program.display()))(error))
 }
 
-/// Leaves only the standard streams and the job's channel open for the program. Under a supervisor,
-/// also stores the pipe for errors in `error_pipe`; executing the program closes it.
+/// Closes all file descriptors except the standard streams and the job's channel (descriptors 3 and
+/// 4). Under a supervisor, also stores the pipe for setup errors in `error_pipe`; executing the
+/// program closes that pipe.
 fn arrange_descriptors(policy: &Policy, error_pipe: &mut Option<OwnedFd>) -> Result<()> {
     let is_supervised = policy.stage != Stage::Launched;
     if is_supervised {
@@ -145,7 +155,8 @@ fn arrange_descriptors(policy: &Policy, error_pipe: &mut Option<OwnedFd>) -> Res
     Ok(())
 }
 
-/// Makes standard input and output the channel, and puts `/dev/null` in their place.
+/// Moves standard input and output to descriptors 3 and 4, the job's channel, and puts `/dev/null`
+/// in their place.
 fn move_stdio_to_channel() -> Result<()> {
     descriptors::close_from(CHANNEL_IN)?;
 
@@ -178,12 +189,13 @@ fn restore_owner_permissions(directory: &OsStr) {
     }
 }
 
-/// Enters the job's namespaces and switches to its user. Each step is skipped if the policy does
-/// not ask for it.
+/// Enters the job's namespaces and switches to the job's user. Each step is skipped if `policy`,
+/// the job's sandbox settings, does not ask for it. `allowed_paths` are the paths to mount in the
+/// job's new root directory, and `program` is the job's executable.
 ///
-/// The order depends on how the namespaces are created. With `Owner::Root`, that takes root's
-/// privileges, so it comes before the change of user. With `Owner::User`, they are created without
-/// privileges in a new user namespace, after the change.
+/// The order depends on how the namespaces are created. With `Owner::Root`, creating them takes
+/// root's privileges, so it comes before the change of user. With `Owner::User`, the namespaces are
+/// created without privileges in a new user namespace, after the change of user.
 fn enter_namespaces_and_change_user(
     policy: &Policy,
     program: &Path,
@@ -232,8 +244,8 @@ fn new_session() -> Result<()> {
     }
 }
 
-/// If the machine runs out of memory, the kernel should end a job rather than the grader. Best
-/// effort: it changes no verdict.
+/// Asks the kernel to kill this job rather than the grader if the machine runs out of memory. A
+/// failure is ignored, because the setting changes no verdict.
 fn prefer_for_oom_killer() {
     let _ = fs::write("/proc/self/oom_score_adj", "1000");
 }
@@ -272,7 +284,8 @@ fn has_reader(pipe: &OwnedFd) -> io::Result<bool> {
     Ok(watched[0].any() == Some(false))
 }
 
-/// Builds the command. Executing it also resets the signals that the Rust runtime ignores.
+/// Builds the command that runs the job's program with the job's environment. Executing the command
+/// also resets the signals that the Rust runtime ignores.
 fn program_command(policy: &Policy, program: &Path, args: &[OsString]) -> Command {
     let mut command = Command::new(program);
     command.args(args).env_clear();

@@ -29,7 +29,7 @@ pub(super) enum ChildError {
     ParentExited,
     #[error("it was suspended by a signal and not continued")]
     Suspended,
-    /// The message that *enter* wrote to its error pipe.
+    /// The message that the process which confines the job wrote to its error pipe.
     #[error("{0}")]
     Reported(String),
     #[error("{0} is not a sandbox user ID")]

@@ -17,8 +17,8 @@ use super::{descriptors, namespaces};
 use crate::linux::protocol::{CONTROL, Policy, Stage};
 use crate::linux::spawn::spawn_child;
 
-/// A handle to the init process, which adopts the job's orphans. It exits when the supervisor does,
-/// and the kernel then kills the rest of the namespace.
+/// A handle to the init process of a job's PID namespace, which adopts the job's orphans. The init
+/// process exits when the supervisor does, and the kernel then kills the rest of the namespace.
 pub(super) struct Init {
     pid: Pid,
     /// The init process exits when this pipe is closed.
@@ -26,9 +26,12 @@ pub(super) struct Init {
 }
 
 impl Init {
-    /// Creates a PID namespace for this process's children and starts its init process. Returns
-    /// `None` if the job has no PID namespace.
+    /// Creates a PID namespace for this process's children, and starts the namespace's init
+    /// process. Returns `None` if `policy`, the job's sandbox settings, gives the job no PID
+    /// namespace.
     pub(super) fn start(policy: &Policy) -> Result<Option<Self>> {
+        // `root_or_user` says whether the namespace is created with root's privileges or inside a
+        // new user namespace.
         let Some(root_or_user) = policy.pid_namespace() else {
             return Ok(None);
         };
@@ -36,8 +39,8 @@ impl Init {
         // Keep a job of the same user from tracing this process.
         prctl::set_dumpable(false)?;
 
-        // The child reads its role from `stage`. It needs neither the job's environment nor the
-        // paths that the job may read.
+        // The init process is another instance of this executable, which reads its role from
+        // `stage`. It needs neither the job's environment nor the paths that the job may read.
         let init_policy = Policy {
             stage: Stage::Init,
             env: Vec::new(),
@@ -49,7 +52,8 @@ impl Init {
         // closed. That happens when the returned value is dropped, or when this process dies.
         let (read_end, write_end) = pipe2(OFlag::O_CLOEXEC)?;
         let null = OwnedFd::from(descriptors::null()?);
-        // Each descriptor is paired with the number that it gets in the child.
+        // Each descriptor is paired with the number that it gets in the init process, which expects
+        // the pipe at the number `CONTROL`.
         let mut inherited = vec![(read_end, CONTROL)];
         for number in [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO] {
             inherited.push((null.try_clone()?, number));

@@ -14,9 +14,9 @@ use crate::linux::users;
 
 /// Kills every process of a job's user. Requires root.
 ///
-/// `kill(-1)` locks the kernel's process list, so a forking job cannot outrun it. The sender takes
-/// the job's user as its effective ID, which selects the targets. Its real ID is an unused one, so
-/// that the job cannot signal it back. Its saved ID stays root, to switch back.
+/// `kill(-1)` locks the kernel's process list, so a job cannot escape by forking. This process
+/// takes the job's user as its effective ID, which selects the targets. Its real ID is set to an
+/// unused ID, so that the job cannot signal this process. Its saved ID stays root, to switch back.
 pub(super) fn kill_by_uid(uid: u32) -> Result<()> {
     let guard = users::guard(uid).ok_or(ChildError::NotJobUser(uid))?;
     let root = Uid::from_raw(0);

@@ -13,7 +13,8 @@ use super::error::{ChildError, Result};
 use super::view::{Access, AllowedPath};
 use crate::Network;
 
-/// The newest version whose rights are handled; an older kernel handles those that it knows.
+/// The newest Landlock version whose access rights are restricted. An older kernel restricts only
+/// the rights that it knows.
 const NEWEST_ABI: ABI = ABI::V10;
 
 /// Permanently restricts this process to `allowed_paths`. Returns the enforced ABI version.
@@ -29,8 +30,9 @@ pub(super) fn restrict(allowed_paths: &[AllowedPath], network: Network) -> Resul
     }
 }
 
-/// Denies all access to files outside `allowed_paths`, signals and abstract sockets to other
-/// processes, and TCP for a job without network. Returns how much of that the kernel enforces.
+/// Restricts this process with Landlock. The rules deny access to files outside `allowed_paths`,
+/// signals to other processes, connections to their abstract Unix sockets, and TCP for a job
+/// without network. Returns how much of that the kernel enforces.
 fn apply_rules(
     allowed_paths: &[AllowedPath],
     network: Network,

@@ -23,11 +23,13 @@ mod mounts;
 pub(super) struct Namespaces<'a> {
     /// The paths to mount in the new root.
     allowed_paths: &'a [AllowedPath],
-    /// A tree whose parents may be closed to this process. It must be the working directory, which
-    /// is the only way to it that a new mount namespace keeps.
+    /// An allowed directory whose parents this process may lack the permission to enter. The
+    /// directory must be the working directory, because a new mount namespace keeps no other way to
+    /// reach it.
     pub(crate) entered: Option<&'a Path>,
-    /// The network namespace, if one is needed. It is slow to create, and unnecessary when seccomp
-    /// denies all sockets.
+    /// The network access of the job's network namespace, or `None` if the job needs no such
+    /// namespace. A network namespace is slow to create, and unnecessary when seccomp denies all
+    /// sockets.
     network: Option<Network>,
     /// Whether the job has a PID namespace.
     processes: bool,
@@ -35,16 +37,18 @@ pub(super) struct Namespaces<'a> {
     proc: Option<Proc>,
 }
 
-/// The origin of a job's `/proc`. Programs find their libraries and each other through it.
+/// The origin of a job's `/proc`. Programs use `/proc` to find their libraries and each other.
 enum Proc {
-    /// A new one, which shows only the job's PID namespace.
+    /// A new `/proc`, which shows only the job's PID namespace.
     Private,
-    /// The host's. The kernel refuses a new one in a container that has masked parts of it.
+    /// The host's `/proc`. The kernel refuses to mount a new `/proc` in a container that has masked
+    /// parts of the existing one.
     Shared,
 }
 
 impl<'a> Namespaces<'a> {
-    /// Returns the namespaces that a policy asks for.
+    /// Returns the namespaces that the job's sandbox settings (`policy`) ask for. `allowed_paths`
+    /// are the paths to mount.
     pub(crate) fn of(policy: &Policy, allowed_paths: &'a [AllowedPath]) -> Self {
         let isolation = policy.isolation;
         let needs_network_namespace = policy.network == Network::Loopback || !isolation.seccomp;
@@ -66,7 +70,9 @@ impl<'a> Namespaces<'a> {
     }
 }
 
-/// Moves this single-threaded process into new namespaces that contain only the allowed paths.
+/// Moves this single-threaded process into new namespaces, whose file system has only the allowed
+/// paths of `config`. `owner` says whether the namespaces are created with root's privileges or
+/// inside a new user namespace.
 pub(super) fn enter(owner: Owner, config: &Namespaces<'_>) -> Result<()> {
     let mut namespaces = CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWIPC;
     namespaces.set(CloneFlags::CLONE_NEWNET, config.network.is_some());
@@ -91,7 +97,8 @@ pub(super) fn enter(owner: Owner, config: &Namespaces<'_>) -> Result<()> {
     Ok(())
 }
 
-/// Creates a PID namespace for this process's children, and a user namespace if that needs one.
+/// Creates a PID namespace for this process's children. With `Owner::User`, also enters a new user
+/// namespace, which supplies the privileges for that.
 pub(super) fn separate_processes(owner: Owner) -> Result<()> {
     match owner {
         Owner::Root => Ok(unshare(CloneFlags::CLONE_NEWPID)?),

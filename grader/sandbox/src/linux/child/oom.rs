@@ -10,7 +10,7 @@ use crate::linux::group::counter;
 use crate::linux::protocol::Policy;
 
 /// The kernel's out-of-memory counters at one moment. The counters of a control group include the
-/// earlier jobs of the same job slot, so only differences are meaningful.
+/// earlier jobs that used the same group, so only differences are meaningful.
 #[derive(Clone, Copy, Default)]
 pub(super) struct OomCounters {
     /// The number of processes killed in the job's control group.

@@ -21,13 +21,16 @@ use super::{descriptors, enter, landlock, rlimits, seccomp, sys, view};
 use crate::linux::protocol::{CHANNEL_IN, DATA, Owner, Policy, Support};
 use crate::{CPU_CLOCK, Network};
 
-/// A CPU clock with longer steps cannot time a workload. Linux takes less than a microsecond.
+/// The longest tick that a CPU clock may have and still time a workload. On Linux, a tick takes
+/// less than a microsecond.
 const MAX_CLOCK_STEP: Duration = Duration::from_millis(1);
-/// The probe executes nothing, so any file will do as its program.
+/// The program that the probe of isolation layers names. The probe executes nothing, so any file
+/// will do.
 const PROGRAM: &str = "/dev/null";
 
-/// Tries every layer, with the policy's kind of namespaces, and prints a [`Support`] as JSON.
-/// Returns the exit status.
+/// The `main` of the probe process. Tries to apply every isolation layer to this process, with the
+/// kind of namespaces that `policy` names, and prints the results as a [`Support`] in JSON. Returns
+/// the exit status.
 pub(super) fn main(policy: &Policy) -> u8 {
     let mut policy = policy.clone();
     let cannot_join = policy
@@ -93,8 +96,12 @@ fn print(support: &Support) -> u8 {
     }
 }
 
-/// Tries the layers that drop privileges permanently: resource limits, Landlock and seccomp.
-/// Returns their results, with the earlier ones for `namespaces` and the control group.
+/// Finds out whether this host supports resource limits, Landlock and seccomp, by applying them for
+/// good to this disposable process. `policy` holds the sandbox settings of a sample job, and
+/// `limits` the resource limits to try.
+///
+/// Returns the results for all isolation layers, including the earlier results for `namespaces` and
+/// the control group.
 fn try_other_layers(policy: &Policy, limits: Vec<Rlimit>, namespaces: Result<Owner>) -> Support {
     let allowed_paths = view::allowed_paths(policy, Path::new(PROGRAM));
     let refused_limits = try_limits(limits);
@@ -103,6 +110,9 @@ fn try_other_layers(policy: &Policy, limits: Vec<Rlimit>, namespaces: Result<Own
 
     let landlock;
     let seccomp;
+
+    // Landlock and seccomp require no-new-privileges. `with_message` turns an error into text for
+    // the grader.
     match drop_privileges(policy) {
         Ok(()) => {
             landlock = with_message(landlock::restrict(&allowed_paths, Network::None));
@@ -134,7 +144,8 @@ fn with_message<T>(result: Result<T>) -> Result<T, String> {
     result.map_err(|error| error.to_string())
 }
 
-/// Sets each limit. Returns the layer's name and the reason for those that the host refuses.
+/// Sets each of `limits` on this process. Returns, for each limit that the host refuses, the name
+/// of its isolation layer and the reason.
 fn try_limits(limits: Vec<Rlimit>) -> Vec<(String, String)> {
     let mut refused = Vec::new();
     for limit in limits {
@@ -146,7 +157,9 @@ fn try_limits(limits: Vec<Rlimit>) -> Vec<(String, String)> {
     refused
 }
 
-/// Returns the layer's name and the reason for each basic feature that does not work on this host.
+/// Finds the basic features that work badly on this host: the data limit, the CPU clock and the
+/// adoption of orphans. Returns, for each, the name of its layer and the reason. `refused_limits`
+/// lists, in the same form, the resource limits that the host refused to set.
 fn find_defects(refused_limits: &[(String, String)]) -> Vec<(String, String)> {
     let mut defects = Vec::new();
 
@@ -184,8 +197,8 @@ fn drop_privileges(policy: &Policy) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns the shortest of a few steps of this thread's CPU clock. The declared resolution is no
-/// guide: gVisor declares a nanosecond.
+/// Returns the shortest of a few observed ticks of this thread's CPU clock. The clock's declared
+/// resolution is unreliable: gVisor declares a nanosecond.
 fn cpu_clock_step() -> Option<Duration> {
     const STEPS: usize = 3;
     const TIMEOUT: Duration = Duration::from_secs(5);

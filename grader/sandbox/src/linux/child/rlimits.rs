@@ -10,15 +10,17 @@ use crate::Profile;
 use crate::linux::protocol::{ADDRESS_SPACE, DATA, Owner, Policy};
 use crate::linux::users;
 
-/// The stack of the main thread, bytes.
+/// The size limit of the main thread's stack, in bytes.
 const STACK: u64 = 8 << 20;
 /// Address space that each thread reserves, in bytes: a 64 MiB malloc arena and a stack.
 const RESERVED_BY_THREAD: u64 = 72 << 20;
-/// Descriptors that a program may have open, unless it needs more to have three for each thread.
+/// The number of file descriptors that a program may have open. The limit is raised if the program
+/// needs more to have three for each thread.
 const OPEN_FILES: u64 = 1024;
 /// Memory that a program may lock, in bytes.
 const LOCKED_MEMORY: u64 = 64 << 10;
-/// The number of tasks that a host is assumed to have if it does not tell.
+/// The number of tasks (processes and threads) that a host is assumed to have if `/proc/loadavg`
+/// does not give the number.
 const ASSUMED_HOST_TASKS: u64 = 1 << 15;
 
 /// One resource limit.
@@ -38,7 +40,8 @@ impl Rlimit {
         }
     }
 
-    /// Sets the limit, or leaves a stricter one.
+    /// Sets the resource limit on this process. A stricter hard limit that is already in place is
+    /// kept.
     pub(crate) fn set(&self) -> io::Result<()> {
         let soft = self.value;
         // SIGXCPU comes one second before SIGKILL.
@@ -53,14 +56,16 @@ impl Rlimit {
         Ok(())
     }
 
-    /// Returns whether this is the limit on tasks. A new user namespace applies its creator's limit
-    /// to all tasks of the user, so this one must be set after entering it.
+    /// Returns whether this is the limit on tasks (processes and threads). A new user namespace
+    /// applies its creator's limit to all tasks of the user, so this limit must be set after
+    /// entering the namespace.
     pub(crate) fn is_on_tasks(&self) -> bool {
         self.resource == Resource::RLIMIT_NPROC
     }
 }
 
-/// Returns the limits of a job, except those that the host refuses. Reads the host's `/proc`.
+/// Returns the resource limits of a job, except the limits that the host refuses. Reads the host's
+/// `/proc`.
 pub(super) fn of(policy: &Policy) -> Vec<Rlimit> {
     if !policy.confined {
         return Vec::new();
@@ -80,7 +85,9 @@ pub(super) fn of(policy: &Policy) -> Vec<Rlimit> {
     rlimits
 }
 
-/// Returns the limits that only compilers and submissions get.
+/// Returns the resource limits for an untrusted job, that is, a compiler or a submission's program.
+/// The limits are derived from `policy`, the job's sandbox settings. Each has the name under which
+/// it is reported if the host refuses it.
 fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
     let limits = &policy.limits;
 
@@ -91,9 +98,10 @@ fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
     let reserved = limits.tasks.saturating_mul(RESERVED_BY_THREAD);
     let address_space = limits.memory.saturating_mul(2).saturating_add(reserved);
 
-    // The supervisor enforces the exact total. This limit is per process, in whole seconds, and the
-    // kernel counts it in ticks, which can run ahead. It must not come first, because a test would
-    // take the death of its child for an answer.
+    // The supervisor enforces the exact total of CPU time. `RLIMIT_CPU` applies per process, in
+    // whole seconds, and the kernel counts it in ticks, which can run ahead. So it is set higher:
+    // if it killed a test's child process first, the test would treat that death as the child's
+    // result.
     let cpu_seconds = limits.cpu.as_secs() + limits.cpu.as_secs() / 4 + 2;
 
     // A task is a thread or a process. Each may have three descriptors open.
@@ -119,7 +127,8 @@ fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
     ]
 }
 
-/// Sets some limits. A host that accepted them in the probe must accept them now.
+/// Sets `limits` on this process. A refused limit is an error, since the host accepted these limits
+/// when it was probed.
 pub(super) fn apply(limits: &[Rlimit]) -> Result<()> {
     for limit in limits {
         limit.set().map_err(step(limit.layer))?;
@@ -160,7 +169,8 @@ fn counts_only_own_tasks(policy: &Policy) -> bool {
         && KernelVersion::current().is_ok_and(|kernel| kernel >= KernelVersion::new(5, 14, 0))
 }
 
-/// Returns the number of tasks on the host: a cheap upper bound for those of the job's user.
+/// Returns the number of tasks (processes and threads) on the host, which is a cheap upper bound on
+/// the tasks of the job's user.
 fn tasks_of_host() -> u64 {
     let load = fs::read_to_string("/proc/loadavg").unwrap_or_default();
     match total_tasks(&load) {

@@ -25,18 +25,20 @@ mod calls;
 /// Rules by system call number. A call with an empty list matches whatever its arguments are.
 type Rules = BTreeMap<i64, Vec<SeccompRule>>;
 
-/// The calls that a job needs beyond those of every job.
+/// The permissions for system calls that a job needs beyond the calls that every job may make.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Rights {
     network: Network,
-    /// Starting processes and waiting for them.
+    /// Whether the job may start processes and wait for them.
     fork: bool,
-    /// Signals to other processes. Other layers restrict them to the job.
+    /// Whether the job may signal other processes. Other layers restrict the signals to the job's
+    /// own processes.
     signal: bool,
-    /// Changing modes and times by path, which Landlock does not restrict.
+    /// Whether the job may change the modes and times of files by path, which Landlock does not
+    /// restrict.
     attributes: bool,
-    /// Reading the CPU affinity. Without it or `/sys`, glibc reports two CPUs on every host, so
-    /// thread pools have the same size everywhere.
+    /// Whether the job may read its CPU affinity. Without the affinity or `/sys`, glibc reports two
+    /// CPUs on every host, so thread pools have the same size everywhere.
     affinity: bool,
 }
 
@@ -52,7 +54,8 @@ impl Rights {
     }
 }
 
-/// Installs the filters. Requires no-new-privileges.
+/// Installs the seccomp filters, which allow this process only the system calls that every job
+/// needs plus those in `rights`. Requires no-new-privileges.
 pub(super) fn restrict(rights: Rights) -> Result<()> {
     let architecture = architecture()?;
 
@@ -100,7 +103,7 @@ fn absent(rights: Rights) -> Rules {
     rules
 }
 
-/// Returns the rules of the allowlist.
+/// Returns the seccomp rules for the system calls that a job with `rights` may make.
 fn allowed(rights: Rights) -> Result<Rules, BackendError> {
     let mut unconditional = [
         calls::RUN,

@@ -37,8 +37,12 @@ const KILL_INTERVAL_MS: u8 = 10;
 /// The longest setup error that is read from the child.
 const MAX_ERROR_BYTES: u64 = 4096;
 
-/// Supervises the program that a policy describes and reports to the caller on the control socket.
+/// The `main` of the supervisor process. Runs `command` under `policy`, the job's sandbox settings,
+/// and enforces the job's limits. Sends the program's process ID, and at the end a report, to the
+/// grader on the control socket.
 pub(super) fn main(policy: Policy, command: &[OsString]) -> ExitCode {
+    // Take the file descriptors that the grader has passed: the `control` socket, the `lock` file
+    // of the job's slot, and the `channel` over which the program exchanges messages.
     let Inherited {
         mut control,
         lock,
@@ -59,12 +63,13 @@ pub(super) fn main(policy: Policy, command: &[OsString]) -> ExitCode {
     };
     let _ = control.write_all(&pid.to_be_bytes());
 
+    // `watch` waits for the end of the job, and kills its remaining processes.
     let report = match started.and_then(|supervisor| supervisor.watch(&control)) {
         Ok(report) => report,
         Err(error) => Report::unmeasured(End::Failed(error.to_string())),
     };
     let text = serde_json::to_vec(&report).expect("a report is plain data");
-    // Without a reader the caller is gone, and nobody needs the report.
+    // If the write fails, the grader is gone, and nobody needs the report.
     let _ = control.write_all(&text);
 
     // The lock reserves the job's slot, which provides its user ID and control group. It is
@@ -81,7 +86,8 @@ struct Inherited {
     channel: Vec<(OwnedFd, RawFd)>,
 }
 
-/// Takes ownership of the descriptors that the policy announces, and closes all higher ones.
+/// Takes ownership of the file descriptors that, according to `policy`, the grader has passed to
+/// the supervisor. Closes all higher descriptors.
 fn take_inherited(policy: &Policy) -> io::Result<Inherited> {
     let last_expected = if policy.has_slot() { LOCK } else { CONTROL };
     descriptors::close_from(last_expected + 1)?;
@@ -119,12 +125,14 @@ struct Supervisor {
     init: Option<Init>,
     /// The counters of out-of-memory kills before the job started.
     oom_before: OomCounters,
-    /// The CPU time at the last check. That of processes that die with their namespace is lost.
+    /// The job's CPU time at the last check of the limits. It is kept because the CPU time of
+    /// processes that die with their PID namespace cannot be read afterwards.
     sampled_cpu: Duration,
 }
 
 impl Supervisor {
-    /// Forks a child that enters the sandbox, and waits until it has executed the program.
+    /// Starts a job. Forks a child that confines itself as `policy`, the job's sandbox settings,
+    /// says. Then waits until the child has executed `command`.
     ///
     /// `control` is the socket to the grader. `channel` has the descriptors over which the program
     /// exchanges messages, each with the number that it gets in the child.
@@ -134,6 +142,9 @@ impl Supervisor {
         control: &UnixStream,
         channel: Vec<(OwnedFd, RawFd)>,
     ) -> Result<Self> {
+        // `become_supervisor` makes this process adopt the job's orphans. `kill_leftovers` kills
+        // processes that an earlier job has left under the same user or control group. The
+        // out-of-memory counters are read now, to be compared at the end.
         become_supervisor()?;
         let child_signals = ChildSignals::open()?;
         kill_leftovers(&policy)?;
@@ -145,7 +156,8 @@ impl Supervisor {
 
         control.set_nonblocking(true)?;
 
-        // The child writes a setup error to this pipe. A successful `exec` closes it instead.
+        // The child writes a setup error to this pipe, which it gets at the number `CONTROL`. A
+        // successful `exec` closes the pipe instead.
         let (error_reader, error_writer) = pipe2(OFlag::O_CLOEXEC)?;
         let supervisor_pid = getpid().as_raw();
         policy.stage = Stage::Supervised(supervisor_pid);
@@ -156,7 +168,8 @@ impl Supervisor {
         // The child runs the closure. This process gets the child's process ID.
         let program = sys::fork(&inherited, || enter::main(&policy, command))?;
 
-        // Close our copies, so that readers see end of file when the program exits.
+        // Close this process's copies of the channel, the error pipe and the standard streams, so
+        // that readers see end of file when the program exits.
         drop(inherited);
         release_streams()?;
 
@@ -171,6 +184,8 @@ impl Supervisor {
             oom_before,
             sampled_cpu: Duration::ZERO,
         };
+
+        // Set the time at which the job's limits are first checked.
         supervisor.schedule_poll();
         if let Err(error) = supervisor.wait_for_exec(File::from(error_reader)) {
             supervisor.kill_all();
@@ -205,7 +220,9 @@ impl Supervisor {
         }
     }
 
-    /// Waits for the end of the job, kills its remaining processes and returns the report.
+    /// Waits for the end of the job, kills its remaining processes, and returns the report on how
+    /// the job ended and what it used. `control` is the socket on which the grader can ask for the
+    /// job to be stopped.
     fn watch(mut self, control: &UnixStream) -> Result<Report> {
         let observed_end = self.wait_for_end(control)?;
         let wall = self.started.elapsed();
@@ -218,7 +235,9 @@ impl Supervisor {
         // sample may be larger.
         let cpu = reaped.cpu.max(self.sampled_cpu);
 
-        // Only the end of the first process is seen here.
+        // Find out whether the kernel killed a process of the job because the whole host ran out of
+        // memory. `observed_end` covers only the job's first process, so a job that can fork may
+        // have lost another process unnoticed.
         let was_killed = observed_end == End::Signalled(Signal::SIGKILL as i32);
         let may_fork = self.policy.children || self.policy.profile == Profile::Compile;
         let host_out_of_memory = oom.has_host_run_out(self.oom_before, was_killed || may_fork);
@@ -267,8 +286,8 @@ impl Supervisor {
         }
     }
 
-    /// Returns the program's exit status, if any. The program stays unreaped, so that its process
-    /// group ID cannot be reused before the group is killed.
+    /// Returns how the job's program has ended, or `None` if it is still running. The program stays
+    /// unreaped, so that its process group ID cannot be reused before the group is killed.
     fn program_end(&mut self) -> io::Result<Option<End>> {
         // Looks for an ended child, without blocking and without reaping it.
         let peek = WaitPidFlag::WEXITED | WaitPidFlag::WNOHANG | WaitPidFlag::WNOWAIT;
@@ -332,7 +351,8 @@ fn become_supervisor() -> Result<()> {
     Ok(())
 }
 
-/// Kills the processes that a killed supervisor may have left in the job's slot.
+/// Kills the processes that an earlier job may have left under this job's user or in its control
+/// group, if that job's supervisor was killed.
 fn kill_leftovers(policy: &Policy) -> Result<()> {
     if let Some(uid) = policy.uid {
         kill::kill_by_uid_and_wait(uid, KILL_TIMEOUT).map_err(step("kill leftover processes"))?;

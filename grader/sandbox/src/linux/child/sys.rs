@@ -44,8 +44,8 @@ fn place_descriptors(given: &[(OwnedFd, RawFd)]) -> nix::Result<()> {
     Ok(())
 }
 
-/// Returns true if no process or zombie has the real user ID `uid`. False proves nothing, since
-/// gVisor does not look.
+/// Returns true if no process or zombie has the real user ID `uid`. A result of false proves
+/// nothing, since gVisor does not check whether the user has processes.
 pub(super) fn is_user_unused(uid: u32) -> bool {
     // -1 is also a valid priority, so only `errno` tells an error.
     Errno::clear();

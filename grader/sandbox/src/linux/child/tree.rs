@@ -13,12 +13,12 @@ use procfs::process::{Stat, StatFlags};
 
 use super::descriptors::number_of;
 
-/// One process.
+/// One process, as `/proc/PID/stat` describes it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Process {
     pub(crate) pid: i32,
     pub(crate) parent: i32,
-    /// Ticks of cpu time, its own and that of the children it waited for.
+    /// The CPU time in clock ticks of the process and of the children that it has waited for.
     pub(crate) ticks: u64,
     /// The number of threads.
     pub(crate) threads: u64,
@@ -32,7 +32,7 @@ impl Process {
         !matches!(self.state, 'Z' | 'X')
     }
 
-    /// Returns whether a signal or a debugger has stopped it.
+    /// Returns whether a signal or a debugger has stopped the process.
     pub(crate) fn is_stopped(&self) -> bool {
         matches!(self.state, 'T' | 't')
     }
@@ -55,8 +55,9 @@ pub(super) fn is_asleep(pid: i32) -> bool {
     true
 }
 
-/// Returns the private memory that a process occupies, in bytes. One that has not executed a
-/// program since it was forked counts as empty, because it may share its parent's.
+/// Returns the private memory that a process occupies, in bytes. Returns `None` for a process that
+/// has not executed a program since it was forked, because that process may share its parent's
+/// memory.
 pub(super) fn private_memory(pid: i32) -> Option<u64> {
     let process = procfs::process::Process::new(pid).ok()?;
     let is_copy = process.stat().ok()?.flags & StatFlags::PF_FORKNOEXEC.bits() != 0;
@@ -85,8 +86,8 @@ pub(super) fn descendants(root: i32) -> Vec<Process> {
     below(root, &all)
 }
 
-/// Returns the descendants of `root` among `all`. The list is read while process IDs are reused, so
-/// its parents may form a cycle.
+/// Returns the descendants of the process `root` among `all`. Process IDs may be reused while `all`
+/// is read, so the parent links may form a cycle.
 fn below(root: i32, all: &[Process]) -> Vec<Process> {
     let mut children: HashMap<i32, Vec<Process>> = HashMap::new();
     for process in all {
@@ -107,7 +108,8 @@ fn below(root: i32, all: &[Process]) -> Vec<Process> {
     descendants
 }
 
-/// Reads the `stat` file of a process or thread. Returns `None` if that has vanished.
+/// Reads the `stat` file of a process or thread. Returns `None` if the process or thread has
+/// vanished.
 fn read_stat(path: impl AsRef<Path>) -> Option<Process> {
     parse(&fs::read(path).ok()?)
 }
@@ -130,8 +132,9 @@ pub(super) fn time(ticks: u64) -> Duration {
     Duration::from_nanos(ticks.saturating_mul(nanoseconds_per_tick))
 }
 
-/// Returns a constant of the system. Before Linux 6.4, `procfs` reads these from `/proc/self/auxv`,
-/// which a supervisor cannot open, because it is not dumpable.
+/// Returns a system constant, such as the page size, from `sysconf`. The crate `procfs` is not
+/// used, because before Linux 6.4 it reads such constants from `/proc/self/auxv`, which a
+/// supervisor cannot open since it is not dumpable.
 fn constant(name: SysconfVar) -> u64 {
     let value = sysconf(name).ok().flatten();
     value.expect("every Linux has this constant").unsigned_abs()

@@ -10,16 +10,18 @@ use crate::linux::protocol::STOP_TIMEOUT;
 
 /// The longest interval between samples.
 pub(super) const MAX_INTERVAL: Duration = Duration::from_millis(250);
-/// A longer gap between samples means that the supervisor was paused, perhaps with the whole host.
+/// The longest gap between samples of a job that counts as normal. A longer gap means that the
+/// supervisor was paused, perhaps with the whole host.
 const MAX_GAP: Duration = Duration::from_secs(1);
 
-/// The time account of one job.
+/// The elapsed time of one job, without the delays that the host has caused.
 pub(super) struct WallClock {
     last_sample: Instant,
     /// The job's CPU time at the last sample.
     cpu_at_last_sample: Duration,
     counted: Duration,
-    /// The process that was stopped at the last sample, and for how long it has been.
+    /// The process that was stopped at the last sample, and for how long that process has been
+    /// stopped.
     stopped: Option<(Process, Duration)>,
     has_seen_pause: bool,
 }
@@ -35,7 +37,10 @@ impl WallClock {
         }
     }
 
-    /// Accounts for the time since the last sample. `cpu` is the job's total CPU time.
+    /// Adds the time since the last sample to `self.counted`, the time that counts towards the
+    /// job's wall-clock limit. Time in which the job was stopped or waited for a CPU or a disk is
+    /// left out. `processes` are the job's current processes, and `cpu` is the job's total CPU
+    /// time.
     pub(crate) fn sample(&mut self, processes: &[Process], cpu: Duration) {
         let stopped_now = processes.iter().find(|process| process.is_stopped());
 

@@ -17,8 +17,8 @@ struct Probed {
 }
 
 impl ProcessSandbox {
-    /// Turns on every layer that the host has and `without` does not name, and records the state of
-    /// all layers.
+    /// Turns on every isolation layer that the host has and `without` does not name, and records
+    /// the state of all layers.
     ///
     /// A layer is one means of isolation, such as a separate user, Landlock or a control group. The
     /// probe is a disposable process that tries to apply them.
@@ -40,6 +40,9 @@ impl ProcessSandbox {
         self.layers.add("rlimits", LayerState::Active);
         self.layers.add("no-new-privileges", LayerState::Active);
         self.layers.add("user", user_state);
+
+        // `add_probed` records namespaces, Landlock and seccomp. `shared_proc` says that namespaces
+        // work only with the host's `/proc`.
         self.isolation = self.layers.add_probed(&support, shared_proc, without);
         self.layers.add("cgroup", cgroup_state);
 
@@ -53,7 +56,8 @@ impl ProcessSandbox {
         Ok(())
     }
 
-    /// Opens slots with user IDs if possible. Returns the state of the `user` layer.
+    /// Tries to give each job a user ID of its own, by opening sandbox slots that have user IDs.
+    /// Returns the state of the isolation layer `user`.
     fn open_users(&mut self, without: &Without) -> LayerState {
         if without.contains(&LayerName::User) {
             return LayerState::Off;
@@ -73,8 +77,8 @@ impl ProcessSandbox {
         }
     }
 
-    /// Opens the control groups if possible, and slots for them unless the users have some. Returns
-    /// the state of the `cgroup` layer.
+    /// Tries to give jobs control groups. Each group belongs to a sandbox slot, so slots are opened
+    /// if `open_users` has not done so. Returns the state of the isolation layer `cgroup`.
     fn open_cgroups(&mut self, without: &Without) -> LayerState {
         if without.contains(&LayerName::Cgroup) {
             return LayerState::Off;
@@ -98,7 +102,8 @@ impl ProcessSandbox {
         }
     }
 
-    /// Removes the control groups, if there are any, and gives up the slots unless users need them.
+    /// Removes the control groups, if there are any. Also gives up the sandbox slots, unless they
+    /// are still needed to reserve user IDs.
     pub(super) fn close_cgroups(&mut self) {
         if let Some(groups) = self.cgroups.take() {
             groups.close();
@@ -108,8 +113,9 @@ impl ProcessSandbox {
         }
     }
 
-    /// Probes the host with each kind of namespaces, strongest first, until one works. If none
-    /// does, returns the result for the strongest.
+    /// Finds out which isolation layers work on this host, by running a disposable process (the
+    /// probe) that tries them. The probe runs with each kind of namespaces, strongest first, until
+    /// a kind works. If none does, returns the result for the strongest kind.
     ///
     /// Namespaces are created either by root (`Owner::Root`), which is tried only if jobs have
     /// their own users, or without privileges in a user namespace (`Owner::User`). The strongest
@@ -122,8 +128,8 @@ impl ProcessSandbox {
             None => None,
         };
 
-        // This job is never run: it only provides a policy for the probe. Its directory can be any
-        // that exists, because nothing is written there.
+        // This job is never run: it only provides the sandbox settings (`policy`) for the probe.
+        // Any existing directory will do, because nothing is written there.
         let job = Job::new(
             &self.executable,
             "/usr",
@@ -159,7 +165,9 @@ impl ProcessSandbox {
         Ok(strongest)
     }
 
-    /// Runs the probe process once. If it gives no answer, every layer counts as unavailable.
+    /// Runs the probe process once, which tries the isolation layers with the settings in `policy`
+    /// and prints which layers work. If the probe gives no answer, every layer counts as
+    /// unavailable.
     fn run_probe(&self, policy: &Policy) -> Probed {
         let output = Command::new(&self.executable)
             .arg(ARGUMENT)

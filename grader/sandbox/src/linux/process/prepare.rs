@@ -11,8 +11,9 @@ use crate::linux::slots::{Lease, chown_directory};
 use crate::{Job, Profile, SandboxError, SandboxMode};
 
 impl ProcessSandbox {
-    /// Reserves a slot, prepares its control group and makes its user the owner of the job's
-    /// directory. Returns `None` for a trusted job, and if the sandbox has no slots.
+    /// Reserves a sandbox slot, which provides a user ID and a control group, for `job`. Sets the
+    /// group's limits, and makes the slot's user the owner of the job's directory. Returns `None`
+    /// for a trusted job, and if the sandbox has no slots.
     pub(super) fn lease(&self, job: &Job) -> Result<Option<Lease>, SandboxError> {
         let Some(slots) = &self.slots else {
             return Ok(None);
@@ -26,6 +27,8 @@ impl ProcessSandbox {
 
         let mut lease = slots.lease()?;
         self.prepare_group(Some(&lease), job)?;
+
+        // When the lease is dropped, this command kills any processes that the job has left.
         let cleanup = self.policy(job, Stage::Cleanup, Some(&lease), Channel::None);
         lease.set_cleanup(self.child_command(&cleanup));
 
@@ -57,8 +60,9 @@ impl ProcessSandbox {
         Ok(())
     }
 
-    /// Returns the control groups if the job can fork or reserve more memory than it may use.
-    /// Otherwise rlimits are enough, and the job saves the 8 ms that joining a group can take.
+    /// Returns the sandbox's control groups if `job` needs a group, which it does if it can fork or
+    /// can reserve more memory than it may use. Otherwise rlimits are enough, and the job saves the
+    /// 8 ms that joining a group can take.
     fn groups_for(&self, job: &Job) -> Option<&Cgroups> {
         let may_fork = job.profile == Profile::Compile || job.children || !self.isolation.seccomp;
         if may_fork || job.limits.stacks > 0 {
@@ -86,7 +90,8 @@ impl ProcessSandbox {
     ///
     /// The sandbox child is a helper process, and `stage` says whether it supervises the job,
     /// probes the host or has another role. `lease` is the job's reserved slot, which provides its
-    /// user ID and control group. A trusted job gets no namespaces, Landlock or seccomp.
+    /// user ID and control group. `channel` says where the program's descriptors 3 and 4, which
+    /// carry its messages, come from. A trusted job gets no namespaces, Landlock or seccomp.
     pub(super) fn policy(
         &self,
         job: &Job,
@@ -99,6 +104,8 @@ impl ProcessSandbox {
         } else {
             self.isolation
         };
+
+        // `groups_for` returns `None` if the job needs no control group.
         let group = match (self.groups_for(job), lease) {
             (Some(groups), Some(lease)) => Some(groups.group(lease.slot())),
             _ => None,

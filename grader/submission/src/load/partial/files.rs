@@ -19,8 +19,8 @@ use moulinette_model::message::Message;
 
 /// Maximum number of directory entries that are listed below one folder.
 const MAX_ENTRIES: usize = 50_000;
-/// The maximum number of files that are listed is this multiple of [`LoadLimits::files`]. The files
-/// beyond that limit itself are named but not read.
+/// The number of files that are listed, as a multiple of [`LoadLimits::files`]. Files beyond that
+/// limit are named but not read.
 const FILES_FACTOR: usize = 2;
 /// Folders that tools create.
 const GENERATED: [&str; 3] = ["target", "__MACOSX", "node_modules"];
@@ -32,9 +32,10 @@ pub(super) struct File {
     /// The path of the file below the outermost folder with code, such as `iter.rs`. The file's
     /// path in the crate must end with this path.
     pub(super) path: String,
-    /// The names of that outermost folder and of the folders around it, the innermost first.
+    /// The names of the outermost folder with code around the file, and of the folders above that
+    /// folder, the innermost first.
     pub(super) surroundings: Vec<String>,
-    /// Whether that outermost folder is the package's folder, so that `path` is the file's whole
+    /// Whether the upload is laid out like the Cargo package, so that `path` is the file's whole
     /// path in the crate.
     pub(super) has_full_path: bool,
     /// The bytes of the file, or the reason why they were not read.
@@ -53,8 +54,9 @@ impl File {
     }
 }
 
-/// Reads the files of `upload`. Once the `limits` are reached, the remaining files get a reason in
-/// place of their contents.
+/// Reads the files of a partial `upload` of `exercise`, the files that are most likely to be graded
+/// first. Once the size `limits` are reached, the remaining files get a reason in place of their
+/// contents.
 pub(super) fn read(
     upload: &Upload<'_>,
     exercise: &Exercise,
@@ -63,6 +65,8 @@ pub(super) fn read(
     let mut files = Vec::new();
     let mut loaded_bytes = 0;
     for listed in list_by_importance(upload, exercise, limits)? {
+        // `path` is relative to `folder`. `has_full_path` says whether it is also the file's whole
+        // path in the crate.
         let Listed {
             folder,
             path,
@@ -81,6 +85,7 @@ pub(super) fn read(
 
         files.push(File {
             name: Path::new(&folder.name).join(&path).display().to_string(),
+            // The names of the enclosing folders later help to find the file's path in the crate.
             surroundings: surroundings(folder, upload.name),
             path,
             has_full_path,
@@ -88,6 +93,7 @@ pub(super) fn read(
         });
     }
 
+    // Treat `mod (1).rs`, as a browser names a repeated download, like `mod.rs`.
     remove_download_numbers(&mut files);
     Ok(files)
 }
@@ -112,7 +118,8 @@ fn list_by_importance<'a>(
     let mut listed = Vec::new();
     for &folder in upload.folders {
         let paths = list(&folder.path, limits)?;
-        // One file at its exact place shows that the folder is laid out like the package.
+        // If any file has the exact path of a starter's source, such as `src/lib.rs`, the folder is
+        // laid out like the crate. All its paths are then whole paths in the crate.
         let has_full_path = paths.iter().any(|path| is_known_source(path, exercise));
         for path in paths {
             listed.push(Listed {
@@ -131,6 +138,7 @@ fn list_by_importance<'a>(
         Reverse((has_known_name, is_rust))
     });
 
+    // List more files than can be read, so that the surplus files can be named in a message.
     listed.truncate(FILES_FACTOR * limits.files);
     Ok(listed)
 }
@@ -179,7 +187,9 @@ fn surroundings(folder: &Folder, upload: &str) -> Vec<String> {
     names.chain([upload]).map(str::to_owned).collect()
 }
 
-/// Returns the sorted paths of the visible files below `folder`.
+/// Returns the sorted paths of the files below `folder`, relative to that folder. Hidden files,
+/// folders that tools create, and names that are not printable text are left out. Fails only on a
+/// fault of the host.
 fn list(folder: &Path, limits: &LoadLimits) -> Result<Vec<String>, LoadError> {
     let walk = WalkDir::new(folder)
         .follow_root_links(false)
@@ -191,7 +201,8 @@ fn list(folder: &Path, limits: &LoadLimits) -> Result<Vec<String>, LoadError> {
     for result in walk.into_iter().filter_entry(is_listed).take(MAX_ENTRIES) {
         let entry = match result {
             Ok(entry) => entry,
-            // An entry that cannot be listed is skipped, unless the host is to blame.
+            // A directory entry that cannot be listed is skipped. `blame_upload` fails if the cause
+            // is the host and not the upload.
             Err(error) => {
                 let path = error.path().unwrap_or(folder).to_owned();
                 if let Some(source) = error.into_io_error() {
@@ -216,7 +227,8 @@ fn list(folder: &Path, limits: &LoadLimits) -> Result<Vec<String>, LoadError> {
     Ok(paths)
 }
 
-/// Returns whether a file or folder may hold work: it is not hidden, and no tool created it.
+/// Returns whether a directory entry may hold a student's work: the entry is not hidden, and no
+/// tool created it.
 fn is_listed(entry: &DirEntry) -> bool {
     let name = entry.file_name().to_string_lossy();
     // A module may be named `target`.

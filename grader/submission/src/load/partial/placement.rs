@@ -15,11 +15,11 @@ use crate::sources::{file_name, normalize};
 use moulinette_course::module_tree::other_module_file;
 use moulinette_model::exercise::Exercise;
 
-/// The maximum number of rounds of placing files. Each round can place the modules that the files
-/// of the previous round declare.
+/// The maximum number of rounds in which uploaded files are matched with paths in the crate. Each
+/// round can match the modules that the files of the previous round declare.
 const MAX_ROUNDS: usize = 10;
 
-/// The place of a file in the crate.
+/// The result of looking for the path in the crate of one file of a partial upload.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Place {
     /// The file has this path in the crate.
@@ -30,9 +30,11 @@ pub(super) enum Place {
     Unknown,
 }
 
-/// Returns the place in the crate of each of the uploaded `files`, in the same order.
+/// Works out the path in the crate of each of the `files` of a partial upload, and returns the
+/// results in the same order. For example, an uploaded `iter.rs` is placed at `src/list/iter.rs`.
 pub(super) fn place(files: &[File], exercise: &Exercise) -> Vec<Place> {
-    // The paths that a file can be placed at.
+    // Collect the paths that a file can be placed at: the starter's files, the crate's root file,
+    // and the paths to which the student has moved a module or a program.
     let mut paths: BTreeSet<String> = exercise.starter.files.keys().cloned().collect();
     paths.insert(exercise.entry.clone());
     paths.extend(moved_modules(files, &paths));
@@ -45,7 +47,8 @@ pub(super) fn place(files: &[File], exercise: &Exercise) -> Vec<Place> {
             .map(|file| choose(file, files, &paths, exercise))
             .collect();
 
-        // The placed files may refer to further files. Stop when they add no new path.
+        // The placed files may refer to further files, with `mod name;` or in a string as for
+        // `include_str!`. Stop when they add no new path.
         let known_before = paths.len();
         paths.extend(missing_modules(files, &places, exercise));
         paths.extend(quoted_files(files, &places));
@@ -56,10 +59,12 @@ pub(super) fn place(files: &[File], exercise: &Exercise) -> Vec<Place> {
     places
 }
 
-/// Chooses the place of `file` among the known `paths` of the crate. `files` are all uploaded
-/// files, including `file`.
+/// Chooses which of the crate's known `paths` the uploaded `file` stands for. `files` are all files
+/// of the partial upload, including `file`.
 fn choose(file: &File, files: &[File], paths: &BTreeSet<String>, exercise: &Exercise) -> Place {
     let starter = &exercise.starter;
+
+    // A path fits if it ends with the uploaded path: `iter.rs` fits `src/list/iter.rs`.
     let mut candidates: Vec<&String> = paths.iter().filter(|path| fits(file, path)).collect();
 
     // Whether `file` is an exact copy of the starter's file at a path.
@@ -68,14 +73,17 @@ fn choose(file: &File, files: &[File], paths: &BTreeSet<String>, exercise: &Exer
         original.is_some_and(|bytes| file.contents.as_ref() == Ok(bytes))
     };
 
-    // A file that shares its name with a test file is the work, unless it is a copy of that file.
+    // Each `prefer` keeps only the candidates with the best score, so earlier rules take
+    // precedence. A file that fits both a source file and a test or an example is taken for the
+    // source file, unless it is an exact copy of the test or example.
     prefer(&mut candidates, |path| {
         is_unchanged(path) && is_outside_build(path)
     });
     prefer(&mut candidates, |path| !is_outside_build(path));
 
-    // The evidence, strongest first: the files and folders around the file, its contents, and the
-    // folders that the assignment is about.
+    // Then prefer, in this order: the path that keeps the file next to an uploaded crate root, the
+    // path whose folders are named in the upload (`week2` in `ada_week2.zip`), the path whose
+    // starter file is identical, and a path in a folder that the assignment is about.
     prefer(&mut candidates, |path| {
         is_beside_root(file, files, path, exercise)
     });
@@ -89,7 +97,8 @@ fn choose(file: &File, files: &[File], paths: &BTreeSet<String>, exercise: &Exer
     match candidates.as_slice() {
         [] => Place::Unknown,
         [path] => Place::At((*path).clone()),
-        // If the file equals several files of the starter, it changes nothing in any of the places.
+        // If the file equals several files of the starter, the choice among them makes no
+        // difference.
         [path, ..] if is_unchanged(path) => Place::At((*path).clone()),
         _ => Place::AnyOf(candidates.into_iter().cloned().collect()),
     }
@@ -180,8 +189,11 @@ fn moved_programs<'a>(
     paths.filter(|path| moved_program(path, exercise).is_some())
 }
 
-/// Returns a path for each `mod name;` that has no file yet, in the crate that consists of the
-/// starter and of the uploaded `files` in their `places`.
+/// Returns a path for each `mod name;` that has no file yet, so that an uploaded file can be
+/// matched with a module that the student added.
+///
+/// The crate that is searched consists of the starter and of the uploaded `files` whose path in the
+/// crate is known from `places`.
 fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec<String> {
     let mut code = BTreeMap::new();
     for (path, bytes) in exercise.starter.files.iter() {
@@ -197,6 +209,7 @@ fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec
         code.insert(path.clone(), file.text().to_owned());
     }
 
+    // Walk the module tree from each crate root: the programs, and the exercise's main root file.
     let mut roots = Vec::from_iter(exercise.programs.iter().map(|program| &program.path));
     roots.extend(moved_programs(files, exercise));
     roots.push(&exercise.entry);
@@ -207,6 +220,8 @@ fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec
     for root in roots {
         for module in modules::read(&code, root, &cfg) {
             for item in &module.items {
+                // `missing_files` holds `name.rs` and `name/mod.rs` if the module's file does not
+                // exist. Choose the form that the upload suggests.
                 missing.extend(choose_module_file(&item.missing_files, files).cloned());
             }
         }
@@ -226,8 +241,9 @@ fn choose_module_file<'c>(candidates: &'c [String], files: &[File]) -> Option<&'
     candidates.last()
 }
 
-/// Returns the paths in the crate that a placed Rust file names in a string, as in `include_str!`,
-/// and that fit one of the `files` without a place.
+/// Returns paths in the crate for the uploaded `files` that have no path yet, according to
+/// `places`. A path is returned if it fits such a file, and an uploaded Rust file names the path in
+/// a string, as in `include_str!`.
 fn quoted_files(files: &[File], places: &[Place]) -> Vec<String> {
     let mut quoted = BTreeSet::new();
     for (file, path) in placed(files, places) {
@@ -248,7 +264,7 @@ fn quoted_files(files: &[File], places: &[Place]) -> Vec<String> {
     paths
 }
 
-/// Returns each uploaded Rust file that has exactly one place, with the path of that place.
+/// Returns each uploaded Rust file whose path in the crate is certain, together with that path.
 fn placed<'a>(
     files: &'a [File],
     places: &'a [Place],

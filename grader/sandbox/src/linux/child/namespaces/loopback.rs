@@ -13,7 +13,8 @@ use crate::linux::child::error::{ChildError, Result};
 /// The size of `struct nlmsghdr`, with which every netlink message begins.
 const HEADER_BYTES: usize = 16;
 
-/// Asks the kernel to bring the interface up, and waits for its answer.
+/// Asks the kernel, over a netlink socket, to bring the loopback interface up, and waits for the
+/// answer. The interface is down in a new network namespace.
 pub(super) fn bring_up() -> Result<()> {
     let request = request();
     let netlink = socket(
@@ -36,6 +37,7 @@ pub(super) fn bring_up() -> Result<()> {
     let mut buffers = [IoSliceMut::new(&mut answer)];
     let length = recvmsg::<NetlinkAddr>(fd, &mut buffers, None, MsgFlags::empty())?.bytes;
 
+    // The kernel's acknowledgement holds zero, or a negated error number.
     match status_of(&answer[..length]) {
         Some(0) => Ok(()),
         Some(negated_errno) => Err(io::Error::from_raw_os_error(-negated_errno).into()),

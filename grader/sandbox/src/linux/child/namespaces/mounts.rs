@@ -12,22 +12,26 @@ use super::{Namespaces, Proc};
 use crate::linux::child::error::{Result, step};
 use crate::linux::child::view::{Access, AllowedPath};
 
-/// The mount point on which the new root is assembled. It exists everywhere and no job needs it.
+/// The mount point on which a job's new root directory is assembled. This directory exists on every
+/// host, and no job needs it.
 const STAGING_ROOT: &str = "/sys";
 /// Options of the new root's tmpfs, which holds only mount points.
 const ROOT_SIZE: &str = "size=256k,nr_inodes=512,mode=755";
-/// Disables set-user-ID programs and devices.
+/// The mount flags that disable set-user-ID programs and devices.
 const UNPRIVILEGED: MsFlags = MsFlags::MS_NOSUID.union(MsFlags::MS_NODEV);
 /// An argument of `mount` that is left out.
 const NONE: Option<&str> = None;
 
-/// Assembles the new root and makes it this process's root. Requires a new mount namespace.
+/// Builds a root directory that contains only the paths that the job may access, and makes it this
+/// process's root. `config` lists those paths, and says whether the job gets a `/proc`. Requires a
+/// new mount namespace.
 pub(super) fn change_root(config: &Namespaces<'_>) -> Result<()> {
     // Keep the following mounts from propagating to the host.
     change_flags("/", MsFlags::MS_REC | MsFlags::MS_PRIVATE)
         .map_err(step("make mounts private"))?;
 
-    // The new root is a small tmpfs. It is filled at `STAGING_ROOT` before the switch.
+    // The new root is a small tmpfs, in which `UNPRIVILEGED` disables set-user-ID programs and
+    // devices. The tmpfs is mounted and filled at `STAGING_ROOT` before it becomes the root.
     mount(
         Some("none"),
         STAGING_ROOT,
@@ -41,8 +45,8 @@ pub(super) fn change_root(config: &Namespaces<'_>) -> Result<()> {
     }
     mount_allowed_paths(config)?;
 
-    // This stacks the old root on top of the new one, from where it is detached. It needs no
-    // directory for the old root; see `pivot_root(2)`.
+    // `pivot_root(".", ".")` stacks the old root on top of the new root, from where the old root is
+    // then detached. This needs no directory for the old root; see `pivot_root(2)`.
     env::set_current_dir(STAGING_ROOT)?;
     pivot_root(".", ".").map_err(step("change the root"))?;
     umount2(".", MntFlags::MNT_DETACH).map_err(step("leave the old root"))?;
@@ -64,7 +68,8 @@ fn mount_proc(proc: &Proc) -> Result<()> {
     mounted.map_err(step("mount /proc"))
 }
 
-/// Adds each allowed path to the new root, unless a parent with the same access is mounted there.
+/// Mounts each path that the job may access in the job's new root directory. A path is skipped if a
+/// parent directory is already mounted there with the same access.
 fn mount_allowed_paths(config: &Namespaces<'_>) -> Result<()> {
     let mut mounted: Vec<&AllowedPath> = Vec::new();
     for allowed in config.allowed_paths {
@@ -86,7 +91,8 @@ fn mount_allowed_paths(config: &Namespaces<'_>) -> Result<()> {
 
         let added = add_path(source, allowed)
             .map_err(step(&format!("mount `{}`", allowed.path.display())))?;
-        // Only a real mount makes the paths below it available.
+        // `add_path` copies a symlink to a directory instead of mounting it. Only a real mount
+        // makes the paths below it available.
         if added == Added::Mount {
             mounted.push(allowed);
         }
@@ -101,8 +107,8 @@ enum Added {
     Symlink,
 }
 
-/// Mounts `source` at an allowed path of the new root, with that path's access. A symlink to a
-/// directory is copied instead.
+/// Mounts `source` at the path `allowed.path` of the job's new root directory, with the access that
+/// `allowed` grants. A symlink to a directory is copied instead.
 fn add_path(source: &Path, allowed: &AllowedPath) -> Result<Added> {
     let target = Path::new(STAGING_ROOT).join(allowed.path.strip_prefix("/")?);
     if let Some(parent) = target.parent() {
@@ -134,7 +140,8 @@ fn bind(source: &Path, target: &Path) -> nix::Result<()> {
     mount(Some(source), target, NONE, flags, NONE)
 }
 
-/// Sets the flags for `access` on a bind mount. The call that creates one ignores them.
+/// Sets the flags for `access` on the bind mount at `target`. This takes a remount, because the
+/// call that creates a bind mount ignores the flags.
 fn restrict_mount(target: &Path, access: Access) -> io::Result<()> {
     let restrictions = match access {
         Access::Read => UNPRIVILEGED | MsFlags::MS_RDONLY,

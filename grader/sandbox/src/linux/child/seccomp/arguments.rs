@@ -25,7 +25,8 @@ const NAMESPACES: u64 = (libc::CLONE_NEWNS
 const THREAD: u64 = libc::CLONE_THREAD as u64;
 /// Masks out the flags in the `type` argument of `socket`.
 const SOCKET_TYPE: u64 = 0xf;
-/// Names a mapping, as the C library does for the memory it hands out.
+/// The `prctl` option that names a memory mapping, as the C library does for the memory that it
+/// hands out.
 const PR_SET_VMA: u64 = 0x5356_4d41;
 
 /// Adds the rules for all calls whose arguments are checked.
@@ -39,11 +40,12 @@ pub(super) fn add_rules(rules: &mut Rules, rights: Rights) -> Result<()> {
     allow_sockets(rules, rights.network)
 }
 
-/// Allows `kill(pid, signal)` and `tgkill(pid, thread, signal)` for this process, and for others if
-/// the job has the right. `SIGSTOP` is never allowed, so a stop always comes from the host.
+/// Adds to the seccomp `rules` the permission for `kill(pid, signal)` and `tgkill(pid, thread,
+/// signal)`. A job may signal its own process, `own_pid`, and other processes only if
+/// `rights.signal` is set. `SIGSTOP` is never allowed, so a stop always comes from the host.
 ///
-/// The number in each condition is the position of the argument: `equals(0, own_pid)` tests the
-/// first one.
+/// The number in each condition is the index of the system call's argument: `equals(0, own_pid)`
+/// tests the first argument, and `is_not_stop(2)` requires that the third is not `SIGSTOP`.
 fn allow_signals(rules: &mut Rules, rights: Rights, own_pid: u64) -> Result<()> {
     allow(
         rules,
@@ -90,7 +92,11 @@ fn allow_own_settings(rules: &mut Rules, own_pid: u64) -> Result<()> {
     Ok(())
 }
 
-/// Allows the harmless operations on open files: terminal queries, flags, duplicates and locks.
+/// Adds to the seccomp `rules` the permission for harmless operations on open files: terminal
+/// queries, flags, duplicates and locks. `rights` holds the job's extra permissions.
+///
+/// The number in each condition is the index of the system call's argument: `equals(1, request)`
+/// tests the second argument.
 fn allow_file_operations(rules: &mut Rules, rights: Rights) -> Result<()> {
     // `utimensat` sets the times of a file. A job with the right to change file attributes needs no
     // rule here, because it may make this call with any arguments. Other jobs must pass a null path
@@ -171,7 +177,8 @@ fn allow<const N: usize>(
     Ok(())
 }
 
-/// Compares an argument that is 32 bits wide, whatever is in the other half of the register.
+/// Returns the condition that the 32-bit system call argument with index `argument` equals `value`.
+/// The other half of the register is ignored.
 fn equals(argument: u8, value: u64) -> Result<SeccompCondition> {
     SeccompCondition::new(argument, Width::Dword, Is::Eq, value)
 }
@@ -189,7 +196,8 @@ fn is_null(argument: u8) -> Result<SeccompCondition> {
     SeccompCondition::new(argument, Width::Qword, Is::Eq, 0)
 }
 
-/// Compares the first two arguments of `socket` and `socketpair`.
+/// Returns the conditions that the first two arguments of `socket` or `socketpair` are `family` and
+/// `kind`.
 fn is_socket(family: i32, kind: i32) -> Result<[SeccompCondition; 2]> {
     let has_family = equals(0, family as u64)?;
     let has_kind = SeccompCondition::new(1, Width::Dword, Is::MaskedEq(SOCKET_TYPE), kind as u64)?;

@@ -154,7 +154,8 @@ pub(super) const RUN: &[i64] = &[
     libc::SYS_uname,
 ];
 
-/// Older equivalents of those calls, which only x86-64 has.
+/// The older equivalents of the system calls in `RUN`, which only x86-64 has. Every job may make
+/// these calls too.
 #[cfg(target_arch = "x86_64")]
 pub(super) const RUN_LEGACY: &[i64] = &[
     libc::SYS_access,
@@ -217,8 +218,8 @@ pub(super) const LOOPBACK: &[i64] = &[
     libc::SYS_setsockopt,
 ];
 
-/// Calls that fail with `EOPNOTSUPP`, as on some file systems. `fallocate` could take a whole disk
-/// between two samples of a job's files, and without making any file longer.
+/// The system calls that fail with `EOPNOTSUPP`, as they do on some file systems. `fallocate` could
+/// fill a whole disk between two measurements of a job's files, and without making any file longer.
 pub(super) const UNSUPPORTED: &[i64] = &[libc::SYS_fallocate];
 
 /// Calls that fail with `ENOSYS`, so that libraries fall back to older calls whose arguments the

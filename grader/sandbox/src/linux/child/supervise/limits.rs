@@ -37,7 +37,8 @@ impl Supervisor {
         Ok(self.exceeded_limit(&processes))
     }
 
-    /// Returns the first limit that the latest sample exceeds.
+    /// Returns the first limit that the job has exceeded, if any. `processes` are the job's current
+    /// processes, and `self` holds the job's latest CPU time and elapsed time.
     fn exceeded_limit(&self, processes: &[Process]) -> Option<End> {
         let policy = &self.policy;
         let limits = &policy.limits;
@@ -49,16 +50,18 @@ impl Supervisor {
             return Some(End::Wall);
         }
 
-        // A task is a thread or a process. Only untrusted programs in a sandbox have this limit.
+        // A task is a thread or a process. Only untrusted programs have a limit on tasks, and only
+        // if the sandbox is on (`confined`).
         let has_task_limit = policy.confined && policy.profile != Profile::Trusted;
         let tasks: u64 = processes.iter().map(|process| process.threads).sum();
         if has_task_limit && tasks > limits.tasks {
             return Some(End::Processes);
         }
 
-        // A control group limits the job's total memory. Without one, rlimits are not enough in two
-        // cases: they apply to each child process separately, and they are raised by the room for
-        // thread stacks. The total is then checked here.
+        // A control group limits the job's total memory. Without a group, the kernel's per-process
+        // limits (rlimits) are not enough in two cases: a job with `children` gets the limit for
+        // each process, and the room for thread `stacks` raises the limit. The total is then
+        // checked here, against the most memory that may be `resident`.
         let can_outgrow_rlimits = policy.children || limits.stacks > 0;
         let must_check_memory = policy.confined && policy.group.is_none() && can_outgrow_rlimits;
         if must_check_memory && total_memory(processes) > limits.resident() {
