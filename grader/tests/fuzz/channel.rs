@@ -46,8 +46,8 @@ fn hidden(stdout: Vec<u8>) -> Result<Vec<CheckRecord>, JudgeError> {
         seed: 0,
         shrinks: true,
     };
-    let attempts = checking.hidden(&["a", "b"], Hangs::default())?;
-    Ok(attempts.into_iter().map(|attempt| attempt.record).collect())
+    let runs = checking.hidden(&["a", "b"], Hangs::default())?;
+    Ok(runs.into_iter().map(|run| run.record).collect())
 }
 
 const TOKEN: u64 = 0x1234_5678_9abc_def0;
