@@ -19,6 +19,11 @@ const REMOVED_OPTIONS: &[RemovedOption] = &[
         remedy: "set NO_COLOR=1 to turn colours off, or CLICOLOR_FORCE=1 to turn them on",
     },
     RemovedOption {
+        command: None,
+        names: &["--export-anyway drafts"],
+        remedy: "write `--export-anyway unsubmitted` instead",
+    },
+    RemovedOption {
         command: Some("grade"),
         names: &["--fail-under-each"],
         remedy: "grade one exercise at a time, with `--exercise ID --fail-under PCT`",
@@ -26,7 +31,7 @@ const REMOVED_OPTIONS: &[RemovedOption] = &[
     RemovedOption {
         command: Some("kit"),
         names: &["--dry-run"],
-        remedy: "leave it out; pruning removes only files that grading can make again",
+        remedy: "pruning has no preview now; it removes only files that grading can make again",
     },
     RemovedOption {
         command: Some("kit"),
@@ -60,12 +65,7 @@ const REMOVED_OPTIONS: &[RemovedOption] = &[
 /// Returns the message to print in place of clap's `error`, if the error is about a removed option.
 /// `command` is the name of the command that was given, such as `grade`.
 pub(crate) fn explain(error: &clap::Error, command: Option<&str>) -> Option<String> {
-    let unknown = match error.kind() {
-        ErrorKind::UnknownArgument => error.get(ContextKind::InvalidArg)?,
-        ErrorKind::InvalidSubcommand => error.get(ContextKind::InvalidSubcommand)?,
-        _ => return None,
-    };
-    let name = unknown.to_string();
+    let name = refused_words(error)?;
 
     for option in REMOVED_OPTIONS {
         if !option.names.contains(&name.as_str()) {
@@ -81,4 +81,23 @@ pub(crate) fn explain(error: &clap::Error, command: Option<&str>) -> Option<Stri
         return Some(format!("{subject} was removed in version 2.0; {remedy}"));
     }
     None
+}
+
+/// Returns the words of the command line that clap refused: an option, a subcommand, or an option
+/// with its value. Returns `None` for any other kind of `error`.
+fn refused_words(error: &clap::Error) -> Option<String> {
+    match error.kind() {
+        ErrorKind::UnknownArgument => Some(error.get(ContextKind::InvalidArg)?.to_string()),
+        ErrorKind::InvalidSubcommand => {
+            Some(error.get(ContextKind::InvalidSubcommand)?.to_string())
+        }
+        ErrorKind::InvalidValue => {
+            // Clap describes the option with a placeholder, as in `--format <FORMAT>`.
+            let usage = error.get(ContextKind::InvalidArg)?.to_string();
+            let option = usage.split(' ').next()?;
+            let value = error.get(ContextKind::InvalidValue)?;
+            Some(format!("{option} {value}"))
+        }
+        _ => None,
+    }
 }
