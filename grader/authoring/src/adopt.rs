@@ -201,9 +201,9 @@ impl Adoption {
         Ok((update, self.summary))
     }
 
-    /// Finds an exercise that passed its trial, but changes a path crate that another exercise uses
-    /// which has not passed a trial. Returns the index in `passed` of the first such exercise, and
-    /// the conflict.
+    /// Finds the first exercise in `passed` that would change a path crate which another exercise
+    /// of the course also uses. That is a conflict unless the other exercise has passed a trial
+    /// too. Returns the index in `passed`, and the conflict.
     fn find_helper_conflict(&self) -> Result<Option<(usize, ExistingError)>, AdoptError> {
         let ids = self
             .passed

@@ -133,12 +133,12 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
     let id = &package.exercise.id;
     let solution = CrateCode::read(course, &format!("reference/{id}"), &package.suite);
 
-    // List the files that students get. `published.searched` leaves out the texts that were written
-    // for students, such as the starter's code.
+    // List the files that students get. `published.searched` has the files to search. Texts that
+    // were written for students, such as the starter's code, are not among them.
     let published = Published::collect(course, package, &solution, kit);
 
-    // Search for the exercise's own solution, and for the solution of each other exercise that a
-    // quick comparison finds in these files.
+    // Prepare a search for the exercise's own solution. Add a search for each other exercise whose
+    // solution resembles these files in a quick comparison.
     let mut searches = vec![Search::new(course, package, &solution, &published)];
     for other in find_similar(course, package, &published) {
         searches.push(Search::for_other(course, &other, &published));
@@ -247,15 +247,17 @@ impl Search {
             }
         }
 
-        // A passage is public anyway if it occurs in a text that was written for students, such as
-        // the starter's code. `normalize` removes white space.
+        // `public` collects the passages that are no leak. A passage is no leak if it occurs in a
+        // text that was written for students, such as the starter's code. `normalize` removes white
+        // space.
         let mut public = BTreeSet::new();
         for text in &published.for_students {
             public.extend(passages.find(&normalize(text)));
         }
 
-        // Data files often repeat each other, so a plain copy of a private data file (`Kind::File`)
-        // is no leak. Such a copy counts only inside an archive or in the build script's output.
+        // Data files often have equal contents, so a passage of a private data file (`Kind::File`)
+        // is no leak if an ordinary published file has it too. Archives and the outputs of the
+        // build script are not ordinary files, and excuse no passage.
         for file in published.searched.iter().filter(|file| !file.is_generated) {
             if !archives::is_archive(&file.bytes) {
                 let found = passages.find(&normalize(&file.bytes)).into_iter();

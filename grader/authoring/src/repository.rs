@@ -171,8 +171,8 @@ impl Writer<'_> {
         let mut folders = BTreeMap::new();
         let mut manifests = BTreeMap::new();
         for (id, package) in &catalog.packages {
-            // If the student has renamed the folder, a new `exNN` would be graded instead of their
-            // work.
+            // If the student has renamed the exercise's folder, use the renamed folder. A new
+            // starter in `exNN` would be graded instead of the student's work.
             if let Some(renamed) = starter::find_renamed(self.root, catalog, id) {
                 self.warn(format!(
                     "{id} is already in `{renamed}`, so no starter was written"
@@ -235,9 +235,9 @@ impl Writer<'_> {
             // The list of members covers all numbered folders, such as `ex07`, with one glob.
             let matches_glob = id.number().is_some() && !is_renamed;
 
-            // In an existing manifest, list each member that the glob misses, and exclude each
-            // separate workspace that the glob matches. A student who has renamed a folder must
-            // list that folder.
+            // Extend the existing manifest, if there is one. Add each member that the glob misses
+            // to `members`. Add each separate workspace that the glob matches to `exclude`. A
+            // folder that the student has renamed is not added: the student must list it.
             let needs_own_entry = !matches_glob && !is_renamed;
             if is_member && needs_own_entry {
                 self.add_to_manifest("members", &folder)?;

@@ -56,7 +56,7 @@ pub enum SampleError {
     /// A folder outside the course is unreadable.
     #[error(transparent)]
     Read(#[from] CourseError),
-    /// The base is a starter whose translation is invalid.
+    /// The sample is based on a starter whose translation is invalid.
     #[error(transparent)]
     Translation(#[from] TranslationError),
     /// An exported file cannot be written.
@@ -103,8 +103,9 @@ pub fn read_crate(directory: &Path) -> Result<Files, CourseError> {
     Ok(files)
 }
 
-/// Returns whether a sample that is stored as a patch inherits the file `path` from the patched
-/// crate. Patches describe all files but `expected.toml` and `Cargo.lock`.
+/// Returns whether a sample's patch covers the file `path`, so that the sample gets that file from
+/// the crate that the patch applies to. This is so for all files but `expected.toml` and
+/// `Cargo.lock`.
 fn is_patched(path: &str) -> bool {
     path != EXPECTED && path != "Cargo.lock"
 }

@@ -148,9 +148,10 @@ pub async fn exercise(
     //    case with the index `REFERENCE`.
     let mut proven_tests = 0;
     if plan.has_reference && outcomes[REFERENCE].is_right() {
-        // Compare the public checks with `cargo test`, which builds the reference again. The option
-        // `--one-in N` deals the mutants and samples out to N runs. The comparison is needed only
-        // once, so it is left to the run that gets the first of them.
+        // Compare the public checks with `cargo test`, which builds the reference again. With
+        // `--one-in N`, the mutants and samples are divided among N runs of `verify`. The
+        // comparison is needed only once, so only the run that gets the first mutant or sample
+        // makes it.
         let gets_first_case = selection.is_in_share(id, 0);
         if gets_first_case {
             for message in cargo_test::differences(grader, package).await? {
@@ -245,7 +246,7 @@ struct Plan<'p> {
     mutants: Range<usize>,
     /// The indices in `cases` of the mutants that test when points are capped.
     cap_cases: Range<usize>,
-    /// The indices of the samples.
+    /// The indices in `cases` of the samples.
     samples: Range<usize>,
 }
 
@@ -268,11 +269,12 @@ impl<'p> Plan<'p> {
         match mutants::read(course, package) {
             Ok(valid) => {
                 mutants = valid;
-                // Check the declarations for the cap, which limits the points of work that fails a
-                // critical check.
+                // Validate the settings that concern the cap: the core operations, the invariants,
+                // and the mutants that are declared `harmless`.
                 problems.extend(cap::problems(course, package, rules, &mutants));
 
-                // The starter must fail each check that no mutant or sample is declared to fail.
+                // Every check must be seen to fail at least once. So the starter must fail each
+                // check that no mutant or sample is declared to fail.
                 never_failed = never_failed::checks(course, package, &mutants);
             }
             Err(invalid) => problems.extend(invalid),
@@ -283,9 +285,9 @@ impl<'p> Plan<'p> {
             Err(invalid) => problems.extend(invalid),
         }
 
-        // Three cases come first: the reference, the starter (template), and the "core" case, which
-        // is the reference with `todo!()` in every function that critical checks must not call.
-        // Selecting cases by name can leave them out, but `--one-in N` cannot.
+        // Three cases come first: the reference, the starter (template), and the "core" case. The
+        // core case is the reference with `todo!()` in every function that critical checks must not
+        // call. Selecting cases by name can leave out these three, but `--one-in N` cannot.
         let reference = reference_and_template::reference_case(course, package, rules);
         let has_reference = selection.matches(&reference.location);
         let mut cases = vec![reference];
@@ -298,8 +300,9 @@ impl<'p> Plan<'p> {
         }
         cases.retain(|case| selection.matches(&case.location));
 
-        // Each mutant must be caught by its checks. Mutants that are declared `harmless` or
-        // `safety` also give cases that test whether the points are capped.
+        // Each mutant must be caught by its checks. A mutant may give a second case, which tests
+        // the cap. A mutant that is declared `harmless` must pass all critical checks, and a mutant
+        // that is declared `safety` must fail a critical check.
         let mutant_cases = mutants.iter().map(Mutant::case).collect();
         let cap_cases = cap::mutant_cases(course, package, &mutants);
 

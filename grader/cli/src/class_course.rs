@@ -44,8 +44,9 @@ pub(super) fn recall<P: AsRef<Path>>(dirs: &[P], common: &Common) -> Result<Comm
         )));
     }
 
-    // Messages can advise the user to run another command. Record the course, so that such advice
-    // includes `--course` unless the advised command finds the course in the class directory.
+    // Messages can advise the user to run another command, and may add `--course` to it. A command
+    // on a class needs no such option if the class has stored the paths in use
+    // (`is_stored_in_class`). That is assumed unless the user gave `--rubrics`.
     command_line::update_context(|context| {
         context.course = Some(course.clone());
         context.is_stored_in_class = common.rubrics.is_none();

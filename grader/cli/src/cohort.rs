@@ -177,8 +177,9 @@ fn set_up_class(
         update.class.state.language = common.language();
     }
 
-    // Record `--exercise`, so that later runs grade the same exercises. A new assignment replaces
-    // the recorded exercises even without that option.
+    // Record whether `--exercise` chose the exercises, so that later runs grade the same ones. If
+    // the assignment changes and that option is absent, an earlier choice is forgotten, and the
+    // class follows the new assignment.
     if !args.exercises.is_empty() || changes_assignment {
         let state = &mut update.class.state;
         state.name_exercises(&args.exercises, &catalog.rules);
@@ -373,9 +374,9 @@ fn select(
     selection::catalog(course, &exercises, &with_class_assignment)
 }
 
-/// Fails if no assignment is selected, and some tests are left out because they are not released.
-/// The tests of a new class would then change on the release date, so the class could not be scored
-/// again.
+/// Fails if no assignment is selected, and the catalog lacks some tests because they are not
+/// released yet. A class that was created now would have other tests after the release date, and
+/// could then not be scored again.
 fn require_fixed_tests(catalog: &Catalog) -> Result<(), CliError> {
     if catalog.rules.selected_assignment.is_some() {
         return Ok(());

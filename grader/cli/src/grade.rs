@@ -90,8 +90,9 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     let unreleased = selection::retain_released_tests(&mut catalog, time, &args.exercises, common)?;
     let catalog = Arc::new(catalog);
 
-    // The baseline is the earlier scorecard that `--baseline` compares with. An output file may be
-    // the baseline's own file. Such outputs are taken out of `reports`, and are handled separately.
+    // The baseline is the earlier scorecard that `--baseline` compares with. An option such as
+    // `--output` may name the same file, in order to update the baseline. `withhold` takes such
+    // outputs out of `reports`, because they are not always written.
     let mut reports = args.output.open(Some(&args.dir), common)?;
     let baseline = args.gate.baseline.as_ref();
     let baseline_outputs = match baseline {
@@ -112,7 +113,8 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     // Remove the data that the reader, given by `--audience`, may not see.
     let redacted = args.output.redact(full_card.clone());
 
-    // A grading that failed or that leaves out exercises must not overwrite the baseline.
+    // Decide which files may be written. The baseline is not overwritten if this grading is
+    // incomplete, misses a gate, or lacks an exercise in which the baseline passed a check.
     let writable = protect_baseline(&redacted, baseline, baseline_outputs, common);
     if writable.can_save_last_card {
         // The command `explain` reads this copy.

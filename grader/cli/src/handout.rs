@@ -276,7 +276,8 @@ pub(super) fn needs_solutions(command: &str) -> CliError {
     ))
 }
 
-/// Returns the version, followed by whether this program contains solutions.
+/// Returns this program's version, with a remark that says whether the program is an instructor's
+/// build with solutions, a student's handout, or a build without a course.
 pub(super) fn version() -> &'static str {
     if Program::current().embedded.has_course() {
         concat!(

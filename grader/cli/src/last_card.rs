@@ -150,7 +150,7 @@ pub(super) fn path(common: &Common) -> Result<PathBuf, CliError> {
 
 /// The files that may hold the last scorecard.
 struct Places {
-    /// The file in the cache.
+    /// The file in the cache directory, which is normally used.
     usual: PathBuf,
     /// The file in the temporary directory, used if the cache cannot be written.
     spare: PathBuf,

@@ -146,14 +146,16 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
     }
 
     let mut adoption = Adoption::start(inputs)?;
-    // Each round grades the pending exercises in a temporary course, which exists as long as
-    // `_folder` does. An exercise stays pending if it is to be tried again with other settings.
+    // Each round grades the pending exercises in a temporary course, whose folder is deleted when
+    // `_folder` is dropped. An exercise stays pending if it is to be tried again with other
+    // settings.
     while let Some((course, _folder)) = adoption.pending_course()? {
         let grader = session::default_grader(course, common)?;
         session::run_interruptible(&grader, adoption.try_pending(&grader))??;
     }
 
-    // `update` has the files to write into the course. The summary is empty if no exercise works.
+    // `update` has the files to write into the course. `is_empty` means that no exercise was
+    // adopted. The summary is still printed then, because it says why.
     let (update, summary) = adoption.finish()?;
     if summary.is_empty() {
         output::print(&summary.to_string())?;

@@ -35,7 +35,8 @@ impl Program {
         CURRENT.get().expect("`main` installs the program first")
     }
 
-    /// Returns the source policy in the current language.
+    /// Returns the text of the policy, the rules on what a submission may use, in the current
+    /// language.
     pub(crate) fn policy(&self) -> &'static str {
         match locale::current() {
             Language::English => self.english_policy,

@@ -183,9 +183,10 @@ fn tags(criterion: &Criterion) -> Vec<String> {
         tags.push("hidden".to_owned());
     }
 
-    // The points that are shown can differ from those in the rubric's file, for two reasons.
-    // `factor` scales all criteria so that they add up to 100. A criterion's own `cap` limits its
-    // points, so that a few of its checks may fail without loss.
+    // The points that are shown can differ from those in the rubric's file, for two reasons. First,
+    // `factor` scales all criteria so that they add up to 100. Second, a criterion may have a
+    // `cap`, which is unrelated to critical checks. That `cap` limits the criterion's points, so
+    // that a few of its checks may fail without loss.
     if criterion.factor != Exact::ONE {
         let written = criterion.cap.unwrap_or(criterion.points);
         tags.push(format!("scaled from {written}"));

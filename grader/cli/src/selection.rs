@@ -25,7 +25,8 @@ pub struct Named {
 }
 
 impl Named {
-    /// Returns the exercises that were named in either way.
+    /// Returns the exercises that were named as positional arguments, followed by the exercises
+    /// that were named with an option.
     pub(super) fn ids(&self) -> Vec<ExerciseId> {
         [self.positional.as_slice(), self.options.as_slice()].concat()
     }
@@ -233,8 +234,8 @@ pub(super) fn with_listings(
     Ok((course, stale_ids))
 }
 
-/// Like [`catalog`], but if neither exercises nor an assignment are named, only the exercises and
-/// tests that are released by now are selected.
+/// Reads the selected exercises like [`catalog`]. If the user names neither exercises nor an
+/// assignment, selects only the exercises and tests whose release date has passed.
 pub(super) fn named_or_released(
     course: &Course,
     named: &[ExerciseId],

@@ -50,7 +50,8 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     if common.course.is_none() && session::handout_root().is_some() {
         return Err(super::handout::needs_solutions("verify"));
     }
-    // Inside a course, its author means the files on disk rather than the built-in course.
+    // Without `--course`, prefer the course that contains the current directory to the built-in
+    // course.
     let common = &Common {
         course: common.course.clone().or_else(super::new::enclosing_course),
         ..common.clone()
@@ -68,9 +69,10 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     let catalog = Catalog::read_with_extensions(&course, &selected)?;
     let mut machine = session::Machine::new(common, SandboxMode::Auto)?;
 
-    // Optimised judges take longer to build, which pays off only in a long run. An author who names
-    // an exercise, selects mutants or samples by name (`patterns`), or runs only one in N of them
-    // (`one_in`) wants a quick answer.
+    // Optimised judges take longer to build, which pays off only in a long run: with generated
+    // mutants (`--mutants`), with `--seeds`, or on the whole course. A run is short if it names an
+    // exercise, selects mutants or samples by name (`patterns`), or takes only one in N of them
+    // (`one_in`).
     let is_whole_course = selected.is_empty() && args.patterns.is_empty() && args.one_in == 1;
     if is_whole_course || args.mutants || args.seeds.is_some() {
         machine = machine.with_optimised_judges();
@@ -162,8 +164,9 @@ fn verify_exercises(
             output::print(&format!("  {problem}"))?;
         }
 
-        // Unless the user narrowed the run, also verify the part that each assignment counts. The
-        // empty list means that no problems were found for the part so far.
+        // Unless `--assignment` or `--case` was given, also verify the part that each assignment
+        // counts. No list of leaks is passed, since the verification above covers the whole
+        // exercise.
         if common.assignment.is_none() && args.patterns.is_empty() {
             for name in package.parts.keys() {
                 if counts_only_some_tests(package, name) {

@@ -75,7 +75,8 @@ pub(super) fn import(
     let mut earlier = class.state.judgements.clone();
     earlier.extend(conversion::inherit_judgements(class, saved, &decisions));
 
-    // The view tells which uploads the instructor had seen, and the recorder collects the
+    // The view tells which uploads the instructor could have seen. Its `seen` differs from `saved`
+    // only for an old copy of the sheet, so both are the same here. The recorder collects the
     // judgements.
     let view = View {
         seen: saved,
@@ -116,7 +117,8 @@ fn record_adjustment(
         return;
     }
 
-    // Somebody who joins a team gets the team's adjustment, for the work that it was made for.
+    // A student who has just joined a team gets the team's adjustment too. Copy its judgement from
+    // another member, so that the adjustment stays with the work that it was made for.
     if view.has_joined_team(student) {
         for member in view.members(&student.team) {
             if let Some(of_team) = recorder.earlier(&name_adjustment(member, adjustment)) {
@@ -138,8 +140,9 @@ fn record_adjustment(
     recorder.record(name, versions, Some(scale.maximum()));
 }
 
-/// Returns the instructor's `[[choice]]` for `student`. Returns `None` if there is none, or if the
-/// number of the chosen attempt has passed to another upload.
+/// Returns the instructor's `[[choice]]` for `student`, if there is one. Returns `None` if the
+/// chosen attempt number now refers to another upload than the instructor meant, as after a move to
+/// another team.
 pub(super) fn choice(
     state: &ClassState,
     decisions: &Decisions,
@@ -170,8 +173,8 @@ pub(super) fn select(
     let state = &class.state;
     let version = state.version_of(student, number);
 
-    // `choice` returns `None` for an existing choice if its attempt number now stands for another
-    // upload.
+    // The instructor's choice names an attempt by number. `choice` returns `None` if that number
+    // has since come to mean another upload.
     let mut attention = Vec::new();
     let has_choice = decisions.choices.contains_key(student.id.as_str());
     if has_choice && choice(state, decisions, student).is_none() {
@@ -249,7 +252,8 @@ fn describe_work(
     }
 }
 
-/// Returns the name under which the class records the judgement of the student's `[[choice]]`.
+/// Returns the key under which the class stores the judgement of the student's `[[choice]]`, that
+/// is, the record of which versions of the work the choice is for.
 fn name_choice(student: &Student) -> String {
     format!("{} choice", student.id)
 }

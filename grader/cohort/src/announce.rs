@@ -146,8 +146,9 @@ fn list_causes(
 ) -> Vec<String> {
     let mut causes = Vec::new();
 
-    // Grading again usually shows in `results`, the key under which the results are stored. But a
-    // provisional result is retried under the same key, so assume a retry if no setting changed.
+    // If an upload was graded again, the key `results`, under which its results are stored, usually
+    // differs. But a provisional result is graded again under the same key. So if the old mark was
+    // provisional and no setting changed, assume that the upload was graded again.
     let has_new_results = old.results != new.results;
     let was_provisional_retried = old.status == Status::Provisional && changes.is_empty();
 

@@ -10,7 +10,8 @@ use jiff::Timestamp;
 
 use super::{Attempt, Attention, Concern, Platform, Student, StudentId, Upload};
 
-/// The facts about a run that decide which uploads get the times in its roster.
+/// The facts about the current update of a class that decide to which uploads the roster's
+/// submission times apply.
 pub(super) struct Arrival {
     /// The number of the download being added.
     pub(crate) download: u32,
@@ -20,15 +21,16 @@ pub(super) struct Arrival {
     /// The students whose time comes from Moodle's worksheet. For these students, a later time
     /// means another upload, and never a correction.
     pub(crate) dated_by_lms: BTreeSet<StudentId>,
-    /// The indices of the stored uploads for which this download brings files of an exercise that
-    /// was added to the class.
+    /// The indices of the stored uploads that gain files from this download, because an exercise
+    /// was added to the class after they were stored.
     pub(crate) extended: BTreeSet<usize>,
 }
 
 /// Sets the submission time of each attempt of `students`.
 ///
-/// On entry, `students` have the times of the current roster. Each such time is first stored with
-/// the upload that it describes. Each attempt then takes the time that is stored with its upload.
+/// On entry, each student has the submission time that the current roster gives. That time is first
+/// stored with the upload that it describes. Each attempt then takes the time that is stored with
+/// its upload.
 pub(super) fn date(students: &mut [Student], uploads: &mut Vec<Upload>, arrival: &Arrival) {
     for student in students.iter_mut() {
         set_aside_unreadable(student, uploads);
@@ -81,8 +83,9 @@ pub(super) fn order(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Or
     by_time.then(by_number).then(by_arrival)
 }
 
-/// Orders two uploads by their sequence numbers, which come from the LMS or order the attempts
-/// within one upload. Returns `Equal` if the numbers cannot be compared.
+/// Orders two uploads by their sequence numbers. Two numbers can be compared if both come from
+/// Canvas, which numbers all files of a course, or if both number the attempts within the same
+/// upload. Otherwise returns `Equal`.
 fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
     let are_numbered = first.found.sequence > 0 && second.found.sequence > 0;
 
@@ -98,8 +101,8 @@ fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
     }
 }
 
-/// Returns the time that the current roster gives for `attempt`. This works only until [`date`] has
-/// replaced the roster's times in `student`.
+/// Returns the time that the current roster gives for `attempt`. Call this before the function
+/// [`date`], which overwrites the roster's times in `student`.
 fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
     attempt.submitted_at.or(student.submitted_at)
 }
@@ -112,8 +115,9 @@ fn stored_time(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> Opti
     from_roster.or(upload.found.submitted_at)
 }
 
-/// Gives a student who joins a team the submission times that the team's uploads have for the other
-/// members.
+/// Gives each team member who has no submission time for one of their uploads, such as a student
+/// who has just joined the team, the time that a roster gave for another member. If the members'
+/// times differ, the latest is used.
 fn share_times_with_newcomers(students: &[Student], uploads: &mut [Upload]) {
     let mut teams: BTreeMap<&str, Vec<&Student>> = BTreeMap::new();
     for student in students.iter().filter(|student| !student.team.is_empty()) {
@@ -133,7 +137,8 @@ fn share_times_with_newcomers(students: &[Student], uploads: &mut [Upload]) {
     }
 }
 
-/// Stores the roster's time for `student` with each upload that the time describes.
+/// Takes the submission time that the roster gives for `student`, and stores it in each of the
+/// student's uploads to which it applies.
 fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arrival) {
     for attempt in &student.attempts {
         if let Some(time) = roster_time(student, attempt)
@@ -222,7 +227,8 @@ fn report_unused_time(student: &mut Student, uploads: &[Upload]) {
     }
 }
 
-/// Adds an attempt for each earlier upload that the roster shows to be handed in once more.
+/// Adds an attempt for each earlier upload that a student has handed in a second time, as a newer
+/// submission time in the roster shows.
 ///
 /// A student who hands in A, then B, then A again has three attempts. The third attempt gets a copy
 /// of upload A without stored roster times. `download` is the number of the download being added,
@@ -238,8 +244,8 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
         }
     }
 
-    // Append a copy of each such upload. The copy takes the original's place in the latest
-    // download, which is what `is_current` says.
+    // Append a copy of each such upload. `is_current` says that the latest download has an upload.
+    // The copy inherits that flag, and the original loses it.
     let mut copy_by_original = BTreeMap::new();
     for original in repeated {
         copy_by_original.insert(original, uploads.len());
@@ -264,11 +270,11 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
     }
 }
 
-/// Returns whether the student has handed in the upload of `attempt` once more, as in the sequence
-/// A, B, A.
+/// Returns whether the student has handed in the upload of `attempt` a second time. For example,
+/// the student uploads A, replaces A with B, and then uploads A again.
 ///
-/// That is so if the latest download has A again in place of B, and the roster's time is later than
-/// the stored times of A and of all attempts after A.
+/// That is so if the latest download has A again in place of B. In addition, the roster's
+/// submission time must be later than the stored times of A and of all attempts after A.
 fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> bool {
     let upload = &uploads[attempt.upload];
 

@@ -27,8 +27,8 @@ pub enum Concern {
     Provisional,
     /// An exercise breaks the policy, and was not compiled.
     Refused,
-    /// A public item gives the tests a type that the student wrote, and such a type can pass any
-    /// comparison.
+    /// A public item of the submission gives the tests a type that the student wrote. The student
+    /// controls how that type is compared, so it could pass any assertion.
     Signature,
     /// An upload contains no exercise.
     Empty,

@@ -132,8 +132,7 @@ fn lost_uploads(
 
     let mut changes = Vec::new();
     for name in lost_names {
-        // The change is shown as "ada loses the upload `NAME`". `MATCHED` marks the key as such a
-        // loss.
+        // The suffix `MATCHED` in the key makes the change appear as "ada loses the upload `NAME`".
         changes.push(Change {
             source: ROSTER.to_owned(),
             key: format!("{}{MATCHED}", student.id),

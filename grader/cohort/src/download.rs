@@ -132,8 +132,8 @@ impl ClassState {
     /// Adds `download` and `roster`, if given. Then works out again which uploads belong to which
     /// student, and when each attempt was submitted.
     ///
-    /// With `corrects_times`, the roster's times replace the stored times of the students' latest
-    /// uploads.
+    /// `corrects_times` says that the instructor gave a roster without a download. The roster's
+    /// times then replace the stored times of the students' latest uploads.
     fn match_again(
         &mut self,
         download: Option<Download>,
@@ -146,15 +146,17 @@ impl ClassState {
         }
         let zone = self.roster_zone();
 
-        // The instructor means to change stored times by giving a roster alone, or by having the
-        // roster read in another time zone. A zone is `None` if the roster's times need no zone, so
-        // a first zone counts as a change only if the instructor gave it.
+        // Decide whether the instructor means to change the stored times. That is so if a roster is
+        // given alone, or if the roster is now read in another time zone. A zone is `None` if the
+        // roster's times need no zone. A change from `None` counts only if the instructor named the
+        // new zone.
         let is_zone_given = self.roster.as_ref().and_then(Roster::time_zone).is_some();
         let has_other_zone = zone != earlier_zone && (earlier_zone.is_some() || is_zone_given);
         let are_times_meant_to_change = corrects_times || has_other_zone;
 
-        // Otherwise, protect the stored times that come from Moodle. Its worksheet may be newer than
-        // the download, and a later time then belongs to an upload that the class lacks.
+        // Otherwise, list the students whose time comes from Moodle's worksheet, so that their
+        // stored times are kept. The worksheet may be newer than the download. A later time in it
+        // then belongs to an upload that the class lacks.
         let dated_by_lms = if are_times_meant_to_change {
             BTreeSet::new()
         } else {
@@ -176,8 +178,8 @@ impl ClassState {
             self.ignored = download.ignored;
         }
 
-        // Earlier uploads get the authors of the current upload with the same name, because teams
-        // change.
+        // The members of a team can change between downloads. So give each earlier upload the
+        // authors of the current upload with the same name.
         self.update_authors();
 
         // Match the uploads to students, give each attempt its time, and select those that count.
@@ -199,7 +201,8 @@ impl ClassState {
         last.unwrap_or(0) + 1
     }
 
-    /// Returns the students whose time comes from Moodle's worksheet, and not from the instructor.
+    /// Returns the students whose submission time comes from Moodle's worksheet, because the
+    /// instructor has not entered a time.
     fn students_dated_by_worksheet(&self) -> BTreeSet<StudentId> {
         let mut ids = BTreeSet::new();
         if let Some(roster) = &self.roster {
@@ -233,9 +236,10 @@ impl ClassState {
                 self.platform = upload.found.platform;
             }
 
-            // An upload that the class does not know becomes a new attempt. `may_predate` is true
-            // if the student may have changed a newly added exercise since `old`, which also makes
-            // a new attempt.
+            // An upload that the class does not know becomes a new attempt. `is_same` compares only
+            // the exercises that `old` was read for. If an exercise was added to the class since
+            // then, the student may have changed that exercise. `may_predate` detects this case,
+            // which also makes a new attempt.
             let is_known = |old: &Upload| old.is_same(&upload) && !old.may_predate(&upload);
             let Some(index) = self.uploads.iter().rposition(is_known) else {
                 self.uploads.push(Upload {

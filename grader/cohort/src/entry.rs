@@ -106,8 +106,9 @@ impl<'a> Entry<'a> {
             _ => Marks::default(),
         };
 
-        // A provisional mark has an upper bound. Take it from the row and not from the scorecard,
-        // because another attempt may have a higher one.
+        // A provisional mark has an upper bound. Take the bound from the row, and not from the
+        // scorecard. If the best attempt counts, another provisional attempt may still turn out
+        // higher, and only the row includes that.
         marks.at_most = row.mark_at_most;
 
         // These keys name the stored sources and results. They stay empty if no attempt counts.

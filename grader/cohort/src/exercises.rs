@@ -19,11 +19,11 @@ impl ClassState {
         }
     }
 
-    /// Records whether the instructor has chosen the exercises of the class. `named` has the values
-    /// of `--exercise`.
+    /// Records whether the instructor has chosen the exercises of the class, or whether the
+    /// assignment determines them. `named` has the values of `--exercise`.
     ///
-    /// If `named` is empty, or has all exercises of the selected assignment, the class follows the
-    /// assignment.
+    /// The assignment determines the exercises if `named` is empty, or has all exercises of the
+    /// selected assignment.
     pub fn name_exercises(&mut self, named: &[ExerciseId], rules: &CourseRules) {
         let selected = rules.selected_assignment.as_deref();
         let is_whole_assignment = match selected.and_then(|name| rules.assignment(name)) {
@@ -33,8 +33,9 @@ impl ClassState {
         self.has_named_exercises = !named.is_empty() && !is_whole_assignment;
     }
 
-    /// Returns the exercises that a new class would grade, and that this class does not. For a
-    /// class without an assignment, these are the exercises that the course has released since.
+    /// Returns the exercises that this class does not grade, but would grade if it were created
+    /// now. For a class without an assignment, these are the exercises that the course has released
+    /// since the class was created.
     pub(super) fn lacking_exercises(&self, rules: &CourseRules) -> Vec<ExerciseId> {
         let mut exercises = self.assigned_exercises(rules);
         if self.assignment.is_none() && !self.has_named_exercises {

@@ -129,8 +129,8 @@ impl Class {
         for id in self.exercises() {
             let mut files = Files::default();
 
-            // The exercise's own other files come first. Files that belong to no exercise are
-            // listed with every exercise, under `../`.
+            // First add the ungraded files in the exercise's folder. Files that belong to no
+            // exercise are listed with every exercise, under `../`.
             files.add("", &other_files.exercises.remove(&id).unwrap_or_default());
             files.add("../", &other_files.outside);
 
@@ -162,8 +162,9 @@ impl Class {
     /// Returns the key of the stored files that are not graded, for this `version` of an upload.
     /// The key is empty if no such files are stored.
     ///
-    /// A class that began with release 1.0 has uploads without their other files. When a download
-    /// brings those files later, they also belong to the earlier version of the same attempt.
+    /// The key may be missing from `version`, because release 1.0 did not store these files. If a
+    /// later download has supplied the files for the same upload, the key of those files is
+    /// returned.
     fn find_other_files_key<'a>(&'a self, version: &'a str) -> &'a str {
         let (_, key) = work::split_version(version);
         if !key.is_empty() {

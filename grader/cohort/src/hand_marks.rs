@@ -71,7 +71,8 @@ struct Row {
 #[derive(Debug)]
 struct Cell {
     criterion: ManualCriterion,
-    /// The trimmed text. Equal points have the same text, however they were written.
+    /// The cell's text, trimmed. Points are normalised, so that equal numbers have the same text
+    /// however they were typed.
     text: String,
     kind: CellKind,
 }

@@ -63,7 +63,8 @@ impl ClassState {
 /// The class as the author of a new decision could have seen it.
 #[derive(Clone, Copy)]
 pub(super) struct View<'a> {
-    /// The state whose outputs the author had. It has no marks before the first run.
+    /// The state of the class whose outputs the author of the decision could see. Before the
+    /// class's first run, this state has no marks.
     pub(crate) seen: &'a ClassState,
     /// The newest state before this run. It is later than `seen` if the author filled in an old
     /// copy of the sheet.
@@ -124,8 +125,9 @@ impl<'a> View<'a> {
         find_in(self).or_else(|| find_in(newest_view))
     }
 
-    /// Returns the version of the upload that a `[[choice]]` means by attempt `number`. A choice
-    /// judges no work, so it may also name an attempt that arrives with this run.
+    /// Returns the version of the upload that a `[[choice]]` in `adjustments.toml` selects as
+    /// attempt `number`. That is the attempt which the instructor saw under this number. If there
+    /// was none, it may be an attempt that arrives with this run.
     pub(crate) fn chosen_version(self, student: &Student, number: usize) -> Option<String> {
         let seen_version = self.numbered_version(student, number);
         let current_versions = self.now.attempt_versions(student);

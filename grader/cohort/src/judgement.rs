@@ -25,15 +25,15 @@ pub(super) struct Judgement {
     /// the work is not known.
     #[serde(rename = "uploads")]
     pub(crate) versions: Vec<String>,
-    /// The attempt number that the decision gives, if this judgement records which upload that
-    /// number stood for.
+    /// The attempt number that the decision names. It is set only in an additional judgement, whose
+    /// `versions` record which upload had that number. `None` in the decision's main judgement.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) attempt: Option<usize>,
     /// The maximum of the criterion for points, or the course's scale for an adjustment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) maximum: Option<Points>,
-    /// Whether the decision is in a row with a mistake. Points that replace the decision are then
-    /// a correction, and not a judgement of newer work.
+    /// Whether the decision is in a row of the sheet that has a mistake. Points that later replace
+    /// the decision then count as a correction for the same work, and not as a mark for newer work.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_mistake: bool,
 }
@@ -80,8 +80,11 @@ impl<'a> Recorder<'a> {
         self.current.entry(name).or_insert(judgement)
     }
 
-    /// Records which `versions` the decision `name` means by attempt `number`. The number then
-    /// never passes to another upload, for example when the student moves to another team.
+    /// Records which upload is meant when the decision `name` refers to attempt `number`.
+    /// `versions` identify the work of that upload.
+    ///
+    /// The decision keeps referring to that work even if the attempts are renumbered, for example
+    /// when the student moves to another team.
     pub(crate) fn record_attempt(&mut self, name: &str, number: usize, versions: Vec<String>) {
         let judgement = self.record(with_attempt(name, Some(number)), versions, None);
         judgement.attempt = Some(number);

@@ -12,8 +12,8 @@ use super::storage::{self, Durability, Format};
 
 /// The ledger of the outputs that every run writes.
 const LEDGER: &str = ".outputs.json";
-/// The ledger of the exports. Only some runs write an export, and the other runs leave the export
-/// alone.
+/// The name of the file that lists the exports which moulinette wrote. Exports have a ledger of
+/// their own because only some runs write an export, and the other runs must not remove it.
 const EXPORTS: &str = ".exports.json";
 
 /// A list of the files that moulinette wrote: the digest of each file, by its relative path. A file

@@ -31,7 +31,7 @@ pub enum Completion {
     Failed,
     /// There is a mark, but a check was inconclusive.
     Provisional,
-    /// Grading again would change nothing.
+    /// All checks are decided, so grading again would change nothing.
     Final,
 }
 
@@ -195,8 +195,9 @@ impl Class {
         catalog: &Arc<Catalog>,
         progress: impl Fn(usize),
     ) -> io::Result<()> {
-        // `jobs` is the number of CPUs that may be used. Start one upload for each. Some exercises
-        // mostly sleep or wait, so start further uploads whose exercises can use the idle CPUs.
+        // `jobs` is the number of CPUs that may be used. Grade one upload per CPU, plus some spare
+        // uploads. Some exercises mostly sleep or wait, and the exercises of the spare uploads can
+        // then use the idle CPUs.
         let jobs = grader.env.scheduler.jobs();
         let exercises_per_upload = catalog.packages.len().max(1);
         let spare_uploads = (SPARE_EXERCISES_PER_JOB * jobs).div_ceil(exercises_per_upload);

@@ -151,10 +151,12 @@ impl Marking {
                 stages.insert(name, marks.stage);
             }
 
-            // `others` has the entries on other work than counts, grouped by that work. A group is
-            // open while a marker must still carry it over to the current work or dismiss it. The
-            // page does that for a whole team, so `shared_history` leaves out the sheet's rows for
-            // single members.
+            // `standing.others` has the entries on work that does not count, with a group for each
+            // version. A group is open while a marker must still carry it over to the current work
+            // or dismiss it.
+            //
+            // The marking page does that for a whole team at once. So look again with
+            // `shared_history`, which leaves out the sheet's rows for single members.
             let mut has_earlier = false;
             if !standing.others.is_empty() {
                 let shared_history = store.shared_history(student);

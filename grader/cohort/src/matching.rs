@@ -67,8 +67,9 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
             continue;
         }
 
-        // Tell the instructor whose upload it may be. If one student or team is the likely owner,
-        // this also records the upload as a suggestion for their `upload` cell in the roster.
+        // Tell the instructor whose upload it may be. The roster has a column `upload`, in which
+        // the instructor can assign uploads to a student by name. If one student or team is the
+        // likely owner, this also suggests the upload for their cell in that column.
         let mut remark = None;
         if roster.is_some() {
             remark = Some(remarks::suggest_owners(
@@ -82,8 +83,8 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
     }
 
     for (index, student) in students.iter_mut().enumerate() {
-        // An `upload` cell must name all of a student's uploads. If one was suggested above, add
-        // those that were matched with certainty.
+        // A filled `upload` cell must name all of a student's uploads. So if a value was suggested
+        // above, add to it the uploads that were matched with certainty.
         remarks::complete_suggestion(student, &own_uploads[index], uploads);
 
         // If the roster is Moodle's worksheet, compare the status in it with the uploads.

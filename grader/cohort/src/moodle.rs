@@ -115,7 +115,8 @@ pub struct Status {
     pub(crate) late: Option<(SignedDuration, SignedDuration)>,
 }
 
-/// A part of a `Status` cell has an extension or a delay in an unknown form.
+/// An error for a cell in the column `Status` of Moodle's worksheet, which states extra time or a
+/// delay in an unknown form.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "cannot read the status `{}`; download the worksheet again, with Moodle in English or French",

@@ -38,7 +38,8 @@ pub(super) fn publish<'a>(
     notes: &[Attention],
     export: Option<&export::Review>,
 ) -> Result<Published<'a>, CohortError> {
-    // The state is recorded, so advised commands need not repeat the course and the rubrics.
+    // The class has now stored the options `--course` and `--rubrics`, so commands that messages
+    // advise need not repeat them.
     command_line::update_context(|context| context.is_stored_in_class = true);
 
     // The writer first keeps a copy of each output that the instructor has edited.
@@ -69,8 +70,8 @@ pub(super) fn publish<'a>(
 
     class_page.drafts = super::drafts::list(class, catalog, &rows);
 
-    // Collect the remarks that concern the whole class. `review_selection` notices a forgotten
-    // `--assignment` from the exercises that anybody submitted.
+    // Collect the remarks that concern the whole class. `review_selection` looks at which exercises
+    // were submitted at all, to notice that the instructor has forgotten `--assignment`.
     let mut all_notes = notes.to_vec();
     all_notes.extend(review::review_selection(class, catalog, &submitted));
 

@@ -15,7 +15,7 @@ use moulinette_report::escape;
 pub struct ReassignedIds {
     /// An indented line for each ID, with the earlier person and the new person.
     lines: Vec<String>,
-    /// Whether one of the earlier people is on the new roster under another ID.
+    /// Whether a person whose ID went to somebody else is on the new roster under another ID.
     is_renumbered: bool,
 }
 

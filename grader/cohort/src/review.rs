@@ -145,9 +145,9 @@ fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
         items.push(Attention::new(Concern::Ignored, text));
     }
 
-    // `lacking` has the exercises that a new class would grade, and that this class does not. Only
-    // a class without an assignment can lack exercises here. With an assignment, the run has graded
-    // the added exercises, or has stopped.
+    // `lacking` has the exercises that a new class would grade, and that this class does not. A
+    // class with an assignment needs no remark: if the assignment has gained exercises, this run
+    // has already graded them or failed.
     let lacking = state.lacking_exercises(&catalog.rules);
     if state.assignment.is_none() && !lacking.is_empty() {
         let ids: Vec<&str> = lacking.iter().map(|id| id.as_str()).collect();
@@ -272,8 +272,9 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
     ))
 }
 
-/// Returns a remark if a public item of the exercise gives the tests a type that the student wrote.
-/// Such a type can pass any comparison, so the instructor should read the code.
+/// Returns a remark if the student has changed a public signature, so that the tests get a value of
+/// a type that the student wrote. Such a type can pass any comparison, so the instructor should
+/// read the code.
 fn review_signatures(exercise: &ExerciseScore) -> Option<Attention> {
     let mut findings = exercise.findings.iter();
     let first = findings.find(|finding| finding.rule == CHANGED_SIGNATURE)?;

@@ -50,8 +50,9 @@ pub struct Roster {
     /// that zone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) course_zone: Option<String>,
-    /// The latest due date in a Moodle worksheet that equalled a due date of the course, and was
-    /// therefore not kept as a personal due date.
+    /// The latest due date in a Moodle worksheet that equalled a due date of the course. Such a
+    /// date is not kept as a student's personal due date. It is stored here to detect that the
+    /// course's due date has since been moved earlier.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     course_due: Option<Timestamp>,
     /// Whether the teams are the groups of a Moodle worksheet, and not from the instructor's `team`
@@ -91,8 +92,9 @@ impl Roster {
         self.time_zone.as_deref().or(self.course_zone.as_deref())
     }
 
-    /// Returns the name of a setting of the course that has changed since the roster was read, if
-    /// the roster would now be read differently. `due` is a student's current due date.
+    /// Returns `"time zone"` or `"due date"` if that setting of the course has changed since the
+    /// roster was read, so that the roster would now be read differently. `due` is a student's
+    /// current due date.
     pub(crate) fn outdated_by(&self, rules: &CourseRules, due: Timestamp) -> Option<&'static str> {
         // Times without an offset were read in the zone that the course had then.
         if self.time_zone.is_none()

@@ -86,7 +86,8 @@ impl RosterFiles<'_> {
             return Ok(None);
         };
 
-        // Record the zone, so that a later change of the course's zone is noticed.
+        // Record `--time-zone` for later runs. If a time was read in the course's zone, record that
+        // zone too, so that a later change of it is noticed.
         roster.time_zone = zone_name.map(str::to_owned);
         if uses_course_zone && roster.course_zone.is_none() {
             roster.course_zone = Some(name_zone(&zone).to_owned());

@@ -26,8 +26,8 @@ pub struct Rubrics(BTreeMap<String, File>);
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct File {
     text: String,
-    /// If this file differs from the course's file, the digest that the course's file had when this
-    /// file replaced it. `None` if the file follows the course.
+    /// If the class has its own version of this file, the digest of the course's file at the time
+    /// when the class replaced it. `None` if the class uses the course's file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     replaces: Option<String>,
 }
@@ -56,8 +56,9 @@ impl Rubrics {
         Self(files)
     }
 
-    /// Returns the value of [`File::replaces`] for the file `name`. `text` is the file's new text,
-    /// and `original` is the text in the course.
+    /// Returns the value of [`File::replaces`] for the rubric file `name`: the digest of the
+    /// course's text that the class's own text overrides. `text` is the class's new text, and
+    /// `original` is the text in the course. Returns `None` if the two are equal.
     fn replaced_digest(&self, name: &str, text: &str, original: &str) -> Option<String> {
         if text == original {
             return None;
@@ -119,8 +120,9 @@ impl Rubrics {
         }
     }
 
-    /// Puts all rubric files that the marks were computed with into `course`. Unlike
-    /// [`Self::apply_own`], this also undoes edits that were made in the course since.
+    /// Puts the class's stored copies of all rubric files into `course`. These are the files that
+    /// the marks were computed with. Unlike [`Self::apply_own`], this also overrides later edits of
+    /// the course's files. `dir` is the class directory.
     pub(super) fn apply_all(&self, course: &mut Course, dir: &Path) {
         for (name, text) in self.files() {
             if course.original_rubric(name) != text {

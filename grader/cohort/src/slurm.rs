@@ -55,7 +55,8 @@ enum SlurmError {
     NoSuchTask(usize),
 }
 
-/// Callers treat these like any other failure of the host.
+/// Converts to an I/O error, so that callers treat a failure of Slurm like any other failure of the
+/// host.
 impl From<SlurmError> for io::Error {
     fn from(error: SlurmError) -> Self {
         Self::other(error)

@@ -47,7 +47,7 @@ pub struct ClassState {
     pub language: Language,
     /// The LMS that uploads came from, if any.
     pub platform: Platform,
-    /// Each student's mark, as recorded by [`Self::revision`].
+    /// Each student's mark, as calculated when this state was recorded; see [`Self::revision`].
     pub marks: BTreeMap<StudentId, Outcome>,
     /// The students, sorted by ID. They follow from the uploads and the roster.
     pub students: Vec<Student>,
@@ -75,8 +75,8 @@ pub struct ClassState {
     /// For each decision, such as an adjustment, the versions of the work that the decision is for.
     #[serde(default)]
     pub(super) judgements: Judgements,
-    /// The number of the earliest state that has the same uploads and rubrics to mark as this
-    /// state.
+    /// The number of the earliest state since which the uploads and the rubrics to mark have not
+    /// changed. A sheet that was written for that state is still up to date.
     #[serde(default)]
     pub(super) same_work_since: u32,
     /// Whether moulinette 1.0 graded the class, in which case the state is refused. Release 1.0 did

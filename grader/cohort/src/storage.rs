@@ -19,7 +19,8 @@ pub(super) const TEMPORARY: &str = ".moulinette-tmp";
 const KEPT: &str = "kept";
 /// The mode bits of a folder that a group shares: set-group-ID, and all rights for the group.
 const SHARED_FOLDER: u32 = 0o2070;
-/// The mode of the files in such a folder.
+/// The permissions of the files in a folder that a Unix group shares: read and write for the owner
+/// and the group.
 const SHARED_FILE: u32 = 0o660;
 
 /// The version of the class directory's format. Each stored file names its version, and a file with

@@ -67,8 +67,8 @@ impl Term {
     /// Reads `paths`, and identifies the students across them. Each path is a class directory with
     /// one graded assignment, or a CSV file with external marks.
     ///
-    /// `edited` is `course` with the files of `--rubrics` applied. `read` loads the exercises of a
-    /// course.
+    /// `edited` is `course` with the files of `--rubrics` applied. The callback `read` loads the
+    /// exercises of a course.
     ///
     /// # Errors
     ///

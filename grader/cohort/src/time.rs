@@ -19,7 +19,8 @@ const FRENCH_MONTHS: [&str; 12] = [
     "décembre",
 ];
 
-/// The forms of a Moodle time without its weekday and commas, and with French months as numbers.
+/// The formats in which a time from Moodle is parsed. Before parsing, the weekday and the commas
+/// are removed, and a French month is replaced with its number.
 const MOODLE_FORMATS: [&str; 4] = [
     "%d %B %Y %I:%M %p",
     "%B %d %Y %I:%M %p",

@@ -17,7 +17,8 @@ const MEMBER_HEADER: u64 = 60;
 /// of decimal text.
 const MEMBER_SIZE_OFFSET: u64 = 48;
 
-/// The start of the header of the member that holds a crate's metadata.
+/// The start of the header of the file `lib.rmeta` inside an rlib, which is an `ar` archive. That
+/// file holds the crate's metadata.
 const METADATA_MEMBER: &[u8; 10] = b"lib.rmeta/";
 
 // The offsets of `e_shoff`, `e_shentsize` and `e_shnum` in a 64-bit ELF header. See `elf(5)`.

@@ -31,8 +31,8 @@ pub const SEED_VARIABLE: &str = "MOULINETTE_SEED";
 /// dependencies.
 const OBJECT: &str = "moulinette_child_limits.o";
 
-/// The linker flag that redirects to the object file those library calls in which a program can
-/// reach its memory or process limit.
+/// The linker flag that redirects calls of `abort`, `pthread_create` and `posix_spawnp` to wrappers
+/// in the object file `OBJECT`. A program can reach its memory or process limit in these calls.
 const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=abort,--wrap=pthread_create,--wrap=posix_spawnp";
 
 /// Compiles the object file that is linked into each program of a submission, and that reports when

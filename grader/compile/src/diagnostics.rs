@@ -15,7 +15,7 @@ pub(crate) use excerpt::own_file;
 pub use present::{errors, findings, own_location};
 pub use wire::MAX_LINE_BYTES;
 
-/// Maximum number of messages.
+/// The most compiler messages that are read from one compiler call's output.
 const MAX_MESSAGES: usize = 2000;
 
 /// Maximum number of spans per message, and of macro expansions per span.

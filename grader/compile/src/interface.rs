@@ -29,8 +29,9 @@ use probe::{Mismatch, Probe};
 /// The name under which a probe imports the submission's library.
 const SUBMISSION: &str = "moulinette_submission";
 
-/// The traits that assertions use. Even behind `impl` or `dyn`, a type with one of these traits can
-/// decide whether an assertion holds.
+/// The traits through which assertions such as `assert_eq!` compare or negate a value. A student's
+/// type that implements such a trait can decide whether an assertion holds, even if a signature
+/// hides the type behind `impl` or `dyn`.
 const DECIDING_TRAITS: [&str; 3] = ["PartialEq", "PartialOrd", "Not"];
 
 /// Returns a note for each public item whose type the student has changed in a way that could cheat
@@ -140,8 +141,9 @@ fn run_probe(
         return Ok(Vec::new());
     }
 
-    // This compiles the probe, and returns the items whose types differ, or `None` if the compiler
-    // stopped before it had compared the types. `decoys` is explained below.
+    // This closure compiles the probe, and returns the items whose types differ. It returns `None`
+    // if the compiler stopped before it had compared the types. `decoys` are the names of extra
+    // types to declare in the probe.
     let find_mismatches = |decoys: &BTreeSet<&str>| -> Result<_, BuildError> {
         let messages = builder.check_probe(&probe.source(decoys), crates)?;
         Ok(probe.mismatches(&messages))
@@ -155,8 +157,9 @@ fn run_probe(
         return Ok(Vec::new());
     }
 
-    // The compiler prints a type without its path if no other type has that name. Compile again
-    // with a decoy type of each name, so that the paths show which crate each type is from.
+    // The compiler prints a type without its path if no other type has that name. So declare a
+    // second type, a decoy, with each name in the mismatches, and compile again. The compiler then
+    // prints full paths, which show the crate of each type.
     let mut decoys = BTreeSet::new();
     for mismatch in &mismatches {
         decoys.extend(words(&mismatch.found));
@@ -166,8 +169,9 @@ fn run_probe(
         return not_compared();
     };
 
-    // An item may be compared in several ways, but gets only one note. `whole` is the same mismatch
-    // with full paths, which show whether the new type is the student's own and so could cheat.
+    // `whole` is the same mismatch with full paths. `can_decide` returns whether the new type could
+    // make an assertion pass whatever the value, for example because the student defined the type.
+    // An item may be compared in several ways, but gets only one note.
     let mut noted = BTreeSet::new();
     let mut notes = Vec::new();
     for (mismatch, whole) in mismatches.iter().zip(&with_paths) {

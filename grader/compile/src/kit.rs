@@ -270,8 +270,9 @@ impl Kit {
             });
         }
 
-        // Every kit has the harness, and an object file by which a submission's programs report
-        // reached limits. Their digests are recorded, so that damage can be detected later.
+        // Every kit has the harness and `child_limits`. The latter is an object file that is linked
+        // into a submission's programs, so that they report when they reach the memory or process
+        // limit. Record the digests of both files, so that damage can be detected later.
         fs::create_dir_all(&libraries)?;
         kit.harness = harness::compile(toolchain, &libraries)?;
         let child_limits = crate::child_limits::compile(toolchain, &libraries)?;

@@ -198,8 +198,9 @@ impl Linter<'_> {
             (OtherBuild::Budgets, has_budgets, "budgets"),
         ];
 
-        // `find_switch` finds a `cfg` that the student has added, and that gives `build` other code
-        // than the lint has seen. Such a `cfg` matters only if the exercise grades that build.
+        // `find_switch` finds a `cfg` that the student has added, and under which `build` compiles
+        // different code from the code that the lint has seen. Such a `cfg` matters only if the
+        // exercise grades that build.
         for (build, is_graded, checks) in builds {
             if is_graded && let Some((path, line)) = scope.find_switch(build) {
                 let detail = format!(

@@ -193,7 +193,9 @@ pub(crate) fn restore<'n>(names: impl Iterator<Item = &'n String>, alias: &str) 
     definitions
 }
 
-/// Returns an item that imports the standard macros, except for the `tested` macros.
+/// Returns an item that imports the macros of the standard library, except for `tested`, the macros
+/// that the tests are meant to take from the submission. The item imports `std` under the name
+/// `{alias}_std`.
 ///
 /// The item belongs at the end of a crate root whose `#[macro_use]` may import a submission's
 /// macros. The last import of a name wins, so the submission cannot replace a standard macro.

@@ -123,8 +123,8 @@ enum Progress {
 /// How much code one round of partial compilation disables in a file with errors.
 #[derive(Debug, Clone, Copy)]
 enum Extent {
-    /// Only the items with errors are disabled. In a driver, so are the users of any type that is
-    /// removed.
+    /// Only the items with errors are disabled. In a driver, the code that uses a removed type is
+    /// disabled too.
     Affected,
     /// All code of the file that can be disabled is disabled.
     Everything,
@@ -226,7 +226,8 @@ impl Editor {
             }
         }
 
-        // Plan the further edits that `extent` asks for.
+        // Plan further edits. `Affected` also disables the code of a driver that uses a type which
+        // this round removes.
         match extent {
             Extent::Affected => round.disable_users_of_lost_types(),
             Extent::Everything => round.disable_everything(),

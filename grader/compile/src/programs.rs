@@ -147,7 +147,8 @@ fn needs_tests(context: &Context, scope: &Scope) -> bool {
     needs(context, scope, CheckKind::Spec) || needs(context, scope, CheckKind::Case)
 }
 
-/// Returns whether the submission behaves the same with and without debug assertions.
+/// Returns whether the submission certainly behaves the same with and without debug assertions.
+/// Budgets can then be measured on a build that has debug assertions.
 fn can_be_measured(admitted: &Admitted) -> bool {
     // Debug assertions also make the standard library check the preconditions of unsafe functions.
     if admitted.exercise().may_use(Module::Unsafe) {
@@ -261,7 +262,8 @@ pub(super) fn build_checks(
     let builds_bench = needs(context, scope, CheckKind::Budget) && is_measured;
 
     // The unit tests of the first crate, usually the library, compile that crate again from source.
-    // If nothing else is selected, the build here only needs to check the code, like `cargo check`.
+    // So if only these tests are selected, nothing needs the machine code from this build. It is
+    // then enough to check the code, like `cargo check`.
     let needs_code = has_hidden_checks
         || builds_bench
         || needs(context, scope, CheckKind::Case)
@@ -324,9 +326,11 @@ pub(super) fn build_checks(
     }))
 }
 
-/// Returns whether `selected` is not empty and has only the unit tests of targets of the same kind
-/// as the first target, which is usually the library. `selected` holds indices of test programs in
-/// the listing.
+/// Returns whether all `selected` test programs have the same target kind as the suite's first
+/// target. That target is usually the library, so this usually means that only the library's unit
+/// tests are selected.
+///
+/// `selected` holds indices of test programs in the listing. Returns `false` if it is empty.
 fn are_tests_of_first_crate(suite: &Suite, selected: &BTreeSet<usize>) -> bool {
     let first_kind = suite
         .targets
@@ -357,7 +361,8 @@ impl Runners<'_> {
     }
 
     /// Tries to build a runner with the workloads, and with the driver too if `parts` says so.
-    /// Returns `None` if the workloads need a separate build.
+    /// Returns `None` if the workloads need a separate build. That is so if the code of the checks
+    /// does not compile, or if the exercise both has races and counts allocations.
     fn try_bench(&self, parts: Parts) -> Result<Option<Arc<Executable>>, BuildError> {
         // The allocator's counters are atomic, so a race would preempt threads at every allocation.
         if self.context.kit.has_races && scaffold::counts_allocations(&self.context.package) {
@@ -374,7 +379,8 @@ impl Runners<'_> {
 }
 
 /// Compiles the submission `admitted` without debug assertions, and builds a bench that serves only
-/// the budgets. This is needed if the runner of the hidden checks cannot be measured.
+/// the budgets. This is needed if the runner of the hidden checks cannot also serve the budgets,
+/// for example because it was compiled with debug assertions.
 ///
 /// The inner error is the result of a submission that is refused or does not compile in this build.
 fn build_bench(

@@ -112,17 +112,17 @@ impl Builder<'_> {
         job.args = vec!["--crate-name".into(), name.into()];
         self.add_codegen_flags(&mut job);
 
-        // This flag takes `FROM=TO`. Joining `=` gives `ROOT/=`, whose empty `TO` strips `root`
-        // from the start of paths.
+        // `--remap-path-prefix` takes `FROM=TO`. `root.join("=")` gives `ROOT/=`, whose empty `TO`
+        // strips `root` from the start of paths.
         job.args.push(flag("--remap-path-prefix=", &root.join("=")));
 
         if self.kit.is_instrumented
             && let Some(judged) = &self.kit.judged
         {
-            // The kit (the prebuilt crates) has the `judged` parts if the exercise has hidden
-            // checks or budgets. Instrumented crates call into the `runner` library at each atomic
-            // operation, so that thread schedules can be controlled. Every program must therefore
-            // link that library, even a program that does not use it otherwise.
+            // Instrumented crates call into the `runner` library at each atomic operation, so that
+            // thread schedules can be controlled. Every program must therefore link that library.
+            // `judged` has the library's path, and exists if the exercise has hidden checks or
+            // budgets.
             job.args.push(LINKER_FLAG.into());
             job.args.push(flag("-Clink-arg=", &judged.runner.path));
         }
@@ -148,8 +148,9 @@ impl Builder<'_> {
         job
     }
 
-    /// Adds to `job` the flags of every compiler call, and the flags for measured, debugging and
-    /// incremental builds.
+    /// Adds to `job` the flags that every compiler call gets. Also adds the flags that this
+    /// builder's settings ask for: those for measuring budgets, for debug information and for
+    /// incremental compilation.
     fn add_codegen_flags(&self, job: &mut Job) {
         job.args.extend(flags::COMMON.iter().map(OsString::from));
         if self.is_measured {

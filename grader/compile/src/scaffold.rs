@@ -35,9 +35,10 @@ pub struct Scaffold {
 /// workloads or both.
 pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
     let protocol = format!("{}_protocol", package.exercise.id.crate_name());
-    // The protocol crate defines the steps of scripts. Load that crate even without a driver: rustc
-    // reuses generic code from loaded crates, so a runner must load the same crates as the
-    // reference's runner that it is measured against.
+    // The protocol crate defines the steps of scripts. Load that crate even without a driver. rustc
+    // reuses generic code from loaded crates, so the loaded crates affect the compiled code. A
+    // runner must therefore load the same crates as the reference's runner, against which it is
+    // timed.
     let mut main = format!("use {protocol} as _;\n");
     let mut checks = Vec::new();
 

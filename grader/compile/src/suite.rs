@@ -97,7 +97,8 @@ pub(super) fn build(
         let listed = &listings[index];
         let program = match build_one(builder, admitted, crates, listed) {
             Ok(program) => {
-                // If the submission is the reference, a test that the listing lacks is an error.
+                // If the submission is the reference and has a test that `tests.lock` lacks, that
+                // file is out of date, which is an error.
                 check_listing_is_current(context, admitted, listed, &program)?;
                 Ok(program)
             }

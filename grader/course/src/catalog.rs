@@ -34,8 +34,8 @@ pub struct Catalog {
 
 /// Everything that is wrong with a course's files.
 ///
-/// Like any error, it displays without a leading `error:`, which the command line adds. Each
-/// further problem has that label of its own.
+/// `Display` writes no `error:` before the first problem, because the command line adds that label
+/// to every error. Each further problem starts with its own `error:`.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .0.iter().map(Diagnostic::render_without_label).collect::<Vec<_>>().join("\n\nerror: "))]
 pub struct Invalid(pub Vec<Diagnostic>);

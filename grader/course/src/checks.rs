@@ -139,8 +139,9 @@ impl Expansion {
             files: Vec::new(),
         };
         for check in &file.checks {
-            // `first` is the function that has the attribute `#[check]`. `header` has the
-            // requirements and the summary from its doc comment.
+            // `first` is the first step of the check's scripts. That step runs the function with
+            // `#[check]`, and has its name. `header` has the requirements and the summary from the
+            // function's doc comment.
             let name = &check.first.name;
             expansion.add_requirements(&check.header.requirements, name);
             expansion

@@ -186,7 +186,8 @@ fn split_unbalanced(text: &str) -> Option<Split> {
     Some(Split { accepted, drafts })
 }
 
-/// Returns `text` with empty lines in place of each draft that has a stray bracket or quote.
+/// Returns `text` with empty lines in place of each draft that cannot be split into tokens, as
+/// happens with an unbalanced bracket or quote.
 fn without_unbalanced_drafts(text: &str) -> String {
     // Without tokens, only the layout shows where an item ends. A new item starts after a blank
     // line, unless the next line is indented.

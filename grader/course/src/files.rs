@@ -27,9 +27,10 @@ pub const MAX_FILE_BYTES: u64 = 16 << 20;
 pub struct Course {
     pub(super) files: Tree,
     origin: Origin,
-    /// The drafts that were taken out of `files`.
+    /// The drafts of each exercise. Their code was removed from the `checks.rs` in `files`.
     pub(super) drafts: BTreeMap<ExerciseId, Drafts>,
-    /// The files of `rubrics/` that were replaced, by path.
+    /// The files of `rubrics/` in whose place another file is used, such as a file from
+    /// `--rubrics`, by path.
     replaced: BTreeMap<String, Replacement>,
     /// The folders of the course's own crates that manifests depend on by path.
     path_crates: BTreeSet<String>,
@@ -39,7 +40,8 @@ pub struct Course {
 /// The drafts of one exercise: the checks in its `checks.rs` that name no requirement.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Drafts {
-    /// The function name of each draft. Empty if a stray bracket or quote hides the names.
+    /// The function name of each draft. Empty if an unmatched bracket or quote in `checks.rs` keeps
+    /// the names from being read.
     pub(crate) names: Vec<String>,
     /// The text of `checks.rs` without the checks that count for points. Each line keeps its
     /// number.

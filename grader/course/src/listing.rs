@@ -62,10 +62,11 @@ pub struct Listed {
     /// The paths of the tests that have `#[ignore]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ignored: Vec<String>,
-    /// The code of the tests of a library or program.
+    /// The source code of the unit tests, if the target is a library or a program.
     #[serde(default, skip_serializing_if = "UnitTests::is_empty")]
     pub unit_tests: UnitTests,
-    /// The code of doctests. An ignored example that does not compile is here, but not in `tests`.
+    /// The code of the doctests. A doctest that is marked `ignore` and does not compile is listed
+    /// here, but not in the field `tests`.
     #[serde(default, rename = "example", skip_serializing_if = "Vec::is_empty")]
     pub examples: Vec<Example>,
     /// Whether tests of other assignments were cut out of the program. Functions that only those

@@ -190,15 +190,17 @@ impl Suite {
         let crates = files::Crates::read(course, exercise)?;
         suite.withhold_solution(&crates);
 
-        // An undecided file is a file of the reference that students get only if a test uses it.
-        // Keep the undecided files that the tests were seen to use.
+        // `suite.undecided` has the reference's files that students get only if a test uses them.
+        // `used` is the record in `tests.lock` of the files that the tests used, and `used.secret`
+        // has those that only secret tests used. Keep the undecided files that a test used.
         let used = &suite.listing.files;
         let kept = &used.of_tests() & &suite.undecided;
         suite.files = crates.select_files(&suite.targets, &kept)?;
         suite.secret = crates.select_secrets(&suite.files, &used.secret)?;
 
-        // Fill in the outputs that cases leave out with the reference's recorded answers. Then fail
-        // if students would get a copy of a secret case's file.
+        // A case may omit its expected output, which is then the reference's output from
+        // `tests.lock`. Fill these in. Then fail if students would get a copy of a secret case's
+        // file.
         suite.complete_cases();
         suite.require_secret_cases_withheld(course, id)?;
 
@@ -212,9 +214,11 @@ impl Suite {
         Ok((suite, checks))
     }
 
-    /// Finds the files that tests use but that belong to the solution, and stores them in `work`
-    /// and `withheld`. Removes these files from the listing, so that the reference's copies are not
-    /// published.
+    /// Finds the files that tests use but that belong to the solution. Removes these files from the
+    /// listing, so that the reference's copies are not published.
+    ///
+    /// The files of which students write their own version are stored in `self.work`, and the
+    /// others in `self.withheld`.
     fn withhold_solution(&mut self, crates: &files::Crates<'_>) {
         self.work = crates.work(&self.targets, &self.listing.files);
         self.withheld = crates.withheld(&self.listing.files);

@@ -86,7 +86,8 @@ pub(crate) async fn run_checks(
         }
     }
 
-    // If all public checks passed although `cargo test` would not compile, fail one of them.
+    // Partial compilation may have disabled code that no test runs. All public checks can then pass
+    // although `cargo test` would not compile. In that case, fail one of them.
     public::charge_uncompiled(&context.package.suite, programs, &mut checks);
 
     checks.extend(run_budgets(context, programs, budgets, options, hangs).await?);

@@ -142,9 +142,9 @@ impl Replay {
         let record = &self.outcome.record;
         let name = record.id.name();
 
-        // The judge writes the Rust code of the test's body with the counterexample. The test also
-        // needs the runner's build, because the test is linked with the student's library from
-        // there.
+        // Two things are needed. One is the code of the test's body, which the judge stores in the
+        // counterexample. The other is the runner's build, which has the student's compiled library
+        // for the test to link.
         let has_test_body = record
             .counterexample
             .as_ref()

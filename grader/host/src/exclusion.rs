@@ -8,7 +8,8 @@ use std::sync::{PoisonError, RwLock};
 static PROCESSES: RwLock<()> = RwLock::new(());
 
 thread_local! {
-    /// Whether this thread holds the write lock, and so must not lock again.
+    /// Whether this thread holds the lock `PROCESSES` for writing, and so must not take that lock
+    /// again.
     static IS_ALONE: Cell<bool> = const { Cell::new(false) };
 }
 

@@ -90,9 +90,10 @@ pub fn settle<R: Run, E>(
             break;
         }
 
-        // "Trouble" is a fault of the host that the grader has observed, such as a pause. Without
-        // any, the cause of the failure is unknown. A submission can cause such failures at will,
-        // so their repetition must not stop the other jobs.
+        // There are two ways to repeat: beside the other jobs, or while they wait. "Trouble" is a
+        // fault of the host that the grader has observed, such as a pause. A failure without
+        // trouble has an unknown cause, and a submission can cause such failures at will. They are
+        // repeated beside the other jobs, so that a submission cannot stop these jobs.
         if !history.has_seen_trouble() && !is_crowded() {
             if control().is_ok() {
                 tracing::debug!("retrying a failure of unknown cause, beside the other jobs");
@@ -113,14 +114,16 @@ pub fn settle<R: Run, E>(
             last_run = history.run_pending(&mut run);
             control_result
         });
-        // A settled step counts even if the control failed, since the trouble has then passed.
+        // If all steps are settled now, their results count even though the control may have
+        // failed. Otherwise a failed control is an error.
         if !history.is_settled() {
             control_result?;
         }
     }
 
-    // Trouble may have begun during the last run. The control may also fail because of the other
-    // jobs, so it gets a second chance without them.
+    // Some step is still in doubt, and the host may have begun to fail during the last run. So run
+    // the control once more. If it fails, the other jobs may be the cause, so try it again while
+    // they wait.
     if !history.is_settled() && !scheduler::is_cancelled() && control().is_err() {
         exclusion::run_alone(&control)?;
     }

@@ -35,7 +35,8 @@ pub struct Calls<L: Protocol> {
     pub skips_panics: bool,
 }
 
-/// Applies `convert` to the values of `strategy`.
+/// Returns a proptest strategy that generates a value with `strategy`, and then applies `convert`
+/// to the value.
 pub fn generate<S: Strategy + 'static, T: Debug + 'static>(
     strategy: S,
     convert: impl Fn(S::Value) -> T + 'static,

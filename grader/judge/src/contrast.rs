@@ -3,7 +3,7 @@
 /// The dots that replace the characters that are left out of a text.
 const OMISSION: [char; 3] = ['.'; 3];
 
-/// A passage that the expected and the actual text have in common.
+/// A run of characters that the expected and the actual text have in common.
 struct Shared {
     /// The index of the passage's first character in each of the two texts.
     starts: [usize; 2],
@@ -14,8 +14,9 @@ struct Shared {
 /// start, its end, and the first place where the two texts differ. Texts that both fit are returned
 /// unchanged.
 ///
-/// The texts may introduce their values in different words, as `only [1, 2]` and `Ok([1, 3])` do,
-/// within the first quarter of `width`.
+/// Long texts may introduce the same value in different words, as in `only [1, 2, ...` and `Ok([1,
+/// 2, ...`. Such an introduction does not count as the first difference if it lies within the first
+/// quarter of `width`.
 pub fn contrast(texts: [&str; 2], width: usize) -> [String; 2] {
     let mut texts = texts.map(|text| Vec::from_iter(text.chars()));
     let quarter = width / 4;

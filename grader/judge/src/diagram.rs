@@ -84,7 +84,7 @@ pub enum Event {
         /// A short description.
         label: String,
     },
-    /// The previous event changed the state of a node.
+    /// A node has a new state, as a result of the previous event.
     State {
         /// The node.
         node: usize,
@@ -134,20 +134,22 @@ pub struct Operation {
     pub placement: Placement,
 }
 
-/// The place of an operation of a concurrent history in the longest sequential order of operations
-/// that the specification allows.
+/// The result for one operation of a concurrent history. The judge searches for the longest
+/// sequential order of the operations that the specification allows. This type says whether and
+/// where the operation is in that order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Placement {
-    /// The operation is part of the order.
+    /// The operation is part of the longest sequential order that the specification allows.
     Ordered {
-        /// The operation's position, from 1.
+        /// The operation's position in the sequential order, counted from 1.
         position: usize,
         /// The state of the specification after the operation.
         state: String,
     },
-    /// The operation could come next, but its result is impossible there.
+    /// The operation could come next in the order, but the specification does not allow its result
+    /// at that point.
     Impossible,
     /// The order ends before the operation could take effect.
     Unreached,

@@ -115,9 +115,10 @@ impl Meter {
             return Ok(());
         }
 
-        // A test may remove a folder's permissions to provoke an error. Reading such a locked
-        // folder would restore the permissions for a moment, so the folder is read only if the disk
-        // has lost as much space as the limit allows.
+        // A test may remove a folder's permissions to provoke an error. To measure such a locked
+        // folder, the meter must restore the permissions for a moment, which could disturb the
+        // test. So locked folders are skipped until the disk's free space has dropped by as much as
+        // the limit.
         let has_filled_disk =
             self.initial_free_space.saturating_sub(free_space) >= self.limit.bytes;
         let locked = if has_filled_disk {
@@ -185,8 +186,9 @@ impl Meter {
     }
 }
 
-/// Returns the free space of the folder's disk in bytes, plus one block for each free inode. This
-/// number falls at least as fast as a program's real usage grows.
+/// Returns the free space of the folder's disk in bytes, plus the size of one block for each free
+/// inode. Creating an empty file thus lowers the result too. When a program's files grow by some
+/// amount, the result falls by at least that amount.
 fn read_free_space(limit: &DiskLimit) -> u64 {
     let Ok(disk) = statvfs(&limit.folder) else {
         return 0;

@@ -89,8 +89,9 @@ fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeErro
             hangs,
         } => {
             // The submission runs in a sandboxed process (`Remote`), and the reference in the
-            // judge's own process. After a hang, shorter timeouts apply, which are derived by
-            // timing the reference (`calibration`).
+            // judge's own process. After a hang, the timeouts are shortened according to the time
+            // that the reference takes. `calibration` is the copy of the reference that is timed
+            // for this.
             let calibration = Some(InProcess::new(reference));
             let mut submission = Remote::new(launcher, timeouts, hangs, calibration);
 
@@ -191,8 +192,9 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let mut confined_reference = reference_launcher
             .map(|launcher| Remote::new(launcher, timeouts, Hangs::default(), None));
 
-        // The shorter timeouts that apply after a hang are derived by timing the reference on the
-        // script in the judge's process (`calibration`). That is turned off for untrusted scripts.
+        // After a hang, the time limits are reduced to a multiple of the time that the reference
+        // needs. `calibration` measures that time by running the script in the judge's process, so
+        // it is turned off for untrusted scripts.
         let calibration = match confined_reference {
             Some(_) => None,
             None => Some(InProcess::new(self.reference)),
@@ -263,13 +265,15 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let (verdict, calls) = runner.finish_replay(raw_verdict);
         let runs = runner.runs();
 
-        // A counterexample may come with a Rust test that reproduces it. The `confirmation` reruns
-        // the test's script after the last check, to make sure that the failure recurs.
+        // A counterexample may come with a generated Rust test that reproduces the failure.
+        // `confirmation` is a request to run that test's script again after the last check, to make
+        // sure that the failure recurs.
         let result = CheckResult::new(name, verdict);
         let test = result.as_ref().ok().and_then(CheckResult::test);
         let confirmation = test.and_then(|test| runner.take_confirmation(test));
 
-        // A fault of the host may be the reason why the check seems faulty.
+        // Report a fault of the host before any error in `result`, because the fault may have
+        // caused that error.
         if let Some(error) = submission.fault() {
             return Err(error.into());
         }

@@ -57,7 +57,7 @@ pub struct PropertyRunner<'a, L: Protocol> {
     seed: [u8; 32],
     /// The number of scripts that `forall` generates.
     cases: u32,
-    /// The number of runs of each script.
+    /// The number of times that each script is run.
     tries: u32,
     /// The number of scripts that the subject has run.
     runs: u32,
@@ -73,8 +73,8 @@ pub struct PropertyRunner<'a, L: Protocol> {
     /// The faults for which a script is skipped.
     tolerance: tolerance::Tolerance,
     replaying: Option<replaying::Replaying>,
-    /// For the body of each Rust test derived from a counterexample, the script and symptom with
-    /// which the failure is confirmed later.
+    /// The data for confirming later that a Rust test, derived from a counterexample, really fails:
+    /// the script to run, and the wrong behaviour to expect. The key is the body of the test.
     confirmations: HashMap<String, Confirmation<L>>,
 }
 
@@ -161,7 +161,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         self.has_skipped_race
     }
 
-    /// Makes the check inconclusive unless a script fails. Only the first reason is kept.
+    /// Records the `reason` why a property could not be decided on a script. The check is then
+    /// inconclusive, unless some script fails. Only the first reason is kept.
     fn record_undecided(&mut self, reason: &str) {
         if self.undecided.is_none() {
             self.undecided = Some(reason.to_owned());

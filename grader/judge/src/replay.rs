@@ -11,16 +11,17 @@ const MAX_BYTES: usize = 64 << 10;
 /// A failing script. It can be run again without the seed that generated it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredScript {
-    /// The zero-based index of the property within its check: each `forall` and `every` counts as
-    /// one, except that each script under an option of [`crate::shrink`] counts on its own.
+    /// The zero-based index of the failed property within its check. Each call of `forall` or
+    /// `every` counts as one property. If the scripts are given through an option of
+    /// [`crate::shrink`], each script counts as one property instead.
     pub part: u32,
     /// The steps, as a JSON array.
     pub steps: String,
 }
 
 impl StoredScript {
-    /// Encodes a script for storage. Returns `None` if the script is too large or JSON cannot
-    /// represent it.
+    /// Encodes a script for storage. `part` is the index of the script's property within its check.
+    /// Returns `None` if the script is too large or JSON cannot represent it.
     pub(crate) fn encode<L: Protocol>(part: u32, script: &[L::Step]) -> Option<Self> {
         // The shrinker goes through `Value` too, so this adds little code to a judge.
         let mut steps = Vec::new();

@@ -58,7 +58,8 @@ pub struct Transcript<V> {
 }
 
 impl<V> Transcript<V> {
-    /// Creates the transcript of a script that its process survived.
+    /// Creates the transcript of a script after which the process was still running. `gave_up` says
+    /// whether the driver stopped waiting for the submission's background work.
     pub(crate) fn completed(answers: Vec<Answer<V>>, gave_up: bool) -> Self {
         Self {
             answers,

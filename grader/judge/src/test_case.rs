@@ -19,12 +19,14 @@ pub(crate) enum Assertion<'a> {
     Returns,
     /// The last call must return the value of this expression.
     Equals(String),
-    /// The calls must not all have these results, which the submission gave. A property depends
-    /// only on the results, so no correct implementation gives all of them.
+    /// At least one call must have another result than these, which the submission gave. The
+    /// property failed on exactly these results, and depends on nothing else. So no correct
+    /// implementation gives all of them.
     Differs(&'a [String]),
 }
 
-/// Returns a response as a Rust expression.
+/// Returns the value that a step returned in `response`, as a Rust expression. Returns `None` if
+/// the value cannot be written as Rust code.
 pub(crate) fn expression<L: Protocol>(response: &L::Response) -> Option<String> {
     // A response is a variant whose only field is the returned value.
     let (_step_name, mut fields) = literal::variant(response)?;
@@ -35,7 +37,7 @@ pub(crate) fn expression<L: Protocol>(response: &L::Response) -> Option<String> 
 struct Call {
     /// The call of the student's API, as counterexamples show it.
     api: String,
-    /// The call of the driver, which the test executes.
+    /// The step as a call of the driver, such as `driver.push(1)`. The test executes this call.
     driver: String,
 }
 
@@ -86,7 +88,8 @@ fn write_body(calls: &[Call], assertion: &Assertion<'_>, message: &str) -> Strin
     lines.join("\n")
 }
 
-/// Returns the lines before the calls: the failure's message, and the variables of `assertion`.
+/// Returns the lines of a generated test that come before its calls. These lines have the failure's
+/// `message`, and declare any variables that `assertion` needs.
 fn write_preamble(assertion: &Assertion<'_>, message: &str) -> String {
     match assertion {
         Assertion::Returns => format!(
@@ -103,7 +106,8 @@ fn write_preamble(assertion: &Assertion<'_>, message: &str) -> String {
     }
 }
 
-/// Removes the lines of a violation's message that `assert_returns` prints itself.
+/// Returns a violation's `message` up to its line `expected:`. The generated test calls
+/// `assert_returns`, which prints the values itself.
 fn without_values(message: &str) -> &str {
     message.split("\nexpected:").next().unwrap_or(message)
 }

@@ -15,10 +15,11 @@ use serde::{Deserialize, Serialize};
 const CPU_FACTOR: u32 = 100;
 /// After a confirmed hang, the reduced CPU limit is at least the full limit divided by this number.
 const CPU_DIVISOR: u64 = 40;
-/// The shortest reduced CPU limit, in milliseconds. A shorter limit would be sensitive to page
-/// faults and similar noise.
+/// The lowest value, in milliseconds, to which the CPU limit is reduced after a submission has
+/// hung. A shorter limit would be sensitive to page faults and similar noise.
 const MIN_CPU_MS: u64 = 50;
-/// A reduced waiting limit is [`MIN_IDLE_MS`] plus this multiple of the reference's elapsed time.
+/// After a confirmed hang, the limit on waiting time is reduced to [`MIN_IDLE_MS`] plus this
+/// multiple of the reference's elapsed time.
 const IDLE_FACTOR: u32 = 4;
 const MIN_IDLE_MS: u64 = 1000;
 
@@ -47,7 +48,7 @@ pub enum Hang {
     Deadlock,
     /// The CPU limit was exceeded.
     Busy,
-    /// The waiting limit was exceeded.
+    /// The limit on the time spent waiting, as opposed to CPU time, was exceeded.
     Idle,
 }
 
@@ -95,8 +96,11 @@ impl Hangs {
         }
     }
 
-    /// Records a timeout. Exceeding the CPU limit confirms a hang only if the work is cheap for the
-    /// reference; otherwise the submission may just be slow.
+    /// Records that a run ended with `hang`. `full` are the unreduced time limits, and `reference`
+    /// is the time that the reference needs for the same work.
+    ///
+    /// Exceeding the CPU limit confirms a hang only if the reference needs very little CPU time.
+    /// Otherwise the submission may just be slow.
     pub fn record(&mut self, hang: Hang, full: Timeouts, reference: Cost) {
         match hang {
             Hang::Deadlock => {}

@@ -98,7 +98,8 @@ impl Bench {
         }
     }
 
-    /// Creates a bench with the default settings, for a submission with the confirmed `hangs`.
+    /// Creates a bench with the default settings. `hangs` says whether the submission hung in the
+    /// public checks, which shortens its time limits.
     pub(crate) fn for_grading(
         candidate: &Launcher,
         baseline: &Launcher,
@@ -157,7 +158,9 @@ impl Bench {
         }
     }
 
-    /// Checks only the results of a workload that this host cannot time.
+    /// Compares the results of the submission and the baseline at each of the `sizes`, on a host
+    /// whose CPU clock is too coarse to time `workload`. Fails if the results differ. Otherwise the
+    /// outcome is inconclusive.
     fn check_untimed(&mut self, workload: &str, sizes: &[u64]) -> Result<Outcome, BenchError> {
         for &size in sizes {
             match self.prepare_and_compare(workload, size) {

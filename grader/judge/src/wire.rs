@@ -25,7 +25,8 @@ pub enum Request {
         shrinks: bool,
         /// The limits of one script.
         timeouts: Timeouts,
-        /// The hangs confirmed by the public checks.
+        /// The kinds of hang that the submission has shown in the public checks. A confirmed hang
+        /// reduces the time limits.
         hangs: Hangs,
     },
     /// Run stored scripts. Each is answered by an [`Event::Check`].
@@ -39,7 +40,9 @@ pub enum Request {
         cases: Vec<(String, StoredScript)>,
         /// The limits of one script.
         timeouts: Timeouts,
-        /// Whether to send [`Event::Calls`], repeat passing scripts and derive tests.
+        /// Whether the replay is detailed. The judge then sends [`Event::Calls`], and derives a
+        /// Rust test from a failing script. It also runs a passing script several times, because a
+        /// failure may depend on chance.
         detailed: bool,
     },
     /// Measure budgets.
@@ -52,7 +55,7 @@ pub enum Request {
         budgets: Vec<Budget>,
         /// The limits of one request to a bench.
         timeouts: Timeouts,
-        /// The hangs confirmed by the public checks.
+        /// Whether the submission hung in the public checks, which shortens the time limits.
         hangs: Hangs,
     },
 }
@@ -76,21 +79,21 @@ pub enum Bound {
     Time {
         /// The workload size.
         size: u64,
-        /// The largest ratio.
+        /// The highest allowed ratio of the submission's CPU time to the reference's.
         limit: f64,
     },
     /// The exponent k of a cost that grows as size to the k.
     Growth {
         /// The workload sizes, in ascending order.
         sizes: Vec<u64>,
-        /// The largest exponent.
+        /// The largest exponent that is allowed.
         limit: f64,
     },
     /// A number that the workload returns, such as messages or rounds.
     Count {
         /// The workload size.
         size: u64,
-        /// The largest number.
+        /// The largest number that the workload may return.
         limit: f64,
         /// A plural noun, for messages.
         unit: String,

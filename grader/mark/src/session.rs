@@ -135,8 +135,9 @@ impl Session {
     fn answer(&self, body: &[u8]) -> Result<Value, CallError> {
         let call = serde_json::from_slice(body)?;
 
-        // `owner` is a digest of the class's path and the marker's name. Refuse an edit from a
-        // browser tab that was opened for another class or marker.
+        // Here, `owner` is a digest of the class's path and the marker's name, which the page sends
+        // with each edit. Refuse an edit from a browser tab that was opened for another class or
+        // marker.
         if let Call::Save { owner, .. } | Call::SaveDeduction { owner, .. } = &call
             && *owner != self.owner
         {

@@ -177,9 +177,11 @@ fn add_member(shown: &mut CriterionMarks, own: &CriterionMarks) {
     }
 }
 
-/// Returns the names of the team `members` who have rows of their own in the sheet, so that the
-/// page can say whom points or a comment are for. The map's key is the number of the row with the
-/// points, or the ID of the comment. The map is empty if names are hidden.
+/// Returns names with which the page can label points and comments that are for only one of a
+/// team's `members`. These come from the member's own rows in the sheet.
+///
+/// The key is the sheet's row number for points, and the comment's ID for a comment. The map is
+/// empty if names are hidden.
 fn name_members<'a>(members: &[(&'a Member, Marks)]) -> BTreeMap<String, &'a str> {
     let mut names = BTreeMap::new();
     for (member, marks) in members {

@@ -205,8 +205,8 @@ pub fn update_context(change: impl FnOnce(&mut Context)) {
     change(&mut CONTEXT.write().unwrap_or_else(PoisonError::into_inner));
 }
 
-/// Calls `render` with an empty context, so that advised commands have no paths of the current run.
-/// Use this for text that is read on another machine, such as a student's report.
+/// Calls `render`, and leaves the paths of the current run out of the commands that its messages
+/// advise. Use this for text that is read on another machine, such as a student's report.
 pub fn for_other_machine<T>(render: impl FnOnce() -> T) -> T {
     let outer = IS_FOR_OTHER_MACHINE.replace(true);
     let result = render();

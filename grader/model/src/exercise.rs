@@ -121,8 +121,10 @@ pub struct TestSettings {
     /// Whether the exercise has a folder of cases. Its programs may then call `std::process::exit`.
     #[serde(skip)]
     pub has_cases: bool,
-    /// Whether a test can pass although it gives an empty value, such as `None`, to a field that the
-    /// submission lacks. Code that no test reaches then need not compile either.
+    /// Whether a test can pass although it sets a field that the submission lacks. This applies
+    /// only if the test gives the field an empty value, as in `parent: None`.
+    ///
+    /// With this setting, code that no test reaches need not compile either.
     pub optional_fields: bool,
     /// The tests that are neither run nor graded. Each key is a check ID, and its value is the
     /// reason, which students see.

@@ -50,7 +50,7 @@ pub enum NumberError {
     /// A weight of zero.
     #[error("a weight must be above 0")]
     Zero,
-    /// Too large.
+    /// The number is too large. Holds the number and the maximum.
     #[error("`{0:?}` is more than {1}")]
     TooLarge(f64, f64),
     /// More than two decimals.

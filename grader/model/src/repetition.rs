@@ -32,7 +32,7 @@ pub enum RepetitionCause {
     ControlFailed,
     /// The grader could not complete the run, for example because a judge was killed.
     Interrupted,
-    /// The host or the submission may have caused the failure. If the check then passes, it is
-    /// inconclusive.
+    /// The cause of the failure is unknown: it may be the host or the submission. If the check
+    /// passes when it is repeated, its verdict is `inconclusive`.
     Unknown,
 }

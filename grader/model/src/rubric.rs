@@ -249,8 +249,8 @@ impl Rubric {
     /// earn only bonus points.
     ///
     /// Each criterion loses the part of its points that its dropped checks were worth. The criteria
-    /// without `bonus` are then scaled back to 100 points, so the remaining checks keep their
-    /// relative value. Criteria that are marked by hand (`manual`) keep their points.
+    /// that are neither `bonus` nor marked by hand (`manual`) are then scaled up to their former
+    /// total, so their checks keep their relative value. Manual criteria keep their points.
     pub fn without(&self, dropped: &[CheckId]) -> Option<Self> {
         // `factor` multiplies a criterion's points. Scale it by the fraction of the checks' total
         // weight that remains.
@@ -280,8 +280,7 @@ impl Rubric {
             }
         }
 
-        // The dropped checks also leave the critical checks, which cap the points unless they pass,
-        // and the voided ones, which are excluded from the mark.
+        // Also remove the dropped checks from the lists of critical checks and of voided checks.
         let mut critical = self.critical.clone();
         critical.checks.retain(|id| !dropped.contains(id));
         let mut voided = self.voided.clone();

@@ -37,7 +37,7 @@ pub struct CourseRules {
     pub hidden_results: HiddenResults,
     /// Weights of exercises in the mean. Other exercises weigh 1.
     pub weights: BTreeMap<ExerciseId, Weight>,
-    /// All exercises of the course, selected or not.
+    /// All exercises of the course, including the exercises that this run does not grade.
     pub exercises: Vec<ExerciseId>,
     /// The exercises of the course that the handout lacks. Empty if the course is not read from a
     /// handout.
@@ -67,15 +67,15 @@ pub struct CourseRules {
     pub selected_assignment: Option<String>,
 }
 
-/// The marks that bonus points cannot raise above the maximum.
+/// Selects which marks are limited to the maximum, so that bonus points cannot raise them above it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum BonusLimit {
     /// Any mark can exceed the maximum.
     #[default]
     None,
-    /// The mark of each exercise is limited to the maximum, before the late policy. So is therefore
-    /// the overall mark.
+    /// The mark of each exercise is limited to the maximum, before the late policy applies. The
+    /// overall mark is their mean, so it cannot exceed the maximum either.
     Exercise,
     /// Only the overall mark is limited to the maximum. A bonus in one exercise makes up for losses
     /// in others.
@@ -139,7 +139,7 @@ pub enum LettersError {
     /// A letter is listed twice.
     #[error("`{letter}` is given twice")]
     Duplicate {
-        /// The index of the second entry.
+        /// The index of the letter's second occurrence in the scale.
         at: usize,
         /// The name.
         letter: String,

@@ -66,7 +66,8 @@ pub struct CompileError {
     pub code: String,
     /// The first line of the compiler's message.
     pub message: String,
-    /// The rendered excerpt, bounded and free of control characters.
+    /// The compiler's message with its excerpt of the source. The text is limited in length, and
+    /// has no control characters.
     pub rendered: String,
 }
 
@@ -124,8 +125,8 @@ pub struct Transcript {
     pub arguments: String,
     /// The start of standard input.
     pub input: String,
-    /// The expected output, from just before the first difference. Empty if the outputs do not
-    /// differ.
+    /// An excerpt of the expected output, which starts just before the first difference from the
+    /// actual output. Empty if the outputs do not differ.
     pub expected: String,
     /// The program's actual output, starting at the same line as `expected`.
     pub actual: String,

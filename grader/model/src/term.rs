@@ -205,7 +205,8 @@ impl Statement {
 
 impl TermEntry {
     /// Returns the mark and the weight with which this assignment counts in the term. Returns
-    /// `None` if the mark is dropped, excused or pending.
+    /// `None` if the student is excused, if the mark is not final yet, or if the mark is dropped
+    /// from the total.
     pub fn counted(&self) -> Option<(Points, Weight)> {
         if self.is_dropped {
             return None;

@@ -76,7 +76,7 @@ impl fmt::Display for Verdict {
 )]
 #[serde(rename_all = "snake_case")]
 pub enum FindingKind {
-    /// The layout or the files of the submission.
+    /// A problem with the layout or the files of the submission.
     Files,
     /// Something that a submission may not use.
     Policy,

@@ -33,7 +33,8 @@ pub enum ExplainError {
     Check {
         /// The requested name.
         name: String,
-        /// A similar name, or how to list the checks.
+        /// The end of the message, which suggests a check with a similar name, or says how to list
+        /// the checks.
         advice: String,
     },
 }
@@ -182,7 +183,7 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 
 /// Writes a *section*, which is a group of failures about the same requirement or invariant: its
 /// heading, its failures with their counterexamples, and its hints. `headed` lists the requirements
-/// that have a section of their own. Their hints are shown only there.
+/// that have a section of their own, so that no other section repeats their hints.
 ///
 /// A failure is a group of checks with the same cause. Its first check is shown in detail, and the
 /// other checks are only named.
@@ -302,7 +303,8 @@ fn write_check(
         page.text(4, DIM, &tr!("run-public-test", command = command.as_str()));
     }
 
-    // The candidates are the requirements that the check's outcome can be about.
+    // Show the requirements that the check tests. If the failure message identifies one of them,
+    // `candidates` returns only that requirement.
     for requirement in failures::candidates(exercise, check) {
         page.blank();
         page.text(0, BOLD, &view::requirement(requirement));

@@ -174,8 +174,9 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
                 }
             }
         }
-        // Below the table come the missing exercises and, for instructors, the totals of the points
-        // that were decided inside and outside the submission's process.
+        // Below the table come the missing exercises. Instructors also get the line `trust`, with
+        // two totals: the points that were decided inside the submission's process, where malicious
+        // code could forge them, and the points that were decided outside.
         @for line in overall::missing(card).iter().chain(&overall::trust(card)) { p.faint { (line) } }
     }
 }

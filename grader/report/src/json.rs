@@ -4,7 +4,8 @@ use serde::Serialize;
 
 use super::escape;
 
-/// Serialises `value` with a final newline. The extra escapes do not change the parsed value.
+/// Serialises `value` as indented JSON with a final newline. Harmful characters and the sequence
+/// `##[` are written with `\u` escapes, which do not change the parsed value.
 pub(crate) fn render(value: &impl Serialize) -> String {
     let text = serde_json::to_string_pretty(value).expect("reports have only string keys");
     let mut output = String::with_capacity(text.len() + 1);

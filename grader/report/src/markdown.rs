@@ -27,8 +27,8 @@ pub(crate) fn render(card: &Scorecard) -> String {
         text += &format!("\n{missing}\n");
     }
 
-    // For instructors, total the points that were decided inside and outside the submission's
-    // process.
+    // For instructors, add a line with two totals: the points decided inside the submission's
+    // process, where malicious code could forge them, and the points decided outside.
     if let Some(trust) = overall::trust(card) {
         text += &format!("\n{trust}\n");
     }
@@ -154,8 +154,8 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
 /// requirement or invariant: its heading, its failures with their counterexamples, and its hints. A
 /// *failure* is a group of checks with the same cause.
 ///
-/// `headed` lists the requirements that have a section of their own. Their hints are shown only
-/// there.
+/// `headed` lists the requirements that have a section of their own, so that no other section
+/// repeats their hints.
 fn section_blocks(
     card: &Scorecard,
     exercise: &ExerciseScore,

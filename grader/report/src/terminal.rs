@@ -54,8 +54,8 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     for notice in overall::general_notices(card) {
         page.text(0, WARNING, &notice);
     }
-    // A scorecard for instructors also totals the points by where they were decided: inside the
-    // submission's process, or outside it.
+    // For instructors, add a line with two totals: the points decided inside the submission's
+    // process, where malicious code could forge them, and the points decided outside.
     if let Some(trust) = overall::trust(card) {
         page.text(0, DIM, &trust);
     }

@@ -14,8 +14,9 @@ mod update;
 
 pub use update::{Change, Update};
 
-/// The most checks that are listed for each kind of change, such as "fixed". The limit applies
-/// until the public checks and stored counterexamples have run, and again afterwards.
+/// The most checks that are listed for each kind of change, such as "fixed", in each of the two
+/// phases of a run. The first phase runs the public checks and the stored counterexamples, and the
+/// second runs the rest.
 const MAX_LISTED: usize = 4;
 const MAX_REASON_LINES: usize = 4;
 const MAX_ERRORS: usize = 3;
@@ -55,9 +56,9 @@ impl Log {
                 replayed,
                 elapsed,
             } => {
-                // The first results are those of the public checks and the stored counterexamples.
-                // They end the first phase. At most `MAX_LISTED` checks are listed per phase for
-                // each kind of change, such as "fixed", so the count starts again.
+                // The first phase of a run, with the public checks and the stored counterexamples,
+                // has ended. The log lists at most `MAX_LISTED` checks per phase for each kind of
+                // change, such as "fixed". Restart that count for the next phase.
                 self.phase_start = self.checked.len();
                 write_first_results(&mut page, public, replayed, elapsed);
             }

@@ -199,7 +199,7 @@ async fn record_calls<T>(
     calls
 }
 
-/// Continues the panic of a program's task on this thread.
+/// Resumes on this thread the panic of a task that ran a sequence of operations.
 fn propagate(error: JoinError) -> ! {
     match error.try_into_panic() {
         Ok(payload) => std::panic::resume_unwind(payload),

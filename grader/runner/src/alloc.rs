@@ -45,7 +45,7 @@ unsafe impl GlobalAlloc for Counting {
     }
 }
 
-/// The totals of this process.
+/// The number and the total size of the allocations of this process so far.
 pub(crate) struct Counts {
     pub allocations: u64,
     pub bytes: u64,

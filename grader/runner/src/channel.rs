@@ -58,7 +58,8 @@ fn open() -> io::Result<(File, File)> {
 
 #[expect(unsafe_code, reason = "the standard library has no `dup2`")]
 unsafe extern "C" {
-    /// Only for the standard streams, which no value owns.
+    /// Call this only with a standard stream as `to`. No Rust value owns those descriptors, so they
+    /// can be replaced.
     safe fn dup2(from: c_int, to: c_int) -> c_int;
 }
 

@@ -30,14 +30,16 @@ impl Wake for Unwinder {
 }
 
 impl Crash {
-    /// Creates a simulated crash. The crash also wakes the waker `driver`, because the crash may
-    /// happen in another task.
+    /// Creates a simulated crash. When the crash happens, it also wakes the task that `driver`
+    /// belongs to, because the crash may happen in another task.
     pub fn new(driver: Waker) -> Self {
         let spent = AtomicBool::new(false);
         Self(Arc::new(Unwinder { spent, driver }))
     }
 
-    /// Returns the waker with which to poll the receiver.
+    /// Returns a waker that triggers the simulated crash the first time that it is woken. Poll a
+    /// channel's receiver with this waker, so that the crash happens when the operation sends on
+    /// that channel.
     pub fn waker(&self) -> Waker {
         Arc::clone(&self.0).into()
     }

@@ -131,7 +131,7 @@ pub mod macros {
     /// Gives every response a method `race_log` that returns `None`. The response `Raced` has an
     /// inherent method of that name, which takes precedence.
     pub trait NotRaced {
-        /// Returns `None`.
+        /// Returns `None`, because this response does not come from a race.
         fn race_log(&self) -> Option<&Log> {
             None
         }

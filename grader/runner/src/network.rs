@@ -259,7 +259,8 @@ impl<N: Copy + Ord, M> Network<N, M> {
         arrives.then_some(envelope)
     }
 
-    /// Returns whether no group of the partition contains only one of the two nodes.
+    /// Returns whether the two nodes are on the same side of the network's partition. That is so if
+    /// they are in the same group, or both in no group, as when there is no partition.
     fn are_connected(&self, from: N, to: N) -> bool {
         self.groups.is_empty()
             || self
@@ -312,13 +313,14 @@ impl<N: Copy + Ord, M: Clone> Network<N, M> {
 /// sending.
 pub struct RandomOrder<N> {
     state: u64,
-    /// The first message that has not been added to `links`.
+    /// The ID of the first message that has not been queued in `links` yet.
     unseen: Id,
     links: VecMap<(N, N), VecDeque<Id>>,
 }
 
 impl<N: Copy + Ord> RandomOrder<N> {
-    /// Creates the order for `seed`, which should be an argument of the step.
+    /// Creates a random order of delivery from `seed`. The driver should take `seed` from an
+    /// argument of the script's step.
     pub fn new(seed: u64) -> Self {
         Self {
             state: seed,

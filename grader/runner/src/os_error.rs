@@ -12,7 +12,8 @@ use std::sync::Once;
 /// The line that a runner prints on standard error after the operating system refused a request.
 pub const NOTICE: &str = "note: the operating system refused a request\n";
 
-/// The errors of a host under strain, as `Display` and `Debug` of an [`io::Error`] show them.
+/// The operating system's errors that suggest an overloaded or failing host, such as `EAGAIN`. Each
+/// pair is the text by which `Display` and `Debug` of an [`io::Error`] show one error.
 pub const SHORTAGES: [[&str; 2]; 10] = [
     ["(os error 5)", "Os { code: 5,"],     // EIO
     ["(os error 11)", "Os { code: 11,"],   // EAGAIN
@@ -38,7 +39,8 @@ pub fn is_mentioned(text: &str) -> bool {
     text.contains("(os error ") || text.contains("Os { code: ")
 }
 
-/// Calls [`report`] if the message of a panic mentions a shortage.
+/// Calls [`report`] if the message of a panic contains an error of the operating system that the
+/// host may have caused, such as a lack of memory or of disk space.
 pub fn report_panic(info: &PanicHookInfo<'_>) {
     if info.payload_as_str().is_some_and(mentions_shortage) {
         report();

@@ -49,7 +49,8 @@ pub fn give_up() {
     GAVE_UP_IN_SCRIPT.store(true, Ordering::Relaxed);
 }
 
-/// Starts a new script, in which polling has not given up yet.
+/// Forgets that polling for background work has given up in the previous script. Called at the
+/// start of each script.
 pub(crate) fn begin() {
     GAVE_UP_IN_SCRIPT.store(false, Ordering::Relaxed);
 }

@@ -123,7 +123,9 @@ fn select_setup(calls: &[String], lines: &[&str]) -> Vec<String> {
     selected
 }
 
-/// Returns `false` if `line` declares a variable that `calls` never use, or declare themselves.
+/// Returns whether `line`, a line of set-up code, must be shown before the `calls` of a
+/// counterexample. A line that declares a variable is not needed if no call mentions the variable,
+/// or if the first such call declares it again. Any other line is needed.
 fn is_needed(line: &str, calls: &[String]) -> bool {
     let Some(name) = declared_name(line) else {
         return true;

@@ -50,7 +50,8 @@ impl Execution {
         (log, committed)
     }
 
-    /// Returns the ID of the leader of `term`: 2 or 3, so that node 1 is free to be tested.
+    /// Returns the ID of the node that is the leader in the Raft term `term`. The ID is 2 or 3,
+    /// because node 1 is reserved for the node under test.
     pub fn leader(self, term: u64) -> u64 {
         2 + self.draw(term, 2)
     }

@@ -29,7 +29,8 @@ pub struct Runner {
 pub fn run(runner: &Runner) -> ExitCode {
     debugging::init();
     install_panic_hook();
-    // With a runtime entered, a constructor or `Drop` can spawn tasks between steps.
+    // Enter a fallback tokio runtime. The submission's values are created and dropped outside the
+    // driver's own runtime, and a constructor or `Drop` may spawn a task.
     #[cfg(feature = "tokio")]
     let _fallback = crate::aio::enter_fallback();
 

@@ -67,7 +67,7 @@ pub struct Log {
     pub is_controlled: bool,
     /// Whether one operation started after the other had returned.
     pub is_sequential: bool,
-    /// Whether the run left its schedule because a thread seemed blocked.
+    /// Whether the run deviated from its schedule because a thread seemed blocked.
     pub stalled: bool,
     /// The number of atomic operations of each thread.
     pub points: [u32; 2],
@@ -111,7 +111,8 @@ impl<T> Raced<T> {
         self.log.is_sequential
     }
 
-    /// Returns the log. The macro `protocol!` calls a method of this name on every response.
+    /// Returns the log of the race. The macro `protocol!` calls a method of this name on every
+    /// response.
     #[doc(hidden)]
     pub fn race_log(&self) -> Option<&Log> {
         Some(&self.log)

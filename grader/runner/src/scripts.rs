@@ -61,8 +61,11 @@ pub trait Protocol: 'static {
 /// A function that creates a driver. It is called once per script.
 pub type Driver<L> = fn() -> Box<<L as Protocol>::Driver>;
 
-/// Runs a script on a new driver until a step fails to return, and passes each answer to `emit`.
-/// Returns whether the driver gave up [`polling`] for background work of the submission.
+/// Runs `script` on a new driver, and passes each step's answer to `emit`. Stops at the first step
+/// that does not return, as after a panic.
+///
+/// Returns whether the driver stopped waiting for the submission's background work before that work
+/// was done (see [`polling`]).
 ///
 /// A panic while creating or dropping the driver is attributed to the first or last step.
 pub fn perform<L: Protocol>(

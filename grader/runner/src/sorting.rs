@@ -37,7 +37,8 @@ fn sorted_indices(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> V
     order
 }
 
-/// Moves the item at `order[index]` to `index`, one cycle of the permutation after the other.
+/// Rearranges items so that each position `index` gets the item that was at `order[index]`. `swap`
+/// exchanges the items at two positions.
 fn permute(mut order: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
     for start in 0..order.len() {
         let mut index = start;

@@ -191,7 +191,8 @@ fn recording() -> MutexGuard<'static, Recording> {
     RECORDING.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Adds `event` to the recording, unless that is full or the event repeats a node's state.
+/// Adds `event` to the recording. Does nothing if the recording is full, or if the event gives a
+/// node the state that the node already has.
 fn record(event: Event) {
     let mut recording = recording();
 

@@ -98,7 +98,7 @@ pub struct WorkReply {
 pub enum WorkOutcome {
     /// The workload is set up.
     Ready,
-    /// The iterations completed.
+    /// All requested calls of the workload's operation have returned.
     Done {
         /// An order-sensitive checksum of the numbers that the iterations returned.
         checksum: u64,

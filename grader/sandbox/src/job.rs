@@ -29,9 +29,11 @@ pub struct Job {
     pub limits: Limits,
     /// The kind of program.
     pub profile: Profile,
-    /// Readable files and directory trees, besides the program and the system libraries. A compile
-    /// job may also use the system linker. With namespaces, the tree that holds the program may be
-    /// in a directory that the job's user cannot enter.
+    /// The files and directory trees that the job may read, in addition to the program and the
+    /// system libraries. A compile job may also use the system linker.
+    ///
+    /// If the job has namespaces, the tree that holds the program stays readable even if the job's
+    /// user cannot enter the directories above it.
     pub reads: Vec<PathBuf>,
     /// The network access.
     pub network: Network,

@@ -5,7 +5,8 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The layer that is listed as off when jobs may use the host's network.
+/// The name of the layer that gives each job a loopback network of its own. This layer is listed as
+/// off when jobs may use the host's network.
 pub const PRIVATE_LOOPBACK: &str = "private-loopback";
 
 /// The layer that is listed as unavailable when the host's CPU clocks are too coarse to compare

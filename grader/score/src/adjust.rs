@@ -10,7 +10,8 @@ use moulinette_model::scale::Scale;
 /// Applies the instructor's `adjustments` to the marks of a freshly computed `card`, and records
 /// each change on the scorecard.
 ///
-/// Exercises are adjusted first, then the mean. Work that was not graded has no mark to adjust.
+/// The adjustments of single exercises are applied first, then those of the overall mark. Work that
+/// was not graded has no mark to adjust.
 pub fn adjust(card: &mut Scorecard, adjustments: &[Adjustment], rules: &CourseRules) {
     if let Some(students_card) = &mut card.before_due {
         adjust(students_card, adjustments, rules);

@@ -87,8 +87,11 @@ pub(crate) fn mark(
         checks.push((id.clone(), Score { earned, possible }));
     }
 
-    // `factor` scales the points as the rubric writes them to the exercise's 100. `share` sums the
-    // exact points of the checks that earn, and `value` is the most that the criterion can earn.
+    // The rubric's points are multiplied by `factor`, so that they add up to 100 for the exercise.
+    // `share` sums the exact points of the checks that earn.
+    //
+    // A criterion can have a `cap` of its own, below the sum of its checks, so that some checks may
+    // fail without loss. `value` is that cap, or else the criterion's full points.
     let uncapped = match hand_mark(criterion, hand) {
         Some(mark) if criterion.manual => criterion.factor.times(&mark.points.into()),
         _ => share(criterion, earns),
@@ -99,9 +102,9 @@ pub(crate) fn mark(
     }
 }
 
-/// Returns the points of a criterion of lints in which every finding costs `each` points, and the
-/// points of each lint. `findings` has the number of findings of each failed lint. A lint that
-/// could not examine the code loses its whole share of the criterion's points.
+/// Scores a criterion that consists of lints, where every finding costs `each` points. Returns the
+/// points of the criterion and of each lint. `findings` has the number of findings of each failed
+/// lint. A lint that could not examine the code loses its whole share of the criterion's points.
 fn deduct_findings(
     criterion: &Criterion,
     each: Points,
@@ -114,7 +117,8 @@ fn deduct_findings(
         verdict => verdict.earns(),
     };
 
-    // `factor` scales the points as the rubric writes them to the exercise's 100.
+    // The rubric's points are scaled so that they add up to 100. `factor` scales `each` in the same
+    // way.
     let price = criterion.factor.times(&each.into());
     let cost_of = |id: &CheckId| price.times(&findings.get(id).copied().unwrap_or(0).into());
 
@@ -123,8 +127,9 @@ fn deduct_findings(
     let lost: Exact = criterion.checks.iter().map(|(id, _)| cost_of(id)).sum();
     let uncapped = share(criterion, was_checked).less(&lost);
 
-    // Work out the rounded points to show for each lint. Many findings of one lint also use up the
-    // shares of the other lints, so together they show no more than `uncapped`.
+    // Work out the rounded points to show for each lint. The findings of one lint may cost more
+    // than its share. The excess is taken from the other lints, so that the shown points add up to
+    // at most `uncapped`.
     let mut remaining = uncapped.round();
     let mut checks = Vec::new();
     for ((id, _), possible) in criterion.checks.iter().zip(shares(criterion)) {
@@ -138,6 +143,8 @@ fn deduct_findings(
 
     Marked {
         checks,
+        // A criterion may have its own `cap`, which is lower than the sum of its shares. `value` is
+        // then that cap.
         earned: uncapped.min(criterion.value()),
     }
 }
@@ -161,7 +168,8 @@ pub(crate) fn earns(
     move |id: &CheckId| !earns_nothing && verdict_of(id).earns()
 }
 
-/// Returns the points of the `selected` checks together, before the criterion's cap.
+/// Returns the points that the `selected` checks of `criterion` are worth together. The criterion's
+/// own `cap`, an optional limit on what the criterion can earn, is not applied.
 pub(crate) fn share(criterion: &Criterion, selected: impl Fn(&CheckId) -> bool) -> Exact {
     criterion
         .weight(selected)

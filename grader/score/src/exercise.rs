@@ -196,8 +196,8 @@ fn describe_criterion(
         .iter()
         .filter(|(id, _)| verdict_of(id).earns());
 
-    // `base` is the title in English, if it exists in English. `deduction` is the number of points
-    // that each finding costs, if the criterion has such a price.
+    // `base` is the English title, if there is one. `deduction` is the number of points that each
+    // finding costs, if the rubric sets `per_finding` for the criterion.
     CriterionScore {
         id: criterion.id.clone(),
         title: criterion.title.base().to_owned(),

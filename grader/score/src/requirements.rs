@@ -39,7 +39,8 @@ pub(crate) fn count_by_requirement(
             continue;
         }
 
-        // A requirement that only lists items of the API is met as soon as its checks compile.
+        // Some requirements only list functions that the checks call, and no check tests them. Such
+        // a requirement is met as soon as its checks compile.
         let only_lists_api = declared
             .iter()
             .any(|check| check.api_requirements.contains(&requirement.id));

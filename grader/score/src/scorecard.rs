@@ -221,7 +221,7 @@ pub struct ExerciseScore {
 /// The cap on an exercise whose critical checks did not all pass.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CapScore {
-    /// The points that count, before penalties.
+    /// The most points that the exercise can earn under the cap, before penalties.
     pub limit: Points,
     /// The points that the criteria earned, which exceed `limit`.
     pub uncapped: Points,
@@ -239,7 +239,7 @@ pub enum State {
     Missing,
     /// Not graded: the reason says why.
     Unfinished,
-    /// Not gradable: the findings say why.
+    /// The submission was refused and cannot be graded. The findings say why.
     Refused,
     /// The submission does not compile: the errors say why.
     BuildFailed,
@@ -294,7 +294,8 @@ pub enum Trust {
     /// the verdict.
     #[default]
     Inside,
-    /// A separate, trusted process (hidden checks, cases, CPU time).
+    /// The verdict is decided by a trusted process, outside the submission's process. This is so
+    /// for hidden checks, cases and CPU time.
     Outside,
 }
 

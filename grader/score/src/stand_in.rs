@@ -17,9 +17,10 @@ use moulinette_model::verdict::Verdict;
 /// the fewest points. If several tests cost the same, the stand-in keeps the failure.
 ///
 /// The stand-in is a test that passed, but was given a failing verdict because code that no test
-/// runs does not compile. If that cost more than a real failure, a student could gain points by
-/// breaking a cheaper test. `hand` has the exercise's hand marks, or is `None` while they are
-/// awaited.
+/// runs does not compile. That verdict must not cost more than any real failure. Otherwise a
+/// student could gain points by really breaking a cheaper test.
+///
+/// `hand` has the exercise's hand marks, or is `None` while they are awaited.
 pub(crate) fn move_to_cheapest(
     result: &ExerciseResult<'_>,
     hand: Hand<'_>,

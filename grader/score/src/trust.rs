@@ -17,8 +17,9 @@ pub(crate) fn level(id: &CheckId, exercise: &Exercise) -> Trust {
     }
 }
 
-/// Returns whether the budget `id` limits allocations or a count. These come from the submission's
-/// process, so they are no more trusted than public checks.
+/// Returns whether the budget `id` limits allocations, or a count such as a number of messages. The
+/// submission's own process reports these numbers, so they are trusted no more than the result of a
+/// public check.
 fn is_counted_by_submission(id: &CheckId, exercise: &Exercise) -> bool {
     exercise.budgets.iter().any(|budget| {
         budget.id == id.name() && matches!(budget.kind, BudgetUnit::Allocations | BudgetUnit::Count)
@@ -40,9 +41,9 @@ pub(crate) fn sum_by_level(
     }
 }
 
-/// Sums the earned and the possible points of the checks whose verdict is decided where `trust`
-/// says: inside the submission's process, which could forge the verdict, or outside. `findings` has
-/// the number of findings of each failed lint.
+/// Sums the earned and the possible points of the checks with the level `trust`. The level says
+/// where a verdict is decided: inside the submission's process, which could forge the verdict, or
+/// outside that process. `findings` has the number of findings of each failed lint.
 fn sum_at_level(
     trust: Trust,
     rubric: &Rubric,

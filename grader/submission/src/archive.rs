@@ -216,8 +216,9 @@ impl<'a> Extractor<'a> {
                 self.write(&name, kind.is_file(), &mut entry)?;
             }
 
-            // Skip any content that was not written now. The tar reader would otherwise skip it
-            // with the allowance for the headers of the next entry.
+            // Read and discard any content that `write` did not consume. The tar reader would
+            // otherwise skip that content when it reads the next entry, and use up the allowance
+            // for that entry's headers.
             io::copy(&mut entry, &mut io::sink()).map_err(damaged)?;
 
             // If some of the allowance is left, the stream ended before the declared size.

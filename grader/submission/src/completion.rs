@@ -72,8 +72,8 @@ impl Sources {
         uploaded
     }
 
-    /// Returns the quoted paths of the sources that `starter` supplies, or a dash if there are
-    /// none.
+    /// Returns the paths, in backticks, of the source files that `starter` supplies for a partial
+    /// upload. If there are no such files, the list consists of a dash.
     fn list_supplied_files(&self, starter: &Starter) -> Vec<String> {
         // The files in the same folder as an uploaded file come first, because the student may have
         // forgotten to upload one of them.

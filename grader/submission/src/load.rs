@@ -95,8 +95,8 @@ pub fn read(
     let layout = locate::locate(path, &sought, known, wanted)?;
     let mut submission = read_layout(&layout, course, limits)?;
 
-    // The result is final, unless no exercise was found or requested, and the course has exactly
-    // one.
+    // Usually this is the result. The upload is read again only if the course has exactly one
+    // exercise, the caller has selected none, and the upload has no folder of any exercise.
     let names_no_exercise = submission.is_empty && submission.others.is_empty();
     if !names_no_exercise || !wanted.is_empty() || course.len() != 1 {
         return Ok(submission);
@@ -113,8 +113,8 @@ pub fn read(
         return Ok(assumed);
     }
 
-    // The starter has none of the files. The usual advice, to name a folder after the exercise,
-    // would not help, so the note about the files replaces it.
+    // No uploaded file is a file of the starter. The usual note advises naming a folder after the
+    // exercise, which would not help. Replace it with the note about the unknown files.
     let mut outcomes = assumed.exercises.values();
     if let Some(reason) = outcomes.find_map(partial::unknown_files_reason) {
         let notes = &mut submission.notes;

@@ -136,11 +136,12 @@ fn find(
         .filter(|folder| folder.is_candidate())
         .collect();
 
-    // Remember the `known` exercises that were found.
+    // Remember which of the `known` exercises, which are outside `course`, the upload has.
     let other_exercises = exercises_outside(course, &candidates);
 
-    // Folders that are not candidates are reported as ignored. That is right for an exercise that
-    // is not graded, unless the caller selected exercises and so expects to leave some out.
+    // Every folder that is not in `candidates` is later reported as ignored. Without a selection,
+    // remove the folders of ungraded exercises, so that they are reported. With a selection, the
+    // caller expects exercises to be left out, so their folders stay and are not reported.
     if !has_selection {
         candidates.retain(|folder| graded.iter().any(|id| folder.holds(id)));
     }
@@ -194,9 +195,11 @@ fn exercise_of_upload(
     (quality <= Match::Prefix).then_some(id)
 }
 
-/// Visits the folders of the upload `root`, and then the archives in the upload, as `open_archives`
-/// says. Folders are labelled with any of the `recognised` exercises. An archive is needed if one
-/// of the `graded` exercises has no crate yet.
+/// Searches the folders of the upload `root`, and labels each folder that seems to hold one of the
+/// `recognised` exercises.
+///
+/// Then searches the archives in the upload, if one of the `graded` exercises has no crate yet, or
+/// if `open_archives` is `Always`.
 fn explore(
     root: Folder,
     recognised: &[ExerciseId],
@@ -294,8 +297,9 @@ fn exercises_outside(course: &Sought, candidates: &[&Folder]) -> BTreeSet<Exerci
     outside
 }
 
-/// Removes from `candidates` each folder that has no code and contains another of the folders, as
-/// `ex00-ex01/` does.
+/// Removes from `candidates` each folder that only wraps other candidates: the folder has no code
+/// of its own, and another candidate is inside it. An example is `ex00-ex01/` around
+/// `ex00-ex01/ex00/`.
 fn remove_wrappers(candidates: &mut Vec<&Folder>) {
     let wrappers = ancestors(candidates);
     candidates.retain(|folder| folder.has_code() || !wrappers.contains(Path::new(&folder.name)));

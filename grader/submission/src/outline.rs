@@ -33,7 +33,8 @@ pub struct Outline {
     pub fragments: Vec<Fragment>,
     /// The byte range of the keyword `for`, `while` or `loop` of each loop.
     pub loops: Vec<Range<usize>>,
-    /// The `cfg` conditions that can add code to a build that clippy does not check by default.
+    /// The `cfg` conditions that can enable code which clippy does not see by default, because the
+    /// code is only in another build, such as the build of the unit tests.
     pub switches: Vec<Switch>,
     /// Each `include!` and `#[path]`, which can turn any file into code.
     pub inclusions: Vec<Inclusion>,
@@ -43,7 +44,8 @@ pub struct Outline {
 /// clippy checks, such as the build of the unit tests.
 #[derive(Debug)]
 pub struct Switch {
-    /// The build that can have the added code.
+    /// The build, such as that of the unit tests, to which the attribute or macro call can add
+    /// code.
     pub build: OtherBuild,
     /// The byte range of the attribute or of the macro call.
     pub bytes: Range<usize>,
@@ -125,9 +127,12 @@ impl Outline {
         switches
     }
 
-    /// Returns the builds, other than clippy's, to which an attribute or a `cfg_select!` can add
-    /// code. `code` is its range of tokens. Only the words in that range are considered, so the
-    /// result may have too many builds.
+    /// Returns the builds that may compile code which clippy does not see, because of one attribute
+    /// or `cfg_select!`. For example, `#[cfg(not(debug_assertions))]` adds code to the build for
+    /// budgets.
+    ///
+    /// `code` is the token range of the attribute or macro call. Only its words are examined, not
+    /// its logic, so the result may have too many builds.
     fn builds_with_added_code(&self, tokens: &Tokens, code: &Range<usize>) -> Vec<OtherBuild> {
         let has_word = |word| code.clone().any(|at| tokens.word(at) == Some(word));
         let is_select = tokens.word(code.start) == Some("cfg_select");
@@ -246,8 +251,8 @@ fn read_inclusion(tokens: &Tokens, at: usize) -> Option<Inclusion> {
     }
 }
 
-/// Returns the file that the token at `path` names. Only a string literal without escapes counts as
-/// a known name.
+/// Returns the file that an `include!` or a `#[path]` reads. `path` is the token index of its
+/// argument. The file's name is known only if that token is a string literal without escapes.
 fn included_file(tokens: &Tokens, path: usize) -> Inclusion {
     match tokens.kind(path) {
         Some(Kind::Literal(literal)) if literal.starts_with('"') && !literal.contains('\\') => {

@@ -17,7 +17,8 @@ use super::tokens::{Tokens, with_lexer};
 /// attribute.
 pub const DISABLED_RUSTFMT: &str = "rustfmx";
 
-/// The word that replaces `clippy`. The compiler ignores attributes such as `miri::anything`, and
+/// The word that replaces `clippy` in the submission's attributes, so that they cannot silence
+/// clippy. The code still compiles: the compiler ignores attributes such as `miri::anything`, and
 /// `cfg(miri)` is false.
 const OTHER_TOOL: &str = "miri";
 
@@ -77,7 +78,8 @@ pub fn for_clippy(text: &str, crate_has_macros: bool, is_permitted: Permission<'
             }
 
             // A macro of the crate can put any word into an attribute. So replace the word `clippy`
-            // with the name of a harmless tool, and record an `allow` or `expect` inside a macro.
+            // everywhere with the name of a harmless tool. An `allow` or `expect` inside a macro
+            // stays unchanged, but sets `may_suppress`.
             match tokens.word(at) {
                 Some("clippy") if crate_has_macros => rewritten.replace(&tokens, at, OTHER_TOOL),
                 Some(word) if crate_has_macros && at < macro_end => {
@@ -167,6 +169,8 @@ impl Rewritten {
                 Some("allow" | "expect" | "warn" | "deny" | "forbid") if is_applied => {
                     (Some("warn"), tokens.after(at + 1))
                 }
+
+                // `OTHER_TOOL` is `miri`. The compiler ignores attributes such as `miri::derived`.
                 Some("automatically_derived") if is_applied => (Some("miri::derived"), at + 1),
                 Some("clippy") => (Some(OTHER_TOOL), at + 1),
                 Some(word) => {

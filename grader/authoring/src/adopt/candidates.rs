@@ -40,8 +40,9 @@ impl Candidates {
         let solutions_root = canonical_folder(inputs.solutions)?;
         let tests_root = inputs.tests.map(canonical_folder).transpose()?;
 
-        // One folder may lie inside another, so no search enters the starters or the solutions. The
-        // folder of tests is entered, because the starters and the solutions may be inside it.
+        // One of the three folders may lie inside another. So each search skips the folders of the
+        // starters and of the solutions, unless it starts there. The folder of tests is not
+        // skipped, because the starters and the solutions may be inside it.
         let mut exercise_roots = vec![solutions_root.as_path()];
         exercise_roots.extend(starters_root.as_deref());
 
@@ -157,8 +158,8 @@ fn canonical_folder(path: &Path) -> Result<PathBuf, AdoptError> {
 
 /// Returns the crates at or below `root`, without entering the `excluded` folders.
 ///
-/// A crate that cargo cannot read is left out in `summary`. If that crate is `root` itself, the
-/// search fails instead.
+/// A crate that cargo cannot read is skipped, and `summary` records the reason. If that crate is
+/// `root` itself, the search fails instead.
 fn search(
     root: &Path,
     excluded: &[&Path],

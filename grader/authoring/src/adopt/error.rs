@@ -171,7 +171,7 @@ pub enum TestsError {
     PathCollision {
         /// The name of the crate of tests.
         tests: String,
-        /// The path of the second file in that crate.
+        /// The path that the second of the two colliding files has in the crate of tests.
         old_path: String,
         /// The path that both files would get.
         new_path: String,
@@ -312,7 +312,8 @@ pub enum FullMarksCause {
     /// Some tests are skipped, and the starter passes the others.
     #[error("it passes all the tests that the solution passes")]
     SkippedTests,
-    /// Students are meant to edit the tests.
+    /// The students' task is to edit the tests. Such work cannot be graded, because the solution's
+    /// tests replace the student's.
     #[error(
         "it passes the solution's tests, which replace its own; work inside tests cannot be graded"
     )]

@@ -77,7 +77,8 @@ impl Failures {
         solution: &BuiltSolution<'_>,
         settings: &mut Settings,
     ) -> Result<bool, AdoptError> {
-        // Fail if the instructor has stopped skipping a test that must be skipped.
+        // Fail if a test that an earlier trial skipped has run again. The instructor has then
+        // removed the test from `[tests.skip]`, so skipping it once more would have no effect.
         self.require_skips_applied(solution.checks)?;
 
         let mut failed = failed_checks(solution.checks);
@@ -86,8 +87,9 @@ impl Failures {
             return Ok(true);
         }
 
-        // No setting can repair a test whose verdict varies, so skip it. Only a test's first
-        // inconclusive verdict earns another trial instead.
+        // A flaky test is one whose verdict varies between runs. No setting can repair such a test,
+        // so skip it. The exception is a test that is inconclusive for the first time: the host may
+        // be the cause, so the test runs again in the next trial.
         for failure in &flaky {
             failed.retain(|check| check.id != failure.id);
             if !self.earns_another_round(&failure.id, failure.verdict) {
@@ -221,8 +223,8 @@ impl Failures {
             return Ok(());
         }
 
-        // A test that fails alone may also be run together with the other tests. `avoided` lists
-        // the tests to leave out of that run, because they reached a limit.
+        // If a test fails when run alone, `cargo_verdicts` may run it again together with the other
+        // tests. `avoided` lists the tests to leave out of that run, because they reached a limit.
         let mut avoided = Vec::new();
         for check in solution.checks {
             if matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted) {
@@ -388,8 +390,8 @@ fn find_withheld<'p>(package: &'p Package, failure: &CheckRecord) -> Option<&'p 
     withheld.find(|path| failure.detail.contains(path.as_str()))
 }
 
-/// Returns whether a test has timed out after computing for more than half of the highest CPU
-/// limit.
+/// Returns whether a test has timed out, and has used more than half of `RAISED_CPU_MS`, the raised
+/// limit on CPU time.
 fn has_spent_cpu(check: &CheckRecord) -> bool {
     check.verdict == Verdict::TimedOut && check.cpu_ms > RAISED_CPU_MS as f64 / 2.0
 }

@@ -16,8 +16,9 @@ use moulinette_model::ids::{ExerciseId, MAX_EXERCISE_CHARS};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Name {
     pub(super) id: ExerciseId,
-    /// The folder in which students submit the exercise: the shortest end of the starter's path
-    /// that no other starter has. `None` if that folder is named like the ID.
+    /// The folder in which students submit the exercise. This is the fewest last components of the
+    /// starter's path that tell it from all other starters. `None` if that folder has the name of
+    /// the ID.
     pub(super) folder: Option<String>,
 }
 
@@ -100,8 +101,9 @@ fn preferred_name<'n>(package: &'n str, tail: &'n str, starters: &[Starter<'_>])
     }
 }
 
-/// Returns the first valid ID whose crate name is not `taken`, out of `PREFERRED`, `TAIL`,
-/// `ex-PREFERRED`, `ex-PREFERRED-1`, `ex-PREFERRED-2` and so on.
+/// Returns the first candidate that is a valid exercise ID, and whose crate name is not in `taken`.
+/// For the `preferred` name `lab`, the candidates are `lab`, the fallback name `tail`, `ex-lab`,
+/// `ex-lab-1`, `ex-lab-2` and so on.
 fn free_id(preferred: &str, tail: &str, taken: &BTreeSet<String>) -> ExerciseId {
     let stem = slug(preferred);
     let plain = [stem.clone(), slug(tail), format!("ex-{stem}")];

@@ -54,9 +54,9 @@ pub(super) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// Prepares the search for the permissions and limits that a solution needs. Builds the tests
-    /// in `failures`, which the `solution` has failed with `settings`, and lists the permissions
-    /// that are worth trying.
+    /// Prepares the search for the permissions and limits that a solution needs. `failures` are the
+    /// tests that the `solution` has failed with `settings`. This builds these tests, and lists the
+    /// permissions that are worth trying.
     pub(super) async fn new(
         solution: &'a BuiltSolution<'a>,
         settings: &'a Settings,
@@ -70,9 +70,10 @@ impl<'a> Search<'a> {
             .map_err(TrialError::InvalidExercise)?
             .for_observation(course, &solution.package.suite.listing);
 
-        // Keep the combinations of permissions that are new, and that this host can grant. `widen`
-        // returns a copy of the exercise with the given permissions, and `widest` ends as the copy
-        // with the most permissions.
+        // List the combinations of permissions to try, such as processes plus network. Skip a
+        // combination if `settings` already grants part of it, or if this host cannot grant it.
+        // `widen` returns a copy of the exercise with the given permissions. The combinations are
+        // ordered by size, so `widest` ends as the copy with the most permissions.
         let mut permissions = Vec::new();
         let mut unsupported = None;
         let mut widest = package.clone();
@@ -111,8 +112,9 @@ impl<'a> Search<'a> {
         })
     }
 
-    /// Finds the fewest permissions and higher limits, beyond the present settings, with which the
-    /// test of a `failure` passes. If no settings help, returns the result of the test's last run.
+    /// Finds what the failed test in `failure` needs in order to pass: the fewest additional
+    /// permissions, and the limits to raise. If no settings help, returns the result of the test's
+    /// last run.
     pub(super) async fn find(&self, failure: &CheckRecord) -> Result<SearchOutcome, AdoptError> {
         let id = &failure.id;
         let all_permissions = self.permissions.last().cloned().unwrap_or_default();

@@ -35,8 +35,9 @@ pub(super) fn find(
     // So far, only the crates that cargo cannot read have been left out.
     let unreadable_folders = summary.left_out_labels();
 
-    // 2. Give each starter its solution and its tests. `helper_folders` only says which crates are
-    //    depended on by path. `helpers` collects how to treat such a dependency later.
+    // 2. Give each starter its solution and its tests. `helper_folders` lists the crates that other
+    //    crates depend on by path. `helpers` records which of these crates must be withheld from
+    //    students, or replaced by their starters.
     let helper_folders = HelperFolders::of(&candidates);
     let mut helpers = Helpers::new(cargo);
     let mut pairs = if inputs.starters.is_some() {
@@ -51,8 +52,9 @@ pub(super) fn find(
     // 3. An unpaired crate that may be a solution must not reach students as a helper, so withhold
     //    each such crate.
     for private in private_crates::find(inputs, &candidates, &pairs, &unreadable_folders) {
-        // Step 2 has already reported two kinds of unpaired crates: crates that nothing depends on,
-        // and the possible solutions of an ambiguous starter, which it also withheld.
+        // Step 2 has already noted two kinds of unpaired crates in `summary`. The first is a crate
+        // that nothing depends on. The second is one of several possible solutions of a starter,
+        // and is already withheld.
         let is_reported = !helper_folders.contains(private) || helpers.is_withheld(&private.dir);
         if !is_reported {
             let reason = "it has no starter and may be a solution, so students do not get it";
@@ -78,8 +80,10 @@ pub(super) fn find(
 /// Pairs each starter among the `candidates` with its solution, by name, and returns the pairs.
 ///
 /// A starter or a solution that has no counterpart is skipped and noted in `summary`. A path crate,
-/// which `helper_folders` lists, needs no counterpart. If a starter has several possible solutions,
-/// `helpers` is told to keep all of them from students.
+/// which `helper_folders` lists, needs no counterpart.
+///
+/// `helpers` decides which path crates students get. If a starter has several possible solutions,
+/// all these solutions are recorded there as private.
 fn pair_starters(
     candidates: &Candidates,
     helper_folders: &HelperFolders,
@@ -275,7 +279,10 @@ fn is_exercise(pair: &Pair, inputs: &Inputs<'_>, helper_folders: &HelperFolders)
 }
 
 /// Keeps the solution and the tests of `pair` from students, even if another crate depends on them.
-/// The other crate gets the starter instead, or loses the dependency if there is no starter.
+/// The other crate gets the starter instead.
+///
+/// If `pair` has no starter, the other crate loses the dependency, but only if `is_exercise` says
+/// that `pair` becomes an exercise.
 fn protect_solution(pair: &Pair, is_exercise: bool, helpers: &mut Helpers) {
     if !pair.has_starter {
         if is_exercise {

@@ -36,7 +36,7 @@ pub(super) enum Partner {
 /// A name by which two crates are matched.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Key {
-    /// The path below the given folder.
+    /// The crate's path, relative to the folder in which crates were searched for.
     Path,
     /// The name of the Cargo package.
     Package,
@@ -154,7 +154,8 @@ impl Key {
 }
 
 impl Form {
-    /// Returns a crate's `name` in this form. `role` is the role of the crate.
+    /// Returns a crate's `name` in the form in which it is compared: unchanged, or without the word
+    /// for the crate's `role`, as `lab` for the solution `lab_ref`.
     fn apply(self, name: String, role: Role) -> String {
         match self {
             Self::Exact => name,

@@ -45,8 +45,8 @@ pub(super) fn find<'c>(
         if paired.contains(&candidate.dir) {
             continue;
         }
-        // If an unreadable crate is named like this crate's starter, this crate is a solution. Keep
-        // it private even if another crate needs it.
+        // If this crate's name matches an unreadable crate as a solution's name matches its
+        // starter's, this crate is a solution. Keep it private even if another crate needs it.
         let has_unreadable_starter = unreadable.iter().any(|other| is_partner(candidate, other));
         if has_unreadable_starter || !needed.contains(&candidate.dir) {
             private.push(candidate);
@@ -87,8 +87,10 @@ fn find_needed(inputs: &Inputs<'_>, candidates: &Candidates, pairs: &[Pair]) -> 
     ];
     let mut needed = BTreeSet::new();
     while let Some(dir) = pending.pop() {
-        // A dependency on a solution is replaced by its starter, whose dependencies were added
-        // above.
+        // If the dependency is the solution of a pair, students get that pair's starter in its
+        // place. So the solution's dependencies are not followed, and the starter's were added
+        // above. The solution's folder still enters `needed`, which is harmless because the caller
+        // looks up only unpaired crates.
         let is_replaced = pairs.iter().any(|pair| pair.solution.dir == dir);
         if !needed.insert(dir.clone()) || is_replaced {
             continue;

@@ -59,8 +59,9 @@ impl Summary {
 
     /// Records the reason for leaving out the crate called `label`.
     ///
-    /// Only the first reason for a label is kept. If a starter is unreadable, for example, it is no
-    /// news that the solution with the same label has no starter.
+    /// Only the first reason for a label is kept, since later reasons may follow from it. For
+    /// example, an unreadable starter also leaves the solution with the same label without a
+    /// starter.
     pub(super) fn leave_out(&mut self, label: &str, reason: impl fmt::Display) {
         let entry = self.left_out.entry(label.to_owned());
         entry.or_insert_with(|| reason.to_string());

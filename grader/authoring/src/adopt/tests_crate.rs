@@ -181,9 +181,9 @@ impl<'c> MovedTests<'c> {
         });
     }
 
-    /// Keeps the library of a separate crate of tests importable after that crate's targets have
-    /// become integration tests of the reference. The library may hold functions that the other
-    /// test programs share.
+    /// Adoption can turn a separate crate of tests into integration tests of the reference. If that
+    /// crate has a library, for example with shared helper functions, this keeps the library
+    /// importable by the test programs.
     ///
     /// A copy of the library, without its tests, becomes a module of each test program that imports
     /// the library. The library cannot become a path crate, because a path crate cannot call the
@@ -286,8 +286,11 @@ fn moved_path(path: &str) -> String {
     }
 }
 
-/// Returns the path in the reference of the root file `path` of a target of the crate `tests`.
-/// `src/lib.rs` and `src/main.rs` are named after that crate.
+/// Returns the path in the reference to which a root file of `tests`, a separate crate of tests, is
+/// moved. `path` is the file's path in that crate.
+///
+/// `src/lib.rs` and `src/main.rs` are renamed after the crate: in the crate `lab_test`,
+/// `src/lib.rs` becomes `tests/lab_test.rs`.
 fn moved_root(tests: &Crate, path: &str) -> String {
     let name = tests.import_name();
     match path {

@@ -113,8 +113,8 @@ pub(super) fn take_unit_tests(
         kinds.push("unit");
     }
 
-    // Doctests cannot be copied into the solution. If the given crate has any, the solution's own
-    // doctests are graded instead.
+    // Doctests are not copied into the solution. If `tests` has any, only the kind `doc` is
+    // returned, so that the solution's own doctests are graded.
     if has_examples(&given) {
         kinds.push("doc");
     }

@@ -66,8 +66,8 @@ async fn grade_solution_and_starter(
         Catalog::read(&course, std::slice::from_ref(&id)).map_err(TrialError::InvalidExercise)?;
     let package = &catalog.packages[&id];
 
-    // 2. Grade the solution. `None` means that a test failed, and that settings were changed or
-    //    tests skipped.
+    // 2. Grade the solution. `None` means that a test failed, and that adoption has reacted by
+    //    changing the exercise's settings or by skipping tests.
     let Some(solution_checks) = grade_solution(grader, &course, package, exercise).await? else {
         return Ok(TrialOutcome::Repeat);
     };
@@ -172,8 +172,9 @@ async fn grade_solution(
     Ok(None)
 }
 
-/// Compiles the solution and its tests. Raises each limit that the compiler reaches, and allows the
-/// code that the policy refuses, for the next trial.
+/// Compiles the solution and its tests. If that fails, relaxes the settings of `exercise` for the
+/// next trial: each limit that the compiler reached is raised, and code that the policy refused is
+/// allowed.
 async fn build_solution(
     grader: &Grader,
     course: &Course,

@@ -17,8 +17,9 @@ use moulinette_course::handout::Handout;
 /// The only top-level folder of an archive.
 pub const FOLDER: &str = "moulinette-handout";
 
-/// Writes the archive to `path`, and its checksum beside it in the format of `sha256sum`.
-/// Returns the checksum's path. The same handout always gives the same archive.
+/// Writes `handout` as a `.tar.gz` archive to `path`. Writes the archive's checksum to a file
+/// beside it, in the format of `sha256sum`, and returns that file's path. The same handout always
+/// gives the same archive.
 pub fn write(handout: &Handout, path: &Path) -> Result<PathBuf, HandoutError> {
     // The archive gets its name only when it is complete.
     let parent = path.parent().unwrap_or(Path::new("."));

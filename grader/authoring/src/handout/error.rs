@@ -21,7 +21,8 @@ pub enum HandoutError {
     NoPoints {
         /// The exercise.
         exercise: ExerciseId,
-        /// Whether hidden checks and budgets were left out too.
+        /// Whether `--public-only` was given, which leaves hidden checks and budgets out of the
+        /// handout.
         public_only: bool,
     },
     /// Two different files belong at this path of the handout.

@@ -129,7 +129,8 @@ struct Layout<'a> {
     kit: &'a ExerciseKit,
     programs: Vec<Placement<'a>>,
     folders: Vec<Placement<'a>>,
-    /// The digests of the files that were in the handout before this kit, by path.
+    /// The digests of the files that the handout already had before this exercise's kit was added,
+    /// by path.
     earlier_files: BTreeMap<String, String>,
 }
 
@@ -179,10 +180,10 @@ impl<'a> Layout<'a> {
 
     /// Returns the path in the handout of `source`, a file or folder of the built kit.
     ///
-    /// Exercises can have different builds of a library under one name, since each compiles its
-    /// path crates in a folder of its own. The later build then gets its digest as a suffix:
-    /// `libutil-DIGEST.rlib`. The compiler accepts any suffix, and picks by the crate's hash. A
-    /// library's `.rmeta` file must keep the same stem, so the two are renamed together.
+    /// Two exercises may have different builds of a library with the same file name, since each
+    /// compiles its path crates separately. The later build then gets its digest as a suffix:
+    /// `libutil-DIGEST.rlib`. The compiler still finds the file, because it accepts any suffix and
+    /// picks by the crate's hash. The library's `.rmeta` file gets the same suffix.
     fn locate(&self, source: &Path) -> PathBuf {
         let usual = self.usual_path(source);
         let Some((stem, extension)) = usual.file_stem().zip(usual.extension()) else {

@@ -38,7 +38,8 @@ pub(super) fn redact(criteria: &[Criterion]) -> Vec<Criterion> {
     published
 }
 
-/// The IDs of the merged criteria, in the order in which they are published.
+/// The IDs of the criteria into which a handout merges the criteria that students must not see, in
+/// the order in which they are published.
 const MERGED_IDS: [&str; 4] = [
     "undisclosed",
     "undisclosed-bonus",
@@ -136,9 +137,12 @@ fn to_table(criterion: &Criterion) -> serde_json::Value {
         "weights": weights,
     });
 
-    // These keys are written only if they differ from their defaults. `manual` means marked by
-    // hand, `cap` is the most points that count, `per_finding` is the cost of each finding of a
-    // lint, and `factor` multiplies `points` and `cap`.
+    // These keys are written only if they differ from their defaults:
+    //
+    // - `manual`: the points are given by hand.
+    // - `cap`: the most points that this criterion can earn, if that is less than `points`.
+    // - `per_finding`: the points that each finding of a lint costs.
+    // - `factor`: multiplies the other numbers, so that the rubric's points add up to 100.
     if criterion.manual {
         table["manual"] = json!(true);
     }

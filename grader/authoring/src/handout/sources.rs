@@ -141,9 +141,9 @@ impl Crates {
             self.files.entry(path).or_insert(bytes);
         }
 
-        // The starter's files do replace earlier files. `suite.cut` lists the files with tests of
-        // other assignments, whose full text must not be published here. The rewritten manifest
-        // goes last, to replace the original.
+        // Add the starter's own files, which do replace files that were added earlier. Skip the
+        // files in `suite.cut`: they contain tests of other assignments, which must not be
+        // published here. The rewritten manifest is added last, so that it replaces the original.
         for (path, bytes) in course.below(&folder) {
             let belongs_to_other_assignment = package.suite.cut.contains(&path[folder.len() + 1..]);
             if !belongs_to_other_assignment {

@@ -15,13 +15,14 @@ const MIN_LENGTH: usize = 12;
 /// The length of the shortest function body or private file that makes a passage by itself. A
 /// shorter body is searched for together with its signature, and a shorter file is ignored.
 const MIN_ALONE: usize = 32;
-/// The length of the longest passage that is cut from a function's body.
+/// The maximum length of a passage from a function's body. A passage is a piece of private text
+/// that is searched for in the files for students.
 const MAX_OF_BODY: usize = 96;
 /// The length of the longest passage that is cut from a whole Rust file. It is longer than
 /// [`MAX_OF_BODY`], because unrelated files often share imports and declarations.
 const MAX_OF_CODE: usize = 256;
-/// The length of the longest passage from any other private file. This limit bounds the search time
-/// on repetitive data.
+/// The length of the longest passage from a private file that is not the solution's code. This
+/// limit bounds the search time on repetitive data.
 const MAX_OF_FILE: usize = 16 << 10;
 
 /// The length of the pieces in the quick comparison that [`Passages::add_pieces`] prepares.
@@ -29,7 +30,7 @@ const MAX_OF_PIECE: usize = 32;
 
 /// The number of bytes at the start of a passage by which the passage is looked up.
 const KEY_LENGTH: usize = 8;
-/// The base-2 logarithm of the number of buckets.
+/// The base-2 logarithm of the number of buckets in the hash table of passages.
 const BUCKET_BITS: u32 = 14;
 
 /// The kind of private text that a passage, a text to search for in published files, was cut from.
@@ -125,7 +126,8 @@ impl Passages {
         }
     }
 
-    /// Adds the private file `source` as one passage.
+    /// Adds the start of a file that students must not get as one passage, unless the file is very
+    /// short. `source` is the file's path, and `bytes` are its contents.
     pub(super) fn add_file(&mut self, source: &str, bytes: &[u8]) {
         let kept = bytes.iter().copied().filter(|byte| is_kept(*byte));
         let text: Vec<u8> = kept.take(MAX_OF_FILE).collect();

@@ -78,8 +78,8 @@ impl<'a> Published<'a> {
         published
     }
 
-    /// Returns whether the reference's file at `path` is an uncompiled file that the starter has
-    /// too. Such a file is no part of the solution.
+    /// Returns whether `path` is a Rust file in `src/` that neither the reference nor the starter
+    /// compiles, and that has the same contents in both. Such a file is no part of the solution.
     pub(super) fn is_stray_code(&self, path: &str) -> bool {
         self.stray_code.contains(path)
     }
@@ -95,8 +95,8 @@ impl<'a> Published<'a> {
         for (location, bytes) in course.below(&folder) {
             let path = &location[folder.len() + 1..];
             let is_module = starter.modules.contains(path) || solution.modules.contains(path);
-            // A Rust file that the solution changes is the student's task, even if only a feature
-            // or a macro makes it a module.
+            // A Rust file that the solution changes is the student's task. That also covers a file
+            // that `is_module` misses, because only a feature or a macro makes the file a module.
             let of_reference = course.bytes(&format!("reference/{id}/{path}"));
             let is_task = solution.code.contains_key(path) && of_reference != Some(bytes);
             let is_test = path.starts_with("tests/") && is_test_code(path, bytes, solution);
@@ -111,8 +111,8 @@ impl<'a> Published<'a> {
                 continue;
             }
 
-            // The solution has the same Rust file, and neither crate compiles it. The file is then
-            // no part of the solution.
+            // The solution has an identical Rust file at this path, and the file is a module of
+            // neither crate. Record that such a file is no part of the solution.
             if solution.code.contains_key(path) {
                 self.stray_code.insert(path.to_owned());
             }
@@ -120,9 +120,9 @@ impl<'a> Published<'a> {
         }
     }
 
-    /// Sorts the files of the public tests for the search for leaked solutions. The tests' code was
-    /// written for students, and goes into `self.for_students`. Their data, the cases and the
-    /// doctests go into `self.searched`, to be searched for the code of `solution`.
+    /// Divides the files of the public tests into two groups for the search for leaks. The tests'
+    /// code was written for students, and goes into `self.for_students`. Their data, the cases and
+    /// the doctests go into `self.searched`, to be searched for the code of `solution`.
     fn add_tests(&mut self, course: &Course, package: &'a Package, solution: &CrateCode) {
         let id = &package.exercise.id;
         let suite = &package.suite;

@@ -8,8 +8,8 @@ use moulinette_course::catalog::Package;
 use moulinette_course::extracted::Example;
 use moulinette_course::suite::Suite;
 
-/// The largest number of unused files that are listed by name. Files of any other kind are all
-/// listed.
+/// The summary of published files names at most this many of the files that no test uses. All other
+/// files are always named.
 const MAX_UNUSED: usize = 8;
 
 /// The reason why students get a file of the solution's folder, or do not get it. The summary lists
@@ -24,7 +24,7 @@ enum Decision {
     Read,
     /// Published, because `data` in exercise.toml lists the file.
     Listed,
-    /// Private, but its code blocks are published as doctests.
+    /// The file is private, but its code blocks are published as doctests.
     Examples,
     /// Private, because exercise.toml declares the file secret.
     Secret,
@@ -44,16 +44,24 @@ impl Decision {
     /// which need no explanation.
     fn about(path: &str, bytes: &[u8], suite: &Suite) -> Option<Self> {
         // `suite.files` holds the files that the tests are given. `used` says which files were seen
-        // in use when the reference's tests were compiled and run.
+        // in use when the reference's tests were compiled and run. A file is `included` if a test
+        // is compiled from it, and `read` if a test opens it while running.
         let is_provided = suite.files.get(path).is_some_and(|given| given == bytes);
         let used = &suite.listing.files;
         let mut programs = suite.listing.programs.iter();
         let is_in_unit_test = programs.any(|listed| listed.unit_tests.included.contains_key(path));
         let is_root = suite.targets.iter().any(|target| target.path == path);
 
-        // `work` lists the files that students write themselves, and `withheld` the files that a
-        // test uses although the solution is compiled from them. `undecided` lists the files that
-        // students get only if a test uses them.
+        // Four lists of `suite` matter here:
+        //
+        // - `secret`: files that are kept secret, such as those of secret tests.
+        // - `work`: files of which students write their own version.
+        // - `withheld`: files that a test uses, but that stay private because the solution is
+        //   compiled from them.
+        // - `undecided`: files that students get only if a test uses them.
+        //
+        // A provided file that is not the root of a test program is `Listed`: `data` in
+        // exercise.toml lists it.
         if suite.secret.contains(path) {
             Some(Self::Secret)
         } else if suite.work.contains(path) {

@@ -108,8 +108,9 @@ impl CourseFiles {
         self.assignments.insert(manifest_path(id), names);
     }
 
-    /// Records the digests of `files`, so that a student's files with these contents count as up to
-    /// date.
+    /// Records the digests of `files`, which are an exercise's files for students in one language.
+    /// A student's file with one of these digests counts as up to date, whichever language it is
+    /// in.
     pub(super) fn add_translation(&mut self, files: &Files) {
         for (path, bytes) in files {
             let digests = self.digests.entry(path.clone()).or_default();
@@ -148,8 +149,9 @@ impl Writer<'_> {
     ) -> io::Result<()> {
         let selected: BTreeSet<&ExerciseId> = course.exercises.values().flatten().collect();
 
-        // If no files are known for an exercise, obsolete tests cannot be told from the student's
-        // own. Only warn of test files that the course lacks.
+        // If `record` has no files of an exercise, obsolete tests cannot be told from the student's
+        // own tests. Nothing is removed then, and each test file that the course lacks gets a
+        // warning.
         for id in &selected {
             if !record.has(id) {
                 self.warn_of_unknown_tests(id, course);
@@ -157,9 +159,11 @@ impl Writer<'_> {
         }
         let edited = self.find_edited(course, &record);
 
-        // Remove the files that neither a selected exercise nor any other exercise still has. The
-        // selected exercises are taken off all recorded files here, and are added again below.
-        // Removal comes first, because a folder may take the place of such a file.
+        // Remove the obsolete files, which no exercise has any more. To find them, take the
+        // selected exercises off every entry of the record; the last loop adds them again. A file
+        // is obsolete if its entry has no exercise left and the course lacks the file.
+        //
+        // Removing precedes writing, because a new folder may have the path of an obsolete file.
         for entry in record.0.values_mut() {
             entry.exercises.retain(|id| !selected.contains(id));
         }
@@ -261,9 +265,12 @@ impl Writer<'_> {
         // Both have changed the file. Save the course's new file elsewhere, and tell the student.
         self.offer_new_version(&place, bytes, !recorded_digest.is_empty())?;
 
-        // Storing the new digest ends the warnings. That suits the student's own work, the manifest
-        // and `src/`, which will never equal the course's file. Any other file, such as a test or a
-        // file of a path crate in `.moulinette/`, is reported until it is updated.
+        // Returning the new digest means that the student is told only once. That suits the
+        // manifest and `src/`, which hold the student's own work and will never equal the course's
+        // files.
+        //
+        // For any other file, such as a test or a file of a path crate in `.moulinette/`, return
+        // the old digest. That file is then reported in every run until the student updates it.
         let is_work = path.ends_with("/Cargo.toml") || source_folder(path).is_some();
         let is_in_helper = path.starts_with('.');
         if is_work && !is_in_helper {
@@ -312,8 +319,8 @@ impl Writer<'_> {
         let is_in_edited_crate = source_folder(path)
             .is_some_and(|folder| edited.iter().any(|other| other.starts_with(folder)));
 
-        // An edited manifest may still depend on a path crate that the course has dropped. A file
-        // belongs to such a crate if none of its parent folders has a manifest in the course.
+        // An edited manifest may still depend on a path crate that the course has dropped. The file
+        // may belong to such a crate if it lies in none of the course's current crates.
         let has_edited_manifest = edited.iter().any(|other| other.ends_with("/Cargo.toml"));
         let is_in_current_crate = Path::new(path).ancestors().any(|folder| {
             let manifest = format!("{}/Cargo.toml", folder.display());
@@ -331,8 +338,11 @@ impl Writer<'_> {
     }
 
     /// Warns about each Rust file in the student's `tests/` folder of the exercise `id` that the
-    /// course does not have. This is for an exercise of which `files.lock` lists no files, so that
-    /// such a file may be either obsolete or the student's own.
+    /// course does not have.
+    ///
+    /// Call this if `files.lock`, the list of files that `init` wrote, has no files of the
+    /// exercise. It is then unknown whether such a file is an obsolete test of the course or the
+    /// student's own test.
     fn warn_of_unknown_tests(&mut self, id: &ExerciseId, course: &CourseFiles) {
         let Ok(entries) = self.root.join(format!("{id}/tests")).read_dir() else {
             return;

@@ -30,8 +30,10 @@ pub(super) fn files(
         let name = &course_path[folder.len()..];
         let path = format!("{id}/{name}");
         // `files` already has the tests and their data as they are graded. If the starter's copy of
-        // such a file differs, the graded copy is kept. Also skip the files in `suite.cut`, whose
-        // full text has the tests of other assignments.
+        // such a file differs, the graded copy is kept.
+        //
+        // `suite.cut` lists the files from which the tests of other assignments were removed. The
+        // starter's copy would still have those tests, so it is skipped.
         let conflicts_with_graded = files.get(&path).is_some_and(|graded| graded != original);
         let belongs_to_other_assignment = package.suite.cut.contains(name);
         if !conflicts_with_graded && !belongs_to_other_assignment {

@@ -21,8 +21,8 @@ struct Change {
 /// A hunk of a patch: changed lines with enough context to match in only one place.
 struct Hunk<'a> {
     lines: Vec<Line<'a>>,
-    /// The position where the hunk's match ends, as a number of lines after the end of the previous
-    /// hunk.
+    /// The number of lines of the original file from the end of the previous hunk to the end of
+    /// this hunk.
     end: usize,
 }
 
@@ -157,7 +157,7 @@ fn add_context<'a>(
             );
 
             // Require a letter or a digit in the matched lines. Braces and blank lines alone could
-            // match by accident after an edit of the base.
+            // match in the wrong place once the original file is edited.
             if let Some(hunk) = candidate
                 && hunk.lines.iter().any(matches_letter_or_digit)
             {
@@ -170,7 +170,9 @@ fn add_context<'a>(
     Some(with_full_context)
 }
 
-/// Returns `body` with exactly this context, if that matches `rest` exactly once.
+/// Returns the hunk that consists of the changed lines `body` between the context lines `before`
+/// and `after`. Returns `None` unless that hunk matches in exactly one place of `rest`, the
+/// remaining lines of the original file.
 fn unique_hunk<'a>(
     rest: &[&str],
     before: &[&'a str],

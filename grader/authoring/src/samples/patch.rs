@@ -78,7 +78,7 @@ impl Fault {
 pub(super) enum Line<'a> {
     Context(&'a str),
     Removed(&'a str),
-    /// A number of removed lines that are not quoted.
+    /// This many lines are removed, and the patch does not show their text.
     Omitted(usize),
     Added(&'a str),
 }

@@ -40,8 +40,8 @@ impl<'a> Line<'a> {
     }
 }
 
-/// Returns whether the statement `source` has a placeholder for requirements. `all` are the
-/// requirements of the exercise.
+/// Returns whether the Markdown `source` of a statement has a placeholder that inserts
+/// requirements, such as `{{requirements R1}}`. `all` are the requirements of the exercise.
 pub(super) fn places_requirements(source: &str, all: &[Requirement]) -> bool {
     source
         .lines()

@@ -50,8 +50,8 @@ pub(super) struct Member<'a> {
     /// binary.
     pub(super) number: usize,
     pub(super) sources: &'a Sources,
-    /// The checks that are run on a mutant. `None` for a crate that needs all checks, and its own
-    /// compiler warnings.
+    /// For a mutant, the checks to run. `None` for a crate that must run all checks, and whose own
+    /// compiler warnings are needed.
     pub(super) checks: Option<&'a [CheckId]>,
 }
 

@@ -23,9 +23,10 @@ use moulinette_submission::load::Sources;
 /// that an exercise with invariants must declare.
 const MIN_HARMLESS: usize = 3;
 
-/// Returns the problems in an exercise's declarations for the cap that show without running
-/// anything. These concern the core operations, the invariants, and the `mutants` that are declared
-/// `harmless`, which must lose points without being capped.
+/// Returns the problems in the settings that decide when an exercise's points are capped, as far as
+/// they show without running anything. The settings are the core operations, the invariants, and
+/// the `mutants` with `harmless = true`. Such a mutant must lose points, but pass all critical
+/// checks.
 pub(super) fn problems(
     course: &Course,
     package: &Package,
@@ -113,9 +114,11 @@ pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<Verify
 /// Returns the cases that test the cap, which limits the points of work that fails a critical
 /// check. Here a *case* is a crate that `verify` grades, with its expected results.
 ///
-/// A mutant declared `harmless` must pass all critical checks. A mutant declared `safety` must fail
-/// one, even with `todo!()` in place of everything but the core operations, which are the functions
-/// that critical checks may call.
+/// The author of a mutant can declare how serious its mistake is:
+///
+/// - `harmless`: the mistake must not trigger the cap. The mutant must pass all critical checks.
+/// - `safety`: the mistake must trigger the cap. The mutant must fail a critical check, even if
+///   only its core operations are implemented and the other functions are `todo!()`.
 pub(super) fn mutant_cases<'p>(
     course: &Course,
     package: &Package,
@@ -133,12 +136,13 @@ pub(super) fn mutant_cases<'p>(
             let sources = mutant.sources.clone();
             cases.push(uncapped_case(package, location.clone(), sources, rule));
         } else if mutant.declared.safety && !core.is_empty() {
-            // One failed critical check is enough for the cap, so only the first of those that are
-            // declared to catch the mutant is run.
+            // One failed critical check is enough for the cap. So run only the first of the
+            // critical checks that the mutant is declared to fail.
             let mut first_critical = mutant.critical_checks(package);
             first_critical.truncate(1);
 
-            // Take the case that expects this check to fail, and give it the stubbed sources.
+            // `case_for_any` makes a case that expects this check to fail. Give that case the
+            // sources in which `stub_others` has put `todo!()`.
             cases.push(VerifyCase {
                 location: format!("{location} with `todo!()` outside the core operations"),
                 sources: core_api::stub_others(&mutant.sources, &starter, core),

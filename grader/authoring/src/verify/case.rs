@@ -52,7 +52,8 @@ pub struct Outcome {
     pub(super) cached: bool,
     /// Whether the sources failed to compile.
     pub(super) build_failed: bool,
-    /// The runner that the crate shares with similar crates, if they were compiled together.
+    /// The runner program that this crate shares with similar crates, if `verify` compiled them
+    /// together as a batch.
     pub(super) version: Option<Version>,
 }
 

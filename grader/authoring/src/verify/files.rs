@@ -24,7 +24,7 @@ const REQUIRED_FOR_JUDGE: &[&str] = &[
     "main.rs",
 ];
 
-/// The other files and folders that an exercise may have.
+/// The files and folders that an exercise may have in addition to the required ones.
 const OPTIONAL: &[&str] = &[
     "cases",
     "checks.rs",

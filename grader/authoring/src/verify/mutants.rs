@@ -25,7 +25,7 @@ struct File {
     survivor: Vec<Survivor>,
 }
 
-/// A generated mutant that is allowed to survive.
+/// A mutant that cargo-mutants generates, and that is allowed to pass all checks.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Survivor {
@@ -45,7 +45,8 @@ pub struct Declaration {
     /// points.
     #[serde(default)]
     pub(super) safety: bool,
-    /// Whether the mistake must cost points without capping the mark.
+    /// Whether the mistake is minor: the mutant must lose points, but must pass all critical
+    /// checks, so that its points are not capped.
     #[serde(default)]
     pub(super) harmless: bool,
     /// Whether the mistake shows only in some interleavings of threads.
@@ -98,8 +99,9 @@ fn parse(course: &Course, exercise: &ExerciseId) -> Result<File, toml::de::Error
     toml::from_str(&course.text(&path(exercise)).unwrap_or_default())
 }
 
-/// Returns the reasons for which mutants.toml allows generated mutants to survive, by the end of
-/// each mutant's name. An invalid file gives no reasons, and is reported by [`read`].
+/// Returns the reasons that mutants.toml gives for generated mutants that no check needs to catch.
+/// Each key is the end of a mutant's name. An invalid file gives no reasons, and is reported by
+/// [`read`].
 pub(super) fn survivor_reasons(course: &Course, exercise: &ExerciseId) -> BTreeMap<String, String> {
     let mut reasons = BTreeMap::new();
     if let Ok(file) = parse(course, exercise) {
@@ -256,8 +258,8 @@ fn check_caught_by_all(results: &RunResults, caught_by: &[CheckId], mistake: &st
     messages
 }
 
-/// Returns no messages if any of the `checks` catches the mutant. Otherwise returns the messages
-/// for one of the checks.
+/// Checks that at least one of the `checks` catches the mutant, and returns an empty list if so.
+/// Otherwise returns the messages that say why one of the checks does not catch it.
 fn check_caught_by_any(results: &RunResults, checks: &[CheckId], mistake: &str) -> Vec<String> {
     let mut alternatives = Vec::new();
     for id in checks {

@@ -39,7 +39,8 @@ impl<'t> Outline<'t> {
         outline
     }
 
-    /// Returns the file's tokens without bodies and comments.
+    /// Returns the file's tokens as text, without comments and with every function body replaced by
+    /// `{}`.
     pub(super) fn outside(&self) -> String {
         let mut without_bodies = String::new();
         let mut copied_until = 0;
@@ -57,8 +58,9 @@ impl<'t> Outline<'t> {
         }
     }
 
-    /// Records the position of a function's body, unless variants of that body cannot be selected
-    /// at run time. Nested functions count as part of the body.
+    /// Records the position of a function's body, so that `verify` can compile several variants of
+    /// the body and select one at run time. Does nothing if that is impossible, as for a `const
+    /// fn`. Nested functions count as part of the body.
     fn add_body(&mut self, signature: &Signature, body: &Block) {
         if signature.constness.is_some() {
             return;

@@ -116,8 +116,11 @@ fn judge_template(package: &Package, must_fail: &[CheckId], results: &RunResults
     }
 }
 
-/// Returns a message for each check of `must_fail` that the template passes. No mutant or sample
-/// fails these checks either, so nothing shows that they can fail.
+/// Returns a message for each check of `must_fail` that the starter passes. `checks` has the
+/// starter's results.
+///
+/// `must_fail` lists the checks that no mutant or sample fails. If the starter passes such a check
+/// too, nothing shows that the check can fail at all.
 fn describe_untested(
     package: &Package,
     must_fail: &[CheckId],

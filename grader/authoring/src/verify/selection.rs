@@ -6,8 +6,8 @@ use moulinette_model::ids::ExerciseId;
 /// The choice of the mutants, samples and other crates that the command `verify` grades.
 #[derive(Debug, Clone, Copy)]
 pub struct Selection<'a> {
-    /// The number of groups into which the mutants and samples are divided, of which one is graded.
-    /// Must be at least 1.
+    /// The number of groups into which the mutants and samples are divided. Only one group is
+    /// graded. Must be at least 1.
     pub one_in: u64,
     /// The number of the group of mutants and samples to grade, modulo `one_in`.
     pub share: u64,
@@ -35,12 +35,15 @@ impl Selection<'_> {
     }
 }
 
-/// Returns the number of the share (the group of mutants and samples that are graded in one run)
-/// that gets the exercise's first item. The number is not yet reduced modulo `one_in`.
+/// Returns the number of the *share* that gets the exercise's first mutant or sample. A share is a
+/// group of mutants and samples that `verify` grades in one run. The caller reduces the number
+/// modulo the number of shares.
 ///
-/// If all exercises started at 0, the first shares would get all the short lists. The ID is read
-/// like a decimal number, so `ex09` and `ex10` start at neighbouring shares. The result depends
-/// only on the ID, so an edit of the exercise does not change it.
+/// Mutants and samples are dealt to the shares in turn. If every exercise started at share 0, the
+/// first shares would get more items than the last.
+///
+/// The ID is read like a decimal number, so `ex09` and `ex10` start at neighbouring shares. The
+/// result depends only on the ID, so an edit of the exercise does not change it.
 fn first_share(exercise: &ExerciseId) -> u32 {
     let mut number = 0_u32;
     for byte in exercise.as_str().bytes() {

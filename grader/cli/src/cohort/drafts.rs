@@ -45,8 +45,9 @@ fn try_run(
         return Ok(Vec::new());
     }
 
-    // Drafts cannot be run with Slurm. The caller prints this error after "the drafts were not
-    // run:".
+    // Drafts run only on this machine, not with Slurm. The message continues the caller's "the
+    // drafts were not run:". It says that a second run with `--engine local` would reuse the stored
+    // results.
     if !engine.is_local() {
         return Err(CliError::usage(
             "that needs `--engine local`, which grades nothing again",

@@ -13,11 +13,13 @@ use crate::{Class, ClassState, Student};
 use moulinette_model::adjustment::{Adjustment, Change, Decisions};
 use moulinette_model::points::Points;
 
-/// An adjustment of the saved state, and a present adjustment that may be its converted form.
+/// An adjustment of the saved state (`old`), and a current adjustment (`new`) that may be the same
+/// adjustment converted to another scale.
 struct Pair<'a> {
     old: &'a Adjustment,
     new: &'a Adjustment,
-    /// The difference between the two numbers, each as a fraction of its scale.
+    /// The difference between the values of the old and the new adjustment, each taken as a
+    /// fraction of its scale.
     distance: f64,
 }
 
@@ -28,8 +30,11 @@ struct Scales {
 }
 
 /// Finds the adjustments that the instructor has only converted to a new scale, such as `mark = 80`
-/// out of 100 to `mark = 16` out of 20. Returns, under the name of each converted adjustment, a
-/// copy of the old adjustment's judgement, so that the adjustment stays with the same work.
+/// out of 100 to `mark = 16` out of 20.
+///
+/// A converted adjustment must stay with the same work, so it inherits the judgement of the old
+/// adjustment. Returns these judgements, each under the name by which the converted adjustment will
+/// look it up.
 ///
 /// `saved` is the state before this run, and `decisions` is the present `adjustments.toml`.
 pub(super) fn inherit_judgements(
@@ -55,7 +60,8 @@ pub(super) fn inherit_judgements(
     let judgements = &class.state.judgements;
     for student in class.state.everyone() {
         // List the pairs of an old and a new adjustment that may be a conversion. `choose_pairs`
-        // keeps the closest pairs, and returns the keys of their judgements.
+        // uses each adjustment at most once, and prefers the pairs that agree best. It returns the
+        // names under which the two judgements of each pair are stored.
         let before = adjustments_of(student, &saved_decisions);
         let after = adjustments_of(student, decisions);
         let pairs = scales.find_pairs(student, before, after, judgements);
@@ -102,9 +108,11 @@ impl Scales {
         pairs
     }
 
-    /// Returns whether `adjustment` may be the old or the new form of an adjustment that was
-    /// converted to a new scale. `other_side` has the student's adjustments after this run for an
-    /// old `adjustment`, and before this run for a new `adjustment`.
+    /// Returns whether `adjustment` may have taken part in a conversion to a new scale, as from 100
+    /// to 20. It may be the adjustment either before or after the conversion.
+    ///
+    /// If `adjustment` is from before this run, `other_side` has the student's adjustments after
+    /// the run, and vice versa.
     ///
     /// If this run changes the scale, every adjustment is a candidate. Otherwise an adjustment that
     /// is also in `other_side` has simply been left alone.
@@ -116,8 +124,10 @@ impl Scales {
     }
 }
 
-/// Chooses among `pairs`, the closest first, so that each adjustment is in at most one pair.
-/// Returns the names of the old and the new judgement of each chosen pair.
+/// Chooses among `pairs`, each of which is an old adjustment and a new adjustment that may be its
+/// conversion to a new scale. The pairs with the closest values are chosen first, and each
+/// adjustment is in at most one chosen pair. Returns the names of the old and the new judgement of
+/// each chosen pair.
 fn choose_pairs(student: &Student, mut pairs: Vec<Pair<'_>>) -> Vec<(String, String)> {
     pairs.sort_by(|a, b| a.distance.total_cmp(&b.distance));
 

@@ -10,7 +10,8 @@ use crate::{ClassState, Student};
 /// The value of each setting as text, by the name of the setting.
 pub(super) type Values = BTreeMap<String, String>;
 
-/// Returns the settings of the class as a whole.
+/// Returns, by name, the settings that apply to the whole class, such as the compiler and the
+/// language of reports.
 pub(super) fn of_class(state: &ClassState) -> Values {
     let settings = &state.settings;
 

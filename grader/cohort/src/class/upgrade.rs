@@ -22,8 +22,8 @@ use moulinette_submission::load::{LoadOutcome, Submission};
 struct VersionKeys {
     #[serde(rename = "format")]
     _format: Format,
-    /// Whether the marks follow the rules of moulinette 1.0, which did not write this key. Release
-    /// 1.1 keeps the key `true` until it grades the class.
+    /// Whether the marks follow the rules of moulinette 1.0. Release 1.0 did not write this key, so
+    /// `None` means `true`. Release 1.1 writes `true` until it has graded the class itself.
     has_old_rules: Option<bool>,
 }
 
@@ -139,8 +139,9 @@ impl Class {
         let attempts = student.attempts.iter();
         let mut uploads: Vec<&Upload> = attempts.map(|it| self.state.upload_of(it)).collect();
 
-        // A decision that names an attempt was for the current sources of that attempt. The
-        // decision applied to nothing if that attempt never had one of the judged keys.
+        // A decision may name an attempt by its number. If that attempt has or once had one of the
+        // judged keys, the decision was for the attempt's current sources. Otherwise, the decision
+        // applied to nothing.
         let mut judged_keys = judgement.versions.clone();
         if let Some(number) = judgement.attempt {
             match uploads.get(number - 1) {
@@ -151,7 +152,8 @@ impl Class {
             }
         }
 
-        // A decision that starts with no exercise, such as `mark 80`, is about all of them.
+        // A decision whose first word is an exercise is about that exercise only. Any other
+        // decision, such as `mark 80`, is about all exercises.
         let mut exercises = self.exercises();
         let first_word = decision.split([' ', '/']).next();
         if let Some(id) = exercises.iter().find(|id| Some(id.as_str()) == first_word) {
@@ -196,8 +198,9 @@ impl Class {
     /// the criterion's maximum had changed since the points were given. Under the present rules,
     /// such points would leave the student without a mark.
     ///
-    /// `name` is the key of the hand mark's judgement, such as `ada ex00/design 12, attempt 2`.
-    /// `decision` is the same name without its owner.
+    /// `name` is the key of the hand mark's judgement, such as `ada ex00/design 12, attempt 2` for
+    /// 12 points in the criterion `design`. `decision` is the same name without its owner, here
+    /// `ex00/design 12, attempt 2`.
     fn was_set_aside(&self, student: &Student, name: &str, decision: &str) -> bool {
         // Such a student has a mark, and is on the attention list because of a decision.
         let has_listed_mark = self.state.marks.get(&student.id).is_some_and(|outcome| {

@@ -171,8 +171,9 @@ impl<'a> Scorer<'a> {
     /// Returns the reason why the student's attempt `number` has no mark, if the attempt was stored
     /// before an exercise was added to the class.
     ///
-    /// An earlier attempt may be gone from the LMS, so that it can never be read again. Under the
-    /// rule `best`, such an attempt therefore competes with the exercises that it has.
+    /// Returns `None` for an earlier attempt under the rule `best`. Such an attempt may be gone
+    /// from the LMS, so that it can never be read again. It therefore still competes for the best
+    /// mark, with only the exercises that were stored.
     pub(crate) fn describe_unread(&self, student: &Student, number: usize) -> Option<String> {
         let state = &self.class.state;
         let upload = state.upload_of(student.attempt(number));

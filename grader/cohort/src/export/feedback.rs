@@ -194,7 +194,8 @@ fn plan_for_group<'a>(
     }
 
     // The feedback file's name needs the group's number, which the worksheet lacks. The author's
-    // number can be used only if the author is the group, and not one of its members.
+    // number serves if the author is the group itself. In that case, the author is a group to which
+    // the first member belongs (`is_member`).
     let Some(author) = author else {
         return Err(GroupError::UnknownNumber);
     };

@@ -139,8 +139,9 @@ impl History {
         }
     }
 
-    /// Returns the last grade that was exported for the student whose grade in the LMS is `shown`.
-    /// Returns `None` if a file from the LMS has shown the exported grade since.
+    /// Returns the grade that was last exported for a student, unless a file downloaded from the
+    /// LMS has since confirmed that the grade was imported. `shown` is the student's line in such a
+    /// file, and only identifies the student.
     pub(super) fn unconfirmed(&self, shown: &LmsGrade) -> Option<f64> {
         self.lines.get(&shown.key)?.sent.last().copied()
     }
@@ -151,15 +152,16 @@ impl History {
     /// `shown` is the student's grade in the CSV file that was downloaded from the LMS. `grade` is
     /// the grade that we export now, or `None` if the student's mark is not exported.
     pub(super) fn observe(&mut self, shown: &LmsGrade, grade: Option<f64>) {
-        // A file that is older than a file which was given before says nothing about the current
-        // grade.
+        // Ignore a download that is older than the download of an earlier export, since it says
+        // nothing about the current grade.
         if self.standing(shown) == Standing::Outdated {
             return;
         }
         let record = self.lines.entry(shown.key.clone()).or_default();
 
-        // The shown grade is ours, and may be replaced later, if an earlier export accounts for it.
-        // A grade that equals ours also counts as ours from now on, whoever entered it.
+        // `is_ours` allows a later export to replace the shown grade. The shown grade is ours if it
+        // comes from an earlier export (`accounts_for`). It is also ours if it equals the grade
+        // that we export now, whoever entered it.
         let agrees = grade.is_some_and(|grade| shown.equals(grade));
         record.is_ours = agrees || record.accounts_for(shown);
         record.seen = Some(shown.clone());
@@ -218,8 +220,11 @@ impl History {
 }
 
 impl LineHistory {
-    /// Returns whether `shown`, the student's grade in the LMS, came from an export. Either the
-    /// grade was sent recently, or the previous file from the LMS already had that grade from us.
+    /// Returns whether `shown`, the student's grade in the LMS, came from one of our exports. That
+    /// is so in two cases:
+    ///
+    /// - The grade was exported, and has not been seen in the LMS before.
+    /// - The previous file from the LMS had the same grade, and that grade came from an export.
     fn accounts_for(&self, shown: &LmsGrade) -> bool {
         if self.sent.iter().any(|&sent| shown.may_stand_for(sent)) {
             return true;

@@ -254,8 +254,9 @@ impl Worksheet {
     /// Refuses the marks of students whose attempt was reopened and is still empty, and the marks
     /// of the other members of their groups.
     ///
-    /// If attempts reopen until a student passes, Moodle would count the empty attempt as failed,
-    /// and open the next attempt for the whole group.
+    /// Moodle can be set to reopen attempts until a student passes. Importing a mark would then
+    /// make Moodle count the empty attempt as failed, and open the next attempt for the whole
+    /// group.
     fn refuse_reopened_lines(&self, recipients: &mut Recipients<'_>) {
         let mut reopened_groups = BTreeSet::new();
         for (line, shown) in self.table.shown.iter().enumerate() {
@@ -277,9 +278,12 @@ impl Worksheet {
         }
     }
 
-    /// Refuses each mark that is for the upload of a Moodle group which the participant is not in.
-    /// Moodle numbers participants and groups separately, so a roster without names and groups may
-    /// have matched a student with the group that has the same number.
+    /// Refuses to export a participant's mark if the graded upload belongs to a Moodle group that
+    /// the participant is not in.
+    ///
+    /// Such a mix-up is possible because Moodle numbers participants and groups separately. With a
+    /// roster that has no names and groups, a student may have been matched with the group that has
+    /// the same number.
     fn refuse_other_groups(&self, recipients: &mut Recipients<'_>) {
         for (line, recipient) in recipients.rows.iter_mut().enumerate() {
             if let Ok(row) = recipient

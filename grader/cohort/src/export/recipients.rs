@@ -85,7 +85,8 @@ pub(super) enum Refusal {
     OtherGroup { group: String },
 }
 
-/// Says why marks of this kind are withheld, and what the instructor can do about it.
+/// Says why a mark is left out of an export for the reason `kind`, and what the instructor can do
+/// about it.
 fn explain(kind: Withheld) -> &'static str {
     match kind {
         Withheld::Provisional => "the mark is provisional; grade again",
@@ -166,9 +167,12 @@ impl Table {
     /// Keeps an export from overwriting grades that a teacher gave in the LMS. Does nothing if
     /// `allowed` permits overwriting.
     ///
-    /// `recipients` has, for each student in the LMS's file, the row of our grades to export. That
-    /// row is replaced with a refusal if the LMS has a different grade from a teacher, or if the
-    /// file is older than a file that was given before.
+    /// `recipients` has, for each student in the CSV file from the LMS, the row of our grades to
+    /// export. That row is replaced with a refusal in two cases:
+    ///
+    /// - A teacher gave the student a different grade in the LMS.
+    /// - The CSV file is older than one that an earlier export used, so the LMS's current grade is
+    ///   unknown.
     ///
     /// `grade_of` converts a student's mark to a grade out of `maximum`, the LMS's grade for full
     /// points.

@@ -51,8 +51,8 @@ impl HandSheet {
     /// `ada ex00/design` or `team red ex00/design comment`. An owner has a value for each row.
     ///
     /// The values do not depend on the order of the rows, or on how owners and numbers are spelled.
-    /// A value names its attempt only if the number makes the value count for other work than it
-    /// otherwise would, as in `12 for attempt 2`.
+    /// A value includes its row's attempt number, as in `12 for attempt 2`, only if that number
+    /// changes which work the value counts for.
     pub(crate) fn values(&self, state: &ClassState) -> BTreeMap<String, Vec<String>> {
         let mut values: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for row in self.rows().filter(|row| row.has_known_owner) {
@@ -124,8 +124,8 @@ impl Row {
         }
     }
 
-    /// Returns whether the row's attempt number makes `cell` count for other work than the work
-    /// that the cell was first written for.
+    /// Returns whether the attempt number in this row points `cell` at a different version of the
+    /// work than the version that the cell was first filled in for.
     fn is_moved_by_attempt(&self, cell: &Cell, state: &ClassState) -> bool {
         let name = self.decision_name(cell);
         let versions_of = |name: &str| state.judgements.get(name).map(|it| &it.versions);

@@ -45,8 +45,9 @@ impl HandSheet {
         Ok(importer.recorder.finish())
     }
 
-    /// Returns the state that this copy of the sheet was written for, if the work to mark has
-    /// changed since then.
+    /// Returns the earlier state of the class that this copy of the sheet was written for. Returns
+    /// `None` if the work to mark has not changed since then, if the sheet names no state, or if
+    /// that state cannot be read.
     fn read_state_of_old_copy(&self, class: &Class, saved: &ClassState) -> Option<ClassState> {
         let number = self.state_number?;
         if number == saved.same_work_since {
@@ -67,12 +68,13 @@ struct Importer<'a> {
     recorder: Recorder<'a>,
 }
 
-/// The work that a new cell is for.
+/// The versions of the work that a newly filled cell of the sheet is for.
 #[derive(Clone)]
 struct MarkedWork {
-    /// The versions that the cell is for while its row has no attempt number.
+    /// The versions of the work that the cell applies to if the cell's row gives no attempt number.
     versions: Vec<String>,
-    /// The versions that the row's attempt number stands for, if the row has one.
+    /// The versions of the upload that the row's column `attempt` refers to. Empty if the row has
+    /// no attempt number.
     numbered_versions: Vec<String>,
 }
 
@@ -96,8 +98,8 @@ impl<'a> Importer<'a> {
     /// the maximum that the points are for.
     ///
     /// `work` has the versions that the row's author saw. The points are for that work, unless they
-    /// only rewrite earlier points. `stated_maximum` is the maximum in the heading of the cell's
-    /// column, as in `(max 20)`.
+    /// only correct earlier points or convert them to another maximum. `stated_maximum` is the
+    /// maximum in the heading of the cell's column, as in `(max 20)`.
     fn record_points(
         &mut self,
         row: &Row,
@@ -108,10 +110,12 @@ impl<'a> Importer<'a> {
         // Without a maximum in the heading, use the maximum in the rubric that the author had.
         let mut maximum = stated_maximum.or_else(|| self.find_seen_maximum(row, cell));
 
-        // `old` is the judgement of the points that the previous run found in this cell. Somebody
-        // who corrects a mistake, or converts points to another maximum, has not read any newer
-        // work. So if the work has changed since the old points, the new points are for no version,
-        // and do not count.
+        // `old` is the judgement of the points that the previous run found in this cell. The new
+        // points are a correction if the old row had a mistake, and a conversion if the maximum
+        // differs. In both cases, the author is assumed not to have read any newer work.
+        //
+        // So if the work has changed since the old points, clear `work.versions`. The new points
+        // are then for no work, and do not count.
         if let Some((old_name, old)) = self.find_replaced_points(row, cell)
             && (old.has_mistake || old.maximum != maximum)
         {
@@ -135,8 +139,9 @@ impl<'a> Importer<'a> {
             }
         }
 
-        // A cell that the class already knows keeps its judgement, but a maximum in the heading
-        // takes precedence. `has_mistake` lets a later run recognise a correction.
+        // If the class has seen these points before, `record` returns their existing judgement. A
+        // maximum in the heading still replaces that judgement's maximum. `has_mistake` lets a
+        // later run recognise a correction.
         let rows_of_owner = self.sheet.rows_of(&row.owner);
         let judgement = self.record(row, cell, work, maximum);
         judgement.maximum = stated_maximum.or(judgement.maximum);
@@ -161,7 +166,8 @@ impl<'a> Importer<'a> {
         self.recorder.record(name, work.versions, maximum)
     }
 
-    /// Returns the criterion's maximum in the rubric that the author of `cell` had.
+    /// Returns the most points that the criterion of `cell` could earn when the cell was filled in.
+    /// The rubric may have changed since.
     fn find_seen_maximum(&self, row: &Row, cell: &Cell) -> Option<Points> {
         if let Some(known) = self.recorder.earlier(&row.decision_name(cell)) {
             return known.maximum;
@@ -215,8 +221,9 @@ impl<'a> Importer<'a> {
         }
     }
 
-    /// Returns the present students whom the author of a row meant by `owner`, which is a student's
-    /// ID or `team NAME`.
+    /// Returns the students of the class, as it is now, whom a row of the sheet is for. `owner` is
+    /// a student's ID or `team NAME`. A team stands for the members that the row's author could
+    /// have seen.
     fn find_students(&self, owner: &str) -> Vec<&'a Student> {
         let ids: Vec<&str> = match owner.strip_prefix(TEAM_PREFIX) {
             Some(team) => {

@@ -29,9 +29,12 @@ pub(super) fn parse(
     let sheet = Sheet::parse_strictly(text).map_err(|error| vec![Problem::Unreadable(error)])?;
     let reader = Reader::new(&sheet, &criteria, students)?;
 
-    // Filled columns that name no manual criterion are kept for a remark. A heading such as `name
-    // (state 3)` says which state of the class this copy of the sheet was written for.
+    // `check_headings` returns the filled columns that name no manual criterion, so that the
+    // instructor can be told that they are unused.
     parsed.unused_columns = reader.check_headings()?;
+
+    // A heading such as `name (state 3)` says which state of the class this copy of the sheet was
+    // written for.
     parsed.state_number = find_names(&sheet).and_then(|(_, state_number)| state_number);
 
     // Rows are numbered as a spreadsheet shows them. `row.cells` has only the filled cells of
@@ -199,7 +202,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reports `row` if one of the owner's `earlier_rows` is for the same attempt.
+    /// Reports `row` as a duplicate if one of `earlier_rows`, the earlier rows for the same student
+    /// or team, is for the same attempt.
     fn check_repetition(&self, row: &mut Row, texts: &[String], earlier_rows: &[Row]) {
         let mut earlier_rows = earlier_rows.iter();
         if let Some(earlier) = earlier_rows.find(|earlier| earlier.attempt == row.attempt)
@@ -216,8 +220,9 @@ impl<'a> Reader<'a> {
 
     /// Sets the attempt of `row` to the number in the column `attempt`, if there is one.
     ///
-    /// A number that is too high is reported, but kept. The class then records that the number
-    /// stood for no upload, so that the number does not pass to the owner's next upload.
+    /// A number that exceeds the owner's number of attempts is reported, but kept. The class then
+    /// records that the number stood for no upload. Otherwise the row would apply to the next
+    /// upload that the owner hands in.
     fn read_attempt(&self, row: &mut Row, texts: &[String]) {
         let text = text_in(texts, self.attempt_column);
         let Some(column) = self.attempt_column.filter(|_| !text.is_empty()) else {

@@ -14,11 +14,14 @@ use moulinette_submission::load::Versions;
 /// room for several attempts within one file.
 const SEQUENCE_STEP: u64 = 100;
 
-/// Splits a Canvas upload into snapshots of its files: one just before a file is replaced by a
-/// newer one of the same name, and one at the end. Any other upload is returned as it is.
+/// Splits a Canvas upload, which holds every file that a student ever handed in, into attempts.
+/// Each attempt is a snapshot of the files. One snapshot is taken just before a file is replaced by
+/// a newer one of the same name, and one at the end. An upload from another LMS is returned as it
+/// is.
 ///
-/// `Cargo.toml`, `lib.rs` and then `lib-1.rs` give two snapshots, which both have `Cargo.toml`.
-/// Archives with different names stay together, since only their contents tell them apart.
+/// For example, `Cargo.toml`, `lib.rs` and then `lib-1.rs` give two snapshots, which both have
+/// `Cargo.toml`. Archives with different names stay in one snapshot, since their names do not tell
+/// whether one replaces the other.
 pub(super) fn snapshots(upload: &Found) -> Vec<Found> {
     if upload.platform != Platform::Canvas || upload.parts.is_empty() {
         return vec![upload.clone()];
@@ -53,8 +56,9 @@ pub(super) fn snapshots(upload: &Found) -> Vec<Found> {
     snapshots
 }
 
-/// Returns a copy of `upload` that has only these `files`. The copy's version is named after
-/// `first_new`, the first file that the previous snapshot lacks.
+/// Returns a copy of `upload` that has only these `files`, and so stands for one attempt.
+/// `first_new` is the first file that the previous attempt lacks. Its name in the download becomes
+/// the copy's `version`.
 fn snapshot(upload: &Found, files: &BTreeMap<String, Part>, first_new: &Part) -> Found {
     let parts: Vec<Part> = files.values().cloned().collect();
     Found {
@@ -66,8 +70,8 @@ fn snapshot(upload: &Found, files: &BTreeMap<String, Part>, first_new: &Part) ->
     }
 }
 
-/// Returns the [`Found::sequence`] of an attempt with these Canvas files. It follows from the ID of
-/// the latest file.
+/// Returns the [`Found::sequence`], the number by which attempts are ordered, of an attempt that
+/// consists of the Canvas files `parts`. The number is derived from the highest Canvas file ID.
 fn sequence(parts: &[Part]) -> u64 {
     let latest_file_id = parts.iter().filter_map(|part| part.file_id).max();
     latest_file_id.unwrap_or(0).saturating_mul(SEQUENCE_STEP)
@@ -153,9 +157,9 @@ fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
     remarks
 }
 
-/// Numbers the `attempts` of one upload, which come oldest first, by setting their field
-/// `sequence`. Each element is the description of an attempt, with its files or the error from
-/// reading them.
+/// Sets `sequence`, the number by which attempts are ordered, in the `attempts` that one entry of a
+/// download contains. The attempts come oldest first. Each element is the description of an
+/// attempt, with its files or the error from reading them.
 ///
 /// An attempt with the same sources as the previous attempt is dropped. If several attempts remain,
 /// each gets a higher `sequence` than the previous attempt, and a note for the instructor.
@@ -186,8 +190,9 @@ pub(super) fn number(attempts: &mut Vec<Loaded>) {
 
     let mut previous_sequence = 0_u64;
     for (attempt, _) in attempts {
-        // A conflict note marks attempts whose order is unknown. They keep their equal numbers, so
-        // that the instructor must choose one unless their marks agree.
+        // An attempt has a `Conflict` note if its order is unknown. Such attempts keep their equal
+        // `sequence`, so that none counts as the latest. The instructor must then choose one,
+        // unless their marks agree.
         let is_unordered = attempt
             .notes
             .iter()

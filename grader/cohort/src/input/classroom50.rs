@@ -181,8 +181,9 @@ fn group_by_clone<'a>(
     scores_by_clone
 }
 
-/// Returns a remark if a student has work in two repositories: one of the `scores` that belong to
-/// the cloned repository `name` links to another of the `clones`.
+/// Returns a remark if a student has work in two repositories. `name` is the repository that is
+/// graded, and `scores` are Classroom 50's scores for it. The remark is made if one of the scores
+/// comes from another repository among the downloaded `clones`.
 fn check_repositories(
     name: &str,
     scores: &[&Score],
@@ -240,8 +241,9 @@ fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>
         upload.late = score.is_late;
     }
 
-    // Only the working tree is graded, so the other submissions are attempts without files. Each
-    // member of a team has a score for the same submission.
+    // Only the working tree is graded. Record the times of the other submissions in `unexported`,
+    // the attempts whose files the download lacks. The set removes duplicates, because each member
+    // of a team has a score for the same submission.
     let mut other_times: BTreeSet<_> = scores.iter().filter_map(|score| score.time).collect();
     other_times.retain(|&time| Some(time) != upload.submitted_at);
     upload.unexported = other_times.into_iter().collect();

@@ -143,8 +143,8 @@ fn enter_class_folder(
         return Ok(root);
     };
 
-    // `Folders` is detected if no name follows the pattern of an LMS. A folder whose own name does
-    // follow one is the upload of a single student.
+    // `Platform::Folders` means that no name follows the naming pattern of an LMS. If the
+    // subfolder's own name follows such a pattern, the subfolder is the upload of a single student.
     let is_lms_upload = detect_platform(&root.entries) != Platform::Folders;
     if is_lms_upload {
         return Ok(root);

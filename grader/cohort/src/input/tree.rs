@@ -37,7 +37,7 @@ pub(super) struct Tree {
     /// The class's folder, on disk or within the zip.
     root: PathBuf,
     zip: Option<Zip>,
-    /// The canonical path of the class directory.
+    /// The canonical path of the class directory, which is left out of all listings.
     output: Option<PathBuf>,
     _scratch: Option<Workdir>,
 }

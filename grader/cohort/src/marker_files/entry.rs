@@ -129,13 +129,15 @@ pub(crate) enum Action {
     Comment(Remark),
     /// Takes back the marker's comment with this ID.
     Remove { comment: String },
-    /// Makes the marker's points count instead of the entries in [`Entry::replaces`].
+    /// Makes the marker's points count, instead of the points in the entries that
+    /// [`Entry::replaces`] lists.
     Overrule { criterion: CriterionId },
-    /// Records that the entries in [`Entry::replaces`], which are on earlier work, were carried
-    /// over or dismissed.
+    /// Records that a marker has dealt with the entries in [`Entry::replaces`], which are on
+    /// earlier work. The marker has either copied those marks to the current upload or dismissed
+    /// them.
     Review,
-    /// Takes back the `Review` entries in [`Entry::replaces`], so that the marks on earlier work
-    /// must be carried over or dismissed again.
+    /// Takes back the `Review` entries in [`Entry::replaces`]. A marker must then decide again
+    /// whether the marks on the student's earlier work apply to the current work.
     Reopen,
     /// Creates a deduction, or replaces its definitions in [`Entry::replaces`].
     Deduction(Definition),

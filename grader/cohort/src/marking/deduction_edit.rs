@@ -26,8 +26,8 @@ pub struct DeductionEdit {
     maximum: Points,
     /// The explanation for the student, in Markdown.
     text: String,
-    /// The [definitions](super::Deduction::versions) that the marker saw and replaces. The list is
-    /// empty for a new deduction.
+    /// The [definitions](super::Deduction::versions) of the deduction that the marker saw, which
+    /// this edit replaces. The list is empty for a new deduction.
     #[serde(default)]
     replaces: Vec<String>,
 }
@@ -67,7 +67,8 @@ impl Marking {
         let store = self.store(&files);
         let criterion = self.criterion(&edit.criterion)?;
 
-        // Work out the deductions as they would be if some marker saved the edit.
+        // Work out the deductions as they would be after the edit. The entry needs a marker and an
+        // ID, but is never saved, so placeholders will do.
         let any_marker = "preview".parse().expect("it is a name");
         let entry =
             self.define_deduction(&any_marker, "", edit.clone(), &store.rules.deductions)?;
@@ -90,8 +91,8 @@ impl Marking {
                 continue;
             }
 
-            // Work out the same entries twice: with the present deductions, and with the edited
-            // deductions.
+            // Calculate the student's points twice: with the present deductions, and with the
+            // edited deductions.
             let before = standing.criterion_marks(criterion).points;
             standing.rules = &edited_rules;
             let after = standing.criterion_marks(criterion).points;

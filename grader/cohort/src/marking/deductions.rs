@@ -76,7 +76,8 @@ fn merge(mut definitions: Vec<Defining<'_>>) -> Option<Deduction> {
         }
     }
 
-    // The next edit must name all references in `versions` in order to replace these definitions.
+    // Here `versions` lists the remaining definitions. The next edit of the deduction must name all
+    // of them in its `replaces`.
     Some(Deduction {
         id: first.deduction.clone(),
         criterion: format!("{}/{}", first_entry.exercise, first.criterion),

@@ -47,12 +47,12 @@ pub enum Edit {
     },
     /// Leaves the marks on earlier work behind, so that the exercise is marked afresh.
     Dismiss {
-        /// The exercise whose marks are left behind.
+        /// The exercise whose hand marks on earlier work are dismissed.
         exercise: ExerciseId,
     },
     /// Takes back one of the marker's own [`Dismiss`](Self::Dismiss) edits.
     Reopen {
-        /// The ID under which the dismissal was saved.
+        /// The ID of the entry with which the marker set aside the marks on earlier work.
         dismissal: String,
     },
 }
@@ -78,8 +78,8 @@ pub struct CommentEdit {
 
 impl Marking {
     /// Saves an `edit` from the marking page in the file that `marker` has for the student with the
-    /// ID `student`. [`upload`](super::Work::upload) is the version of the work that the marker was
-    /// looking at.
+    /// ID `student`. The argument [`upload`](super::Work::upload) identifies the version of the
+    /// work that the marker was looking at.
     ///
     /// The edit is on disk when this returns. `id` is chosen by the caller and identifies the edit.
     /// A second call with the same `id` does nothing, so a caller may safely retry.
@@ -104,8 +104,9 @@ impl Marking {
         let files = MarkerFiles::read_for(dir, Some(student))?;
         let store = self.store(&files);
 
-        // An edit is for the whole team, so the sheet's rows for single members are left out of the
-        // entries.
+        // `history` has the earlier entries. An edit is for the student's whole team, so the
+        // history leaves out the sheet's rows for single members. If it has an entry with this
+        // `id`, the edit was saved before.
         let history = store.shared_history(student);
         if history.find(marker, id).is_some() {
             return Ok(());
@@ -339,7 +340,8 @@ impl Editor<'_> {
         Ok(entry)
     }
 
-    /// Returns an entry that takes back the marker's entry with the ID `dismissal`.
+    /// Returns an entry that takes back the marker's earlier entry with the ID `dismissal`. That
+    /// entry dismissed the hand marks on earlier work.
     fn reopen(&self, dismissal: &str) -> Result<Entry, RequestError> {
         let review = self.standing.history.find(self.marker, dismissal);
         let review = review.ok_or(RequestError::NothingToTakeBack)?;

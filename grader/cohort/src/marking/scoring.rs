@@ -111,8 +111,9 @@ impl Standing<'_> {
         };
         comment.criterion = Some(id.clone());
 
-        // If the comment applies a deduction that explains the points, show its cost. The scorecard
-        // scales the rubric's points so that they add up to 100, so scale the cost likewise.
+        // Show the cost of the comment's deduction, if any. When several markers agree on the
+        // points, only one marker's deductions get a cost. The scorecard scales the rubric's points
+        // so that they add up to 100, so scale the cost likewise.
         if let Some(cost) = self.find_charged_cost(criterion, entry, remark) {
             let share = cost.number() / criterion.maximum.number();
             comment.deducted = Some(Points::rounded(share * score.points.possible.number()));
@@ -120,9 +121,12 @@ impl Standing<'_> {
         Some(comment)
     }
 
-    /// Returns the points of the deduction that `remark` applies, if the report explains the
-    /// criterion's points with the deductions of this remark's marker. Other markers may have
-    /// reached the same points with other deductions, whose costs must not be shown too.
+    /// Returns the points that the report shows as deducted for `remark`, the comment in `entry`.
+    /// Returns `None` if the comment applies no deduction, or if the deduction costs nothing.
+    ///
+    /// Several markers may reach the same points for `criterion` with different deductions. The
+    /// report explains the points with the deductions of only one marker, so the result is `None`
+    /// for the other markers' comments.
     fn find_charged_cost(
         &self,
         criterion: &ManualCriterion,
@@ -143,8 +147,8 @@ fn is_general(remark: &Remark) -> bool {
     remark.place.is_none() && remark.deduction.is_none()
 }
 
-/// Adds `comment` to `comments`, unless another marker has written the same in the same place. Two
-/// such comments both stay only if both cost points.
+/// Adds `comment` to `comments`, unless `comments` already has one with the same text, place and
+/// criterion. Two such comments are merged into one, unless both cost points.
 fn add_unless_repeated(comments: &mut Vec<Comment>, comment: Comment) {
     let repeated = comments.iter_mut().find(|other| {
         other.criterion == comment.criterion

@@ -20,14 +20,15 @@ pub(crate) struct Standing<'a> {
     pub(super) version: String,
     /// The entries on the files of the current upload, by exercise.
     pub(super) current: BTreeMap<&'a ExerciseId, Tally<'a>>,
-    /// The entries on other files, grouped by exercise and files. The newest group is first.
+    /// The entries that were made on other work than the current upload has. There is one group for
+    /// each exercise and each version of its files. The newest group is first.
     pub(super) others: Vec<OtherWork<'a>>,
 }
 
 /// The entries on one exercise that were made for other files than the current upload has.
 pub(super) struct OtherWork<'a> {
     pub(super) exercise: &'a ExerciseId,
-    /// The version of an upload that has those files.
+    /// The version of an upload that has the files which these entries were made for.
     pub(super) version: &'a str,
     /// The number of the student's last attempt with that version, if they have such an attempt.
     pub(super) attempt: Option<usize>,
@@ -136,9 +137,8 @@ impl<'a> Standing<'a> {
         }
 
         // `problems` lists the lines of markers' files and the rows of the sheet that cannot be
-        // read. They may hold other points for any criterion. Without any points on the current
-        // upload, the criterion is outdated if other work has points that nobody has carried over
-        // or dismissed.
+        // read. Such a line may hold different points for any criterion, so every criterion counts
+        // as disputed.
         let is_disputed = distinct_points.len() > 1 || !self.history.problems.is_empty();
         let mut other_work = self.others.iter();
         let stage = if is_disputed {
@@ -148,6 +148,8 @@ impl<'a> Standing<'a> {
         } else if distinct_points.len() == 1 {
             Stage::Marked
         } else if other_work.any(|group| !self.unreviewed_points(group, criterion).is_empty()) {
+            // The current upload has no points. Other work has points, which nobody has carried
+            // over to the current upload or dismissed yet.
             Stage::Outdated
         } else {
             Stage::Unmarked
@@ -208,8 +210,9 @@ impl<'a> Standing<'a> {
         entries.filter(|entry| !self.is_reviewed(entry)).collect()
     }
 
-    /// Returns the entries in `group` whose points for other work are still needed, because the
-    /// current upload has no points to take their place.
+    /// Returns the entries in `group` that a marker must still look at. `group` has the entries on
+    /// another version of the student's work. An entry is returned if it gives points for a
+    /// criterion, and the current upload has no points to take their place.
     pub(super) fn needed_points(&self, group: &OtherWork<'a>) -> Vec<&'a Entry> {
         let mut needed = Vec::new();
         for criterion in &self.rules.criteria {

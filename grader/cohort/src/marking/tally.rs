@@ -117,9 +117,11 @@ impl<'a> Tally<'a> {
     pub(super) fn assessments(&self, criterion: &CriterionId) -> Vec<Assessment<'a>> {
         let mut assessments = Assessments::new();
 
-        // A marker's last starting points replace their earlier ones, and `None` withdraws them.
-        // `row` is the row's number for an entry of the sheet, so that each row counts as a
-        // separate marker.
+        // Collect each marker's starting points. The last entry replaces the earlier ones, and a
+        // `start` of `None` withdraws the points.
+        //
+        // The key is the marker and, for an entry from the sheet, the row's number. Each row of the
+        // sheet thus counts as a separate marker.
         for &entry in &self.entries {
             if let Action::Points {
                 criterion: id,

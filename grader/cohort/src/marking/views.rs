@@ -41,7 +41,8 @@ pub enum Stage {
     Marked,
     /// Nobody has given points.
     Unmarked,
-    /// The points were given for other work, or out of another maximum.
+    /// The points were given for another version of the work, or when the criterion had another
+    /// maximum.
     Outdated,
     /// The markers' points differ, or a line or row that may hold points cannot be read.
     Disputed,
@@ -99,7 +100,8 @@ pub struct Comment {
     pub id: String,
     /// The marker who saved the comment. Only that marker can remove it.
     pub(super) marker: MarkerName,
-    /// The marker who wrote the comment, if `marker` only carried it over and so cannot edit it.
+    /// The marker who originally wrote the comment, if `marker` only copied the comment from
+    /// earlier work. `marker` cannot edit such a comment.
     pub(crate) author: Option<MarkerName>,
     /// Whether the comment is from the sheet's row for one member of a team.
     pub is_for_one_member: bool,
@@ -186,7 +188,7 @@ pub struct Effect {
     /// The student's present points for the criterion, or `None` if the markers' points cannot be
     /// used.
     pub before: Option<Points>,
-    /// The student's points after the change, or `None` if the markers' points could not be used
-    /// then.
+    /// The student's points after the change. `None` if the markers' entries would then give no
+    /// usable points.
     pub after: Option<Points>,
 }

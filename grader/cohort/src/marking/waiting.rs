@@ -11,8 +11,8 @@ use crate::{Attention, Concern};
 use moulinette_model::adjustment::Adjustment;
 
 impl<'a> Standing<'a> {
-    /// Returns whether the current upload has points that disagree or cannot be used, for an
-    /// exercise whose mark none of the `adjustments` replaces.
+    /// Returns whether the current upload has hand marks on which markers disagree, or that cannot
+    /// be used. An exercise is ignored if one of the `adjustments` replaces its mark.
     pub(crate) fn has_unusable_points(&self, adjustments: &[Adjustment]) -> bool {
         for criterion in &self.rules.criteria {
             if adjustments

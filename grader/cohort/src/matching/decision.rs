@@ -106,8 +106,9 @@ fn doubt_namesakes(claims: &[Claim<'_>], decisions: &mut [Decision]) {
     }
 }
 
-/// Returns whether two identities that are sought in the roster are different people or teams.
-/// Authors on different platforms cannot be compared.
+/// Returns whether `a` and `b`, two identities that are sought in the roster, are different people
+/// or teams. Returns `false` for authors on different platforms, because their identities cannot be
+/// compared.
 fn are_rivals(a: Claim<'_>, b: Claim<'_>) -> bool {
     match (a, b) {
         (Claim::Author(first, _), Claim::Author(second, _)) if first != second => false,
@@ -215,8 +216,11 @@ impl WeighedClaim<'_> {
     }
 
     /// Returns the least evidence that a line of the roster needs to be suggested as a possible
-    /// owner of an upload. This is the evidence of the best fit, lowered so that it includes the
-    /// lines that put the best fit in doubt.
+    /// owner of an upload.
+    ///
+    /// This is the evidence of the line that fits best, or one level less where weaker lines
+    /// compete with that line. For example, if a name matches exactly, lines with a similar name
+    /// are suggested too.
     fn threshold_for_suggestions(&self) -> Evidence {
         let best = self.fits.iter().map(Fit::strongest).max();
         match best.unwrap_or_default() {

@@ -25,8 +25,8 @@ pub(super) enum Evidence {
     Similar,
     /// Evidence that is too weak for a match, but strong enough to put any other match in doubt.
     Rival,
-    /// The name is exactly the same, or is the platform's rewriting of the name, and nothing
-    /// contradicts the match.
+    /// The author's name is exactly the student's name, or is that name as the LMS rewrites it.
+    /// Nothing else, such as an email address, contradicts the match.
     Name,
     /// An exact identifier.
     Id,

@@ -14,9 +14,10 @@ pub(super) type UploadSet = BTreeSet<usize>;
 /// Returns, for each line of the roster, the indices of that student's own uploads. Also completes
 /// `students`, which has an element for each line, with the names and numbers in those uploads.
 ///
-/// A line whose `upload` cell is filled in gets only the uploads that the cell names. Any other
-/// line gets the uploads whose author certainly matches it. `authorships` has each author of each
-/// upload, with the lines that the author fits.
+/// The instructor can assign uploads by name in the roster's column `upload`. A line with such a
+/// cell gets only the uploads that the cell names. Any other line gets the uploads whose author
+/// certainly matches it. `authorships` has each author of each upload, with the lines that the
+/// author fits.
 pub(super) fn assign(
     uploads: &[Upload],
     lines: &[Line],

@@ -10,10 +10,10 @@ use crate::{Attention, Concern, Platform, Student, Upload};
 /// The most students that one message names.
 const MAX_NAMED: usize = 5;
 
-/// Returns the remark on an `upload` that no student of the roster has got, and gives the same
-/// remark to the students whose work it may be. `authorship` has the upload's author, with the
-/// indices of the roster's `lines` that the author may fit. `students` has an element for each
-/// line.
+/// Returns the remark on an `upload` that could not be assigned to any student of the roster, and
+/// gives the same remark to the students whose work it may be. `authorship` has the upload's
+/// author, with the indices of the roster's `lines` that the author may fit. `students` has an
+/// element for each line.
 ///
 /// If only one student or team fits, but not exactly, the upload is also recorded as the
 /// suggested value of their `upload` cell.
@@ -70,8 +70,9 @@ fn list_ids(indices: &[usize], students: &[Student]) -> String {
     ids.join(", ")
 }
 
-/// Adds the uploads that are certainly the student's `own` to the suggested `upload` cell, if there
-/// is a suggestion. The cell must name all of a student's uploads.
+/// Completes the value that is suggested to the instructor for the student's `upload` cell in the
+/// roster. That cell must name all of a student's uploads, so this adds `own`, the uploads that are
+/// certainly the student's. Does nothing if there is no suggestion.
 pub(super) fn complete_suggestion(student: &mut Student, own: &UploadSet, uploads: &[Upload]) {
     if student.suggestion.is_empty() {
         return;

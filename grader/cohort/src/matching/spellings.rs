@@ -8,8 +8,8 @@ const PLACEHOLDERS: &str = "0 na nan nil null none no not nobody nothing tbd tba
     blank solo single alone self individual individually ungrouped default false \
     aucun aucune non neant rien vide seul seule individuel individuelle monome inconnu nd";
 
-/// A phrase that starts with one of these words and ends with one of [`NEGATED`] means "no team"
-/// too.
+/// The first words of phrases that mean "no team" in a roster's `team` column. Such a phrase ends
+/// with a word of [`NEGATED`], as in `no partner`.
 const NEGATIONS: &str = "no not without sans pas non aucun";
 const NEGATED: &str =
     "team group groupe partner pair applicable available assigned yet equipe binome objet encore";
@@ -60,7 +60,8 @@ pub(crate) fn moodle_person(name: &str) -> String {
     name.replace('_', " ").replace(is_removed, "")
 }
 
-/// Returns the forms of a group's name in a Moodle download. Moodle 5 escapes it for HTML first.
+/// Returns the two forms that a group's name can have in the file names of a Moodle download.
+/// Moodle removes some characters, and Moodle 5 escapes the name for HTML before it does so.
 ///
 /// `R&D` gives `Ramp;D` and `RD`.
 pub(crate) fn moodle_group(name: &str) -> [String; 2] {

@@ -15,7 +15,8 @@ use crate::{Attempt, Attention, Concern, Student};
 /// All slices have an element for each line of the roster. `candidates` are the lines prepared for
 /// matching, and `own_uploads` has the indices of the uploads that were matched to each line.
 ///
-/// A student whose `upload` cell is filled in gives uploads to the team, but gets none from it.
+/// The roster's `upload` column can name a student's uploads. Such a student keeps only these
+/// uploads, although the other members of the team get them too.
 pub(super) fn give_attempts(
     lines: &[Line],
     candidates: &[Candidate<'_>],

@@ -178,8 +178,8 @@ pub(super) fn review_time(
         return Some(Attention::new(Concern::Time, text));
     }
 
-    // The roster's times were read with the course's time zone and due date. `outdated_by` names
-    // such a setting if it has changed since.
+    // The course's time zone and due date affected how the roster's times were read. `outdated_by`
+    // names either setting if the setting has changed since, so that the stored times may be wrong.
     let rules = &scorer.catalog.rules;
     let exercises = scorer.catalog.packages.keys();
     let last_due = exercises.filter_map(|id| student.due_date(rules, id)).max();
@@ -193,8 +193,9 @@ pub(super) fn review_time(
         return Some(Attention::new(Concern::Time, text));
     }
 
-    // The alternatives are the student's attempts with other files. An attempt from an earlier
-    // download with the same time suggests an outdated roster.
+    // Compare with the student's attempts that have other files. If such an attempt came in an
+    // earlier download but has the same submission time, the roster probably still has that
+    // attempt's time.
     for other in counted.alternatives(state, student) {
         let arrived_earlier = other.upload.download < counted.upload.download;
         if arrived_earlier && other.attempt.submitted_at == time {

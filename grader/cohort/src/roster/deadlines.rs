@@ -85,9 +85,11 @@ impl Roster {
             let section_dues = section_dues(line, rules, exercises);
             let has_course_dues = section_dues == course_dues;
 
-            // `remove_shared_due` removes Moodle's due date from the line if it is one of the given
-            // dates, because such a date is not personal. `self.course_due` remembers the latest
-            // removed date of the course, to notice later if the course changes its date.
+            // Moodle's due date is not personal if the course or the student's section has the same
+            // date. `remove_shared_due` then removes the date from the line.
+            //
+            // `self.course_due` remembers the latest of the course's dates that were removed, to
+            // notice later if the course changes its date.
             let removed_course_due = remove_shared_due(line, &course_dues);
             if has_course_dues {
                 self.course_due = self.course_due.max(removed_course_due);
@@ -118,9 +120,9 @@ impl Roster {
         }
     }
 
-    /// Returns Moodle's due date if that date conflicts with the course, which is so if no student
-    /// in the worksheet has the due date of their section. If the students have several dates,
-    /// returns the date nearest to `course_due`.
+    /// Returns Moodle's due date if it conflicts with the course. There is a conflict if no
+    /// student's due date in the worksheet equals the course's date for that student's section. If
+    /// Moodle has several dates, returns the date nearest to `course_due`.
     fn conflicting_due(
         &self,
         rules: &CourseRules,

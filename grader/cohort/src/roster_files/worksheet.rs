@@ -101,12 +101,14 @@ impl Roster {
 }
 
 impl Line {
-    /// Returns the student as the instructor described them.
+    /// Returns the student as the instructor wrote them in the roster, without the values that a
+    /// Moodle worksheet has added.
     fn as_written(&self) -> &Student {
         self.written.as_deref().unwrap_or(&self.student)
     }
 
-    /// Adds a remark on the roster to this student, unless the student has that remark already.
+    /// Adds `text` to this student's attention items, as a problem with the roster. Does nothing if
+    /// the student has that item already.
     fn warn(&mut self, text: &str) {
         let item = Attention::new(Concern::Roster, text);
         if !self.student.attention.contains(&item) {
@@ -132,16 +134,17 @@ impl Line {
     fn complete_from(&mut self, worksheet_line: &Self) {
         let participant = &worksheet_line.student;
 
-        // Start from the instructor's own cells, which `written` keeps, so that values from an
-        // earlier worksheet are replaced. `moodle` holds the status from the last worksheet.
+        // Go back to the instructor's own cells, so that values from an earlier worksheet are
+        // replaced. `self.written` is the saved copy of these cells, if a worksheet has completed
+        // this line before. `self.moodle` is the status from the last worksheet, if any.
         if let Some(written) = &self.written {
             self.student = Student::clone(written);
         } else if self.moodle.is_none() {
             // This is the first worksheet, so the line has only the instructor's cells. Save them.
             self.written = Some(Box::new(self.student.clone()));
         } else {
-            // The line itself comes from an earlier worksheet. It is not known which cells are the
-            // instructor's, so a team that differs is kept and reported.
+            // An earlier worksheet served as the roster, so there is no saved copy. It is not known
+            // which cells are the instructor's. A team that differs is therefore kept and reported.
             self.student.attention.clear();
             if !self.student.team.is_empty() && self.student.team != participant.team {
                 self.warn(

@@ -11,7 +11,7 @@ use super::corpus::{Author, Corpus};
 use moulinette_model::dates;
 use moulinette_report::class::layout::{column, document, share, text};
 
-/// The number of authors named for one side of a pair.
+/// The most authors that are named for each of two similar solutions.
 const MAX_NAMES: usize = 3;
 /// The limit with which [`names`] lists every author.
 const ALL: usize = usize::MAX;

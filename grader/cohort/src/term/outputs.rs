@@ -145,8 +145,9 @@ fn grade_cells(row: &Row<'_>, statement: &Statement, categories: &[Category]) ->
             .unwrap_or_default(),
     ];
 
-    // A statement has an item for each assignment and each external mark. Also collect the names of
-    // the items that were dropped as lowest marks, or excused.
+    // Each of `statement.entries` is an assignment or an external mark, such as an exam, and gets
+    // one cell. Also collect the names of the entries that were dropped as lowest marks, or
+    // excused.
     let mut dropped = Vec::new();
     let mut excused = Vec::new();
     for entry in &statement.entries {

@@ -11,7 +11,7 @@ mod lookalikes;
 
 /// A student of the term.
 pub(super) struct Person {
-    /// The student's ID, name and address, with a remark if the identity is uncertain.
+    /// The student's ID, name and email address, with a remark if the identity is uncertain.
     pub(super) student: Student,
     /// For each class, the student's index in that class, or `None` if the class lacks the student.
     pub(super) places: Vec<Option<usize>>,
@@ -27,8 +27,8 @@ struct Record<'a> {
     place: Option<usize>,
 }
 
-/// The listings of one person, with an element for each class of the term. The element is `None` if
-/// the class lacks the person.
+/// One person as each class of the term lists them, with an element per class. The element is
+/// `None` if the class lacks the person.
 type Records<'a> = Vec<Option<Record<'a>>>;
 
 /// Returns the students of all `classes`, sorted by ID. A student who is in several classes becomes
@@ -105,9 +105,10 @@ fn reserve_id(wanted: &StudentId, used_ids: &mut BTreeSet<String>) -> StudentId 
 /// single identity for the term.
 ///
 /// The name, the address and the section each come from the most reliable record that has a value.
-/// Everything else comes from the most reliable record of all, the *primary* record. A record is
-/// more reliable if its ID is no Moodle number, if it is from a roster, and if it is from a later
-/// class.
+/// Everything else comes from the most reliable record of all, the *primary* record.
+///
+/// Records are ranked by three tests, of which the first matters most: the ID is no Moodle number,
+/// the record is from a roster, and the record is from a later class.
 fn merge(records: &Records<'_>) -> Student {
     let sources = by_reliability(records);
     let primary = sources[0];
@@ -154,9 +155,12 @@ fn merge(records: &Records<'_>) -> Student {
     student
 }
 
-/// Returns a person as each of their classes lists them, the most reliable listing first. An ID
-/// that is not a Moodle number counts most, then being on a roster, and then being in a later
-/// class.
+/// Returns the records of one person in all their classes, the most reliable record first. The
+/// criteria are, in order:
+///
+/// - The record's ID is not just a Moodle number.
+/// - The student is on the class's roster.
+/// - The class comes later in the term.
 fn by_reliability<'a>(records: &Records<'a>) -> Vec<&'a Student> {
     let latest_first = records.iter().rev().flatten();
     let mut students: Vec<&Student> = latest_first.map(|record| record.student).collect();

@@ -171,8 +171,8 @@ fn describe_remedy(graded: &Graded, changes: &[Change], rules: &CourseRules) -> 
     format!("run `{}`", advise!("rescore {} --apply", dir))
 }
 
-/// Returns a remark for each of `changes`, which ends with `remedy`. These remarks make the totals
-/// pending.
+/// Returns a remark for each of `changes`, the edits of the course that the class's marks do not
+/// reflect yet. Each remark ends with `remedy`, and keeps the term's totals from being final.
 fn report_unapplied_changes(graded: &Graded, changes: &[Change], remedy: &str) -> Vec<Attention> {
     // A change of the assignment's exercises is left to `report_other_exercises`.
     let exercises_key = format!("assignment.{}.exercises", graded.name);
@@ -303,8 +303,8 @@ pub(super) fn review(rules: &CourseRules, parts: &[TermAssignment]) -> Vec<Atten
         }
     }
 
-    // Warn of categories that have no marks, or whose setting for dropping the lowest marks is
-    // doubtful. A term without categories counts as a single category.
+    // Warn of each category that has no marks, that drops the lowest of marks with unequal weights,
+    // or that would drop all its marks. A term without categories counts as a single category.
     for category in rules.term.groups() {
         let members = parts.iter().filter(|part| part.category == category.name);
         let weights: Vec<Weight> = members.map(|part| part.weight).collect();

@@ -77,7 +77,8 @@ pub enum Unconfirmed {
     )]
     Undo {
         changes: String,
-        /// The folder of the rubrics in force, unless all changes concern single students.
+        /// The folder `applied-rubrics/`, which the message points to. `None` if all changes
+        /// concern single students.
         applied_rubrics: Option<PathBuf>,
     },
 }

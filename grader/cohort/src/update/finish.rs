@@ -126,7 +126,8 @@ impl Update {
             self.save()?;
         }
 
-        // Remember from which state on markers have seen the present uploads and criteria.
+        // `same_work_since` is the earliest state in which markers would see the same work as now.
+        // Move it to the new state if an upload, a criterion's maximum or the roster has changed.
         if self.changes_work_to_mark(&marks) {
             self.class.state.same_work_since = self.next_state()?;
         }

@@ -227,9 +227,9 @@ fn add_regrades(merged: &mut ClassState, part: &ClassState) {
     }
 }
 
-/// Copies the stored uploads of the class directory `part` to `merged`. Also copies the results of
-/// each upload, if they are from the grading that counts in `merged`, and `merged` has no better
-/// results.
+/// Copies the stored uploads of the class directory `part` to `merged`, with their results. The
+/// results of an upload are not copied if `merged` expects results of another grading, as after a
+/// regrade, or if it has better results already.
 fn copy_results(part: &Class, merged: &Class) -> Result<(), CohortError> {
     for upload in &part.state.uploads {
         if upload.error.is_some() {

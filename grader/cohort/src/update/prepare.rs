@@ -19,9 +19,14 @@ impl Update {
     ///
     /// # Errors
     ///
-    /// Fails if the adjustments or hand marks are invalid, if the class was graded with other
-    /// checks, or if a student's ID passes to another person. Without `--confirm`, also fails if an
-    /// applied change would be undone, or if an adjustment would be read on another scale.
+    /// Fails in these cases:
+    ///
+    /// - The adjustments or hand marks are invalid.
+    /// - The class was graded with other checks.
+    /// - The new roster gives a student's ID to another person.
+    ///
+    /// Without `--confirm`, also fails if the update would undo an earlier change, or if the scale
+    /// of the marks changes while an adjustment keeps its number.
     pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
         // Check that the roster and the course fit the class. `self.saved` is the state before this
         // update, and `renumbering::check` fails if a student's ID would pass to another person.
@@ -33,8 +38,8 @@ impl Update {
         }
         self.require_same_checks(catalog)?;
 
-        // Remove the exercises that are no longer assigned. Then fail if an exercise has several
-        // due dates, and none is selected.
+        // Remove the exercises that are no longer assigned. Then fail if an exercise is in several
+        // assignments with different due dates, and no assignment is selected.
         self.take_over_exercises(catalog)?;
         self.require_clear_due_dates(catalog)?;
 
@@ -154,10 +159,12 @@ impl Update {
 
     /// Compares the class's new settings with those that are saved in `class.json`.
     ///
-    /// Stores all changes in `self.changes`. Changes that need `--confirm` also go into
-    /// `self.undone` or `self.unconverted`. Adds the replaced values to the state's `superseded`,
-    /// so that a later return to an old value is noticed. `sheet` is the parsed `hand-marks.csv`,
-    /// whose changes count too.
+    /// Stores all changes in `self.changes`, including those in `sheet`, the parsed
+    /// `hand-marks.csv`. Changes that need `--confirm` also go into `self.undone` or
+    /// `self.unconverted`.
+    ///
+    /// Adds each replaced value to the state's `superseded`, so that a later return to an old value
+    /// is noticed.
     fn compare_with_saved(&mut self, course: &Course, sheet: &HandSheet) {
         let state = &self.class.state;
         let mut new_changes = Vec::new();
@@ -195,8 +202,8 @@ impl Update {
         self.changes.extend(new_changes);
     }
 
-    /// Returns the settings in which the class's rubrics differ from the course's original files.
-    /// Only files that this update has changed are compared.
+    /// Returns the settings in which the class's rubrics differ from the course's original rubric
+    /// files. A file is compared only if this update has changed the class's copy of that file.
     fn find_departures_from(&self, course: &Course) -> Vec<Change> {
         let state = &self.class.state;
         let mut departures = Vec::new();

@@ -32,10 +32,13 @@ impl Update {
             Err(_) => recover_state(dir, &earlier)?,
         };
 
-        // Take the contents of the class from the earlier state, but keep the current marks, the
-        // current number of the state and the lists of changed settings. The restored marks are
-        // later computed and compared with the current marks, so that the instructor sees them like
-        // any other change.
+        // Take the contents of the class from the earlier state. Keep the current marks, so that
+        // the restored marks can later be compared with them and announced like any other change.
+        // Also keep the other fields that track the history:
+        //
+        // - `revision` and `same_work_since`, which hold numbers of states
+        // - `unannounced`, the changes that the instructor has not seen yet
+        // - `superseded`, the values that settings had earlier
         //
         // `hand-marks.csv` is not restored, so also keep the judgements of the cells that were
         // filled in later. A judgement says which version of the work a cell is for.

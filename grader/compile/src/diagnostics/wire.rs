@@ -82,8 +82,8 @@ struct RawExpansion {
     span: Box<RawSpan<RawExpansion>>,
 }
 
-/// A stand-in for a span's chain of macro calls, which skips the chain in the JSON without
-/// recursion.
+/// A placeholder for the chain of macro calls that produced a span. Deserializing it skips the
+/// chain in the JSON without recursion.
 struct Skipped;
 
 impl<'de> Deserialize<'de> for Skipped {

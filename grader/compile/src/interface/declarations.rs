@@ -23,12 +23,13 @@ pub(super) struct Item {
     pub(super) keyword: String,
     /// The type that the item should have or return, such as `Option<T>`.
     pub(super) expected: String,
-    /// The generics, parameters and `where` clause, as Rust code, of a function in which the
-    /// expression `value` is valid.
+    /// The generics, parameters and `where` clause, as Rust code, of a function that can contain
+    /// the expression `value`. For example, if `value` reads a field, the function has the
+    /// parameter `owner: &Self`.
     pub(super) header: String,
     /// An expression that uses the submission's item, and gives a reference to the resulting value.
     pub(super) value: String,
-    /// Whether `value` awaits a future.
+    /// Whether the expression `value` has an `.await`, because the item is an `async fn`.
     pub(super) is_async: bool,
 }
 
@@ -40,7 +41,8 @@ struct Owner {
     generics: Generics,
     /// The meaning of `Self`, such as `Stack<T>`.
     self_type: TokenStream,
-    /// The path before the name of an item, such as `<Stack<T> as Iterator>`.
+    /// The path that generated code writes before the name of an item, such as `<Stack<T> as
+    /// Iterator>`.
     path: TokenStream,
     /// Glob imports of the submission's items, or `None` to name each item by its exact `path`.
     ///
@@ -160,8 +162,9 @@ fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
                 // builds the generics and parameters of that function.
                 let header = header(&owner.generics, &[quote!(value: &Self::#name)]);
                 items.push(Item {
-                    // An item is compared only if a test contains its `keyword`. A test uses `Item`
-                    // or `Output` without naming it, so the implementing type's name is used.
+                    // An item is compared only if some test contains the word `keyword`. Tests use
+                    // associated types such as `Item` or `Output` without naming them, so the
+                    // keyword is the name of the implementing type.
                     keyword: type_name.clone(),
                     ..owner.item(name.to_string(), &associated.ty, header, quote!(value))
                 });
@@ -253,10 +256,12 @@ impl Owner {
         })
     }
 
-    /// Returns the `Item` called `name` in this module, struct or `impl` block. `value` is an
-    /// expression that uses the submission's item, `expected` is the type that it should have, and
-    /// `header` is the generics and parameters that it needs. `Self` is spelled out in `expected`
-    /// and `header`.
+    /// Returns the `Item` with which the probe checks the type of `name` in this module, struct or
+    /// `impl` block.
+    ///
+    /// `value` is an expression that uses the submission's item, and `expected` is the type that
+    /// the expression should have. `header` has the generics and parameters that the expression
+    /// needs. In `expected` and `header`, `Self` is replaced with the actual type.
     fn item(&self, name: String, expected: &Type, header: TokenStream, value: TokenStream) -> Item {
         Item {
             name: format!("{}{name}", self.prefix),

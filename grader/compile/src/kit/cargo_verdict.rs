@@ -94,9 +94,9 @@ fn judge_program(
         verdicts.insert(test.id.clone(), verdict);
     }
 
-    // A failed test may depend on another test of its process. This is impossible for doctests
-    // (`examples`), which share no process. It cannot be tried if a test would hang the whole
-    // program.
+    // A failed test may depend on another test that runs in the same process. Doctests (`examples`)
+    // share no process, so they need no second run. There is no second run after a timeout either,
+    // because that test would hang the whole program.
     let has_verdict = |wanted| verdicts.values().any(|verdict| *verdict == wanted);
     let may_pass_with_others = listed.examples.is_empty()
         && has_verdict(CargoVerdict::Failed)

@@ -94,8 +94,9 @@ fn is_mentioned(package: &str, sources: &[String]) -> bool {
         .any(|text| words(text).any(|word| word == identifier))
 }
 
-/// Gives the reference's `manifest` the dependencies with which grading compiles the reference and
-/// its tests.
+/// Sets the dependencies in the reference's `manifest` to those with which grading compiles the
+/// reference and its tests. The crates that the exercise allows are added to `[dependencies]`, and
+/// the crates for its tests replace `[dev-dependencies]`.
 pub(super) fn complete(manifest: &mut Manifest, course: &Course, exercise: &Exercise) {
     // Crates that only benchmarks use are not worth building.
     manifest.remove("dev-dependencies");

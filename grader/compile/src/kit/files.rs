@@ -97,8 +97,8 @@ impl ExerciseKit {
         self.judged.is_none() || self.judge_build >= wanted
     }
 
-    /// Returns the kit with each of its paths replaced by `map(path)`. This moves a description to
-    /// another folder, for example from a handout's relative paths to absolute paths.
+    /// Returns this description of a kit with each of its paths replaced by `map(path)`. No file is
+    /// moved. For example, this turns a handout's relative paths into absolute paths.
     #[must_use]
     pub fn map_paths(mut self, map: impl Fn(&Path) -> PathBuf) -> Self {
         let mut paths = vec![&mut self.harness, &mut self.dependencies];

@@ -42,8 +42,8 @@ pub(super) fn describe(course: &Course) -> String {
     let roots = root_crates(course, &locked);
     let used = reachable(&roots, &locked);
 
-    // Collect the versions of the third-party crates, and the names in `direct`: those of the roots
-    // and of the crates that a workspace member depends on directly.
+    // Collect the versions of the third-party crates. Also collect in `direct` the names of the
+    // roots and of the direct dependencies of workspace members.
     let mut direct: BTreeSet<&str> = roots.iter().map(String::as_str).collect();
     let mut third_party = BTreeSet::new();
     for package in used {

@@ -134,7 +134,8 @@ pub(super) fn write_reference(
     test_profile.insert("debug".to_owned(), false.into());
     test_profile.insert("incremental".to_owned(), false.into());
 
-    // Cargo reads profiles only from the root manifest, so the reference's own settings go there.
+    // Copy the reference's `overflow-checks` and `debug-assertions` to the root manifest, because
+    // Cargo reads profiles only from there.
     let override_keys = ["profile", profile, "package", &suite.package];
     *table_at(&mut root_manifest, &override_keys) = profile_override(&reference_manifest);
     write_root(root, root_manifest, course, exercise, &[&folder])?;

@@ -34,8 +34,8 @@ type Insertions = Vec<usize>;
 struct DeprecatedCopy<'a> {
     /// The text of each file, by path.
     texts: BTreeMap<String, String>,
-    /// The deprecated functions. The note of each function's attribute has the function's index in
-    /// this list.
+    /// The functions that have been given a `#[deprecated]` attribute, so that the compiler reports
+    /// each use of them. The attribute's `note` has the function's index in this list.
     functions: Vec<&'a Definition>,
     /// The places of the inserted attributes, by path.
     insertions: BTreeMap<&'a str, Insertions>,
@@ -91,8 +91,8 @@ impl Linter<'_> {
             let mut text = String::new();
             let mut copied_up_to = 0;
             for definition in &file.outline.definitions {
-                // `body` is the offset after the opening brace. Only a function that belongs to no
-                // trait has this offset.
+                // `definition.body` is the offset after a function's opening brace. It is `None`
+                // for other items, and for functions that belong to a trait.
                 if let Some(body_start) = definition.body
                     && !self.code.starter.declares(&definition.path())
                 {
@@ -139,9 +139,9 @@ fn deprecation(number: usize) -> String {
     format!("#![deprecated = \"{NOTE}{number:08}\"]")
 }
 
-/// Converts a byte `offset` in the copy of a file with deprecated functions to the offset in the
-/// submitted file. `insertions` has the offsets in the submitted file at which attributes were
-/// added.
+/// Converts a byte `offset` in the grader's copy of a file to the offset in the submitted file. The
+/// copy has a `deprecated` attribute inserted before some functions. `insertions` has the offsets
+/// of those insertions in the submitted file.
 fn original_offset(mut offset: usize, insertions: &[usize]) -> usize {
     let length = deprecation(0).len();
     for inserted_at in insertions {

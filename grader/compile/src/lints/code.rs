@@ -74,10 +74,10 @@ impl Code {
 }
 
 impl File {
-    /// Creates a file, and determines which of its fragments the starter supplied.
+    /// Creates a file, and determines which of its fragments are copies of the starter's code.
     ///
-    /// `unmatched` counts the starter's fragments that have no copy in the submission yet, by key.
-    /// Each supplied fragment of this file lowers its count by one.
+    /// `unmatched` counts, by comparison key, the starter's fragments that have no copy in the
+    /// submission yet. Each copy in this file lowers the count of its key by one.
     fn new(text: &str, outline: Outline, unmatched: &mut BTreeMap<String, usize>) -> Self {
         let mut is_supplied = Vec::new();
         for fragment in &outline.fragments {

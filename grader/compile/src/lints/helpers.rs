@@ -14,8 +14,9 @@ use super::code::File;
 use super::starter::Starter;
 use moulinette_submission::outline::{Definition, Invocation, TypeDeclaration};
 
-/// The most steps that are followed from a lint's functions to the added code and the types that
-/// they use.
+/// The length of the longest chain of uses that is followed from the functions that a lint applies
+/// to. In such a chain, a function uses code or a type that the student added, which uses further
+/// code, and so on.
 const MAX_DEPTH: usize = 64;
 
 /// The words that show that code formats values. Code without these words calls an `impl` of
@@ -39,7 +40,7 @@ const FORMATTING: [&str; 12] = [
 /// that the student has added and that these functions may use.
 #[derive(Default)]
 pub(super) struct Covered {
-    /// The paths of the covered definitions, such as `Stack::push`.
+    /// The paths of the definitions that the lint applies to, such as `Stack::push`.
     paths: BTreeSet<String>,
     /// Whether a covered definition has an `include!`. Included code lies outside all definitions,
     /// so the lint then applies to all code outside definitions.
@@ -88,9 +89,11 @@ impl Covered {
             }
         }
 
-        // The student's macro calls outside definitions (invocations) are always covered, since a
-        // macro may define any function, even one of `functions`. `reach` collects the words of the
-        // covered code.
+        // A macro call that the student wrote outside any definition (an *invocation*) is always
+        // covered, since a macro may define any function, even one of `functions`.
+        //
+        // `reach` collects the words that occur in the covered code. These words show which other
+        // definitions the code may use.
         let mut reach = Reach::new(files, starter);
         let mut has_invocations = false;
         for invocation in files.iter().flat_map(|file| own_invocations(file, starter)) {
@@ -136,8 +139,8 @@ impl Covered {
         covered
     }
 
-    /// Returns the paths of the functions that are used, according to `calls`, by the code that the
-    /// lint is known to apply to so far.
+    /// Returns the paths of the functions that the covered code uses, according to `calls`. The
+    /// covered code is the code that the lint is known to apply to so far.
     ///
     /// `has_invocations` says whether the student has added macro calls outside all definitions.
     /// Each use outside all definitions then counts too.
@@ -152,9 +155,12 @@ impl Covered {
         paths
     }
 
-    /// Returns whether the lint applies to these `bytes` of `file`. They must be in one of the
-    /// lint's functions or in added code that these use, or in a macro call that the student has
-    /// added outside all definitions.
+    /// Returns whether the lint applies to these `bytes` of `file`. That is so if the bytes are in
+    /// one of:
+    ///
+    /// - a function that the lint's setting `functions` names;
+    /// - code that the student has added and that such a function uses;
+    /// - a macro call that the student has added outside all definitions.
     pub(super) fn contains(&self, file: &File, bytes: &Range<usize>, starter: &Starter) -> bool {
         let definition = file.outline.definition_at(bytes);
         if self.has_definition(definition) {
@@ -200,8 +206,9 @@ impl<'a> Reach<'a> {
         self.words.extend(words);
     }
 
-    /// Removes from `types` each type whose name or variant is among the reachable words, and adds
-    /// the words of the type's declaration. Returns whether any type was removed.
+    /// Takes from `types` each type that the code reached so far mentions, by the type's name or by
+    /// one of its variants. The words in the type's declaration then count as reached too. Returns
+    /// whether any type was taken.
     fn add_named_types(&mut self, types: &mut Vec<&'a TypeDeclaration>) -> bool {
         let is_named = |declared: &mut &TypeDeclaration| {
             let mut names = declared.variants.iter().chain([&declared.name]);

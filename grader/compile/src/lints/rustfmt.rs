@@ -153,8 +153,9 @@ impl Linter<'_> {
     fn is_of_starter(&self, change: &Change<'_>, file: &File) -> bool {
         let starter = &self.code.starter;
 
-        // Judge by the removed lines that have code. If there are none, judge by the added lines,
-        // since rustfmt may move a line here that another change removes.
+        // Look for the removed lines in the starter, ignoring lines without letters or digits. If
+        // no removed line is left, look for the added lines instead, since rustfmt may have moved
+        // them here from another change.
         for sign in ['-', '+'] {
             let signed = change
                 .lines
@@ -179,7 +180,8 @@ impl Linter<'_> {
             return false;
         }
 
-        // The student may have removed the line break at the end of the file.
+        // The student is still to blame for removing the line break at the end of the file, if the
+        // starter has a line break after the passage.
         let lacks_last_line_break = after.end == file.text.len() && !file.text.ends_with('\n');
         let has_removed_line_break =
             lacks_last_line_break && starter.has_text(&format!("{passage}\n"));

@@ -64,8 +64,9 @@ impl<'a> Scope<'a> {
         })
     }
 
-    /// Returns the file and the line of the first `cfg` that the student has added, and that gives
-    /// `build` other code than the lints have seen.
+    /// Returns the file and the line of the first `cfg` condition that the student has added, and
+    /// that can enable code only in `build`. The lints have not seen such code. A `cfg` counts as
+    /// added if the starter lacks its line.
     pub(super) fn find_switch(&self, build: OtherBuild) -> Option<(&str, u32)> {
         for (path, file) in &self.files {
             for switch in &file.outline.switches {

@@ -157,7 +157,8 @@ impl Linter<'_> {
     /// entry that is not of that kind. Every path is put into all lists, so an unknown path gets
     /// three warnings.
     fn find_unknown(&self, root: &str, mut paths: Vec<String>) -> Result<Vec<String>, BuildError> {
-        // This path is known not to exist, and shows whether clippy reports unknown paths at all.
+        // Add a path that is known not to exist, to see whether clippy reports unknown paths at
+        // all. This path is returned too, and the caller ignores it.
         paths.push(format!("{root}::{ABSENT_ITEM}"));
 
         // Write a `clippy.toml` with one path per line. Lines count from 1, so index 0 is unused.
@@ -203,8 +204,9 @@ impl Linter<'_> {
             .collect())
     }
 
-    /// Runs clippy with `settings`, which disallow paths that start with `root`, and returns its
-    /// messages.
+    /// Runs clippy, and returns its messages, which show whether the forbidden paths exist.
+    /// `settings` is the text of a clippy.toml that disallows these paths. `root` is their first
+    /// segment, such as `std`.
     fn resolve_paths(&self, root: &str, settings: String) -> Result<Vec<Message>, BuildError> {
         let flags = DISALLOWING_LINTS.map(|name| format!("--warn=clippy::{name}"));
         let options = ClippyOptions {

@@ -21,8 +21,8 @@ pub struct Editable<'a> {
     pub(crate) folder: &'a str,
     /// The path below `folder` and the text of each file.
     pub(crate) files: &'a [(String, String)],
-    /// The path of the crate's root file, if known. With a root file, `files` may also hold the
-    /// files of other crates.
+    /// The path of the crate's root file, if known. The crate's modules are then found from that
+    /// file, so `files` may also hold the files of other crates.
     pub(crate) entry: Option<&'a str>,
     /// The Rust path of the function that disabled code calls. The function takes a message and
     /// does not return.
@@ -61,9 +61,9 @@ impl<'a> Editors<'a> {
         }
     }
 
-    /// Runs one round of partial compilation: disables the items, methods and fields of the checks
-    /// that have errors among the compiler's `messages`. With `everything`, disables all code that
-    /// can be disabled in the files that have errors.
+    /// Runs one round of partial compilation. Edits the source files of the checks to disable each
+    /// item, method and field that has an error among the compiler's `messages`. If `everything` is
+    /// true, a file with an error is disabled as far as possible instead.
     ///
     /// Returns the path and the new text of each file that changed.
     pub(crate) fn apply(&mut self, messages: &[Message], everything: bool) -> Vec<(&str, &str)> {
@@ -76,7 +76,8 @@ impl<'a> Editors<'a> {
             .map(|editor| editor.text.clone())
             .collect();
 
-        // A file is also disabled as a whole if no smaller edit resolves its errors.
+        // A file is `Stuck` if no smaller edit resolves its errors. Such a file is disabled as a
+        // whole, even without `everything`.
         for editor in &mut self.editors {
             if everything {
                 editor.take_out_everything(messages);
@@ -85,14 +86,16 @@ impl<'a> Editors<'a> {
             }
         }
 
-        // In tests, also disable the code that would compile with another meaning now that a name
-        // is gone. That may remove further names, so repeat until nothing changes.
+        // Removing a name can silently change the meaning of a test. For example, without `use
+        // demo::drop`, `drop(x)` calls the prelude's function. Disable such code too. That may
+        // remove further names, so repeat until nothing changes.
         let is_test_program = self.sources.role != Role::Driver;
         if is_test_program {
             while self.follow_removals() {}
         }
 
-        // Tell every editor why names were removed from other files, for the next round's errors.
+        // A name that was removed from one file causes errors in other files in the next round.
+        // Tell every editor the original errors, so that the reports can name them.
         self.share_causes();
 
         let mut changed = Vec::new();
@@ -193,8 +196,8 @@ impl<'a> Editors<'a> {
             .any(|message| message.is_error() && editor.concerns(message))
     }
 
-    /// Disables, in all files, the code that would compile with another meaning without the names
-    /// that were removed so far. Returns whether any code was disabled.
+    /// Disables, in all files, the code that uses a removed name and would still compile, but with
+    /// another meaning. Returns whether any code was disabled.
     fn follow_removals(&mut self) -> bool {
         let mut removed = Vec::new();
         for editor in &self.editors {

@@ -69,8 +69,9 @@ impl Editor {
         }
     }
 
-    /// Returns the place in this file of each of the `spans`. A span that has no place here is left
-    /// out.
+    /// Returns the place in this file of each of the `spans`, which come from a compiler message. A
+    /// span that has no place here is left out. `definitions` are the byte ranges of macro
+    /// definitions; a span inside one is placed at the macro's call.
     fn places<'m>(&self, spans: &[&'m Span], definitions: &[Range<usize>]) -> Vec<OwnPlace<'m>> {
         spans
             .iter()

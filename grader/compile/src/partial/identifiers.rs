@@ -21,8 +21,8 @@ pub(super) struct Identifier {
     pub(super) bytes: Range<usize>,
     /// The identifier's text.
     pub(super) text: String,
-    /// Whether the identifier is looked up in the file's scope, unlike `.name`, `x::name` and
-    /// `'name`.
+    /// Whether the identifier starts a path, and so is looked up in the file's scope. This is
+    /// `false` for `name` in `.name`, `x::name` and `'name`.
     pub(super) starts_path: bool,
     /// The identifier's role, guessed from the neighbouring tokens.
     pub(super) usage: Usage,
@@ -43,7 +43,8 @@ pub(super) enum Usage {
     Value,
 }
 
-/// The surroundings of the tokens in one pair of delimiters.
+/// The kind of place in which a group of tokens stands, such as a pattern or the arguments of
+/// `matches!`.
 #[derive(Debug, Clone, Copy, Default)]
 struct Context {
     /// Whether the tokens are part of a pattern, like `x` in `let Some(x)`.

@@ -82,8 +82,8 @@ impl Losses {
 
     /// Returns the likeliest reason why the program lacks the test with the path `test`.
     ///
-    /// Macros make up the names of tests, so no disabled item may have exactly that name. The
-    /// reason then comes from the disabled item that resembles the test most.
+    /// A macro may have generated the test's name, in which case no disabled item has exactly that
+    /// name. The reason then comes from the disabled item that resembles the test most.
     pub(crate) fn reason(&self, test: &str) -> Option<&Loss> {
         // `max_by_key` returns the last of equals, and the earliest part is wanted.
         let closest = self
@@ -111,7 +111,8 @@ pub struct Disabled {
     /// Whether the disabled item exists only to be compiled, like `const _: () = ..` or a function
     /// without callers.
     pub is_assertion: bool,
-    /// Whether the program may list fewer tests without the disabled code.
+    /// Whether disabling this code may have removed tests from the list that the test program
+    /// prints.
     pub(crate) may_hide_tests: bool,
     module: Module,
     /// For one input of a parameterized test, such as a `#[case(..)]`, the position of the input in
@@ -129,12 +130,14 @@ struct Resemblance {
     /// Whether the disabled code's name is in the test's path, or the code has no name, like a
     /// macro call.
     name_is_possible: bool,
-    /// The number of the modules around the disabled code that are in the test's path.
+    /// The number of modules that both enclose the disabled code and occur in the path of the
+    /// missing test.
     shared_modules: usize,
     /// Whether the disabled code's name is in the test's path.
     name_is_in_path: bool,
-    /// Whether the test's path has the number of the disabled test input, as in `case_2`. Always
-    /// true if the disabled code is no input of a parameterized test.
+    /// Whether the test can have come from the disabled input of a parameterized test: the test's
+    /// path has the input's number, as in `case_2`. Always `true` if the disabled code is not such
+    /// an input.
     case_is_possible: bool,
     /// The number of words of the test's path that also occur in the disabled code.
     shared_words: usize,
@@ -154,7 +157,8 @@ impl Disabled {
         is_replaced: bool,
         loss: &Loss,
     ) -> Self {
-        // Macros may build the names of tests from these words, so they help to find a test's part.
+        // Collect the words in the part's identifiers. A macro may build the name of a test from
+        // these words, so they later help to tell which part a test came from.
         let mut own_words = BTreeSet::new();
         for identifier in outline.identifiers.within(&part.whole) {
             own_words.extend(words(&identifier.text));
@@ -187,17 +191,17 @@ impl Disabled {
         }
     }
 
-    /// Rates how likely it is that this disabled piece of code (a part) defined the missing `test`,
-    /// given as a path such as `stack::pushes::case_2_empty`. A greater result means a likelier
-    /// part.
+    /// Rates how likely it is that this disabled piece of code defined `test`, which is missing
+    /// from the compiled program. `test` is a path such as `stack::pushes::case_2_empty`. Results
+    /// are compared field by field, and a greater result means a likelier origin.
     ///
     /// The rating is a guess, because macros make up the names of tests.
     fn resemblance_to(&self, test: &str) -> Resemblance {
         let segments: Vec<&str> = test.split("::").collect();
         let name_position = segments.iter().position(|segment| *segment == self.name);
 
-        // If this part is one case of a parameterized test, its number must follow the function's
-        // name, like the 2 in `case_2_empty`.
+        // If the disabled code is one input of a parameterized test, `self.case` is the input's
+        // number. That number must appear after the function's name, like the 2 in `case_2_empty`.
         let after_name = match name_position {
             Some(position) => &segments[position + 1..],
             None => &segments[..],
@@ -217,7 +221,7 @@ impl Disabled {
         let shared_words = words(test).filter(|word| self.words.contains(word)).count();
 
         Resemblance {
-            // A part without a name, such as a macro call, may define a test of any name.
+            // Code without a name, such as a macro call, may define a test of any name.
             name_is_possible: name_position.is_some() || self.name.is_empty(),
             shared_modules,
             name_is_in_path: name_position.is_some(),

@@ -74,7 +74,7 @@ impl Definition {
     }
 
     /// Returns whether a macro call at `line` of `module` can see this definition. The definition
-    /// must be earlier in the same module, or in an enclosing module.
+    /// must either precede the call in the same module, or be anywhere in an enclosing module.
     fn is_in_scope_at(&self, module: &Module, line: usize) -> bool {
         if self.module == *module {
             self.line <= line
@@ -106,7 +106,8 @@ pub(super) fn expand(
 /// Expands one call in a source file, and the calls in its expansion.
 struct Expander<'a> {
     definitions: &'a [Definition],
-    /// The module of the outermost call.
+    /// The module that contains the macro call in the source file, with which the expansion
+    /// started.
     module: &'a Module,
     /// The line of the outermost call.
     line: usize,
@@ -232,8 +233,8 @@ fn clashing_variables(
     bound
 }
 
-/// Returns the identifiers in `tokens` that are used in one of the ways in `usages`, and that could
-/// name local variables.
+/// Returns the identifiers in `tokens` that could name local variables. Only identifiers whose role
+/// in the code is among `usages` are considered.
 fn possible_variables(tokens: TokenStream, usages: &[Usage]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for identifier in Identifiers::of(tokens).all() {

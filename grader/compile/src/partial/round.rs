@@ -42,9 +42,11 @@ pub(super) struct Round<'a> {
     /// The byte ranges of initializers such as `parent: None`, which are removed because the
     /// submission lacks the field.
     omitted_initializers: Vec<Range<usize>>,
-    /// The reason for each name that this round removes, including those of methods and fields.
+    /// For each name that this round removes, the compiler error that led to its removal. The names
+    /// of methods and fields are included.
     causes: BTreeMap<String, Loss>,
-    /// The names in `causes` whose users have not been disabled yet.
+    /// The names in `causes` that are still to be followed up, by disabling the code that uses
+    /// them.
     pending: Vec<String>,
     /// The names that this round takes out of a scope.
     removed: Vec<Removed>,

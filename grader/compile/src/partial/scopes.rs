@@ -44,7 +44,7 @@ pub(super) struct Scopes {
     /// The names that were ever called as functions or used as path prefixes. An import of such a
     /// name is assumed not to be a macro.
     not_macros: BTreeSet<String>,
-    /// The first segments of all imports that were ever seen, such as crates.
+    /// The first segment of the path of every import that was seen so far, such as `std`.
     import_roots: BTreeSet<String>,
 }
 
@@ -62,7 +62,7 @@ struct Scope {
 struct Lookup {
     /// Whether the removed item was in scope before its removal.
     was_visible: bool,
-    /// Whether another item of that name may be in scope.
+    /// Whether the module may also see another item that has the same name as the removed item.
     has_other: bool,
 }
 
@@ -165,9 +165,9 @@ impl Scopes {
         }
     }
 
-    /// Returns whether `identifier`, in the module `from`, may be a constant or variant in a
-    /// pattern that came from a glob import which was removed from the module `removed_from`. The
-    /// pattern would now match everything, like `Red` without `use Color::*`.
+    /// Returns whether `identifier`, in the module `from`, may be a pattern that changes its
+    /// meaning because a glob import was removed from the module `removed_from`. For example,
+    /// without `use Color::*`, the pattern `Red` becomes a variable and matches everything.
     fn may_be_pattern_from_glob(
         &self,
         identifier: &Identifier,
@@ -214,8 +214,8 @@ impl Scopes {
             lookup.was_visible |= module == *removed_from;
 
             // A test file that is pulled in by `include!` is part of one of the submission's
-            // modules, which may define any name. If the item was removed from such a file too,
-            // both files may be in the same module, so the item counts as visible.
+            // modules, which may define any name. Two included files may be part of the same
+            // module. So an item that was removed from any included file counts as visible here.
             if is_included(&module) {
                 lookup.has_other = true;
                 lookup.was_visible |= is_included(removed_from);
@@ -235,8 +235,11 @@ impl Scopes {
         lookup
     }
 
-    /// Returns the module of the program that `path` names, relative to `from` or else to the
-    /// crate's root. `removed_from` counts as a module even if it is empty by now.
+    /// Returns the module of the test program that the Rust `path` names. The path is tried
+    /// relative to the module `from`, and then relative to the crate's root.
+    ///
+    /// `removed_from` is the module from which a name was removed. It counts as a module even if it
+    /// has no items left.
     fn resolve(&self, from: &Module, path: &str, removed_from: &Module) -> Option<Module> {
         for start in [from.clone(), Module::new()] {
             let Some(module) = join(start, path) else {

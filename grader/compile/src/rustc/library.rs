@@ -395,7 +395,8 @@ impl Builder<'_> {
             }
         }
 
-        // A program may have an edition of its own, so pass the root file if the unit is a program.
+        // A program may have an edition of its own, so `self.edition` gets the program's root file.
+        // For the library, it gets `None`.
         let manifest = admitted.manifest();
         let own_edition = self.edition(manifest, unit.program.and(Some(unit.entry)));
         let edition = unit.edition.unwrap_or(&own_edition);

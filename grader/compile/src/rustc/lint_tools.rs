@@ -56,8 +56,9 @@ impl Builder<'_> {
     /// folder [`CRATE`], and stops at the first crate that fails. Returns the messages and the
     /// submitted files that were read.
     ///
-    /// With `options`, this function runs clippy. Without, it runs the compiler, which then reports
-    /// every use of a deprecated item. Lints use these reports to find the calls of functions.
+    /// With `options`, this function runs clippy. Without `options`, it runs rustc, which reports
+    /// every use of a deprecated item. The caller has then deprecated the functions whose calls it
+    /// wants to find.
     pub(crate) fn check_crates(
         &self,
         admitted: &Admitted,
@@ -207,8 +208,9 @@ impl Builder<'_> {
             "--color=never".into(),
             format!("--edition={edition}").into(),
             flag("--config-path=", &settings_file),
-            // A module may be missing from the upload, and the grader has already converted all
-            // line endings to `\n`.
+            // `skip_children` ignores `mod` items, since a module may be missing from the upload.
+            // `Auto` accepts any style of line endings, since the grader has already converted them
+            // to `\n`.
             "--config=skip_children=true,newline_style=Auto".into(),
         ];
         job.args
@@ -216,8 +218,9 @@ impl Builder<'_> {
         job.reads = vec![root, self.directory.join(SETTINGS)];
         job.reads.extend(self.toolchain.readable());
 
-        // The run is not repeated if rustfmt succeeds, or if it exits with status 1 and has only
-        // printed differences. A warning about a setting that needs a nightly release is harmless.
+        // The run is repeated unless its outcome is final: rustfmt succeeded, or it exited with
+        // status 1 and printed only differences. Warnings are ignored, such as that about a setting
+        // that needs a nightly release.
         let is_final = |outcome: &Outcome| {
             let printed = String::from_utf8_lossy(&outcome.stderr);
             let has_complaint = printed.lines().any(|line| !line.starts_with("Warning"));

@@ -14,20 +14,21 @@ use moulinette_submission::sources::{Sources, words};
 /// builds may be needed, because rustc lints in several passes.
 const MAX_RETRIES: usize = 3;
 
-/// The codes of errors that generating code can cause: none, a failed constant, and an overflow
-/// while evaluating a trait bound.
+/// The error codes that can come from code generation. The empty string stands for an error without
+/// a code. `E0080` is a constant whose evaluation failed, and `E0275` is an overflow while
+/// evaluating a trait bound.
 const CODEGEN_ERRORS: [&str; 3] = ["", "E0080", "E0275"];
 
 impl Builder<'_> {
     /// Runs the compiler `job`, which builds a crate of the submission `sources` into the file
     /// `output`. Returns the last outcome and its diagnostics.
     ///
-    /// If all errors are lints of rustc whose names occur in the submission, as in `#[allow(..)]`,
-    /// compiles again with these lints as warnings.
+    /// The grader ignores a submission's lint attributes and the `[lints]` of its manifest. Code
+    /// that allows a deny-by-default lint with `#[allow(..)]` therefore builds with cargo, but at
+    /// first fails here.
     ///
-    /// The reason is that the grader ignores a submission's lint attributes and the `[lints]` of
-    /// its manifest. Code that allows a deny-by-default lint would otherwise build with cargo but
-    /// not here.
+    /// So if every error is a lint of rustc whose name occurs in the submission, the crate is
+    /// compiled again with these lints as warnings.
     pub(super) fn run_lowering_lints(
         &self,
         mut job: Job,

@@ -56,8 +56,8 @@ impl Builder<'_> {
         {
             job.args.push(format!("-Cdebug-assertions={is_on}").into());
         }
-        // The setting for overflow checks applies to every build, since code that relies on
-        // wrapping would otherwise panic.
+        // The manifest's setting for overflow checks applies to every build, even for budgets. Code
+        // that turns the checks off and relies on wrapping would otherwise panic.
         let checks_overflow = manifest
             .test_setting(|profile| profile.overflow_checks)
             .unwrap_or(true);

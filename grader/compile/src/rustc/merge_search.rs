@@ -20,10 +20,11 @@ use moulinette_submission::policy::Admitted;
 /// which the most tests compile. Each such insertion is a *merge*.
 struct MergeSearch<'a> {
     builder: &'a Builder<'a>,
-    /// The root file and the merged sources of each merge that was compiled so far.
+    /// Each way of inserting the unit tests that has been compiled so far, as the path of the root
+    /// file and the resulting sources.
     tried: Vec<(String, Merged)>,
-    /// The test program that lacks the fewest tests so far. Until a merge compiles, this field
-    /// holds the latest error.
+    /// The best test program so far, which is the program that lacks the fewest tests. Holds the
+    /// latest error as long as no way of inserting the unit tests has compiled.
     best: Result<TestProgram, BuildError>,
 }
 
@@ -206,9 +207,11 @@ impl MergeSearch<'_> {
     }
 }
 
-/// Returns the number of tests and other items that a test program lacks, because they did not
-/// compile or had no module. Any compile error adds one, so that a program which has lost only an
-/// import does not count as complete.
+/// Returns the number of tests and other items that a test program lacks. An item is lacking if it
+/// did not compile, or if the submission does not have its module.
+///
+/// The count is one higher if there was any compile error. A program that has lost only an import
+/// therefore does not count as complete.
 fn count_losses(program: &TestProgram) -> usize {
     let has_error = program.lost.first.is_some();
     program.absent.len() + program.lost.parts.len() + usize::from(has_error)
@@ -239,8 +242,11 @@ fn restore_paths(mut program: TestProgram, placement: &Placement, alias: &str) -
         }
     }
 
-    // Replace the course's tests by the tests in `present`, and drop the sentinel tests. Any other
-    // test stays in the list, where it reveals that `tests.lock` is out of date.
+    // Rename the course's tests in `listed`: remove each under its path in this program, then add
+    // `present`, which has the paths in the reference. `retain` removes the tests that kept their
+    // path, and the sentinel tests. The loop removes the tests that moved.
+    //
+    // Any other test stays in the list, where it reveals that `tests.lock` is out of date.
     program.listed.retain(|path| {
         let is_course_test = placement.paths.contains_key(path);
         !is_course_test && !path.contains(alias)

@@ -94,8 +94,9 @@ impl Builder<'_> {
         ]);
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
 
-        // For `tests/list.rs`, the folder is `tests` and the entry is `list.rs`. Any Rust file in
-        // the folder may be edited. A disabled function calls the `stub` in place of its body.
+        // Partial compilation disables the code that does not compile, and may edit any Rust file
+        // in `folder` to do so. For `tests/list.rs`, `folder` is `tests` and `entry` is `list.rs`.
+        // The body of a disabled function is replaced with a call of `stub`.
         let folder = target.path.split('/').next().unwrap_or_default();
         let sources = Editable {
             root: &root,
@@ -142,7 +143,8 @@ impl Builder<'_> {
         sources
     }
 
-    /// Returns the imports to append to the root file `text` of an integration test.
+    /// Returns the imports to append to the root file of an integration test, whose source is
+    /// `text`. `alias` is the crate name by which the test imports the harness.
     fn root_imports(&self, text: &str, alias: &str) -> String {
         let mut imports = format!("\nextern crate {alias};\n");
         // `#[macro_use]` would let the submission's macros replace standard ones, such as
@@ -154,6 +156,7 @@ impl Builder<'_> {
     }
 
     /// Removes the sources of secret tests that [`Self::write_test_root`] has written to `root`.
+    /// `is_secret` must be the value that was passed to that function.
     fn remove_secret_sources(&self, root: &Path, is_secret: bool) -> Result<(), BuildError> {
         for (relative, _) in self.suite.files_for(is_secret) {
             if self.suite.is_secret_source(relative) {

@@ -30,7 +30,8 @@ pub enum ExtractError {
         /// The file's path in the crate.
         path: String,
     },
-    /// A test comes from code that does not exist only for tests.
+    /// A unit test cannot be copied out of the reference, because it is not inside test-only code
+    /// such as a `#[cfg(test)]` module.
     #[error(
         "the unit test `{test}` cannot be separated from the solution; \
          move it, or the macro call that makes it, into a `#[cfg(test)]` module"

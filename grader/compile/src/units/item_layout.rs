@@ -86,8 +86,9 @@ fn lines_in_submission(items: &[&TestItem], module: &Module, text: &str) -> Opti
     lines.is_sorted().then_some(lines)
 }
 
-/// Returns the text of the course's test `item`. In a `use` item, the names in `taken`, which the
-/// submission already uses, are imported as `_`.
+/// Returns the text of the course's test `item`. If it is a `use` item, each imported name that is
+/// in `taken` is imported `as _` instead. `taken` has the names that the submission already uses,
+/// which would clash.
 fn anonymize_imports(item: &TestItem, taken: &BTreeSet<String>) -> String {
     // The imports inside a named item, such as `mod tests`, have a scope of their own.
     if !item.name.is_empty() {

@@ -66,7 +66,8 @@ struct MacroPlan {
     standard: BTreeSet<String>,
     /// The macros in `standard` whose names the submission defines or imports.
     shadowed: BTreeSet<String>,
-    /// The submission's macros that would replace a macro of the tests or of another crate.
+    /// The submission's macros that have the same name as a non-standard macro which the tests
+    /// call, and so would shadow it. The submission's macros are renamed to prevent that.
     clashing: BTreeSet<String>,
 }
 
@@ -200,8 +201,9 @@ impl Merge<'_> {
             .iter()
             .partition(|item| is_replaced(item, text, &course_items, keep_helpers));
 
-        // The course's items must not import a name that the submission already binds. The macros
-        // that the tests call are exempt: their import is needed even if an item has the same name.
+        // `taken` has the names that the student's remaining items define or import. The course's
+        // items must not import these names again. The macros that the tests call are exempt: their
+        // import is needed even if an item has the same name.
         let taken = &bound_names(&kept, text) - &macro_plan.called;
         let destination = Destination {
             module,
@@ -209,9 +211,8 @@ impl Merge<'_> {
             taken,
         };
 
-        // Build the text for both ends of the module. The closing items are the `extern crate`
-        // items and the sentinel, an empty test that proves that the module was compiled with the
-        // course's code.
+        // Generate the text to insert at the start and at the end of the module. Each text includes
+        // a new file with the course's items for that position.
         let start = self.add_included_file(&destination, Position::Start, macro_plan, course_files);
         let mut end = self.add_included_file(&destination, Position::End, macro_plan, course_files);
 
@@ -219,15 +220,20 @@ impl Merge<'_> {
         if keep_helpers {
             end += &self.own_imports(all_modules, &destination.course_items);
         }
+
+        // The last additions are the `extern crate` items and the *sentinel*. The sentinel is an
+        // empty test, whose presence proves that the module was compiled with the course's code.
         end += &self.closing_items(module, &destination.course_items);
         module_patches(module, text, &replaced, Additions { start, end })
     }
 
-    /// Adds a file to `course_files` with the course's test items that belong at `position`, the
-    /// start or the end, of the submission's module `destination`. Returns the `include!` of that
-    /// file, or an empty string if there are no such items.
+    /// Prepares the course's test code for the submission's module `destination`. Takes the items,
+    /// such as `mod tests`, that belong at `position`: the start or the end of that module. Writes
+    /// these items to a new file in `course_files`, and returns an `include!` of that file. Returns
+    /// an empty string if there are no such items.
     ///
-    /// `macro_plan` names the standard macros that must keep their meaning in these items.
+    /// `macro_plan` names the standard macros, such as `assert_eq!`, that the submission must not
+    /// be able to replace in these items.
     fn add_included_file(
         &self,
         destination: &Destination<'_>,
@@ -258,13 +264,15 @@ impl Merge<'_> {
             Position::Start | Position::ExternCrate => String::new(),
         };
 
-        // The new file is named after the reference's file that the items came from. The name also
-        // records whether the submission has the same code on the same lines, which decides how
-        // messages show the file.
+        // The new file is named after the reference's file that the items came from. If the
+        // submission has the same code on the same lines (`matches_submission`), messages show the
+        // file under that original name. Otherwise they show it as `NAME.course.rs`.
         let unique_number = course_files.len() + 1;
         let file = self.course_file(&first.file, unique_number, layout.matches_submission);
         let path = self.root.join(&file);
         course_files.insert(file, format!("{restored_macros}{code}\n"));
+
+        // `self.alias` is the name of a crate through which the real `std` is reached.
         format!("::{}::std::include!({path:?}); ", self.alias)
     }
 

@@ -36,9 +36,10 @@ impl Placement {
         }
     }
 
-    /// Returns a placement that moves the course's unit tests to the modules where the student
-    /// keeps their own copy of these tests. A placement says which of the submission's modules each
-    /// test goes into. The tests of one module of the reference move together.
+    /// Returns a new placement for a student who has moved the unit tests to other modules. A
+    /// placement says which of the submission's modules each of the course's tests goes into. In
+    /// the new placement, the tests go where the student keeps their own copy of them. The tests of
+    /// one module of the reference move together.
     ///
     /// Returns `None` if the submission's `modules` have no copy of any test.
     pub(crate) fn follow(&self, modules: &[Module]) -> Option<Self> {
@@ -83,9 +84,9 @@ impl Placement {
         has_copy.then_some(moved)
     }
 
-    /// Returns the module of the submission that has the most copies of the course's unit tests
-    /// from the reference's `module`, or `None` if there is no copy. In a tie, `module` itself
-    /// wins.
+    /// Finds out where a student has moved the unit tests of the reference's `module`. Returns the
+    /// submission's module that has the most copies of these tests, or `None` if there is no copy.
+    /// In a tie, `module` itself wins.
     ///
     /// `tails` are the paths of these tests below `module`, such as `tests::empty` for
     /// `parser::tests::empty`. `submitted` are the paths of the submission's test functions. A
@@ -99,15 +100,17 @@ impl Placement {
         let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
         for function in submitted {
             for tail in tails {
-                // The owner is the module before the tail, and is empty for the crate's root.
+                // `owner` is the module that holds the copy: the path before the tail. It is empty
+                // for the crate's root.
                 let owner = match function.strip_suffix(tail) {
                     Some("") => Some(""),
                     Some(start) => start.strip_suffix("::"),
                     None => None,
                 };
 
-                // A function that has the exact path of a course's test in another module is a copy
-                // of that test, and does not count here.
+                // Two modules of the reference may both have a test such as `tests::empty`. The
+                // keys of `self.paths` are the paths of all tests in the reference. A function at
+                // such a path in another module is that module's own test, and does not count here.
                 if let Some(owner) = owner
                     && (owner == module || !self.paths.contains_key(function))
                 {
@@ -145,15 +148,17 @@ impl Placement {
         renamed
     }
 
-    /// Appends `_ALIAS` to the name of each of the course's test modules that is called `name`,
-    /// because the submission has an ordinary module of that name. All such modules are renamed,
-    /// since a path in the tests may lead to any of them.
+    /// Resolves a clash between the course's test modules called `name` and an ordinary module of
+    /// that name in the submission. Renames the course's modules to `{name}_{alias}`. All of them
+    /// are renamed, even those that do not clash, since a path in the tests may lead to any of
+    /// them.
     fn rename_modules(&mut self, name: &str, alias: &str) {
         let new_name = format!("{name}_{alias}");
 
         // Rename the module in the path of each test. `item_of` finds the course's item that
-        // defines the test. The first `depth` segments are the submission's modules around that
-        // item, and the last segment is the function, so these segments keep their names.
+        // contains the test. The first `depth` segments are the submission's modules around that
+        // item, and the last segment is the test function. Only the segments in between are the
+        // course's modules.
         for path in self.paths.values_mut() {
             let Some(item) = item_of(&self.tests, path) else {
                 continue;
@@ -202,8 +207,8 @@ fn declares_module(text: &str, name: &str) -> bool {
     })
 }
 
-/// Appends `_` and the `alias` to each occurrence of `name` in `text` that follows `mod` or
-/// precedes `::`.
+/// Renames the module `name` in the source `text` by appending `_` and `alias`. An occurrence of
+/// `name` is renamed if it follows `mod` or precedes `::`.
 fn rename_in(text: &str, name: &str, alias: &str) -> String {
     let patches = with_lexer(|| {
         let tokens = Tokens::read(text);

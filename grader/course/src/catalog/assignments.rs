@@ -12,7 +12,8 @@ use moulinette_model::ids::{CheckId, ExerciseId};
 /// The reason why a catalog cannot be reduced to an assignment.
 #[derive(Debug, thiserror::Error)]
 pub enum PartError {
-    /// A handout has only the tests of other assignments.
+    /// The course is a handout that has only the tests of other assignments. Holds the name of the
+    /// requested assignment.
     #[error("this handout lacks the tests of assignment `{0}`; download that assignment's handout")]
     Unpublished(String),
     /// The selected checks are worth nothing, for example because extensions are switched off.

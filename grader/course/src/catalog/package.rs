@@ -50,8 +50,9 @@ pub struct Package {
     pub rubric: Rubric,
     /// A digest of the rubric's text.
     pub rubric_digest: String,
-    /// The part of the exercise that each assignment counts. An assignment is missing if some of
-    /// its checks were removed. Empty if all assignments count the whole exercise.
+    /// The checks that each assignment counts of this exercise. An assignment has no entry if some
+    /// of its checks were removed from this package. The map is empty if all assignments count the
+    /// whole exercise.
     pub parts: Parts,
     /// Whether the package was read from a handout.
     pub(super) is_published: bool,

@@ -37,9 +37,9 @@ impl Catalog {
         Ok(Some(note))
     }
 
-    /// Removes the checks that only assignments which are unreleased at `time` count. This concerns
-    /// exercises whose tests are divided into parts among several assignments. Returns a note that
-    /// names the assignments of the removed checks, if there are any.
+    /// Removes the checks that count only in assignments that are still unreleased at `time`. This
+    /// concerns exercises whose tests are divided into parts among several assignments. Returns a
+    /// note that names the assignments of the removed checks, if there are any.
     pub fn retain_released_tests(&mut self, time: Timestamp) -> Result<Option<Message>, PartError> {
         let mut released = Vec::new();
         let mut unreleased = Vec::new();
@@ -60,8 +60,8 @@ impl Catalog {
                 continue;
             }
 
-            // Withhold the checks that an unreleased assignment counts and no released assignment
-            // does.
+            // `withheld` has the checks that belong to an unreleased assignment and to no released
+            // assignment.
             let withheld = &package.checks_of(&unreleased) - &package.checks_of(&released);
             for (name, part) in &package.parts {
                 if !part.checks.is_disjoint(&withheld) {
@@ -78,11 +78,13 @@ impl Catalog {
         Ok(Some(msg!("note-unreleased-tests", assignments = names)))
     }
 
-    /// Keeps the checks that students get with the assignments `names`: the checks of these
-    /// assignments, and the checks of earlier assignments that select `tests`.
+    /// Keeps only the checks that students get with the assignments `names`. These are the checks
+    /// of the named assignments, and those of each earlier assignment that has the setting `tests`.
     ///
-    /// An assignment is earlier if it comes before a named assignment in `course.toml`, and is
-    /// released by `now` or by the release of the named assignment.
+    /// An assignment is earlier than a named assignment if both of these hold:
+    ///
+    /// - It comes before the named assignment in `course.toml`.
+    /// - It is released by `now`, or by the time that the named assignment is released.
     pub fn retain_assignments_up_to(
         &mut self,
         names: &[&str],

@@ -52,7 +52,8 @@ pub(super) fn of(check: &Check, step: &Step) -> String {
     bindings + &statement
 }
 
-/// The two parts of the format string of a step.
+/// The format string that shows a step as Rust code, in two parts: `let` statements, and the
+/// expression that follows them.
 struct Call {
     /// The `let` statements for the arguments that are not written into the expression itself.
     bindings: String,
@@ -87,8 +88,9 @@ impl Call {
             }
         }
 
-        // `Shape::Object` means that the step returns the object, so the caller assigns the
-        // expression to `variable`. Several statements then need braces, which are escaped here.
+        // If the step returns the object (`Shape::Object`), the caller assigns the expression to
+        // `variable`. A body of several statements must then be a block. Its braces are escaped
+        // twice: for this `format!`, and for the format string that is being built.
         let mut expression = join(&words);
         if body.stmts.len() > 1 && matches!(step.result, Shape::Object) {
             expression = format!("{{{{ {expression} }}}}");
@@ -167,9 +169,11 @@ fn add_words(tokens: TokenStream, is_in_braces: bool, words: &mut Vec<Word>) {
     }
 }
 
-/// Replaces the variable `name` in `words` by `value`, and returns whether it did so.
+/// Replaces the variable `name` by the expression `value` in `words`, the tokens of a step's code.
+/// Returns whether the variable was replaced.
 ///
-/// The variable must occur exactly once, in a place where the value means the same as the variable.
+/// Nothing is replaced unless the variable occurs exactly once. Nor is it replaced where the code
+/// would change its meaning, as from `Point { x }` to `Point { 3 }`.
 fn substitute(words: &mut [Word], name: &str, value: &str) -> bool {
     let positions: Vec<usize> = (0..words.len())
         .filter(|index| words[*index].text == name)

@@ -40,7 +40,8 @@ pub(super) struct Check {
     /// The methods that a script may call on the object that the first step constructs. Empty if
     /// the check constructs no object.
     pub(super) operations: Vec<Step>,
-    /// The type that `first` constructs, if the check has operations.
+    /// The type of the value that the first step constructs, and that the later steps call methods
+    /// on. `None` if the check calls no such methods.
     pub(super) object: Option<Type>,
     /// The function or closure that judges the result, in place of a comparison with the reference.
     pub(super) accept: Option<Expr>,
@@ -98,8 +99,9 @@ impl Check {
         let mut settings = Settings::of(attribute)?;
         let inputs = function.take_inputs(&mut settings)?;
 
-        // `errors` says how much of an `Err` is compared, and `cases` is the number of scripts to
-        // generate.
+        // Read the options. `errors` says how much of an `Err` is compared. `skips_panics` says
+        // whether an input on which the reference panics is skipped. `cases` is the number of
+        // scripts to generate.
         let errors = settings.take_choice("errors", &ERRORS)?;
         let skips_panics = settings.take_choice("reference_panics", &REFERENCE_PANICS)?;
         let cases = settings.take_number("cases", 1..=100_000)?;
@@ -186,7 +188,8 @@ impl StepReader<'_> {
         let mut shapes = Vec::new();
         for argument in &function.arguments {
             // A `Shape` describes the structure of a type, so that its values can be sent between
-            // the judge and the runner. An argument is sent whole, even if it is an error.
+            // the judge and the runner. `Errors::Value` keeps the whole `Err` if an argument is a
+            // `Result`.
             let shape = Shape::of(&argument.ty, self.declarations, Errors::Value, None)?;
 
             let name = &argument.name;
@@ -222,8 +225,9 @@ impl StepReader<'_> {
     /// the value that the check's function constructs, and `method` is an "operation": a method
     /// declared under `#[operations]` in `checks.rs`.
     ///
-    /// Two checks that call the same method get separate steps, because each check's option
-    /// `errors` (how much of an `Err` is compared) decides the type of the step's response.
+    /// Two checks that call the same method get separate steps, because the type of the response
+    /// can differ between the checks. That type depends on the check's option `errors`, which says
+    /// how much of an `Err` is compared.
     fn read_operation(&self, check_id: &str, method: &TraitItemFn) -> Result<Step, Mistake> {
         let function = Function::new(&method.sig, method.default.as_ref())?;
 

@@ -27,7 +27,8 @@ struct Piece {
 }
 
 impl Code {
-    /// Appends text that cannot fail to compile through a mistake of the author.
+    /// Appends generated `text` without linking it to a place in `checks.rs`. Use this only for
+    /// text that compiles whatever the author has written.
     pub(super) fn push(&mut self, text: &str) {
         self.text += text;
     }
@@ -118,9 +119,9 @@ impl Code {
 }
 
 impl Piece {
-    /// Maps a `position` in the generated text to `checks.rs`. A position outside the piece counts
-    /// as the nearest end of the piece. Returns `None` unless the piece is a copy of the author's
-    /// text.
+    /// Maps a `position` in generated code to the corresponding position in `checks.rs`. A position
+    /// outside this piece of the generated code counts as the nearest end of the piece. Returns
+    /// `None` unless the piece was copied from `checks.rs`.
     fn translate(&self, position: usize) -> Option<usize> {
         let is_copy = self.advice.is_none();
         let nearest = position.clamp(self.generated.start, self.generated.end);

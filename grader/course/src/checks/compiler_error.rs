@@ -48,8 +48,9 @@ impl CompilerError {
         let expansion = super::expand(course, id, &text).ok()?;
 
         // Move each highlight (a piece of code that the error points at) to its origin in
-        // `checks.rs`, and drop highlights without an origin. The origin may come with our own
-        // advice for errors there.
+        // `checks.rs`, and drop highlights without an origin. `advice` is our own hint for errors
+        // at that origin, and may be empty. `primary_advice` stays `None` if the primary highlight
+        // has no origin.
         let mut annotations = Vec::new();
         let mut primary_advice = None;
         for highlight in &self.highlights {

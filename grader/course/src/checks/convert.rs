@@ -39,8 +39,9 @@ pub(super) struct Converter<'a> {
 pub(super) enum Source {
     /// The body of a check or an operation. The value has exactly the declared type.
     Body,
-    /// A generator. The value is owned even if the argument is a reference. Its numbers may have
-    /// other types than the declared ones, since `0..5` generates `i32`.
+    /// A generator of random arguments. The value is owned even if the argument is a reference. The
+    /// value's numbers may have other types than the declared ones: `0..5` generates `i32` even for
+    /// a `u8` argument.
     Generator,
 }
 
@@ -280,7 +281,9 @@ fn convert_option(inner: &Shape, value: &str, convert: impl Fn(&Shape, &str) -> 
     format!("match {value} {{ Some(item) => Some({some}), None => None }}")
 }
 
-/// Returns a `match` that applies `convert` to either side of the `Result` in `value`.
+/// Returns the source text of a `match` that converts the `Result` in the expression `value`.
+/// `convert` generates the code that converts the `Ok` value, and the code that converts the `Err`
+/// value.
 fn convert_result(
     ok: &Shape,
     error: &Shape,

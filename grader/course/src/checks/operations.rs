@@ -19,7 +19,7 @@ pub(super) struct Operations {
 
 /// One method of a block with `#[operations]`.
 struct Operation {
-    /// The type that the block is for.
+    /// The type that the method belongs to, which its `#[operations]` block names.
     owner: Type,
     method: TraitItemFn,
     /// Whether any check has selected the method.

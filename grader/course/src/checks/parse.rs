@@ -19,7 +19,7 @@ pub(super) struct File<'a> {
     pub(super) source: &'a str,
     pub(super) checks: Vec<Check>,
     pub(super) budgets: Vec<Budget>,
-    /// All other items, such as imports and generators.
+    /// The items that are neither checks nor budgets, such as imports and generators.
     pub(super) helpers: Vec<&'a Item>,
 }
 

@@ -142,7 +142,8 @@ impl Settings {
         Err(Mistake::new(given, message, remedy))
     }
 
-    /// Fails if a pair is left, since its name is then neither an argument nor an option.
+    /// Fails if a `name = value` of the attribute has not been taken, since `name` is then neither
+    /// an argument of the function nor a known option.
     pub(super) fn finish(self) -> Result<(), Mistake> {
         let Some(name) = self.pairs.iter().flat_map(|pair| &pair.names).next() else {
             return Ok(());

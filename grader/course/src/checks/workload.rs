@@ -64,8 +64,8 @@ pub(super) fn write(file: &File<'_>) -> Result<Code, Mistake> {
 }
 
 /// Appends to `code` the body of the workload function of `budget`. `source` is the text of
-/// `checks.rs`. An *input* is a pair in the budget's attribute that computes an argument, such as
-/// `values = vec![0; size]`.
+/// `checks.rs`. An *input* is a `name = expression` in the budget's attribute that computes an
+/// argument, such as `values = vec![0; size]`.
 ///
 /// The measured code runs many times. An input that the budget takes by `&` is *shared*: the input
 /// is created once for all runs. Any other input is *fresh*: the input is created again before each

@@ -23,7 +23,7 @@ pub struct AdjustmentsFile {
     /// The adjustments. Those of the same mark apply in this order.
     #[serde(default)]
     adjustment: Vec<AdjustmentTable>,
-    /// Exceptions to the course's rule for attempts.
+    /// The instructor's choices of the attempt that counts. They override the course's rule.
     #[serde(default)]
     choice: Vec<ChoiceTable>,
     /// Students whom the assignment does not count for.
@@ -70,7 +70,7 @@ struct AdjustmentTable {
 struct ChoiceTable {
     /// The student's ID, as in grades.csv.
     student: Option<String>,
-    /// The team's name. A choice for one of its members comes first.
+    /// The team's name. A choice for one of the team's members takes precedence over this choice.
     team: Option<String>,
     /// The number of the attempt, from 1.
     #[schemars(range(min = 1))]
@@ -232,8 +232,9 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    /// Returns the IDs of the students that the table at `path` names by either `student` or
-    /// `team`.
+    /// Returns the IDs of the students that a table of `adjustments.toml` names, by either
+    /// `student` or `team`. `attempt` is the number of the attempt that the table names, if any.
+    /// Problems are reported under `path`, the table's dotted key.
     fn find_students(
         &mut self,
         student: Option<&str>,

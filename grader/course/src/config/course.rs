@@ -30,8 +30,9 @@ use schedule::Resolver;
 
 const MAX_GRACE_MINUTES: u32 = 60 * 24 * 7;
 const MAX_DAYS: u32 = 3650;
-/// If the course's scale is at most this number, a threshold that fits on the scale was probably
-/// written as a mark by mistake, and not meant as a percentage.
+/// The largest scale on which a threshold is checked for being a mark instead of a percentage. For
+/// example, with a scale of 20, a threshold of 10 is reported: its author probably meant 10 out of
+/// 20, and not 10%.
 const SMALL_SCALE: f64 = 30.0;
 
 /// The settings of the whole course: `rubrics/course.toml`.
@@ -43,7 +44,8 @@ pub struct CourseFile {
     /// The mark for full points, such as 20. Defaults to 100.
     #[serde(default)]
     scale: Scale,
-    /// The marks that bonuses cannot raise above the maximum. Defaults to `none`.
+    /// Which marks are limited to the maximum, so that bonuses cannot raise them above it. Defaults
+    /// to `none`.
     #[serde(default)]
     bonus_limit: BonusLimit,
     /// The lowest passing percentage, whatever the scale: 50 means 10 out of 20.
@@ -97,7 +99,8 @@ struct LateTable {
     /// Work that is more days late than this scores 0. By default there is no such limit.
     #[schemars(range(max = MAX_DAYS))]
     max_days: Option<u32>,
-    /// The smallest percentage kept until `max_days`. Defaults to 0.
+    /// The smallest percentage of the mark that late work keeps, if it is at most `max_days` late.
+    /// Defaults to 0.
     #[serde(default)]
     #[schemars(range(min = 0, max = 100))]
     floor: f64,

@@ -37,7 +37,8 @@ pub struct RubricFile {
     /// Selectors of the critical checks, usually invariants such as `I1`. Unless they all pass, the exercise is capped.
     #[serde(default)]
     critical: Vec<String>,
-    /// That cap, from 0 to 100, if it differs from the one in course.toml.
+    /// The most points, from 0 to 100, that the exercise can earn if a critical check fails.
+    /// Defaults to the value in course.toml.
     #[schemars(extend("maximum" = 100))]
     critical_cap: Option<Points>,
     /// The criteria. The points of those without `bonus` may have any sum, which is scaled to 100.
@@ -87,7 +88,8 @@ struct CriterionTable {
     /// The most that the criterion can earn, if less than `points`.
     #[schemars(extend("minimum" = 0.01))]
     cap: Option<Points>,
-    /// Written by `handout`, because rescaled points may need more than two decimals.
+    /// The factor by which the criterion's points are multiplied. The command `handout` writes this
+    /// key in place of rescaled points, which could need more than two decimals.
     #[schemars(skip)]
     factor: Option<Exact>,
     /// Whether its points come on top of the 100.
@@ -289,7 +291,8 @@ fn assemble(
                 // Find the TOML key at which the error is shown, such as `criterion.2.points`.
                 let path = path_of(&error, last_regular);
 
-                // After a mistyped selector, an empty criterion would only repeat that error.
+                // A mistyped entry in a criterion's `checks` has already been reported. Do not also
+                // report that the criterion has no checks.
                 let is_empty = matches!(error, RubricError::NoChecks { .. });
                 let is_repetition = is_empty && source.has_problem_at(&path);
                 if !is_repetition {

@@ -32,8 +32,9 @@ impl Header {
         Self::of_text(&first_paragraph(attributes))
     }
 
-    /// Parses the first `paragraph` of a comment, given as one line. Without a requirement, the
-    /// whole paragraph is the summary.
+    /// Parses the first `paragraph` of a comment, given as one line. If the paragraph does not
+    /// start with requirements, as in `R1, R3: every tick counts.`, the whole paragraph becomes the
+    /// summary.
     pub(crate) fn of_text(paragraph: &str) -> Self {
         Self::parse(paragraph).unwrap_or_else(|_| Self {
             requirements: Vec::new(),

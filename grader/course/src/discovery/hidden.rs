@@ -133,7 +133,10 @@ impl Collector {
     /// whose file is missing.
     ///
     /// `file` is the path of judge.rs, and `root` holds its items. `modules` has the files below
-    /// the folder `judge/`. A module in `NAME/mod.rs` is not reported, but still yields `NAME.rs`.
+    /// the folder `judge/`.
+    ///
+    /// A module whose file is `NAME/mod.rs` is not reported as missing. The result still has
+    /// `NAME.rs` for that module, so its file does not count as searched for checks.
     fn declared_modules(
         &mut self,
         file: &str,

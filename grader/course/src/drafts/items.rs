@@ -11,7 +11,7 @@ use crate::discovery::starts_with_requirement;
 /// count for points, goes with the drafts, or both.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
-    /// A budget, or an item whose doc comment names a requirement.
+    /// A check that counts for points: a budget, or an item whose doc comment names a requirement.
     Accepted,
     /// A `#[check]` whose doc comment names no requirement.
     Draft,
@@ -77,9 +77,10 @@ impl Item {
         let leading_words = words_up_to_name(after_attributes);
         let is_function = leading_words.iter().any(|word| word == "fn");
 
-        // Budgets, and checks whose doc comment names a requirement, count for points: they are
-        // accepted. A helper is code that is kept only with the checks that mention it. Imports,
-        // types and constants are shared by all checks.
+        // Budgets, and checks whose doc comment names a requirement, count for points and are
+        // called *accepted*. Any other check is a draft. A helper, such as a plain function, is
+        // kept only with the checks that mention it. Imports, types and constants are shared by all
+        // checks.
         let role = if attributes.has("budget") || attributes.names_requirement {
             Role::Accepted
         } else if attributes.has("check") {

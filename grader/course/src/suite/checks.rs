@@ -179,7 +179,8 @@ fn describe(test: &Test, header: Header, listed: &Listed) -> CheckInfo {
 }
 
 impl Test {
-    /// Returns the only check of an exercise without tests.
+    /// Returns the check that an exercise gets if it has no tests. The check only requires the
+    /// submission to compile.
     pub(crate) fn compiles() -> (Self, CheckInfo) {
         let test = Self {
             id: CheckId::new(CheckKind::Spec, COMPILES),

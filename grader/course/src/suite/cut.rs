@@ -13,7 +13,8 @@ use moulinette_model::ids::CheckId;
 #[cfg(test)]
 mod tests;
 
-/// The number of modules that each file of the suite is the source of, by the file's path.
+/// For each file of the suite, by path, the number of times that test programs use the file as a
+/// module.
 type ModuleCounts<'a> = BTreeMap<&'a str, usize>;
 
 impl Suite {

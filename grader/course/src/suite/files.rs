@@ -83,7 +83,8 @@ impl<'a> Crates<'a> {
     /// `targets` are the reference's cargo targets, and `used` says which files the tests were
     /// observed to use.
     pub(super) fn work(&self, targets: &[Target], used: &FileUse) -> BTreeSet<String> {
-        // The given places are the files and folders that tests always get from the reference.
+        // `places` are the files and folders that tests always get from the reference, never from
+        // the submission.
         let places = self.given_places(targets);
         let used_by_tests = used.of_tests();
 
@@ -99,7 +100,8 @@ impl<'a> Crates<'a> {
             }
 
             let is_work = if path.starts_with("src/") {
-                // The use of changed files in `src/` is not observed, so every data file counts.
+                // Every changed data file in `src/` counts, since the observation does not tell
+                // whether tests use such a file.
                 !path.ends_with(".rs")
             } else {
                 // Elsewhere, a file counts if tests use it as data, or if it is compiled into the

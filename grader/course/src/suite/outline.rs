@@ -17,7 +17,8 @@ use crate::source_edit::bytes;
 pub(super) enum Store {
     /// The code is one of [`Suite::files`].
     File,
-    /// The code is the Rust item at this index in the `items` of the program's unit tests.
+    /// The code is one Rust item of a test program's unit tests. Holds the item's index in the
+    /// field `items` of those unit tests.
     UnitItem(usize),
     /// The code is one of the `modules` of the program's unit tests.
     UnitModule,

@@ -134,8 +134,8 @@ impl Suite {
     }
 }
 
-/// Returns the files that hold `test`, a test path in the program `listed`, or a test module around
-/// that test. The outermost file comes first.
+/// Returns the files that contain the test with the path `test`, or that contain one of its
+/// enclosing test modules. The outermost file comes first. `listed` is the test's program.
 fn files_of(test: &str, listed: &Listed, outline: &Outline) -> Vec<String> {
     if let Some(example) = listed.examples.iter().find(|example| example.test == test) {
         // rustdoc's name starts with the file, as in `src/lib.rs - List::push (line 12)`.

@@ -34,7 +34,7 @@ pub enum BuildMode<'a> {
     /// Builds the programs for the checks in the scope from scratch. Marks come only from such
     /// builds.
     Clean(&'a Scope),
-    /// Like `Clean`, but without budgets, and backtraces have line numbers.
+    /// Like `Clean`, but builds nothing for budgets, and adds line numbers to backtraces.
     Debug(&'a Scope),
     /// Builds the programs for all public and hidden checks, reusing the previous build's state.
     Incremental(&'a Incremental),

@@ -23,8 +23,8 @@ pub struct Request {
     pub path: PathBuf,
     /// The submission, if it is already in memory. `path` is then not read.
     pub loaded: Option<Arc<Submission>>,
-    /// The exercises that the user has named. If there is only one, it identifies a submitted
-    /// folder that has another name than the exercise.
+    /// The exercises that the user has named. If there is only one, a submitted folder is taken to
+    /// be that exercise even if the folder has another name.
     pub exercises: Vec<ExerciseId>,
     /// The submission time, for the late policy.
     pub submitted_at: Option<Timestamp>,

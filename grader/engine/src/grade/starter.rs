@@ -125,7 +125,8 @@ impl Grader {
     }
 }
 
-/// Returns the cell of [`PASSES`] for the cache key `key`. A new cell is empty.
+/// Returns the shared cell that holds the IDs of the checks that a starter passes. `key` is the
+/// cache key under which [`PASSES`] keeps that cell. A new cell is empty.
 fn shared(key: String) -> Passes {
     let mut all = PASSES.lock().unwrap_or_else(PoisonError::into_inner);
     Arc::clone(all.entry(key).or_default())

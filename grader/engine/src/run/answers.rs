@@ -89,8 +89,8 @@ async fn run_repeatedly(
     Ok(answers)
 }
 
-/// Runs the cases `ids` on the reference with one seed. Returns the output and status of each case
-/// for which they can serve as the expected result.
+/// Runs the cases `ids` on the reference with one seed. Returns the reference's output and exit
+/// status for each case. A case is left out if its run cannot serve as the expected result.
 fn run_once(job: &CheckJob<'_>, ids: &[CheckId]) -> Result<BTreeMap<CheckId, Answer>, RunError> {
     let mut answers = BTreeMap::new();
     job.settle_public(ids, |testing, id| {

@@ -18,7 +18,7 @@ use moulinette_model::repetition::RepetitionCause as Cause;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::{Resource, Verdict};
 
-/// The stack size that jobs must be able to have, in bytes.
+/// The usual stack size, in bytes. The host's hard limit must allow a job this much.
 const STACK_BYTES: u64 = 8 << 20;
 
 /// The result of running a check once.
@@ -168,11 +168,12 @@ fn has_evidence(
 ) -> bool {
     let limits = &conditions.limits;
     match (record.verdict, record.resource) {
-        // If the job succeeded, it is a judge that has measured the runner's files, which is
-        // evidence. If the job itself was ended for a large file, the limit may have been the
-        // host's.
+        // There are two ways to reach this verdict. If the job succeeded, the job is a judge that
+        // has measured the runner's files, which is evidence. Otherwise the job itself was ended
+        // for writing a large file, and that limit may have been the host's.
         (Verdict::Exhausted, Some(Resource::Disk)) => outcome.termination.success(),
-        // A thread panicked with an error that a host under strain gives.
+        // A thread panicked with an error of the operating system that an overloaded host can
+        // cause.
         _ if os_error::is_reported(&outcome.stderr) => false,
         // If the host refuses a thread or a socket, the submission may return that as an ordinary
         // `Err`. The text of the error then appears somewhere in the record.

@@ -32,7 +32,8 @@ pub struct Checking<'a> {
     pub network: Network,
     /// Whether the runner may start programs.
     pub children: bool,
-    /// Whether the runner has a means to send itself a signal.
+    /// Whether the runner is able to send a signal to itself. If so, a signal that ends the runner
+    /// does not count as trouble on the host.
     pub may_signal_itself: bool,
     /// The runner's environment variables.
     pub env: &'a [(OsString, OsString)],

@@ -58,8 +58,8 @@ pub(crate) fn is_checked(lint: &CheckRecord) -> bool {
     !matches!(lint.verdict, Verdict::NotRun | Verdict::NotCompiled)
 }
 
-/// Gives the `lints` that examined any code the verdict `NotRun`, with a finding which says that
-/// the submission does no more than the starter.
+/// Takes away the points of `lints` from a submission that does no more than the starter. Each lint
+/// that examined any code gets the verdict `NotRun`, and a finding that gives this reason.
 pub(crate) fn withhold(lints: &mut [CheckRecord], package: &Package) {
     let finding = LintFinding {
         file: package.exercise.entry.clone(),

@@ -186,8 +186,7 @@ fn check_id(budget: &Budget) -> CheckId {
     CheckId::new(CheckKind::Budget, budget.id.clone())
 }
 
-/// Converts a `budget` from the exercise's settings to the form that is sent to the judge. The
-/// bound says what is measured, at which input sizes, and which `limit` applies.
+/// Converts a `budget` from the exercise's settings to the form that is sent to the judge.
 fn to_request(budget: &Budget) -> wire::Budget {
     let size = budget.size.unwrap_or_default();
     let bound = match budget.kind {

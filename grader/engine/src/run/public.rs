@@ -60,7 +60,8 @@ pub(super) struct Testing<'a> {
     pub(super) options: &'a RunOptions,
     /// The parent of the folders that tests run in.
     pub(super) workdir: &'a Workdir,
-    /// Whether a missing program of the reference may be built. Building can wait for another job.
+    /// Whether to compile a test program of the reference if the kit lacks that program. Compiling
+    /// may have to wait for another job.
     pub(super) may_build: bool,
     /// The hangs that the host may have caused. Such hangs shorten the time limits of later checks
     /// like confirmed hangs, but are forgotten when the checks are repeated.
@@ -101,8 +102,9 @@ impl Testing<'_> {
             Lookup::Settled(check_run) => return Ok(*check_run),
         };
 
-        // After a confirmed hang, or a suspected hang that the host may have caused, the limits
-        // depend on the time that the reference needs for this test.
+        // `hangs` has the confirmed hangs. `self.suspected` has the hangs that the host may have
+        // caused. After either kind, the limits are computed from the time that the reference needs
+        // for this test.
         let full_limits = self.full_timeouts();
         let assumed_hangs = hangs.union(self.suspected.get());
         let mut reference_time = None;
@@ -134,8 +136,9 @@ impl Testing<'_> {
             return Ok(check_run);
         };
 
-        // Record the hang as confirmed if it is beyond doubt, and as suspected if the host may have
-        // caused it. A hang with a known cause in the host is not recorded.
+        // Record the hang, to shorten the limits of later checks. Without a doubt, the hang is
+        // confirmed. If the host may have caused it for an unknown reason, it is only suspected. If
+        // a specific trouble of the host was observed, the hang is not recorded.
         match check_run.doubt {
             None => hangs.record(hang, full_limits, reference_time),
             Some(RepetitionCause::Unknown) => {
@@ -230,7 +233,8 @@ impl Testing<'_> {
         }
     }
 
-    /// Returns the result of a test that is not run.
+    /// Gives `test` this `verdict` without running it. `detail` is the message for the student,
+    /// which is withheld if the test is secret.
     fn settled(&self, test: &Test, verdict: Verdict, detail: &str) -> Lookup<'_> {
         let cleaned = units::clean(detail, &harness::alias(self.tests.admitted.sources()));
         let shown = if test.is_secret { WITHHELD } else { &cleaned };
@@ -282,9 +286,9 @@ impl Testing<'_> {
             DiskUse::HostFull | DiskUse::Within => {}
         }
 
-        // The test's own `#[timeout]` may have expired (`is_overdue`) only because the host is
-        // busy. A thread may have been refused by the host, and not because of the exercise's
-        // limit.
+        // Two more results are in doubt. The test's own `#[timeout]` may have expired
+        // (`is_overdue`) only because the host is busy. And a thread that failed to start may have
+        // been refused by the host, and not by the exercise's limit.
         let has_lacked_thread = check_run.has_failed() && execution.was_refused_a_thread();
         if execution.is_overdue() || has_lacked_thread {
             check_run.doubt.get_or_insert(RepetitionCause::Unknown);
@@ -491,6 +495,9 @@ impl Testing<'_> {
             folder: job.dir.clone(),
             bytes: job.limits.disk,
         })));
+
+        // `limits` may have been reduced after an earlier hang. Deadlock detection needs the
+        // unreduced limits: a process whose timer expires within those limits is not deadlocked.
         let full_limits = timeouts(&job.limits);
         job.watchdog = Some(watchdog(
             limits,

@@ -138,12 +138,14 @@ fn passes_without(
     absent: &[&String],
 ) -> Result<bool, RunError> {
     // `removed` saves the contents of the deleted files. `prepared` has the folders from which they
-    // were deleted.
+    // were deleted. A test can read two folders (`readable_copies`): the folder that it runs in,
+    // and the folder that it was compiled in.
     let mut removed = BTreeMap::new();
     let mut prepared = BTreeSet::new();
     let records = job.settle_public(tests, |testing, id| {
         for folder in testing.readable_copies(id)? {
-            // Remove the files only once from each folder, since an earlier test may write them.
+            // Remove the files only once from each folder, so that a file which an earlier test has
+            // written again stays.
             if prepared.insert(folder.clone()) {
                 remove(&folder, absent, &mut removed).map_err(RunError::Observe)?;
             }

@@ -105,7 +105,7 @@ fn replay_script(
         let workdir = context.workdir()?;
 
         // The reference runs with the submission's settings, but in a folder of its own and without
-        // the extra environment variables.
+        // the environment variables that are set for the submission's runner.
         let reference = Checking {
             program: &reference_runner,
             scratch: &workdir.scratch("run")?,

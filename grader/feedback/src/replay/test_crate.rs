@@ -22,7 +22,8 @@ use moulinette_model::verdict::Verdict;
 
 /// The timeout for confirming a hang that the judge has already found, in seconds.
 const KNOWN_HANG_SECONDS: u32 = 2;
-/// The timeout of all other runs, in seconds. It is long so that load cannot fail a test.
+/// The timeout, in seconds, for running a generated test unless the test is expected to hang. The
+/// timeout is long so that a busy host cannot make the test fail.
 const GENEROUS_SECONDS: u32 = 120;
 
 /// The number of characters of a test's output that an error shows.

@@ -127,7 +127,8 @@ impl<'a> Watched<'a> {
 
         let mut checks = self.current.take();
 
-        // If all public checks passed although `cargo test` would not compile, fail one of them.
+        // Partial compilation may have disabled test code that no test runs. If all public checks
+        // passed in spite of that, fail one check, because `cargo test` would not compile.
         run::public::charge_uncompiled(&self.package.suite, &build.programs, &mut checks);
 
         // The results arrived in any order. Restore the order in which the exercise lists them.
@@ -153,7 +154,7 @@ impl<'a> Watched<'a> {
         Ok(())
     }
 
-    /// Measures the budgets on a clean build of their own, as grading does.
+    /// Measures the budgets on a separate build that is not incremental, as grading does.
     async fn run_budgets(&self, admitted: Admitted) -> Result<(), RunError> {
         let budgets = Scope::Only(self.failures_first(CheckKind::Budget));
         let Ok(build) = self

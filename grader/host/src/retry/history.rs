@@ -21,7 +21,7 @@ pub struct Discarded<R> {
     pub cause: Cause,
 }
 
-/// All runs of a step that will not be repeated again.
+/// All runs of one step (a check or a compiler call) whose result is final.
 pub struct Settled<R> {
     /// The last run.
     pub last: R,

@@ -15,7 +15,7 @@ use moulinette_model::locale::tr;
 const RUNNING_JOBS_PER_SLOT: usize = 5;
 /// How often to check whether another process has released a slot.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
-/// How often to check whether the holders of slots are suspended.
+/// How often to count again the job slots that suspended graders hold.
 const SUSPENSION_INTERVAL: Duration = Duration::from_secs(1);
 /// The wait after which a grader without any slot runs one job at a time anyway. The holders of the
 /// slots may be suspended in another container, where this grader cannot see them.
@@ -24,8 +24,8 @@ const STARVATION_TIMEOUT: Duration = Duration::from_secs(120);
 /// The place of a job among the jobs that wait for a slot. The smallest value goes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Priority {
-    /// The rank of the job's queue, which is lower for older queues. `None` for a job that gave up
-    /// its slot while it slept, and has woken up.
+    /// The rank of the job's queue. Older queues have lower ranks, and go first. `None` goes before
+    /// all ranks, and is for a job that has woken up after giving up its slot to sleep.
     rank: Option<u64>,
     arrival: u64,
 }
@@ -46,7 +46,8 @@ struct State {
     /// The number of jobs in progress, including the jobs that sleep without a slot.
     running: usize,
     starved_since: Option<Instant>,
-    /// The number of slots that suspended graders hold, and when they were counted.
+    /// The number of job slots that suspended graders hold, and the time of that count. A recent
+    /// count is reused.
     suspended: Option<(usize, Instant)>,
     has_announced_wait: bool,
 }
@@ -57,8 +58,8 @@ pub(super) struct Slot {
     _held: Guard,
 }
 
-/// A guard that takes back one record in the dispatcher's state when dropped: a waiting job, a held
-/// slot or a running job. Dropping the guard also wakes the first waiting job.
+/// A guard for one waiting job, held slot or running job in the dispatcher's state. Dropping the
+/// guard removes that item from the state, and wakes the first waiting job.
 pub(super) struct Guard(Arc<Dispatcher>, Entry);
 
 enum Entry {

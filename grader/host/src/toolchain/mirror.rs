@@ -80,7 +80,8 @@ pub(super) fn fingerprint(sysroot: &Path, host: &str, version: &str) -> io::Resu
     Ok(key(version, &parts(sysroot, host)?))
 }
 
-/// Returns whether a mount of `sysroot` would give other users all that they need to compile.
+/// Returns whether all files that compiling needs are inside `sysroot` and readable by other users.
+/// Mounting `sysroot` in the sandbox is then enough.
 pub(super) fn is_self_contained(sysroot: &Path, host: &str) -> bool {
     let is_usable = |part: &Part| part.readable && part.file.starts_with(sysroot);
     parts(sysroot, host).is_ok_and(|parts| parts.iter().all(is_usable))

@@ -81,7 +81,8 @@ pub fn locate(
     })
 }
 
-/// Checks that `toolchain` has the release and the platform of `version`, and can read `library`.
+/// Checks that `toolchain` has the Rust release and the platform that `version`, an output of
+/// `rustc -vV`, names. Also checks that its compiler can load the prebuilt `library`.
 fn check(
     toolchain: &Toolchain,
     version: &str,

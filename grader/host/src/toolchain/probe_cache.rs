@@ -64,9 +64,11 @@ impl Key {
         key
     }
 
-    /// Returns the cache key of the fact named `question` about `compiler`, which is a real
-    /// compiler and not rustup's proxy, so the fact depends only on that file. Returns `None` if
-    /// the file is missing.
+    /// Returns the key under which one fact about `compiler` is cached. `question` names the fact.
+    /// Returns `None` if the file `compiler` is missing.
+    ///
+    /// `compiler` must be a real compiler and not rustup's proxy, so that the fact depends only on
+    /// that file.
     pub(crate) fn of_compiler(question: &str, compiler: &Path) -> Option<Self> {
         if !compiler.exists() {
             return None;

@@ -143,7 +143,8 @@ where
         }
     }
 
-    // The last state is shown around its difference from the result that it does not explain.
+    // The state after the last ordered operation may be long. Show the part in which that state
+    // differs from the result of `first_to_return`.
     if let Some(&last) = order.last()
         && let Placement::Ordered { state, .. } = &mut timeline[last].placement
     {

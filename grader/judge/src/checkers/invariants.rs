@@ -49,7 +49,8 @@ impl ElectionSafety {
     }
 }
 
-/// Fails if a step has lowered a counter of `node`, such as its "term" or its "commit index".
+/// Fails if a counter of `node` is lower `after` the step with the index `step` than `before`.
+/// `counter` is the counter's name in the message, such as Raft's "term" or "commit index".
 pub fn never_decreases(
     step: usize,
     node: &str,

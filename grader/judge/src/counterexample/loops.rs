@@ -10,7 +10,8 @@ const MIN_ROUNDS: usize = 4;
 /// The most calls in the body of a loop.
 const MAX_BODY: usize = 4;
 
-/// The dimensions of a sequence of similar calls that can be written as a loop.
+/// The size of a sequence of similar calls that can be written as a loop: the calls in the loop's
+/// body, and the number of rounds.
 #[derive(Clone, Copy)]
 struct Run {
     /// The number of calls in the loop's body.
@@ -47,7 +48,9 @@ pub(super) fn fold(lines: &[Line]) -> Vec<Line> {
     folded
 }
 
-/// Returns the call of each line, or `None` for a line that must not be part of a loop.
+/// Parses the call of each line of a counterexample. A line that must not be folded into a `for`
+/// loop gets `None`: the last line, a line with an unexpected answer, a line with a comment, and a
+/// `let`.
 fn parse_foldable(lines: &[Line]) -> Vec<Option<Call<'_>>> {
     let mut calls = Vec::new();
     for (index, line) in lines.iter().enumerate() {
@@ -80,7 +83,9 @@ fn find_longest_run(calls: &[Option<Call<'_>>]) -> Option<Run> {
     longest
 }
 
-/// Returns how often the first `body` calls occur in a row, with the same increments each time.
+/// Returns the number of iterations of a loop whose body is the first `body` of the `calls`. The
+/// iterations must follow each other, and each number in a call must grow by the same amount in
+/// every iteration. The result is 1 if the body is not repeated.
 fn count_rounds(calls: &[Option<Call<'_>>], body: usize) -> usize {
     // The number of calls that are repeated one round later.
     let mut repeated = 0;
@@ -94,8 +99,9 @@ fn count_rounds(calls: &[Option<Call<'_>>], body: usize) -> usize {
     1 + repeated / body
 }
 
-/// Returns how much each number grows from the call at `index` to the call `body` lines later.
-/// Returns `None` unless both calls exist and differ only in their numbers.
+/// Returns how much each number grows from the call at `index` to the call at `index + body`, where
+/// `body` is the number of calls in one iteration of a loop. From `put(1, 5)` to `put(2, 5)`, the
+/// result is `[1, 0]`. Returns `None` unless both calls exist and differ only in their numbers.
 fn increments_to_next_round(
     calls: &[Option<Call<'_>>],
     index: usize,
@@ -150,8 +156,9 @@ fn write_loop(lines: &[Line], calls: &[&Call<'_>], run: Run) -> Vec<Line> {
     block
 }
 
-/// Returns the initial value of the first number that grows by 1 per round. If the loop starts
-/// there, that number is written as a plain `i`.
+/// Chooses the start of the loop variable `i`, for `calls` that are shown as the body of a `for`
+/// loop. `increments` says how much each number of each call grows per iteration. Returns the
+/// initial value of the first number that grows by 1, which can then be written as a plain `i`.
 fn find_counter(calls: &[&Call<'_>], increments: &[Vec<i128>]) -> Option<i128> {
     for (call, call_increments) in calls.iter().zip(increments) {
         if let Some(index) = call_increments.iter().position(|increment| *increment == 1) {

@@ -13,7 +13,8 @@ const SETUP_LINES: usize = 12;
 /// The number of characters that are kept at each end of a long call.
 const END_CHARS: usize = 150;
 
-/// Replaces the lines after the set-up with a comment, until [`MAX_LINES`] remain.
+/// Shortens `lines` to at most [`MAX_LINES`], by replacing lines in the middle with a comment that
+/// counts them. The first and the last lines are kept.
 pub(super) fn omit_middle(mut lines: Vec<Line>) -> Vec<Line> {
     if lines.len() <= MAX_LINES {
         return lines;

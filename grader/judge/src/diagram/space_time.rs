@@ -27,7 +27,8 @@ pub(crate) fn record<L: Protocol>(
     transcript: &Transcript<L::Response>,
     failed: usize,
 ) -> Option<Diagram> {
-    // The driver waited in vain for a result of the submission, so a repetition would be slow.
+    // `gave_up` means that the driver waited in vain for a result of the submission. A repetition
+    // would wait just as long, so no diagram is made.
     if transcript.gave_up {
         return None;
     }

@@ -110,7 +110,8 @@ fn remove_leaf(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<bool> {
     }
 }
 
-/// Moves the directory `name` of `from` into `top`. `moved` numbers the new names.
+/// Moves the directory `name` out of the directory `from` and into the directory `top`. The new
+/// name is `moved-N`, where `N` comes from the counter `moved`.
 fn move_up(
     from: BorrowedFd<'_>,
     name: &CStr,

@@ -38,7 +38,8 @@ pub(crate) struct Process {
     full_timeouts: Timeouts,
     pipes: Pipes,
     nonce: u64,
-    /// Whether the handshake is complete, that is, whether the runner has echoed the nonce.
+    /// Whether the handshake is complete: the runner has sent back `nonce`, the number in the
+    /// judge's first message.
     started: bool,
     /// The total time spent waiting for replies; see [`Self::waited`].
     waited: Duration,

@@ -22,7 +22,8 @@ pub(super) struct Children {
     /// The CPU time of the children, plus the CPU time of the ended processes that any member of
     /// the process group has waited for.
     pub cpu: Duration,
-    /// The time of the last search, if it found no sign of children.
+    /// The time of the last search, if that search found no children and no CPU time of ended
+    /// children. The next search then waits for `SEARCH_INTERVAL`.
     absent_at: Option<Instant>,
 }
 

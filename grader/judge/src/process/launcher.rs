@@ -14,7 +14,7 @@ pub struct Launcher {
     /// The command line. The runner's channel is its standard input and output.
     pub(super) argv: Vec<String>,
     disk: Option<DiskLimit>,
-    /// The number of runners that use the folder.
+    /// The number of runners that use the folder to which the disk limit applies.
     #[serde(skip)]
     runners: Arc<AtomicUsize>,
 }
@@ -30,8 +30,9 @@ impl Launcher {
         }
     }
 
-    /// Registers a runner that is about to start as a user of the folder. Returns `None` if there
-    /// is no disk limit.
+    /// Counts a runner that is about to start among the runners that use the folder of the disk
+    /// limit. That folder is emptied when the last of them has ended. Returns `None` if there is no
+    /// disk limit.
     pub(super) fn use_folder(&self) -> Option<FolderUse> {
         let limit = self.disk.clone()?;
         self.runners.fetch_add(1, Ordering::Relaxed);

@@ -124,7 +124,7 @@ impl Wait {
             .clamp(POLL_INTERVAL, MAX_POLL_INTERVAL)
     }
 
-    /// Returns whether a poll interval has passed.
+    /// Returns whether it is time to inspect the process again.
     pub(crate) fn is_due(&self) -> bool {
         self.polled.elapsed() >= self.interval()
     }

@@ -31,7 +31,7 @@ const FIRST_BATCH: usize = 2;
 /// A subject that runs scripts in a runner process. The process is started when it is needed.
 pub struct Remote<L: Protocol> {
     launcher: Launcher,
-    /// The full limits of one script.
+    /// The time limits of one script, before any reduction for a submission that hangs.
     timeouts: Timeouts,
     hangs: Hangs,
     process: Option<Process>,
@@ -49,8 +49,8 @@ pub struct Remote<L: Protocol> {
     /// The terminations that did not recur and have no known cause. They are kept until the grader
     /// is told of them.
     unreproduced: Vec<Termination>,
-    /// The number of scripts that may run in one batch, before the threads that scripts have left
-    /// running are counted again.
+    /// The most scripts in the next batch. The limit is low if scripts leave threads running, so
+    /// that the threads are counted again before there are too many.
     batch_limit: usize,
     /// Whether the last script ended its process.
     terminated: bool,
@@ -136,7 +136,8 @@ impl<L: Protocol> Remote<L> {
         usage
     }
 
-    /// Returns whether the current check has exceeded its cumulative limits.
+    /// Returns whether the scripts of the current check have together used more CPU time or waiting
+    /// time than a whole check may.
     fn is_out_of_time(&self) -> bool {
         let cpu_limit = Duration::from_millis(self.timeouts.cpu_ms) * CHECK_LIMIT_FACTOR;
         let wait_limit = Duration::from_millis(self.timeouts.idle_ms) * CHECK_LIMIT_FACTOR;
@@ -216,8 +217,9 @@ impl<L: Protocol> Remote<L> {
             return transcripts;
         };
 
-        // Repeat the script to find the step at fault, unless that is known or irrelevant. No step
-        // is to blame if the host failed (`self.fault`), or if many steps reached a limit together.
+        // Repeat the script to find the step at fault, unless the step is already known or no
+        // single step is to blame. No step is to blame if the host failed (`self.fault`), or if the
+        // steps together used up the check's time or disk space.
         let is_step_known = replies == Replies::PerStep;
         let is_cumulative = matches!(
             failure.termination,

@@ -7,7 +7,8 @@ use crate::property::Confirmation;
 use crate::subject::Subject;
 use crate::wire::Event;
 
-/// The events that are sent only after the last check of a request has run.
+/// The events for the grader that the judge holds back until the last check of a request has run.
+/// The judge must first confirm that the Rust tests in these events reproduce their failures.
 pub(super) struct Pending<L: Protocol> {
     /// Each event, with an index into `confirmations` if the event has a Rust test whose failure
     /// must be confirmed.

@@ -8,7 +8,7 @@ use runner::wire::Answer;
 use crate::subject::Transcript;
 use crate::violation::Violation;
 
-/// Runs a script on the reference.
+/// A callback that runs a script on the reference, and returns the reference's answers.
 type Ask<'a, L> =
     &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Transcript<<L as Protocol>::Response>;
 

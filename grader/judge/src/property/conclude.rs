@@ -57,8 +57,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let search_index = self.parts - 1;
         counterexample.script = StoredScript::encode::<L>(search_index, &failure.script);
 
-        // The diagram and the Rust test that reproduces the failure cost further runs. Both are
-        // made for a shrunk script, and the test also for a replay that reports every call.
+        // Making the diagram, or the Rust test that reproduces the failure, takes further runs. So
+        // both are made only for a shrunk script. The test is also made for a detailed replay,
+        // which reports every call.
         if is_shrunk {
             counterexample.diagram = failure.draw(self.subject, self.reference);
         }
@@ -198,7 +199,9 @@ impl Fault {
     }
 }
 
-/// Returns the verdict for a fault that is reported without its script.
+/// Returns the verdict for `fault`, if it is a kind of fault whose report shows no script: missing
+/// code, an internal error, or exceeding the total time or the disk limit. Returns `None` for any
+/// other fault.
 fn verdict_without_script(fault: &Fault) -> Option<Verdict> {
     match fault {
         Fault::Missing(message) => Some(Verdict::NotCompiled(message.clone())),

@@ -21,7 +21,8 @@ const MIN_RUNS: usize = 3;
 /// reveal results that depend on chance or on the order of a `HashMap`.
 const MAX_RUNS: usize = 100;
 const MAX_TIME: Duration = Duration::from_millis(30);
-/// The number of runs in one request to the runner, after the first [`MIN_RUNS`].
+/// The number of repetitions of a failing script that are sent to the runner in one request. This
+/// applies after the first [`MIN_RUNS`] runs.
 const BATCH: usize = 8;
 
 /// The wrong behaviour that makes a Rust test fail, where the test was derived from a
@@ -30,9 +31,9 @@ const BATCH: usize = 8;
 pub(super) enum Symptom<R> {
     /// The step with this index panics.
     Panics(usize),
-    /// The step with this index does not give this answer.
+    /// The step with this index gives an answer other than this expected answer.
     DiffersFrom(usize, Answer<R>),
-    /// The steps have these results.
+    /// The steps give exactly these results, as reports show them.
     Gives(Vec<String>),
 }
 
@@ -41,7 +42,8 @@ pub(super) enum Symptom<R> {
 pub(crate) struct Confirmation<L: Protocol> {
     script: Vec<L::Step>,
     symptom: Symptom<L::Response>,
-    /// Whether the script waits for a result that never comes.
+    /// Whether each run of the script is slow, because the driver polls for a result until it gives
+    /// up. One run is then enough to confirm the failure.
     is_slow: bool,
 }
 

@@ -52,7 +52,7 @@ impl<S> State<S> {
 /// A script for the next depth of the breadth-first search: a script of the current depth, extended
 /// by some steps.
 struct Successor<S> {
-    /// The index of the script in the current level.
+    /// The index of the script that is extended, among the scripts of the current depth.
     parent: usize,
     steps: Vec<S>,
 }
@@ -60,23 +60,25 @@ struct Successor<S> {
 /// The progress of a breadth-first search over scripts. A *level* is the set of scripts of one
 /// depth.
 struct Frontier<S> {
-    /// The scripts of the current level, which all have the same number of moves.
+    /// The scripts at the current depth of the breadth-first search. All these scripts have been
+    /// extended the same number of times.
     level: Vec<Vec<S>>,
     /// The number of scripts of `level` that have been started.
     issued: usize,
-    /// The number of scripts of `level` that have passed.
+    /// The number of scripts at the current depth of the search (`level`) that have passed.
     visited: usize,
     successors: Vec<Successor<S>>,
     /// The fingerprints of the states that have been expanded.
     seen: HashSet<u64>,
     depth_left: u32,
-    /// The number of scripts that later levels may still have.
+    /// The number of scripts that the search may still run at greater depths.
     scripts_left: usize,
     random: TestRunner,
 }
 
 impl<S: Clone + PartialEq> Frontier<S> {
-    /// Starts a search whose first level is the prefixes.
+    /// Starts a breadth-first search. The first scripts to run are the `prefixes` of `search`,
+    /// which later scripts extend.
     fn new(search: Search<S>, random: TestRunner) -> Self {
         Self {
             scripts_left: (search.scripts as usize).saturating_sub(search.prefixes.len()),
@@ -166,8 +168,8 @@ impl<S: Clone + PartialEq> Frontier<S> {
         }
     }
 
-    /// Returns the first scripts of the current depth, from which the shrinker infers valid
-    /// arguments.
+    /// Returns the first few scripts at the current depth of the search. The shrinker takes the
+    /// arguments in these scripts as examples of valid values.
     fn samples(&self) -> Vec<Vec<S>> {
         self.level.iter().take(DOMAIN_SAMPLES).cloned().collect()
     }
@@ -223,8 +225,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             result
         };
 
-        // `origin` limits the number of scripts. For shrinking a failure, it also supplies sample
-        // scripts, which show the valid arguments.
+        // `origin` describes the scripts of this search. `cases` is the most scripts to run, and no
+        // fixed steps (`suffix`) must end a script. Shrinking learns from the `samples` which
+        // arguments are valid.
         let origin = Origin {
             cases,
             suffix: &[],

@@ -97,8 +97,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         self.search(&mut || remaining.next(), &origin, property)
     }
 
-    /// Checks `property` on `script` in a search of its own. Shrinking uses only steps of this
-    /// script, and keeps the final steps `suffix`.
+    /// Checks `property` on `script` alone. If the script fails, shrinking uses only steps of this
+    /// script, and keeps `suffix` as the final steps.
     fn run_alone(
         &mut self,
         script: &[L::Step],
@@ -114,7 +114,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 }
 
-/// Returns whether a script can be shrunk quickly.
+/// Returns whether a script is small enough to be shrunk quickly: it has few steps, and the text of
+/// each step is short.
 fn is_short(script: &[impl Display]) -> bool {
     script.len() <= MAX_SHRUNK_STEPS
         && script

@@ -43,8 +43,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         self.check_races(scripts, &Oracle::Invariant(&property))
     }
 
-    /// Like [`Self::races`], and requires all responses to be those that the subject itself gives
-    /// when one operation runs after the other. Responses that vary between such runs are ignored.
+    /// Like [`Self::races`], but checks that the two racing operations behave atomically.
+    ///
+    /// All responses must equal those that the same implementation gives when one operation runs
+    /// after the other. A response that varies even between such sequential runs is ignored.
     pub fn atomic(&mut self, scripts: Vec<Vec<L::Step>>) -> Verdict {
         self.check_races(scripts, &Oracle::Atomic(&show_responses))
     }
@@ -93,7 +95,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         verdict
     }
 
-    /// Searches the schedules of a stored script on the reference, and returns whether one fails.
+    /// Runs a stored `script` on the reference under many thread schedules. Returns `false` if the
+    /// reference passes under all of them.
     fn reference_fails_race(
         &mut self,
         script: Vec<L::Step>,

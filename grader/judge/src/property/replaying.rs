@@ -19,7 +19,7 @@ const STALE: &str = "the stored counterexample does not apply to this check any 
 pub(super) struct Replaying {
     script: StoredScript,
     detailed: bool,
-    /// The calls of the last run of a detailed replay.
+    /// The calls of the script's latest run. They are recorded only if `detailed` is set.
     calls: Vec<ReplayedCall>,
 }
 
@@ -28,9 +28,9 @@ pub(super) struct Replaying {
 pub(super) enum Part<S> {
     /// Search for a failure, since nothing is being replayed.
     Search,
-    /// Run only this stored script, which failed this part.
+    /// Run only this stored script, because the script failed in this part of the check.
     Replay(Vec<S>),
-    /// Pass without running, since the stored script failed another part.
+    /// Pass without running, because the stored script failed in another part of the check.
     Skip,
     /// Give up, since the stored script no longer fits the protocol.
     Stale,

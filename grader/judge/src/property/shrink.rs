@@ -11,8 +11,9 @@
 
 use super::listed::{Listed, Shrinking};
 
-/// Shrinks a failing script without making up arguments: each step of the counterexample is a step
-/// of that script. Use this if the arguments were chosen by hand.
+/// Wraps `scripts` so that a failing script is shrunk without changing any argument: each step of
+/// the counterexample is a step of the original script. Use this if the arguments were chosen by
+/// hand.
 pub fn by_steps<S>(scripts: impl IntoIterator<Item = Vec<S>>) -> Listed<S> {
     Listed::new(scripts, Shrinking::BySteps)
 }
@@ -23,8 +24,8 @@ pub fn if_short<S>(scripts: impl IntoIterator<Item = Vec<S>>) -> Listed<S> {
     Listed::new(scripts, Shrinking::IfShort)
 }
 
-/// Reports a failing script as it is. Use this if a shorter script could be invalid, or have
-/// results that the statement leaves open.
+/// Marks `scripts` as not to be shrunk, so that a failing script is reported as it is. Use this if
+/// a shorter script could be invalid, or have results that the statement leaves open.
 pub fn never<S: Clone>(scripts: impl IntoIterator<Item = impl AsRef<[S]>>) -> Listed<S> {
     let owned = scripts.into_iter().map(|script| script.as_ref().to_vec());
     Listed::new(owned, Shrinking::Never)

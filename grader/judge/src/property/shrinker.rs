@@ -21,33 +21,36 @@ pub(super) use trees::{StepTree, shrink_trees};
 
 /// The most runs that shrinking may spend on one counterexample.
 const MAX_RUNS: u32 = 400;
-/// The number of runs that shrinking may always spend on a failure that is quick to reproduce. Each
-/// script of the check adds `RUNS_PER_CASE`, because checks with few scripts have slow scripts.
+/// The number of runs that shrinking may always spend on a failure that is quick to reproduce.
+/// Shrinking gets `RUNS_PER_CASE` more runs for each script that the check generates. A check with
+/// few scripts thus gets few runs, because its scripts are slow.
 const BASE_RUNS: u32 = 64;
 const RUNS_PER_CASE: u32 = 4;
 /// The number of runs that shrinking may spend if each failing run crashes the runner.
 const CRASH_RUNS: u32 = 60;
-/// The number of runs that shrinking may spend if each failing run waits for a timeout.
+/// The number of runs that shrinking may spend if the script fails by timing out, which makes each
+/// failing run slow.
 const WAITING_RUNS: u32 = 4;
-/// During shrinking, a script counts as one more run for each time that its encoding has this many
-/// bytes.
+/// The size in bytes of an encoded script that costs one extra run of shrinking's allowance. For
+/// example, a script of 3 KiB counts as 4 runs, because a long script takes longer.
 const BYTES_PER_RUN: usize = 1024;
-/// The most bytes of JSON that the simplified steps of one script may have in total. The limit on
-/// runs is not enough, because an invalid step costs time but no run.
+/// The most bytes of JSON that shrinking may generate in total while it simplifies the steps of one
+/// script. The limit on runs is not enough to end the search, because an invalid step takes time to
+/// generate but is never run.
 const MAX_CANDIDATE_BYTES: usize = 8 << 20;
 /// The number of distinct integers in a script, starting from the smallest, that shrinking tries to
 /// renumber.
 const MAX_RENUMBERED: usize = 48;
 /// The number of sample scripts from which shrinking infers the valid arguments of steps.
 pub(super) const DOMAIN_SAMPLES: usize = 256;
-/// The number of copies of one sample script from which shrinking concludes that only the steps of
-/// that script are valid.
+/// The most copies of one sample script in a row that shrinking looks at. This many copies are
+/// enough to conclude that only the steps of that script are valid.
 pub(super) const MAX_EQUAL_SAMPLES: usize = 16;
 
-/// A description of the scripts among which a failing script was found. Shrinking takes its effort
-/// and its valid arguments from this description.
+/// The facts that shrinking needs about the scripts among which a failing script was found. These
+/// facts determine how many runs shrinking may spend, and which arguments it may use.
 pub(super) struct Origin<'a, S> {
-    /// The number of scripts.
+    /// The number of scripts that the check runs.
     pub cases: u32,
     /// The steps that end each script, and must end the shrunk script too.
     pub suffix: &'a [S],
@@ -88,7 +91,7 @@ pub(super) fn shrink<L: Protocol>(
     shrinker.remove_chunks();
 
     // Learn from sample scripts which values the arguments may take. Sampling takes time, so it is
-    // skipped if no runs are left or if only the fixed suffix remains.
+    // skipped if no runs are left, or if the script has no steps besides the fixed suffix.
     if shrinker.runs_left > 0 && shrinker.body_len() > 0 {
         shrinker.learn_domain(&(origin.samples)(), &original);
     }
@@ -120,7 +123,7 @@ struct Shrinker<'s, L: Protocol> {
     run_script: RunScript<'s, L>,
     /// The smallest failure so far.
     best: Failure<L>,
-    /// The number of first steps that are never removed.
+    /// The number of steps at the start of the script that shrinking never removes.
     prefix_len: usize,
     suffix: &'s [L::Step],
     domain: ArgumentDomain,
@@ -172,13 +175,14 @@ impl<L: Protocol> Shrinker<'_, L> {
         self.best.fault.step().unwrap_or(self.best.script.len())
     }
 
-    /// Returns the number of steps before the fixed suffix.
+    /// Returns the number of steps of the best failing script so far, without the fixed steps at
+    /// its end (`suffix`).
     fn body_len(&self) -> usize {
         self.best.script.len().saturating_sub(self.suffix.len())
     }
 
-    /// Tries to drop the steps after the failing step. This needs a run, since the property may
-    /// depend on those steps.
+    /// Tries to drop the steps after the failing step. The shorter script must be run to see that
+    /// it still fails, since the property may depend on the dropped steps.
     fn truncate_after_fault(&mut self) {
         self.drop_unreached_steps();
 
@@ -271,7 +275,8 @@ impl<L: Protocol> Shrinker<'_, L> {
         }
     }
 
-    /// Simplifies the arguments of each step before the suffix, for as long as the script fails.
+    /// Simplifies the arguments of each step, for as long as the script still fails. The steps of
+    /// `self.suffix`, with which every script must end, are left alone.
     fn simplify_arguments(&mut self) {
         let mut index = 0;
         let mut candidate_bytes = 0;
@@ -337,7 +342,7 @@ impl<L: Protocol> Shrinker<'_, L> {
     }
 
     /// Decodes a script from JSON. Returns `None` unless its steps have valid arguments and the
-    /// script ends with the fixed suffix.
+    /// script ends with `self.suffix`, the final steps that shrinking must keep.
     fn decode_if_valid(&self, script: &Value) -> Option<Vec<L::Step>> {
         for step in script.as_array()?.iter().take(self.body_len()) {
             if !self.domain.allows(step) {

@@ -25,11 +25,11 @@ pub const BURST: u16 = 11_000;
 pub(super) enum Tolerance {
     Nothing,
     Panics,
-    /// Panics, and steps that do not compile.
+    /// A script is skipped if it ends in a panic or in a step that does not compile.
     PanicsAndMissingItems,
-    /// The CPU limit of a script, and the total time limit.
+    /// Exceeding the CPU limit of a script, or the total time limit, is harmless.
     Slowness,
-    /// Every time limit, and deadlocks.
+    /// A script is skipped if it exceeds any time limit or deadlocks.
     SlownessAndBlocking,
 }
 
@@ -135,8 +135,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     /// Runs `script` and returns the fault of the step that did not return, if there is one.
     ///
-    /// A probe is not a part of the check. It also runs in a replay, which must tolerate the same
-    /// faults as the search did.
+    /// Such a run only finds out which faults to tolerate, and decides no verdict. It also takes
+    /// place when a stored counterexample is replayed, because the replay must tolerate the same
+    /// faults as the original search.
     fn probe(&mut self, script: &[L::Step]) -> Option<Fault> {
         self.runs += 1;
         let transcript = self.subject.run(script);

@@ -12,7 +12,7 @@ pub enum Verdict {
     Passed,
     /// A script violated the property or panicked.
     Failed(Counterexample),
-    /// A script ended the process in this way.
+    /// A script made the runner's process end. The `Termination` says how the process ended.
     Crashed(Counterexample, Termination),
     /// A script deadlocked or exceeded a time limit.
     TimedOut(Counterexample),

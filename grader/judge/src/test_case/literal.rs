@@ -10,7 +10,7 @@ use serde::ser::{self, Serialize};
 
 type Result<T = Expression> = std::result::Result<T, Error>;
 
-/// The modules of the standard library whose types can be written.
+/// The modules of the standard library whose values a generated test can write as Rust expressions.
 const STD_MODULES: [&str; 6] = ["option", "result", "string", "vec", "collections", "net"];
 
 /// Returns the name and the field values of an enum variant, such as a step and its arguments.
@@ -43,7 +43,8 @@ fn unbox(type_name: &str) -> (&str, bool) {
     }
 }
 
-/// Returns whether the outermost type of a name such as `alloc::vec::Vec<u8>` can be written.
+/// Returns whether a generated test can write a value of the type `type_name` as a Rust expression.
+/// Only the outermost type is examined: `Vec` in `alloc::vec::Vec<u8>`.
 fn has_literal(type_name: &str) -> bool {
     let path = type_name.split(['<', '(', '[']).next().unwrap_or_default();
     match path.split_once("::") {

@@ -24,7 +24,8 @@ pub(crate) struct Batch {
     pub last: u64,
     /// Allocations, as reported by the process itself.
     pub allocations: u64,
-    /// The cost of the batch's inputs, which is not part of the other fields.
+    /// The cost of making the batch's inputs. The measurements in the other fields do not include
+    /// this cost.
     pub inputs: InputCost,
 }
 
@@ -49,8 +50,8 @@ pub(crate) struct BenchProcess {
     timeouts: Timeouts,
     /// The hangs confirmed by the public checks, which reduce the timeouts.
     pub hangs: Hangs,
-    /// The time of the baseline's slowest request (its `peak`), from which the reduced timeouts
-    /// after a hang are derived.
+    /// The time that the baseline took for its slowest request. If the submission has hung before,
+    /// its time limits are reduced according to this time.
     pub reference: Cost,
     /// The highest CPU time and waiting time of any request for the current workload.
     pub peak: Cost,
@@ -197,8 +198,8 @@ impl BenchProcess {
         let cpu_before = process.cpu();
         let waited_before = process.waited();
 
-        // If the submission has hung before, the limits are reduced according to the time that the
-        // reference solution needs for this workload.
+        // `hangs` records whether the submission has hung before. If so, the time limits are
+        // lowered to a multiple of the time that the reference needs for this workload.
         let reference_cost = self.reference;
         let limits = self.hangs.timeouts(self.timeouts, reference_cost);
 

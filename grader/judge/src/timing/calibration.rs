@@ -84,9 +84,9 @@ impl Bench {
 /// `iterations` took the time `cost`. The number grows at most tenfold, since the time may be
 /// superlinear.
 ///
-/// Fails with an inconclusive verdict if making the `inputs` of the larger batch would cost too
-/// much. A shorter batch is no remedy: the request itself would take much of the time, and slow
-/// code could pass.
+/// Fails with an inconclusive verdict if making the `inputs` of the larger batch would take too
+/// much time or memory. Timing a shorter batch instead is not safe: the overhead of requesting the
+/// batch would be much of the measured time, and slow code could pass.
 fn scale_iterations(
     iterations: u64,
     cost: Duration,

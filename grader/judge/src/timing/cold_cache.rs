@@ -26,8 +26,9 @@ pub(crate) struct ColdCacheDetector {
 }
 
 impl ColdCacheDetector {
-    /// The fraction by which a process's second batch in a row may be faster than its first before
-    /// the caches count as cold. Up to 0.05 is normal, and 0.1 to 0.35 means eviction.
+    /// The speed-up above which the CPU caches count as cold. When a process runs two batches in a
+    /// row, the speed-up is the fraction by which the second is faster. Up to 0.05 is normal. A
+    /// speed-up of 0.1 to 0.35 means that the process's data had been evicted from the caches.
     const GAIN: f64 = 0.1;
 
     /// Records the CPU times of one batch of the baseline and one of the submission, which ran in

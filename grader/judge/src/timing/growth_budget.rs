@@ -100,8 +100,8 @@ impl Bench {
     /// to `sampling` the exponent k for which these times best fit size to the power k.
     ///
     /// Each element of `all_series` holds the submission's process and the measured times for one
-    /// size. The CPU time of this call is reported to `sampling` as effort, which `sampling`
-    /// limits.
+    /// size. `sampling` is also told the CPU time that this sample took (`effort`), so that it can
+    /// limit the total time of measuring.
     fn sample_exponent(
         &self,
         workload: &str,

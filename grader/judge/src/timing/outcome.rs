@@ -36,7 +36,8 @@ pub(super) fn measured(
     (verdict, detail, Some(figures))
 }
 
-/// Adds the points of the plot to a failed outcome. Other outcomes have no plot.
+/// Adds `points`, the measured costs that the report plots, to the outcome of a failed budget. Any
+/// other outcome is returned unchanged, because it gets no plot.
 pub(super) fn with_points(
     mut outcome: Outcome,
     points: impl IntoIterator<Item = Point>,

@@ -7,8 +7,8 @@ use super::settings::Settings;
 use super::stats::{self, Interval, Z};
 use crate::wire::Status;
 
-/// The number of samples that suffices for a verdict if the samples take long, which makes them
-/// less noisy, and are far from the budget's limit.
+/// The number of samples that suffices for a verdict if two conditions hold. The samples take long,
+/// which makes them less noisy, and their values are far from the budget's limit.
 const MIN_LONG_SAMPLES: usize = 5;
 
 /// The fewest samples that are taken for a budget, however long each sample takes.
@@ -58,7 +58,8 @@ impl Sampling {
     }
 
     /// Returns whether sampling must stop because it has taken too many samples or too much CPU
-    /// time. CPU time alone never ends the sampling, or the slowest code would be left undecided.
+    /// time. The limit on CPU time applies only after a minimum number of samples, since the
+    /// slowest code would otherwise get no verdict.
     pub(crate) fn is_spent(&self) -> bool {
         let count = self.samples.len();
         if count >= self.settings.max_samples {
@@ -100,8 +101,8 @@ impl Sampling {
         }
     }
 
-    /// Returns the verdict and the range of the samples, if the whole range, without outliers, is
-    /// at least `margin` away from the limit.
+    /// Decides the budget from the range of the samples, without outliers. Returns the verdict and
+    /// that range if the whole range is at least `self.margin` away from the limit.
     fn decide_by_range(&self) -> Option<(Status, Interval)> {
         if self.samples.len() < MIN_SAMPLES {
             return None;

@@ -10,15 +10,16 @@ use super::clock;
 pub struct Settings {
     /// Minimum CPU time of one baseline batch.
     pub batch: Duration,
-    /// Untimed iterations before each batch, as a fraction of the batch.
+    /// The number of untimed iterations before each batch, as a fraction of the batch's iterations.
     pub warm_up: f64,
     /// The number of times that the batch size may triple because batches were timed with cold CPU
     /// caches.
     pub cold_retries: u32,
-    /// The submission's CPU time for one batch at which batches stop growing.
+    /// Once one batch takes the submission this much CPU time, the number of iterations per batch
+    /// is not raised any further.
     pub longest: Duration,
     /// The number of batches after which a workload is set up again, so that its state does not
-    /// keep building up. A measurement on an idle host needs fewer batches.
+    /// keep building up. On an idle host, a measurement ends before it reaches this number.
     pub max_age: u64,
     /// The most runs with which one batch size is tried during calibration.
     pub calibration_runs: usize,
@@ -28,7 +29,8 @@ pub struct Settings {
     pub long: Duration,
     /// The number of samples after which an undecided budget is inconclusive.
     pub max_samples: usize,
-    /// Total CPU time after which a few samples suffice, if they are far from the limit.
+    /// The total CPU time after which sampling may stop early. A few samples then decide the
+    /// verdict, provided that they are far from the budget's limit.
     pub effort: Duration,
     /// Total CPU time after which the result is inconclusive, once there are `min_samples`.
     pub max_effort: Duration,
@@ -56,8 +58,9 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// Returns whether a batch that took the time `length` is too short or clearly long enough, so
-    /// that calibration need not time it again.
+    /// Returns whether calibration can trust one timing of a batch, which took the time `length`.
+    /// That is so if `length` is below the minimum time of a batch, or more than 8 times that
+    /// minimum. A batch in between is timed again.
     pub(super) fn is_settled(&self, length: Duration) -> bool {
         length < self.batch || length > self.batch * 8
     }
@@ -68,9 +71,12 @@ impl Settings {
         iterations + (iterations as f64 * self.warm_up) as u64
     }
 
-    /// Returns one duration for a batch of the baseline and a batch of the submission
-    /// (`candidate`), for comparison with [`Self::batch`]. The duration is the baseline's time,
-    /// unless the submission is so slow that its batches reach [`Self::longest`] first.
+    /// Combines the times of one batch of the baseline and one of the submission (`candidate`) into
+    /// a single duration, which calibration compares with [`Self::batch`].
+    ///
+    /// The result is normally the baseline's time. For a very slow submission, the result is the
+    /// submission's time, scaled so that [`Self::longest`] gives exactly `batch`. This keeps the
+    /// submission's batches from growing too long.
     pub(super) fn length(&self, baseline: Duration, candidate: Duration) -> Duration {
         let scale = self.batch.as_secs_f64() / self.longest.as_secs_f64();
         baseline.max(candidate.mul_f64(scale))

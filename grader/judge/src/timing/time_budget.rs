@@ -16,9 +16,11 @@ const UNIT: &str = "times the reference's CPU time";
 /// the verdict, when there are too few samples for a confidence interval.
 const MARGIN: f64 = 0.25;
 
-/// Batches grow by this factor if they were timed with cold caches.
+/// The factor by which the number of iterations per batch is raised if the batches were timed with
+/// cold CPU caches.
 const COLD_FACTOR: u64 = 3;
-/// Batches grow by this factor if they were shorter than calibrated.
+/// The factor by which the iterations of a batch are multiplied if the timed batches were shorter
+/// than calibration had predicted.
 const SHORT_FACTOR: u64 = 2;
 
 /// The samples of a time budget that were taken with one batch size.
@@ -27,7 +29,7 @@ struct Measurement {
     iterations: u64,
     /// The number of earlier measurements that were abandoned because of cold caches.
     cold_retries: u32,
-    /// Whether this measurement was abandoned because of cold caches.
+    /// Whether this measurement was abandoned because its batches were timed with cold CPU caches.
     is_cold: bool,
     pairs: Vec<Pair<Batch>>,
 }
@@ -107,8 +109,8 @@ impl Bench {
     /// (the baseline) and a batch of the submission (the candidate), which take turns going first.
     /// Adds each pair of batches to `measurement`, and the ratio of their times to `sampling`.
     ///
-    /// Stops when no more samples are needed, or sets `measurement.is_cold` and stops if cold CPU
-    /// caches call for a retry with larger batches.
+    /// Stops when no more samples are needed. Also stops, and sets `measurement.is_cold`, if cold
+    /// CPU caches distort the times. The measurement is then retried with larger batches.
     fn take_samples(
         &mut self,
         workload: &str,
@@ -117,15 +119,17 @@ impl Bench {
         sampling: &mut Sampling,
     ) -> Result<(), BenchError> {
         let iterations = measurement.iterations;
-        // A workload that takes new inputs is never retried for cold caches, because making the
-        // inputs fills the caches equally, whichever process ran before.
+        // A workload that gets new inputs for each iteration is never retried for cold caches.
+        // Creating the inputs leaves the caches in the same state, whichever process ran before.
         let may_retry =
             measurement.cold_retries < self.settings.cold_retries && !self.baseline.takes_inputs;
 
-        // A workload's age is the number of iterations since its set-up. State builds up and may
-        // slow the workload down, so the workload is set up again at `max_age`. Each retry for cold
-        // caches has multiplied the batch size by `COLD_FACTOR`, which is divided out so that the
-        // maximum age stays the same.
+        // A workload's *age* is the number of iterations since its set-up. State builds up and may
+        // slow the workload down, so the workload is set up again before it exceeds `max_age`.
+        //
+        // The setting `max_age` counts batches of the original size. Each retry for cold caches has
+        // multiplied `iterations` by `COLD_FACTOR`, so divide by that factor to get the original
+        // size.
         let max_age =
             self.settings.max_age * iterations / COLD_FACTOR.pow(measurement.cold_retries);
 

@@ -65,8 +65,7 @@ impl StudentResult {
 pub(super) struct Group {
     pub(super) rows: Vec<usize>,
     /// An example failure: the index of one member in the class's table, and the text of one of
-    /// that member's failures. `None` for a group of one student, which bounds the size of the
-    /// page.
+    /// that member's failures. A group of one student gets no example, to keep the page small.
     pub(super) example: Option<(usize, String)>,
 }
 
@@ -76,7 +75,8 @@ pub(super) struct Suspect<'a> {
     pub(super) check: &'a CheckStats,
     pub(super) strong: Ratio,
     pub(super) others: Ratio,
-    /// The strong students who fail the check, as indices into the class's table.
+    /// The students who fail this check although they pass most other checks, as indices into the
+    /// class's table.
     pub(super) rows: Vec<usize>,
 }
 
@@ -128,9 +128,9 @@ impl ExerciseStats {
                 failed.push(position);
             }
 
-            // Results are used to find unfair checks, and unwritten code says nothing about that.
-            // A failure therefore counts only if the student has begun, the check ran, and it did
-            // not end in a `todo!()`.
+            // The recorded results serve to find unfair checks, and code that was never written
+            // says nothing about fairness. So a failure is recorded only if the student has begun
+            // the exercise, the check ran, and the check did not end in a `todo!()`.
             let is_written = passed
                 || (is_started
                     && check.verdict != Verdict::NotRun
@@ -162,9 +162,9 @@ impl ExerciseStats {
         position
     }
 
-    /// Returns the checks that may be unfair: strong students, who pass most other checks, fail
-    /// them often, and at least twice as often as the exercise's other checks. `rows` has the
-    /// totals of each student.
+    /// Returns the checks that may be unfair. A check is suspect if strong students fail it often,
+    /// and at least twice as often as they fail the exercise's other checks. A strong student is
+    /// one who passes most other checks. `rows` has the totals of each student.
     pub(crate) fn suspects(&self, rows: &[Row]) -> Vec<Suspect<'_>> {
         let mut all: Vec<_> = self
             .checks
@@ -251,7 +251,7 @@ fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
 }
 
 /// Joins the `lines` of an example failure, shortened for the class page. Excess lines are cut from
-/// the middle, because the first lines name the failure and the last lines expose it.
+/// the middle, because the first lines name the failure and the last lines show what went wrong.
 fn shorten(mut lines: Vec<String>) -> String {
     values::fit(&mut lines, EXAMPLE_COLUMNS);
     if lines.len() > EXAMPLE_LINES {

@@ -27,11 +27,12 @@ struct Rank {
     /// Whether the check is a budget. Wrong results should be fixed before performance.
     is_budget: bool,
     is_minor_lint: bool,
-    /// Whether the check hangs, and so do checks of unrelated requirements. A wrong answer then
-    /// says more about the cause.
+    /// Whether the check hangs, and checks of unrelated requirements hang too. A check that gave a
+    /// wrong answer is then a better clue to the bug than this check.
     is_one_of_many_hangs: bool,
-    /// Whether the failure is unrelated to the cap: the check is not critical, and no failed
-    /// critical check tests its requirement or calls that requirement's function.
+    /// Whether the failure is unrelated to the cap. That is so if the check is not critical, and no
+    /// failed critical check tests the same requirement or calls the function that this requirement
+    /// is about.
     is_unrelated_to_cap: bool,
     has_several_requirements: bool,
 }
@@ -144,7 +145,8 @@ fn counterexample_length(check: &CheckScore) -> (usize, usize) {
 /// The sections are sorted by the [`Rank`] of their first failure, which puts the most informative
 /// failure first, and then by the position of their requirement in the statement.
 pub(crate) fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
-    // If a critical check did not pass, the failures that may explain this rank first.
+    // If a critical check did not pass, the points are capped. Failures that are related to that
+    // check then rank before unrelated failures.
     let ranking = Ranking::new(exercise, exercise.failed_critical());
     let mut failures = group(exercise);
     failures.sort_by_cached_key(|failure| (ranking.rank(failure), !failure.is_critical()));

@@ -46,9 +46,11 @@ pub(crate) fn only_candidate<'c>(
     }
 }
 
-/// Returns the requirements that the failure of `check` is most likely about. Of its
-/// [`candidates`], the requirements that it can be about, these are the ones that another failed
-/// check shows to be broken. If no other check does, returns all candidates.
+/// Returns the requirements that the failure of `check` is most likely about.
+///
+/// The [`candidates`] are all the requirements that the failure can be about. If other failed
+/// checks show some candidates to be broken, only those candidates are returned. Otherwise all
+/// candidates are returned.
 ///
 /// This is only a likelihood, since a submission can have several mistakes.
 pub(crate) fn suspects<'c>(

@@ -34,8 +34,8 @@ pub struct Row<'d> {
     pub(super) node: Option<usize>,
     /// The IDs of the messages that are sent in this row.
     pub(super) sent: Vec<u32>,
-    /// The short form of each node's new state, by node index, for the nodes whose short form
-    /// changed in this row.
+    /// The badges to draw in this row, by node index. A badge is a short form of a node's state.
+    /// Only the nodes whose badge changed in this row are listed.
     pub(super) badges: BTreeMap<usize, &'d str>,
     pub(super) after: Snapshot<'d>,
 }
@@ -66,7 +66,8 @@ pub struct Run<'d> {
     pub(super) nodes: &'d [String],
     pub(super) rows: Vec<Row<'d>>,
     pub(super) messages: BTreeMap<u32, Message<'d>>,
-    /// Whether the first row stands for omitted events.
+    /// Whether the first row, which summarises everything before the other rows, includes events
+    /// that were left out of the diagram.
     pub(super) truncated: bool,
 }
 
@@ -101,8 +102,9 @@ impl<'d> Run<'d> {
             }
         }
 
-        // Replace the leading rows with a single row. These are the rows of the earlier events, and
-        // all rows before the last `max_rows`. Omitting a row of a step makes the run `truncated`.
+        // Merge the rows that are not shown into the single first row. The rows of
+        // `diagram.earlier` are never shown. Of the rows of the steps, only the last `max_rows` are
+        // shown, and `truncated` records that there were more.
         let last_excess_row = (run.rows.len() - 1).saturating_sub(max_rows);
         run.truncated |= last_excess_row > last_earlier_row;
         run.merge_rows_through(last_excess_row.max(last_earlier_row));
@@ -128,8 +130,9 @@ impl<'d> Run<'d> {
         });
     }
 
-    /// Puts `event`, which happens at `node`, into the last row if that row has no event yet, and
-    /// otherwise into a new row. Returns the states after that row, for the caller to update.
+    /// Puts `event`, which happens at `node`, into the last row of the diagram if that row has no
+    /// event yet, and otherwise into a new row. Returns the snapshot of the nodes and the network
+    /// after that row, so that the caller can apply the event to it.
     fn place(&mut self, event: &'d Event, node: Option<usize>) -> &mut Snapshot<'d> {
         if self.last_row().event.is_some() {
             self.push_row();

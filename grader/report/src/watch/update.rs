@@ -44,7 +44,7 @@ pub enum Change {
     Fixed,
     /// The check passed and now fails.
     Broke,
-    /// The check fails again, or on its first run.
+    /// The check does not pass, and either did not pass in the previous run or has no previous run.
     Failing,
     /// The check passes again or on its first run, or is inconclusive.
     None,

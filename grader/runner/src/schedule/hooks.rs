@@ -2,9 +2,10 @@
 
 /// The timeout value that stands for a futex wait without a timeout.
 pub const NO_TIMEOUT: u64 = u64::MAX;
-/// The result of [`Hooks::wait`] after a wake.
+/// The return value of [`Hooks::wait`] if the waiting thread was woken.
 pub const WOKEN: i32 = 0;
-/// The result of [`Hooks::wait`] if the kernel must perform the wait.
+/// The result of [`Hooks::wait`] if the scheduler does not emulate a futex wait, so that the caller
+/// must make the real system call.
 pub const NOT_EMULATED: i32 = -1;
 
 /// The functions that `instrumentation/callbacks.rs` calls during a race, on any thread.

@@ -36,7 +36,8 @@ fn run_with(schedule: Schedule, operations: Operations<'_>, helper: Option<&dyn 
     }
 }
 
-/// Describes the turn that `switch` has ended.
+/// Converts `switch`, the record that a thread stopped, to a turn: a stretch in which one thread
+/// ran. The turn says why the thread stopped, and at which line of the submission.
 fn to_turn(switch: Switch) -> Turn {
     let end = match switch.stop {
         Stop::Preempted => End::Preempted,

@@ -44,13 +44,15 @@ static HOOKS: Hooks = Hooks {
     enter,
 };
 
-/// Held during a race, because the hooks are global.
+/// A lock that is held during a race. Only one race can run at a time, because the functions that
+/// instrumented code calls (the hooks) are global.
 static EXCLUSIVE: Mutex<()> = Mutex::new(());
 
 thread_local! {
     /// The index of this thread in the race.
     static INDEX: Cell<Option<usize>> = const { Cell::new(None) };
-    /// Whether this thread runs the scheduler, whose own atomic operations call the hooks too.
+    /// Whether this thread is executing the scheduler's own code. That code has atomic operations
+    /// too, which call back into the scheduler like those of the submission.
     static IS_INSIDE: Cell<bool> = const { Cell::new(false) };
     /// Whether this thread's atomic operations are counted as places at which the thread can be
     /// preempted.
@@ -123,7 +125,8 @@ fn take_part(index: usize, work: &mut dyn FnMut(), panics: &Mutex<Vec<Box<dyn An
     INDEX.set(None);
 }
 
-/// Gives up the turn of `thread`, which must be this thread, and does not wait for the next one.
+/// Lets another thread of the race run in place of `thread`, which must be the calling thread and
+/// gets the new `status`. Returns without waiting until `thread` may run again.
 fn suspend(thread: usize, status: Status) {
     without_hooks(|| Locked::with_turn(thread).update(|state| state.suspend(thread, status)));
 }
@@ -143,7 +146,8 @@ pub fn counted<T>(is_counted: bool, code: impl FnOnce() -> T) -> T {
 pub enum Job {
     /// Run the tasks that are ready, without advancing a paused clock.
     RunTasks,
-    /// Neither operation can run: drive the runtime until one can.
+    /// Drive the async runtime until one of the two racing operations can continue. At present
+    /// neither can.
     Wait,
 }
 
@@ -226,7 +230,8 @@ extern "C" fn point() {
 }
 
 /// The hook that is called when a thread yields. Such a thread may be waiting for another thread in
-/// a loop, so the yield brings the next switch closer.
+/// a loop. So a yield counts as `YIELD_COST` atomic operations, which makes the scheduler switch
+/// threads sooner.
 extern "C" fn spin() {
     step(|state, thread| state.spend(thread, YIELD_COST));
 }
@@ -289,7 +294,8 @@ extern "C" fn leave() {
     }
 }
 
-/// Waits for this thread's turn after a blocking call.
+/// Waits until the race's scheduler lets this thread run again, after the thread has returned from
+/// a blocking call.
 extern "C" fn enter() {
     step(|_, _| {});
 }

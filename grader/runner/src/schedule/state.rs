@@ -22,15 +22,15 @@ pub struct Plan {
     pub pauses: [Option<u32>; 2],
     /// Whether to capture a backtrace at each switch.
     pub locates: bool,
-    /// Whether the last preemption is recorded but not carried out. Nothing is recorded after that
-    /// preemption.
+    /// Whether the last preemption is recorded but not carried out. Its source line can then be
+    /// found even if the preemption would cause a hang. Nothing is recorded after that preemption.
     pub is_dry: bool,
 }
 
 /// The reason why a thread stopped running.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stop {
-    /// The plan preempted the thread.
+    /// The schedule preempted the thread.
     Preempted,
     /// The thread blocked or was spinning.
     Waited,
@@ -65,11 +65,11 @@ pub struct Record {
 pub enum Status {
     /// The thread runs, or waits for its turn.
     Ready,
-    /// The thread starts when the other operation has returned.
+    /// The thread has not started. It starts when the other operation of the race has returned.
     Held,
     /// The thread waits for a wake of the futex at this address.
     Futex(usize),
-    /// The thread is in another blocking call.
+    /// The thread is in a blocking call other than a futex wait.
     Outside,
     /// The helper thread, which drives an async runtime, waits until it is needed.
     Standby,
@@ -91,7 +91,7 @@ pub struct State {
     pub tasks_are_due: bool,
     /// The record so far.
     pub record: Record,
-    /// The operation that ran last.
+    /// The index of the racing operation that ran last, 0 or 1.
     current: usize,
     /// The number of atomic operations since the last switch between threads. A yield counts as
     /// many operations. See [`MAX_STREAK`].
@@ -225,7 +225,8 @@ impl State {
         }
     }
 
-    /// Remembers why and where `thread` stops, in case this turns out to be a switch.
+    /// Remembers why and where `thread` stops running. The stop is added to the record later, if
+    /// another thread runs next.
     fn note_stop(&mut self, thread: usize, stop: Stop) {
         if thread == HELPER || !self.is_recording {
             return;
@@ -235,7 +236,8 @@ impl State {
         self.pending_stop = Some((stop, backtrace));
     }
 
-    /// Adds the remembered stop, if any, to the record as a switch.
+    /// Moves `pending_stop`, the reason why the current thread last stopped, into the race's list
+    /// of switches between threads. Does nothing if no stop is pending.
     fn record_stop(&mut self) {
         let Some((stop, backtrace)) = self.pending_stop.take() else {
             return;

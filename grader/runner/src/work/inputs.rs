@@ -12,8 +12,9 @@ use super::{Work, work};
 pub(super) type MakeInputs = Box<dyn Fn(u64)>;
 
 thread_local! {
-    /// The input function of the operation that [`work_on`] boxed last. A [`Work`] is a plain
-    /// closure, so it cannot carry a second function.
+    /// The function that makes the inputs of the workload that [`work_on`] created last. The
+    /// function is kept here because a [`Work`] is a plain closure, which cannot carry a second
+    /// function.
     static LATEST: RefCell<Option<MakeInputs>> = const { RefCell::new(None) };
 }
 
@@ -57,8 +58,8 @@ pub fn work_on<I: 'static>(
     })
 }
 
-/// Takes the function that makes the inputs of the operation that was boxed last. Returns `None` if
-/// that operation takes no inputs.
+/// Takes the function that makes the inputs of the workload that was set up last. Returns `None` if
+/// that workload takes no inputs.
 pub(super) fn take_latest() -> Option<MakeInputs> {
     LATEST.take()
 }

@@ -2,11 +2,17 @@
 
 use super::{Work, work};
 
-/// The environment variable that holds the number of extra calls per operation and unit of size.
-/// It has the effect of scanning the input in each step: the exponent of growth rises by up to 1.
+/// The environment variable that slows a workload down on purpose. Each call of the workload's
+/// operation is accompanied by extra calls, whose number is the variable's value times the input
+/// size.
+///
+/// The effect is that of scanning the whole input in each call: the exponent of growth rises by up
+/// to 1.
 pub const SLOWDOWN: &str = "MOULINETTE_SLOWDOWN";
 
-/// Sets up a workload with the slowdown that the environment asks for, if any.
+/// Sets up a workload by calling `make` with `size`. If the environment variable
+/// `MOULINETTE_SLOWDOWN` is set, the workload is slowed down by extra calls, in order to test the
+/// budgets.
 pub(super) fn prepare(make: fn(usize) -> Work, size: usize) -> Work {
     match requested_rate() {
         Some(rate) => {

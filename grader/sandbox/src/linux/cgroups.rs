@@ -136,8 +136,9 @@ impl Cgroups {
         Ok(())
     }
 
-    /// Returns the directory of a slot's group in each of [`Self::roots`], with a name such as
-    /// `4711-0-slot-007-ns4026531836`.
+    /// Returns the directories of the control group of the sandbox slot `slot`, one in each of
+    /// [`Self::roots`]. A name such as `4711-0-slot-007-ns4026531836` starts with this process's
+    /// ID.
     fn directories(&self, slot: u32) -> Vec<PathBuf> {
         let name = format!(
             "{}-{}-slot-{slot:03}{}",

@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 /// hierarchies.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Group {
-    /// The file that lists and accepts members, in each hierarchy.
+    /// For each hierarchy, the path of the file that lists the group's processes. A process joins
+    /// the group through that file.
     pub(crate) members: Vec<OsString>,
     /// The file with the `oom_kill` counter.
     pub(crate) events: OsString,

@@ -179,7 +179,8 @@ impl Layers {
     }
 }
 
-/// Returns the state of a layer, given the probe's result for it.
+/// Returns the state of a sandbox layer. `probed` is the result of trying the layer on this host. A
+/// layer that is listed in `without` is switched off.
 fn state_of<T>(layer: LayerName, probed: &Result<T, String>, without: &Without) -> LayerState {
     if without.contains(&layer) {
         return LayerState::Off;

@@ -75,10 +75,12 @@ impl Pipes {
     }
 
     /// Writes the job's input and collects its output, until the supervisor has sent its report,
-    /// has died or has stayed stopped. Returns the output and the report.
+    /// has died, or has been suspended for too long (as by `SIGSTOP`). Returns the output and the
+    /// report.
     ///
-    /// Asks the supervisor to kill the job if the job is cancelled, if its watchdog finds that it
-    /// makes no progress (a stall), or if output that is needed exceeds the size limit.
+    /// Asks the supervisor to kill the job in three cases: the job is cancelled, its watchdog finds
+    /// that it makes no progress (a stall), or an output that must be complete, such as a
+    /// compiler's, exceeds the size limit.
     pub(crate) async fn communicate(mut self, job: &Job, supervisor: Pid) -> io::Result<Received> {
         let capture = RefCell::new(Capture::new(job));
         // This token is cancelled with the job, or by an output stream that exceeds its limit.
@@ -119,7 +121,7 @@ impl Pipes {
         };
 
         // `transfer` is polled only to keep the data moving. The report is empty if the supervisor
-        // died, and `None` if it stays stopped.
+        // died, and `None` if the supervisor stays suspended.
         let report = tokio::select! {
             biased;
             report = receive_report => Some(empty_if_disconnected(report)?),
@@ -184,7 +186,8 @@ impl OutputPipe {
     }
 }
 
-/// Turns the errors that a dead supervisor causes into an empty report.
+/// Returns the supervisor's `report`, or an empty report if reading failed because the supervisor
+/// has died. Other errors are passed on.
 fn empty_if_disconnected(report: io::Result<Vec<u8>>) -> io::Result<Vec<u8>> {
     let Err(error) = report else {
         return report;

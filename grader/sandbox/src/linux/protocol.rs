@@ -17,7 +17,8 @@ pub(crate) const ARGUMENT: &str = "__sandbox";
 pub(super) const CHANNEL_IN: i32 = 3;
 /// The file descriptor to which a sandboxed program writes the messages of its channel.
 pub(super) const CHANNEL_OUT: i32 = 4;
-/// The descriptor of the supervisor's control socket, and of the error pipe in *enter*.
+/// The file descriptor of the supervisor's control socket. In the stage *enter*, which confines the
+/// job and starts its program, the same number is the pipe for errors.
 ///
 /// The supervisor writes the program's process ID (four bytes, big-endian), and later a JSON
 /// [`Report`]. The grader shuts its side down to stop the job.
@@ -59,7 +60,8 @@ pub(super) struct Policy {
     pub(crate) children: bool,
     /// Whether resource limits and no-new-privs are applied.
     pub(crate) confined: bool,
-    /// The resource limits that the host does not let a process lower, by layer name.
+    /// The resource limits that the host does not let a process lower, so that the job skips them.
+    /// Each has the name under which it is listed among the sandbox's layers, such as `rlimit-as`.
     pub(crate) refused_limits: Vec<String>,
     /// The optional layers to apply.
     pub(crate) isolation: Isolation,
@@ -96,7 +98,7 @@ pub(super) enum Stage {
     Supervised(i32),
     /// Execute the program for a judge. Errors go to standard error.
     Launched,
-    /// End every process of the policy's user and control group.
+    /// End every process that runs as the job's user or in the job's control group.
     Cleanup,
     /// Detect the available layers.
     Probe,
@@ -224,7 +226,8 @@ pub(crate) enum Owner {
 /// error says why a layer is unavailable.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Support {
-    /// The way in which namespaces can be created.
+    /// Whether namespaces can be created as root or within an unprivileged user namespace, or the
+    /// reason why neither works.
     pub(crate) namespaces: Result<Owner, String>,
     /// The Landlock ABI version.
     pub(crate) landlock: Result<i32, String>,

@@ -11,8 +11,8 @@ use std::path::Path;
 
 use procfs::process::Process;
 
-/// A range of user IDs for jobs. The range is followed by equally many reserved IDs, which
-/// [`guard`] returns.
+/// A range of user IDs for jobs. Equally many IDs after the range are reserved for the processes
+/// that kill the jobs; see [`guard`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct UserRange {
     pub(crate) first: u32,
@@ -38,7 +38,9 @@ impl UserRange {
         (self.first..self.first + self.count).contains(&uid)
     }
 
-    /// Returns the user of a slot, in a container whose users start at `offset`.
+    /// Returns the user ID that is reserved for the sandbox slot `slot`. In this container, slot 0
+    /// gets the ID at position `offset` of the range. Later slots get the following IDs, wrapping
+    /// around at the end of the range.
     pub(crate) fn user(self, offset: u32, slot: u32) -> u32 {
         self.first + (offset % self.count + slot) % self.count
     }

@@ -262,8 +262,9 @@ fn find_modules(sources: &Sources, targets: &Targets) -> Files {
         // A macro that contains `mod $name` can declare any module.
         let may_declare_any = code.contains("mod $");
 
-        // Take each file whose module names all occur after `mod`, or whose file name ends a
-        // string, as in an `include!` or a `#[path]`.
+        // Take each file that the code declares or quotes. For `src/a/b.rs`, that means that both
+        // `mod a` and `mod b` occur, or that a string ends with `b.rs`, as in an `include!` or a
+        // `#[path]`.
         let newly_used: Files = unused
             .extract_if(.., |path, _| {
                 let mut roots = root_folders.iter();

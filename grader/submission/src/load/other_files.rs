@@ -63,14 +63,15 @@ pub(super) fn read(layout: &Layout, submission: &Submission) -> OtherFiles {
         other.exercises.insert(id.clone(), files);
     }
 
-    // Read the files outside all exercises. `unassigned` lists each subfolder too, so one level of
-    // each folder is enough.
+    // Read the files outside all exercises. `unassigned` has every folder that belongs to no
+    // exercise, including nested folders. So each folder is read only to a depth of 1.
     for folder in &layout.unassigned {
         other.outside.add_folder(&folder.path, &folder.name, 1);
     }
 
-    // An archive in the upload is not text, so it was just listed as left out. Remove it from that
-    // list, since its contents were read as a folder.
+    // An archive inside the upload appears twice: as a file, and as a folder of the same name with
+    // its contents. The file is not text, so it was just listed as left out. Remove it from that
+    // list, since its contents were read.
     for folder in layout.unassigned.iter().chain(exercise_folders) {
         other.outside.left_out.remove(&folder.name);
     }

@@ -65,8 +65,9 @@ pub(super) fn read(
     }
     let files = files::read(upload, exercise, limits)?;
 
-    // Do not complete an upload that has a crate root of its own, or that is meant as a whole
-    // crate.
+    // Do not complete the upload if its library has another root file than the starter's, which
+    // would then be graded in place of the student's work. Nor complete an upload that is meant as
+    // a whole crate, with its own manifest.
     if has_other_root(&files, exercise) || is_meant_as_crate(&files, exercise) {
         return Ok(None);
     }
@@ -180,8 +181,9 @@ pub(super) fn unknown_files_reason(outcome: &LoadOutcome) -> Option<&Message> {
     Some(&finding.message)
 }
 
-/// For each program that the student has moved into `src/bin`, records the program's original path
-/// as uploaded too. The starter's copy of the program would otherwise be added and graded.
+/// For each program that the student has moved into `src/bin`, records that the upload also
+/// supplies the program's path in the starter, such as `src/main.rs`. Otherwise the starter's copy
+/// of the program would be added and graded.
 fn replace_moved_programs(sources: &mut Sources, exercise: &Exercise) {
     for (path, name) in sources.uploaded_as.clone() {
         if let Some(program) = files::moved_program(&path, exercise) {
@@ -270,9 +272,9 @@ fn has_declared_root(sources: &Sources) -> bool {
     false
 }
 
-/// Returns whether the student's library has its root in a `lib.rs` that is not the starter's root
-/// file, `exercise.entry`. If the starter completed such an upload, the starter's root file would
-/// be graded in place of the student's work.
+/// Returns whether the upload's library has its root in a `lib.rs` other than the starter's root
+/// file, `exercise.entry`. The starter's files must not be added to such an upload, because the
+/// starter's root file would be graded in place of the student's work.
 fn has_other_root(files: &[File], exercise: &Exercise) -> bool {
     let is_library = targets::entry_program(exercise).is_none();
     if !is_library {
@@ -316,15 +318,15 @@ fn collect<'a>(
     places: &'a [Place],
     exercise: &Exercise,
 ) -> Result<BTreeMap<&'a str, &'a File>, Vec<Finding>> {
-    // `own_files` lists the files of which tests see the submission's own copy, such as data that
-    // students edit.
+    // Tests normally see the course's copy of a file. For the paths in `own_files`, such as data
+    // that students edit, tests see the submission's copy.
     let own_files = &exercise.tests.own_files;
     let mut placed = BTreeMap::new();
     let mut findings = Vec::new();
     for (file, place) in files.iter().zip(places) {
         let name = file.name.as_str();
         let message = match place {
-            // For any other test or example, the uploaded copy does not matter, since the course's
+            // Ignore an uploaded test or example that is not in `own_files`, since the course's
             // copy is used.
             Place::At(path) if is_outside_build(path) && !own_files.contains(path) => continue,
             Place::At(path) => {
@@ -404,9 +406,10 @@ fn add(sources: &mut Sources, path: &str, file: &File) {
 /// path in the crate is unknown or ambiguous. `places` has the result of the search for that path,
 /// for each of the `files`.
 fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
-    // The upload was first read as a whole crate. That reading could not see the modules that the
-    // starter's files declare, so it may have reported a file as an ungraded copy of another file
-    // (`MISPLACED_ENTRY`). Withdraw that finding if the file has a path in the crate after all.
+    // Before the upload was recognised as partial, it was read as a whole crate. That reading could
+    // not see the modules that the starter's files declare. It may therefore have reported a
+    // module's file as an ungraded copy of another file (`MISPLACED_ENTRY`). Withdraw that finding
+    // if the file has a path in the crate after all.
     let is_placed = |name: &String| places.contains(&Place::At(name.clone()));
     sources
         .findings
@@ -436,8 +439,9 @@ fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
             Place::At(_) | Place::Unknown => continue,
         };
 
-        // An earlier finding about the file keeps its message, which says more: the message may
-        // name the graded file of which this file is a copy. Only the finding's rule ID changes.
+        // A file gets no second finding. An earlier message is kept, because it may name the graded
+        // file of which this file is a copy. If the earlier finding is a `MISPLACED_ENTRY`, only
+        // its rule ID changes.
         let mut earlier = sources.findings.iter_mut();
         match earlier.find(|finding| finding.file == *name) {
             Some(finding) if finding.rule == MISPLACED_ENTRY => finding.rule = UNPLACED_FILE.into(),

@@ -99,8 +99,9 @@ pub(super) fn exercise(
         // `finish` returns this outcome, unless a read failed because of the host.
         return reader.finish(|_| LoadOutcome::Malformed(vec![finding]));
     }
-    // A submission's build script is never run. Record it as skipped, which is reported only if the
-    // build needs it. With `generated`, the reference's build script supplies the outputs instead.
+    // A submission's build script is never run. Record the script as skipped, which the student is
+    // told only if the build needs it. That is unnecessary if the exercise sets `generated`,
+    // because the reference's build script then supplies the outputs.
     if !exercise.generated && folder.join(BUILD_SCRIPT).exists() {
         let skipped = &mut reader.sources.skipped;
         skipped.insert(BUILD_SCRIPT.to_owned(), msg!("files-build-script"));
@@ -163,10 +164,11 @@ struct Reader<'a> {
     folder: PathBuf,
     limits: &'a LoadLimits,
     sources: Sources,
-    /// The words in the loaded files. Any word may be the name of a module.
+    /// The words in the loaded files. Any word may be the name of a module, such as `list` for
+    /// `list.rs`.
     words: HashSet<String>,
-    /// The words on lines with a string literal. Any word may be part of the path of an included
-    /// file.
+    /// The words on the source lines that contain a string literal. Any of these words may be part
+    /// of the path of an included file.
     quoted_words: HashSet<String>,
     loaded_bytes: u64,
     listed_entries: usize,
@@ -327,9 +329,11 @@ impl<'a> Reader<'a> {
         self.words.extend(words(text).map(str::to_owned));
     }
 
-    /// Returns whether the loaded code may refer to the file or folder at `path`, because the code
-    /// has every word of its name. For a file that cannot be a module, only the lines with a string
-    /// literal count.
+    /// Returns whether the loaded code may refer to the file or folder at `path`. That is so if
+    /// every word of the file's or folder's name occurs in the code.
+    ///
+    /// A file that cannot be a module, such as `data.txt`, is only looked for in the lines of code
+    /// that have a string literal.
     fn is_named(&self, path: &str, is_dir: bool) -> bool {
         if path == "target" {
             return false;
@@ -387,6 +391,7 @@ impl<'a> Reader<'a> {
     /// Records the modules that only a case-insensitive file system finds, as on macOS and Windows.
     ///
     /// With `mod clock;` and a file `src/Clock.rs`, the path `src/clock.rs` is marked as skipped.
+    /// `unnamed` lists the files that were not loaded, because no loaded file refers to them.
     fn note_wrong_case(&mut self, unnamed: Vec<Listed>) {
         let mut paths: Vec<String> = self.sources.files.keys().cloned().collect();
         paths.extend(unnamed.into_iter().map(|listed| listed.path));
@@ -422,8 +427,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Adds a file to the sources, as code or as an asset. The words of code may name further
-    /// files.
+    /// Adds the file at `path` to the sources, as code or as an asset. The words in a Rust file are
+    /// recorded too, because they may name further files to load, as in `mod clock;`.
     fn try_load(&mut self, path: &str) -> Result<(), FileError> {
         let bytes = self.read_file(path)?;
         self.reserve(bytes.len() as u64)?;

@@ -83,9 +83,9 @@ pub fn read_versions(
         // The order is certain only if the times of the copies are known and all differ.
         is_ordered &= has_falling_times(&history);
 
-        // Without a history, every version keeps the result of the ordinary read. That is wrong if
-        // the copies differ, or if several folders tie for the best rank, which an ordinary read
-        // reports as an error.
+        // An exercise that is not in `histories` keeps the result of the ordinary read in every
+        // version. Add the exercise if its copies differ. Also add it if several folders match
+        // equally well, because the ordinary read has then given only an error.
         let has_different_copies = history.len() > 1;
         let has_tie = best_ranked.len() > 1;
         if has_different_copies || has_tie {
@@ -118,8 +118,8 @@ pub fn read_versions(
 /// A folder that may hold a copy of an exercise.
 struct Candidate<'a> {
     folder: &'a Folder,
-    /// The time of the file or folder at the top of the upload that contains this folder; larger is
-    /// later.
+    /// The time of the upload's top-level file or folder that contains `folder`. A larger number is
+    /// a later time.
     time: Option<u64>,
     /// Whether [`locate`] gives the folder the best rank.
     is_preferred: bool,

@@ -16,12 +16,12 @@ use moulinette_model::ids::ExerciseId;
 /// exercise.
 type ExpectedPackages = BTreeMap<ExerciseId, BTreeSet<String>>;
 
-/// Prevents an unrelated crate from being graded when the upload is a checkout of a whole course,
-/// in which `loops_advanced` may resemble the exercise `loops`.
+/// Prevents an unrelated crate from being graded when the upload is a checkout of a whole course.
+/// For example, the folder `loops_advanced` may be mistaken for the exercise `loops`.
 ///
 /// A folder's label says which exercise the folder seems to hold. This removes the label if the
-/// name of the folder's Cargo package shows that the folder is another crate. `course` has the
-/// folder name that each exercise sets, if any.
+/// name of the folder's Cargo package shows that the folder is another crate. `course` has the path
+/// at which each exercise is expected, if the exercise sets one.
 pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
     // For each exercise that is at its expected path, get the names of the Cargo packages there.
     let expected = find_expected_packages(folders, course);
@@ -30,8 +30,8 @@ pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
         return;
     }
 
-    // If every crate of the upload is an exercise, an unusual package name is only the student's
-    // own choice.
+    // Find out whether the upload has any crate that is not an exercise. If it has none, an unusual
+    // package name is only the student's own choice.
     let has_other_crates = folders.iter().any(|folder| {
         let is_crate = folder.contents == Contents::Crate && package_name(&folder.path).is_some();
         is_crate && (folder.label.is_none() || has_unexpected_package(folder, &expected))
@@ -45,9 +45,9 @@ pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
             continue;
         };
 
-        // Suppose that the exercise's crate is missing or renamed. One shared word in a folder's
-        // name is then not enough to grade another crate of the checkout in its place. The number
-        // of a numbered exercise is enough.
+        // The exercise's own crate may be missing or renamed. Another crate must not be graded in
+        // its place merely because its folder's name shares a word with the exercise
+        // (`Match::Loose`). A numbered exercise is exempt, since its number identifies it.
         let is_exercise_missing = !expected.contains_key(&label.id);
         let shares_only_a_word = label.quality == Match::Loose && label.id.number().is_none();
         let is_unrelated = has_other_crates
@@ -62,8 +62,9 @@ pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
     }
 }
 
-/// Returns whether `folder` seems to hold an exercise that was also found at its expected path, but
-/// in a Cargo package of another name.
+/// Returns whether `folder` seems to hold an exercise, but has another Cargo package name than the
+/// folders at that exercise's expected path. `expected` has the package names of those folders, by
+/// exercise.
 fn has_unexpected_package(folder: &Folder, expected: &ExpectedPackages) -> bool {
     let Some(label) = &folder.label else {
         return false;

@@ -50,7 +50,8 @@ pub(super) struct Rank {
     /// Whether the folder is a subfolder of the upload, and no name inside the upload identifies
     /// the exercise.
     is_unnamed: bool,
-    /// The depth of the folder that has the exercise's name. The upload itself counts as depth 1.
+    /// The depth in the upload of the folder whose name identifies the exercise: this folder or a
+    /// folder above it. The upload itself counts as depth 1, like its direct subfolders.
     name_depth: usize,
     quality: Option<Match>,
     depth: usize,
@@ -144,9 +145,11 @@ impl Folder {
     /// Returns whether the folder may be graded as the exercise in its label, which is the exercise
     /// that the folder seems to hold.
     ///
-    /// The less code a folder has, the clearer its label must be. A crate may inherit its label,
-    /// and loose files need a label of their own. A folder without code must be a subfolder whose
-    /// name starts with the exercise's ID.
+    /// The less code a folder has, the clearer its label must be:
+    ///
+    /// - A crate may inherit its label from a folder above.
+    /// - A folder with loose Rust files needs a label of its own.
+    /// - A folder without code must be a subfolder whose name starts with the exercise's ID.
     pub(super) fn is_candidate(&self) -> bool {
         let Some(label) = &self.label else {
             return false;

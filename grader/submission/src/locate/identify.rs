@@ -182,7 +182,8 @@ pub(crate) fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<(Exerci
     by_name(&package_name(folder)?, course)
 }
 
-/// Returns whether `path` is named like a backup or a copy of the starter code.
+/// Returns whether `path` has a word that suggests a backup or a copy of the starter, such as
+/// `backup2` or `templates`.
 pub(crate) fn is_spare_copy(path: &str) -> bool {
     words(path).iter().any(|word| {
         // `templates` and `backup2` count too.

@@ -53,8 +53,8 @@ pub(super) fn read(
             continue;
         }
 
-        // Transparent macros, such as `thread_local!`, add no code of their own, so their calls are
-        // not listed.
+        // The calls of a few standard macros, such as `thread_local!`, are not listed. These macros
+        // add no code of their own to their input.
         if at >= invocation_end
             && !TRANSPARENT_MACROS.contains(&word)
             && let Some(bracket) = tokens.macro_arguments(at)

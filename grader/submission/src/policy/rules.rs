@@ -118,9 +118,9 @@ impl Restricted {
         Some(format!("{}::{item}", self.module))
     }
 
-    /// Returns the names that `use path::*` imports and that can lead to these restricted items.
-    /// For `std::process::exit`, these are `process` if `path` is `std`, and the restricted items
-    /// if `path` is `std::process`.
+    /// Returns the names that `use path::*` imports and through which code can reach these
+    /// restricted items. For example, if `std::process::exit` is restricted, the `path` `std` gives
+    /// `process`, and the `path` `std::process` gives `exit`.
     pub(super) fn children(&self, path: &[&str]) -> Vec<&'static str> {
         match self.module.split_once("::") {
             Some((library, module)) if path == [library] => vec![module],

@@ -168,7 +168,8 @@ fn expand_paths<'t>(
     expanded
 }
 
-/// Adds to `imports` the names that `use module::*` defines and that can lead to a restricted item.
+/// Handles a glob import, `use module::*`. Adds to `imports` each name in `module` that is an item
+/// which the policy restricts, or a module on the path to such an item.
 fn import_glob<'t>(module: &[&'t str], imports: &mut Imports<'t>) {
     for restricted in RESTRICTED {
         for name in restricted.children(module) {

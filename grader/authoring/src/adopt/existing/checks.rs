@@ -19,7 +19,8 @@ pub(super) fn compare(old: &Course, new: &Course, id: &ExerciseId) -> Vec<String
     let mut lines = Vec::new();
     let mut problems = rubric_problems(new, id, &new_checks);
 
-    // The old checks are unknown if the reference was edited after they were listed.
+    // Reading the old checks fails if the reference was edited after its tests were listed. The
+    // lists of new and removed tests are then left out.
     if let Ok(old_checks) = read_checks(old, id) {
         // `missing_from(a, b)` returns the checks of `a` that `b` lacks.
         let added = missing_from(&new_checks, &old_checks);

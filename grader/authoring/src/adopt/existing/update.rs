@@ -178,7 +178,8 @@ fn describe_files(id: &ExerciseId, merged: &Merged, backups: &str, is_known: boo
             (true, true) => "changed",
             (true, false) => "removed",
         };
-        // Hidden checks and translations are never adopted, so keeping them is no news.
+        // Files such as hidden checks and translations are written by hand, and adoption never
+        // generates them. Keeping such a file is not worth a line.
         let is_written_by_hand = !is_adopted && path.starts_with(&format!("exercises/{id}/"));
 
         // With `Updated` and `Replaced`, the newly adopted file has won. With the other outcomes,

@@ -5,7 +5,8 @@ use proc_macro2::{Delimiter, TokenStream, TokenTree};
 /// The number of tokens that are quoted on each side of a difference.
 const CONTEXT: usize = 5;
 
-/// Returns the words of a starter's file that a translation must not change.
+/// Returns the tokens of a starter's file without its comments. A translation must not change these
+/// tokens. The result is empty unless the file is Rust, Protocol Buffers or TOML.
 pub(super) fn of_file(path: &str, text: &str) -> Vec<String> {
     match path.rsplit('.').next() {
         Some("rs" | "proto") => of_code(text),

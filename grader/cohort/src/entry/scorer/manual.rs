@@ -33,7 +33,8 @@ impl Scorer<'_> {
         let history = self.hand_marks.history(student);
 
         // There is nothing to add if the attempt has no scorecard, or if there are neither manual
-        // criteria nor entries. An absentee always goes on, because an adjustment may give a mark.
+        // criteria nor entries. For an absentee, never return here, because an adjustment may give
+        // a mark.
         let is_absent = automatic.row.status == Status::Absent;
         let is_marked_by_hand = self.sheet().has_criteria() || !history.is_empty();
         let needs_hand_marks = automatic.card.is_some() && is_marked_by_hand;
@@ -137,8 +138,8 @@ impl Scorer<'_> {
         ))
     }
 
-    /// Scores an absentee as if all exercises were missing, so that only what the instructor gave
-    /// counts.
+    /// Scores an absentee as if all exercises were missing, so that only the hand marks `marks` and
+    /// the `adjustments` give points.
     fn mark_absentee<'s>(
         &self,
         student: &'s Student,
@@ -223,9 +224,11 @@ fn withhold_mark(automatic: Entry<'_>, reason: String) -> Entry<'_> {
     }
 }
 
-/// Returns `entry`, a student's result with hand marks. The result is made provisional if
-/// `automatic`, the result without hand marks, was provisional because another attempt with an
-/// inconclusive check may still turn out to be the best.
+/// Returns `entry`, a student's result with hand marks, and makes it provisional if necessary.
+/// `automatic` is the same result without hand marks.
+///
+/// If `automatic` shows that another attempt with an inconclusive check may still turn out to be
+/// the best, `entry` is provisional too.
 fn carry_over_provisional_status<'s>(mut entry: Entry<'s>, automatic: Entry<'s>) -> Entry<'s> {
     // The row's upper bound exceeds the scorecard's only if it comes from another attempt.
     let own_bound = automatic.card.and_then(|card| card.mark_at_most);

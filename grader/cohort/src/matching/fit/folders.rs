@@ -16,8 +16,9 @@ pub(super) fn weigh_folder(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Fit
 /// of the roster. Names are compared exactly, in lower case, and *folded*: without case, accents
 /// and punctuation.
 ///
-/// Only `Id` and `Name` are enough for a match. `Rival` is not, but puts any other match in doubt.
-/// `Similar` is weaker still.
+/// Only `Id` and `Name` are enough for a match. `Rival` means that only the case differs. That is
+/// too weak for a match, but makes a match with another student doubtful. `Similar` is weaker
+/// still.
 fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
     // `ids` are the student's logins, numbers and email address. `same` never matches an empty
     // text.

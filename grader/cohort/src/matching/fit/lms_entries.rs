@@ -8,7 +8,8 @@ use crate::matching::candidate::Candidate;
 use crate::matching::spellings::{self, fold};
 use crate::{Author, Platform};
 
-/// The weakest evidence above none: a number is the same, but no name agrees.
+/// The weakest evidence that an upload is a student's: a number in the upload's name is the
+/// student's number, but the names do not agree.
 const ONLY_A_NUMBER: Evidence = Evidence::Part(0);
 
 /// Returns the whole name and the text after each of its dashes, all without case, accents and
@@ -49,9 +50,11 @@ pub(super) fn weigh_moodle(
     let needs_no_name = candidate.student.name.is_empty() && !has_groups;
 
     // A Moodle number may be a participant's or a group's, so it identifies a person only if the
-    // name agrees. No name is needed under blind marking, where everybody is `Participant`, or if
-    // the roster has no name and there are no groups. An exact name gives `Name` only if the roster
-    // has no Moodle number to decide by.
+    // name agrees. There are two exceptions. Under blind marking, everybody is called
+    // `Participant`. And without groups, the number is enough for a student whose name the roster
+    // lacks.
+    //
+    // An exact name gives `Evidence::Name` only if the roster has no Moodle number for the student.
     let person = if is_same_number && (is_similar_name || is_anonymous || needs_no_name) {
         Evidence::Id
     } else if roster_number.is_empty() && same(&author.name, &candidate.moodle_name) {
@@ -100,10 +103,11 @@ fn weigh_default_group(folded_name: &str, candidate: &Candidate<'_>) -> Fit {
 struct Reading<'a> {
     author: &'a Author,
     folded_name: String,
-    /// Whether this is the only way to split the file's name.
+    /// Whether this is the only way to split the name of the Canvas file into an author's name and
+    /// number.
     is_only: bool,
-    /// Whether the author's name, in the likeliest way to split the file's name, is the name of any
-    /// student or team of the roster.
+    /// Whether the roster has a student or team with the name of the upload's author. If the file's
+    /// name can be split in several ways, the likeliest author is used.
     is_name_on_roster: bool,
 }
 
@@ -112,11 +116,14 @@ struct Reading<'a> {
 ///
 /// A file name such as `ada_2_101_9001_hw.zip` can be split into a name and a user ID in several
 /// ways. Each way is called a reading: `author` is the first, and `author.alternatives` are the
-/// others. Each candidate gets the strongest evidence of any reading, separately for the person and
-/// the team.
+/// others.
+///
+/// A `Fit` has the evidence that the author is the candidate, and the evidence that the author is
+/// the candidate's team. For each of the two, the strongest evidence of any reading counts.
 pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec<Fit> {
-    // `fold` removes case, accents and punctuation. If the name belongs to somebody on the roster,
-    // `weigh_reading` does not accept an equal number alone.
+    // `fold` removes case, accents and punctuation. If the author's name belongs to somebody on the
+    // roster, an equal user ID is not enough for a match: `weigh_reading` then requires that the
+    // name agrees too.
     let folded_name = fold(&author.name);
     let is_name_on_roster = candidates.iter().any(|candidate| {
         let is_team_name = candidate.has_team && candidate.canvas_team == author.name;
@@ -149,9 +156,11 @@ pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec
 /// roster, and the evidence that the file is by the candidate's team. `reading` is one way to split
 /// the file's name into the author's name and user number.
 ///
-/// A Canvas number is always a user's, even under a group's name. The number is enough by itself,
-/// unless the file's name has other readings or the author's name is on the roster. Then the name
-/// must agree too.
+/// A Canvas number always identifies a user, even in a file that has a group's name. The number
+/// alone is enough for a match, with two exceptions, in which the name must agree too:
+///
+/// - The file's name can be split in more than one way.
+/// - The author's name is that of some student or team on the roster.
 fn weigh_reading(reading: &Reading<'_>, candidate: &Candidate<'_>) -> Fit {
     let author = reading.author;
     let roster_number = candidate.number_on(Platform::Canvas);

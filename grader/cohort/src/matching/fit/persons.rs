@@ -7,8 +7,8 @@ use crate::matching::candidate::Candidate;
 use crate::matching::spellings::fold;
 use crate::{Platform, Student};
 
-/// Returns how well `other`, a student of another list, fits each of `candidates`. A student never
-/// fits as a team.
+/// Returns how well `other`, a student from another list, fits each of `candidates`. Only the
+/// persons are compared: `other` is never matched with the name of a candidate's team.
 pub(super) fn weigh_student(other: &Student, candidates: &[Candidate<'_>]) -> Vec<Fit> {
     let folded_name = fold(&other.name);
     let is_name_on_roster = candidates
@@ -29,8 +29,9 @@ pub(super) fn weigh_student(other: &Student, candidates: &[Candidate<'_>]) -> Ve
 /// the name of `other` without case, accents and punctuation, and `is_name_on_roster` says whether
 /// any student of the roster has such a name.
 ///
-/// A shared email address or number identifies a person, unless the rest contradicts it. It is then
-/// only a [`Evidence::Rival`], which is no match but puts any other match in doubt.
+/// A shared email address or number gives `Evidence::Id`, unless the other details contradict it.
+/// It then gives only [`Evidence::Rival`], which is too weak for a match, but makes a match with
+/// another student doubtful.
 fn compare_persons(
     other: &Student,
     folded_name: &str,
@@ -61,9 +62,11 @@ fn compare_persons(
         !names_differ || matches!(other.lms_platform, Platform::Canvas | Platform::Gradescope);
     let shares_number = shares_id || (shares_lms_number && is_lms_number_trusted);
 
-    // It takes both another number and another name to outweigh a shared address. Numbers get
-    // mistyped, so unless the names are similar, a shared number is outweighed by another address,
-    // or by a name that belongs to somebody else on the roster.
+    // A shared email address is contradicted only if both the number and the name differ.
+    //
+    // A shared number is contradicted more easily, because numbers get mistyped. Unless the names
+    // are similar, a different email address is enough. So is a name that belongs to somebody else
+    // on the roster.
     let is_email_contradicted = numbers_differ && names_differ;
     let is_number_contradicted =
         !is_similar_name && (emails_differ || (names_differ && is_name_on_roster));

@@ -228,7 +228,8 @@ impl World {
         text
     }
 
-    /// Returns the forms in which the platform writes the person's cells of the roster.
+    /// Returns the texts by which a download from the platform can refer to `person`, such as their
+    /// name or team. Each text is a cell of the roster, spelled as the platform spells it.
     fn known_names(&self, person: &Person) -> Vec<String> {
         let cells = self.cells(person);
         let [_, name, _, _, team] = &cells;
@@ -344,8 +345,10 @@ impl World {
                 other.id == person.id || (person.has_team() && other.team == person.team)
             };
 
-            // Leave out an upload that nobody could attribute correctly, such as an upload whose
-            // name the roster has for a stranger, but not for any of its authors.
+            // Leave out an upload that nobody could attribute correctly. One example is an upload
+            // whose name the roster has for a stranger, but for none of its authors. That upload
+            // stays only if other data in the roster, such as a number, rules out the stranger
+            // (`is_contradicted`).
             let has_the_name = |other: &Person| self.known_names(other).contains(&entry.name);
             let is_traceable = self.listed().filter(is_author).any(has_the_name);
             let passes_for_another =
@@ -361,9 +364,9 @@ impl World {
         (uploads, authors)
     }
 
-    /// Returns whether the upload of `person` has another student's exact number, and nothing in
-    /// the roster shows that it is not that student's. No matching could attribute such an upload
-    /// correctly, so the tests leave it out.
+    /// Returns whether the upload of `person` looks like another student's: it has that student's
+    /// exact number, and nothing in the roster contradicts this. No matching could attribute such
+    /// an upload correctly, so the tests leave it out.
     fn is_undecidable(&self, person: &Person, upload: &Upload) -> bool {
         // These flags say which optional columns the roster has.
         let Columns {
@@ -378,8 +381,10 @@ impl World {
 
         let mut others = self.listed().filter(|other| other.id != person.id);
         match self.platform {
-            // A mistyped student number can be another student's. Only an email address or a name
-            // in the roster can reveal the mistake.
+            // A mistyped student number can be another student's. Only the roster's email addresses
+            // (`by_email`) or names (`by_name`) can reveal the mistake. If `person` is on the
+            // roster (`is_listed`), the addresses are enough, and so is a different name. Otherwise
+            // it takes the addresses, and also a different name if the roster has names.
             Platform::Gradescope => others.any(|other| {
                 let by_email = has_emails && (person.is_listed || !has_names);
                 let by_name = has_other_name(other) && (person.is_listed || has_emails);

@@ -104,7 +104,8 @@ impl Graded {
         }
 
         // `entry` holds the new scorecard and the new row of grades. `offered_days` is the number
-        // of free days that it was scored with, which may be more than the work needs.
+        // of free days that `entry` was scored with. That is normally all of `days_left`, even if
+        // the work needs fewer.
         let (entry, offered_days) = self.rescore(scorer, student, days_left)?;
         let row = &entry.row;
 
@@ -116,8 +117,8 @@ impl Graded {
             return Ok(Some(self.note(Concern::Pending, &text)));
         };
 
-        // The charged days are the days late that would cost points. No more free days than that
-        // are used, and the rest of the charged days still reduce the mark.
+        // `charged_days` is the number of days late that would cost points without free days. Use
+        // at most that many free days. Any charged days that remain still reduce the mark.
         let charged_days = self.charged_days(&entry)?;
         let free_days = offered_days.min(charged_days);
         *work = Work::Marked {
@@ -155,9 +156,10 @@ impl Graded {
     /// Scores the student's work with free late days. Returns the result, and the number of free
     /// days that it was scored with.
     ///
-    /// That is normally all of `days_left`. But with free days, a later attempt may get a better
-    /// mark than the recorded attempt, and count in its place. The number is then the smallest that
-    /// gives this better mark, but at least the days for which the recorded attempt lost points.
+    /// That number is normally `days_left`. But free days can make a later attempt the best, in
+    /// place of the attempt that the class recorded. The number is then the fewest days that give
+    /// the same better mark. It is never less than the days for which the recorded attempt lost
+    /// points, unless `days_left` is.
     fn rescore<'s>(
         &self,
         scorer: &Scorer<'_>,
@@ -171,9 +173,9 @@ impl Graded {
             return Ok((with_all_days, days_left));
         }
 
-        // With free days, another attempt has the best automatic part. With its hand marks, that
-        // attempt may still earn less than the recorded attempt. Keep the recorded attempt then,
-        // because free days must never lower a mark.
+        // With free days, another attempt was chosen, because it has the best automatic part. Once
+        // hand marks are added, that attempt may still earn less than the recorded attempt. Keep
+        // the recorded attempt in that case, because free days must never lower a mark.
         if let Some(number) = recorded_attempt
             && row_with_all_days.mark.is_some()
         {

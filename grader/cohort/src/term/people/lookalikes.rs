@@ -17,8 +17,9 @@ enum Likeness {
 /// Returns, for each of `people`, a remark if the person may also be in the list under another
 /// identity. Each element of `people` describes one person as each class of the term lists them.
 ///
-/// Two people may be the same if they share no class, and either have a similar ID or name, or have
-/// nothing that could be compared. A similar name does not count if the email addresses differ.
+/// Two people may be the same only if they share no class. They get a remark if their IDs are
+/// similar, or if their names are similar and their email addresses do not differ. They also get a
+/// remark if the two have no kind of identity in common, such as an ID, a name or an address.
 pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
     let mut remarks = vec![None; people.len()];
 
@@ -48,8 +49,8 @@ pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
         }
     }
 
-    // Also flag people who have no kind of identity in common with somebody of another class, such
-    // as a person who is known only by a Moodle number.
+    // Also add a remark for people who cannot be compared with somebody of another class. For
+    // example, one person is known only by a Moodle number, and the other only by name.
     for person in find_incomparable(people) {
         let text = "cannot be matched across classes, which have no name, address or `id` to compare; after blind \
                     marking, reveal the identities and rescore that class with its new `--moodle-worksheet`, or else \
@@ -59,7 +60,7 @@ pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
     remarks
 }
 
-/// The kinds of identity that at least one class knows for a person.
+/// Says which details of a person, such as the email address or the name, at least one class has.
 struct Known {
     email: bool,
     name: bool,
@@ -77,7 +78,8 @@ impl Known {
         }
     }
 
-    /// Returns whether two people have a kind of identity in common, by which they can be compared.
+    /// Returns whether two people can be compared: both have an email address, both have a name, or
+    /// both have an ID other than a Moodle participant number. The values need not be equal.
     fn overlaps(&self, other: &Self) -> bool {
         (self.email && other.email)
             || (self.name && other.name)

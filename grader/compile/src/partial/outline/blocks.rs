@@ -34,8 +34,9 @@ const INNER_ATTRIBUTE_TOKENS: usize = 3;
 #[derive(Debug, Default)]
 pub(super) struct Block {
     pub(super) items: Vec<BlockItem>,
-    /// The text that ends the call and starts another call with the same settings. Empty if the
-    /// call is never split.
+    /// The text that ends this macro call and starts another call of the same macro with the same
+    /// settings. Inserting the text between two items splits the call in two. Empty if the call is
+    /// never split.
     pub(super) divider: String,
 }
 
@@ -80,8 +81,9 @@ impl Block {
             }
         }
 
-        // Only calls of these two macros need splitting, because errors in the code that they add
-        // point to the whole call. The divider is the text that ends one call and starts the next.
+        // An error in the code that these two macros generate points to the whole call, and not to
+        // one item. Such a call may therefore have to be split into several calls. `divider` is the
+        // text to insert between two items, such as `} proptest! {`. Other macros need none.
         let divider = match name.as_str() {
             "proptest" | "quickcheck" => divider(call, settings, text),
             _ => String::new(),

@@ -56,9 +56,11 @@ struct Entry {
 }
 
 impl Case {
-    /// Returns the code that replaces this disabled input of a parameterized test, whose source is
-    /// `text`. The code has the arguments of `intact`, another input of the same list, and a new
-    /// name. Removing the input instead would renumber the tests after it.
+    /// Returns the code that replaces this input of a parameterized test when the input is
+    /// disabled. `text` is the input's source code.
+    ///
+    /// Removing the input would renumber the tests after it. So the replacement takes the arguments
+    /// of `intact`, another input of the same list, and has a name that shows that it is disabled.
     ///
     /// `stub` is the path of a function that takes a message and does not return.
     pub(crate) fn replacement(&self, text: &str, intact: &Self, stub: &str) -> String {

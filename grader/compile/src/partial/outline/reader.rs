@@ -208,7 +208,8 @@ impl Reader<'_> {
         index
     }
 
-    /// Records a `macro_rules!` item, or a macro call with the items in it as children.
+    /// Adds a `macro_rules!` definition or a macro call to the outline. The items inside a macro
+    /// call become children of the call.
     fn read_macro(&mut self, item: &ItemMacro) {
         if let Some(name) = &item.ident {
             self.outline

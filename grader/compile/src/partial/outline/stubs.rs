@@ -13,16 +13,18 @@ use moulinette_course::source_edit::instead;
 /// error when it runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::partial) enum Stub {
-    /// A call that does not return.
+    /// The stub is a plain call of a function that never returns.
     Call,
-    /// An async block that contains such a call, for a function that returns `impl Future`.
+    /// The stub is an async block that calls a function which never returns. This is for a function
+    /// that returns `impl Future`.
     Future,
     /// No stub fits, because the body determines the return type.
     Impossible,
 }
 
 impl Stub {
-    /// Returns the stub that fits the return type in `signature`.
+    /// Returns the kind of replacement body that compiles in a disabled function with this
+    /// `signature`. The kind depends on the return type.
     pub(super) fn of(signature: &Signature) -> Self {
         let ReturnType::Type(_, output) = &signature.output else {
             return Self::Call;
@@ -49,7 +51,8 @@ impl Stub {
         }
     }
 
-    /// Returns whether `body` is a result of [`Self::replace`] with this `function`.
+    /// Returns whether `body` is a function body that [`Self::replace`] generated, which starts by
+    /// calling `function`.
     pub(crate) fn is_stub(body: &str, function: &str) -> bool {
         let inner_block = body.trim_start_matches("{ async move ");
         inner_block.starts_with(&format!("{{ {function}("))

@@ -14,7 +14,8 @@ use crate::partial::identifiers::is_capitalized;
 use crate::partial::{Loss, Role};
 
 impl Round<'_> {
-    /// In a driver, disables the users of the types that this round removes, and then their users.
+    /// Disables the code of a driver that uses a type which this round removes. If that removes
+    /// further types, their users are disabled too. Does nothing unless the file is a driver.
     pub(crate) fn disable_users_of_lost_types(&mut self) {
         if self.editor.role != Role::Driver {
             return;
@@ -50,9 +51,9 @@ impl Round<'_> {
         }
     }
 
-    /// Returns the byte ranges where the item, method or field `index` of a driver uses the removed
-    /// type `name` as the start of a path, as in `Clock` or `Clock::new()`. The item that defines
-    /// `name` has no such uses.
+    /// Returns the byte ranges at which one piece of a driver uses the removed type `name` as the
+    /// start of a path, as in `Clock` or `Clock::new()`. `index` is the position of that item,
+    /// method or field in the outline. The result is empty for the item that defines `name`.
     ///
     /// All of a function is searched. In any other item, the children (its fields or methods) are
     /// skipped, because they are disabled separately.

@@ -15,7 +15,7 @@ impl Round<'_> {
     /// method, a field or one input of a parameterized test. `fault` describes the part's compiler
     /// error, and `loss` is the reason to report. Returns `false` if no edit is left to make.
     ///
-    /// If a part `is_required`, generated code refers to the part, which therefore cannot be
+    /// `part.is_required` means that generated code refers to the part, so the part cannot be
     /// removed.
     pub(super) fn disable(&mut self, index: usize, fault: Fault, loss: &Loss) -> bool {
         // This round already removes the part or its parent, which fixes the error.

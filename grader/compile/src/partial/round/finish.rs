@@ -44,16 +44,18 @@ impl Round<'_> {
             patches.push(self.erase(initializer));
         }
 
-        // A division expands a macro call, or splits it into one call for each item. A call that is
-        // removed anyway (`is_gone`) needs no division.
+        // A *division* expands a macro call, or splits it into one call for each item, so that the
+        // items can be disabled separately. A call that is removed anyway (`is_gone`) needs no
+        // division.
         for (&index, division) in &self.divisions {
             if !self.is_gone(index) {
                 patches.extend(self.division_patches(index, division));
             }
         }
 
-        // Replace or remove each disabled part. A disabled field of the `Driver` type gets the type
-        // `()`, so its initializers must change too.
+        // Replace or remove each disabled part. `Driver` is the struct that holds the state of the
+        // exercise's driver. A disabled field of that struct gets the type `()`, so the field's
+        // initializers must change too.
         let mut disabled_parts = Vec::new();
         for (&index, edit) in &self.edits {
             let part = &self.outline.parts[index];
@@ -128,8 +130,9 @@ impl Round<'_> {
         patches
     }
 
-    /// If `part` is a field of the type `Driver`, whose type becomes `()`, returns the patches that
-    /// initialize the field with `()`.
+    /// Returns the patches that change each initializer of the disabled field `part` to `()`. A
+    /// disabled field of the struct `Driver` gets the type `()`, so its initializers must match.
+    /// Returns no patches if `part` is not a field of `Driver`.
     fn initializer_patches(&self, part: &Part) -> Vec<Patch> {
         if !self.outline.is_driver_field(part) {
             return Vec::new();
@@ -168,8 +171,9 @@ impl Round<'_> {
         }
     }
 
-    /// Returns whether the disabled input `index` of a parameterized test may get the arguments of
-    /// another input.
+    /// Returns whether the disabled input `index` of a parameterized test can be replaced with a
+    /// copy of another input's arguments. Replacing an input, instead of removing it, keeps the
+    /// numbers of the later tests.
     fn can_replace_case(&self, index: usize) -> bool {
         if self.intact_case(index).is_none() {
             return false;

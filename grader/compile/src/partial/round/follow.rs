@@ -60,9 +60,10 @@ impl Round<'_> {
         }
     }
 
-    /// Disables each item of the tests that uses one of the `removed` names, and might still
-    /// compile with another meaning. All users of a removed type are disabled, which also saves a
-    /// compilation.
+    /// Disables each item of the tests that uses one of the `removed` names, if the item might
+    /// still compile because the name now refers to something else.
+    ///
+    /// An item that uses a removed type is always disabled. This saves a round of compilation.
     pub(crate) fn follow(&mut self, removed: &[Removed], scopes: &Scopes) {
         for stale in self.find_stale_uses(removed, scopes) {
             let part = &self.outline.parts[stale.part];
@@ -102,8 +103,8 @@ impl Round<'_> {
         stale_uses
     }
 
-    /// Returns whether `identifier`, inside the item `part`, may compile with another meaning now
-    /// that the name `removed` is gone.
+    /// Returns whether `identifier` may refer to something else now that the name `removed` is out
+    /// of scope. `part` is the item of the checks that contains the identifier.
     fn may_change(
         &self,
         identifier: &Identifier,

@@ -109,8 +109,10 @@ impl Round<'_> {
 
         // If the submission's `Node` has no field `parent`, it is enough to delete `parent: None`
         // from `Node { value: 1, parent: None }`. This is done only for empty values, such as
-        // `None` or `vec![]`. Tests allow it only with the exercise's `tests.optional_fields`,
-        // which gives them the role `LenientTests` instead of `Tests`.
+        // `None` or `vec![]`.
+        //
+        // It is not done in tests, unless the exercise sets `tests.optional_fields`. Their role is
+        // then `LenientTests` instead of `Tests`.
         let allows_missing_fields = self.editor.role != Role::Tests;
         if is_in_body
             && allows_missing_fields

@@ -49,7 +49,8 @@ impl Unsupported {
     }
 }
 
-/// Returns the structure of the type `ty` in `checks.rs`. [`Shape::of`] describes the arguments.
+/// Returns the structure of the type `ty` in `checks.rs`. See [`Shape::of`] for the meaning of this
+/// function's other parameters.
 pub(super) fn read(
     ty: &Type,
     declarations: &Declarations,
@@ -217,9 +218,10 @@ impl<'a> Reader<'a> {
             return Err(Unsupported::Recursive(name));
         }
 
-        // Choose the path by which generated code names the type. A path that the author wrote in
-        // `checks.rs` is valid there, even if the crate re-exports the type. A path inside another
-        // declaration may not be valid there.
+        // Choose the path by which generated code names the type. If `checks.rs` names the type
+        // directly, copy the author's path, which may use a re-export. If the type occurs inside
+        // another declaration, its path there may be invalid in generated code, so use the path of
+        // the type's own declaration.
         let path = match ty {
             Type::Path(named) if self.enclosing.is_empty() => path_text(&named.path),
             _ => declaration.path.clone(),

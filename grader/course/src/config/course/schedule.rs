@@ -59,9 +59,12 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Requires each due date that an assignment inherits from the table `[late]` to be after the
-    /// assignment's release. Also requires at least one due date if `hidden_results` withholds
-    /// results until the due date.
+    /// Validates the due dates in `rules`:
+    ///
+    /// - A due date that an assignment inherits from the table `[late]` must be after the
+    ///   assignment's release.
+    /// - If `hidden_results` withholds results until the due date, some exercise must have a due
+    ///   date.
     pub(super) fn check_dates(&mut self, rules: &CourseRules) {
         for assignment in &rules.assignments {
             self.check_inherited_dates(rules, assignment);

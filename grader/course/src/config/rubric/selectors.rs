@@ -77,7 +77,7 @@ impl Match {
     }
 }
 
-/// Returns whether `selector` matches `check` in any way.
+/// Returns whether `selector`, a pattern in a rubric such as `budget/*`, matches `check`.
 pub(crate) fn selects(selector: &str, check: &CheckInfo) -> bool {
     Match::of(selector, check).is_some()
 }

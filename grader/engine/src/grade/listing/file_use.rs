@@ -102,8 +102,8 @@ impl<'a> Observation<'a> {
     /// decides which files students get. Runs the secret tests if `is_secret`, and otherwise the
     /// public tests.
     ///
-    /// Only *undecided* files are examined: files that are published only if a test uses them, and
-    /// that `used` does not give to the tests yet.
+    /// Only *undecided* files are examined, which students get only if a test uses them. Files that
+    /// `used` already lists for the tests are skipped.
     async fn add_files(&self, used: &mut FileUse, is_secret: bool) -> Result<(), RunError> {
         // `test_paths` has the string literals of the tests, read as file paths.
         let test_paths = Paths::of(&self.test_code(is_secret));
@@ -113,9 +113,9 @@ impl<'a> Observation<'a> {
         let included = self.included(&undecided, &test_paths, is_secret);
         undecided.retain(|path| !included.contains(path) && self.may_be_data(path));
 
-        // Then run the tests, to see which of the remaining files they need. A file that a string
-        // literal names may be needed without being read, so the tests are also tried without such
-        // files.
+        // Then run the tests, to see which of the remaining files they read. A test may also need a
+        // file without reading it. So `observe` also runs the tests without the files that a string
+        // literal names (`named`).
         let is_named = |path: &&String| test_paths.names(path) || self.solution_paths.names(path);
         let question = Question {
             tests: self.tests(is_secret),
@@ -132,8 +132,9 @@ impl<'a> Observation<'a> {
             used.failed_with = Some(exercise_key(&self.context.env.course, id));
         }
 
-        // Tests and solution share a process, so their string literals decide who opened a file. A
-        // file that the solution opened of its own accord stays private.
+        // The tests and the solution run in one process, so the observation does not tell which of
+        // them opened a file. That is guessed from the paths in their string literals. Students do
+        // not get a file that only the solution opened.
         let (read, of_solution): (BTreeSet<_>, BTreeSet<_>) = reads
             .files
             .into_iter()
@@ -148,10 +149,11 @@ impl<'a> Observation<'a> {
         Ok(())
     }
 
-    /// Returns the files among `undecided`, the files that are published only if a test uses them,
-    /// that the tests' own code includes as a module or with a macro such as `include_str!`. The
-    /// tests are the secret tests if `is_secret`, and otherwise the public tests. `test_paths` has
-    /// their string literals.
+    /// Returns the files among `undecided` that the tests' own code includes, as a module or with a
+    /// macro such as `include_str!`. An undecided file is published only if a test uses it.
+    ///
+    /// The secret tests are examined if `is_secret`, and otherwise the public tests. `test_paths`
+    /// has the string literals of the examined tests.
     fn included(
         &self,
         undecided: &BTreeSet<String>,
@@ -272,8 +274,9 @@ impl<'a> Observation<'a> {
         } = self.built;
         let starter = self.context.job(Stage::Build, includes::of_starter).await?;
 
-        // As for other files, an output that the solution uses counts as used by the tests only if
-        // a string literal of the public tests names it.
+        // `of_tests` selects the outputs that the tests really use. If the solution uses an output
+        // too, the output is selected only if a string literal in the public tests names it.
+        // Students need these outputs, and all outputs that the starter uses.
         let test_code = self.test_code(false).concat();
         let of_tests = |listed: &BTreeSet<String>, of_solution: &BTreeSet<String>| {
             let mut names = listed.clone();

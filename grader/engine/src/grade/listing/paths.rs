@@ -23,7 +23,8 @@ pub(super) struct Paths {
 }
 
 impl Paths {
-    /// Reads the literals of Rust `texts`. Comments do not count.
+    /// Collects the string literals in the Rust source `texts`, each as a possible path of a file.
+    /// Comments are ignored.
     pub(super) fn of<'t>(texts: impl IntoIterator<Item = &'t String>) -> Self {
         let texts: Vec<&String> = texts.into_iter().collect();
         with_lexer(|| {
@@ -54,14 +55,15 @@ impl Paths {
         }
     }
 
-    /// Returns a copy of these string literals, without the literals that name the file `path` only
-    /// up to its extension. The literals help to decide whether the tests or the solution chose to
-    /// open the file. Each of the `patterns` is one literal, split at `/`, with `*` for a format
+    /// Returns a copy of these string literals, without the literals that name the file `path` but
+    /// lack its extension. The caller uses the literals to decide whether the tests or the solution
+    /// chose to open the file.
+    ///
+    /// Each element of `self.patterns` is one literal, split at `/`, with `*` for a format
     /// placeholder.
     ///
-    /// For example, the literal `in/one` does not name `in/one.answer`, because other code must
-    /// have added the extension. If one of the literals does supply the extension, all literals are
-    /// kept.
+    /// For example, `in/one` is dropped for the path `in/one.answer`, because other code must have
+    /// added the extension. If any literal supplies the extension, all literals are kept.
     pub(super) fn without_stem_of(&self, path: &str) -> Self {
         let mut kept = self.clone();
         let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
@@ -80,7 +82,8 @@ impl Paths {
             return kept;
         }
 
-        // The file's folder may be named like the stem. A literal for the folder is kept.
+        // The stem is the file's name without its extension. In `one/one.answer`, the folder has
+        // that name too. A literal that names the folder does not count as ending with the stem.
         let ends_with_stem = |pattern: &Vec<String>| {
             let is_folder = Path::new(folder).ends_with(pattern.join("/"));
             pattern.last().is_some_and(|last| last == stem) && !is_folder
@@ -103,10 +106,12 @@ impl Paths {
         self.precision(path) > 0
     }
 
-    /// Returns how many characters of the file `path` these string literals spell out together. If
-    /// both the tests and the solution name a file, the side with the greater number is assumed to
-    /// have chosen the file. Each of the `patterns` is one literal, split at `/`, with `*` for a
-    /// format placeholder.
+    /// Returns how many characters of `path` the string literals spell out. For each component of
+    /// the path, the literal that spells out the most counts. A format placeholder in a literal
+    /// matches text, but does not spell it out.
+    ///
+    /// If both the tests and the solution name a file, the side with the higher number is assumed
+    /// to have chosen the file.
     ///
     /// Returns 0 if no literal names the first folder of the path, since a file's name alone does
     /// not lead to the file. A leading `src` or `tests`, which every crate has, is ignored.

@@ -69,8 +69,8 @@ impl Testing<'_> {
             .push((child_limits::SEED_VARIABLE.into(), seed.into()));
         job.env.extend_from_slice(&self.options.env);
 
-        // A cargo test proves its result with a token, through the harness. The program of a case
-        // has no harness, so the token 0 is unused.
+        // The last argument of `supervise` is a token that the harness sends back to prove a test's
+        // result. The program of a case has no harness, so any value will do.
         let mut execution = self.supervise(job, limits, 0)?;
 
         // Output that was cut off cannot be compared.

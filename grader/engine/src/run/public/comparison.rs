@@ -47,10 +47,13 @@ pub(super) fn find_failure(
 
     let panic = find_panic(stderr).filter(|_| status == PANIC_STATUS);
 
-    // Report the most telling fault: a panic, then a wrong status, then a wrong output. The panic
-    // of `todo!()` (a placeholder) is a fault even with the right status. Otherwise, an unwritten
-    // program would pass every case that expects an error. A case that is not complete lacks an
-    // expected result, and cannot be passed.
+    // Report the first of these faults that applies: a panic, a wrong status, a wrong output.
+    //
+    // A panic with the right status is no fault, unless it comes from a placeholder such as
+    // `todo!()`. Without that exception, an unwritten program would pass every case that expects an
+    // error.
+    //
+    // An incomplete case, which lacks an expected result, always fails.
     let detail = if let Some((message, place)) = panic
         && (!is_status_right || is_placeholder(message))
     {

@@ -185,7 +185,8 @@ impl Execution {
         let message = reply.message.trim_start_matches(PROPTEST_FAILURE);
 
         match reply.result {
-            // Otherwise a function that is still `todo!()` would pass every `#[should_panic]` test.
+            // A placeholder is a panic from `todo!()` or `unimplemented!()`. It fails the test,
+            // because an unwritten function would otherwise pass every `#[should_panic]` test.
             TestResult::Passed if is_placeholder(message) && self.should_panic() => (
                 Verdict::Failed,
                 format!("a placeholder is not the expected panic: {panic}"),

@@ -16,9 +16,9 @@ use moulinette_model::verdict::Verdict;
 /// one of the `checks` to `NotCompiled`. Partial compilation may have disabled code that no test
 /// runs, and a submission for which `cargo test` fails must not get full marks.
 ///
-/// The chosen check is only a stand-in, because results must not depend on the rubric. Scoring
-/// later moves the verdict to the test with the fewest points, so that a further mistake cannot
-/// raise the mark.
+/// Stored results must not depend on the rubric, so the check is chosen regardless of its points,
+/// and is flagged as a stand-in. Scoring later moves the verdict to the test with the fewest
+/// points. Otherwise, a submission that really fails a cheaper test would get a higher mark.
 pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [CheckRecord]) {
     let Some(tests) = &programs.tests else {
         return;
@@ -35,7 +35,7 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
     }
 
     // Find the first test program that did not compile at all, or only with some code disabled.
-    // `chargeable_error` excuses code that may belong to an ignored test.
+    // `chargeable_error` returns no error for code that may belong to a test with `#[ignore]`.
     for (&index, built) in &tests.programs {
         let error = match built {
             Ok(program) => chargeable_error(suite, index, program),

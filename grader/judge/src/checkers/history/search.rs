@@ -19,7 +19,9 @@ use super::{Recorded, Sequential, UNKNOWN};
 /// steps instead of time keeps the verdict independent of the host.
 pub(super) const MAX_STEPS: usize = 1 << 22;
 
-/// The number of subset tests that count as one step towards the limit of a search.
+/// The number of subset tests that count as one step towards `MAX_STEPS`, the limit of a search for
+/// a linearization. A subset test compares the completed operations of two partial orders, to skip
+/// a redundant order.
 const TESTS_PER_STEP: usize = 32;
 
 /// The result of a search for a linearization.
@@ -41,7 +43,7 @@ struct Prefix {
     done: u64,
     /// The index of the model's state after these operations.
     state: usize,
-    /// The index in `Search::expanded` of the prefix that lacks only the last operation.
+    /// The index in `Search::expanded` of the same order of operations without its last operation.
     parent: usize,
 }
 
@@ -93,17 +95,19 @@ struct Search<'a, S: Sequential> {
     /// For each operation, the set of operations that must take effect before it.
     prerequisites: Vec<u64>,
     states: States<S>,
-    /// The sets of operations of the prefixes that were expanded. The key is a prefix's set of
-    /// operations with a known outcome, and the index of its state.
+    /// The prefixes that the search has already extended, each as its set of operations. A prefix
+    /// is the start of a possible sequential order. The key has two parts: the prefix's operations
+    /// with a known outcome, and the index of the state after the prefix.
     visited: HashMap<(u64, usize), Vec<u64>>,
     expanded: Vec<Prefix>,
-    /// The index in `expanded` of the prefix that has the most operations with a known outcome.
+    /// The index in `expanded` of the best order of operations found so far, which is the order
+    /// with the most operations that have a known outcome.
     most_explaining: usize,
-    /// The prefixes to try next. They all have the same number of operations with an unknown
-    /// outcome.
+    /// The prefixes to try next. A prefix is the start of a possible sequential order of the
+    /// operations. All prefixes here have the same number of operations with an unknown outcome.
     level: Vec<Prefix>,
-    /// The prefixes that have one more operation with an unknown outcome than the prefixes of
-    /// `level`.
+    /// The partial orderings of the history to try once those in `level` are used up. Each has one
+    /// more operation with an unknown outcome than those in `level`.
     next_level: Vec<Prefix>,
     steps: usize,
 }
@@ -118,9 +122,11 @@ impl<'a, S: Sequential> Search<'a, S> {
         let mut by_return: Vec<usize> = (0..history.len()).collect();
         by_return.sort_by_key(|index| history[*index].returned_at);
 
-        // Collect the bit set of the operations whose outcome is known. The prerequisites of an
-        // unknown operation are the equal unknown operations that were called before it. Making
-        // these take effect first avoids trying equivalent orders.
+        // `known` is the bit set of the operations whose outcome is known.
+        //
+        // Equal unknown operations are interchangeable, so the search tries them only in the order
+        // of their calls. For each unknown operation, `prerequisites` has the bit set of the equal
+        // ones that must come first.
         let mut known = 0;
         let mut prerequisites = Vec::new();
         for (index, recorded) in history.iter().enumerate() {
@@ -162,9 +168,12 @@ impl<'a, S: Sequential> Search<'a, S> {
         self.level.pop()
     }
 
-    /// Marks `prefix` as visited. Returns `false` if `prefix` is redundant: an earlier prefix
-    /// reached the same state with the same operations of known outcome, and with only a subset of
-    /// the operations of unknown outcome.
+    /// Marks `prefix`, the start of a sequential order of the operations, as visited. Returns
+    /// `false` if `prefix` is redundant, because a visited prefix meets all these conditions:
+    ///
+    /// - It reached the same state.
+    /// - It has the same operations of known outcome.
+    /// - Its operations of unknown outcome are a subset of those in `prefix`.
     fn visit(&mut self, prefix: Prefix) -> bool {
         let key = (prefix.done & self.known, prefix.state);
         let rivals = self.visited.entry(key).or_default();
@@ -178,9 +187,11 @@ impl<'a, S: Sequential> Search<'a, S> {
     }
 
     /// Queues every valid prefix that is `prefix` followed by one more operation, in the search for
-    /// a linearization. A prefix is a valid order of some operations, and its field `done` is the
-    /// bit set of those operations. An operation is *pending* if it is not in the prefix, and
-    /// *unknown* if its outcome is unknown.
+    /// a linearization.
+    ///
+    /// A prefix is a valid order of some operations, and its field `done` is the bit set of those
+    /// operations. An operation is *pending* if it is not in the prefix. An operation is *unknown*
+    /// if its outcome was not observed, so that it may or may not have taken effect.
     fn expand(&mut self, prefix: Prefix) {
         // Remember the prefix that explains the most results, for the report of a failed search.
         let prefix_index = self.expanded.len();
@@ -195,8 +206,9 @@ impl<'a, S: Sequential> Search<'a, S> {
         for &index in self.by_return.iter().rev() {
             let recorded = &self.history[index];
 
-            // The operation must be pending, must have been called before any pending one returned,
-            // and must not overtake an equal unknown operation (its prerequisite).
+            // The operation must be pending, and must have been called before any pending operation
+            // returned. Equal unknown operations are interchangeable, so they are tried only in the
+            // order of their calls: `prerequisites` has the earlier ones.
             let may_be_next = !contains(prefix.done, index)
                 && recorded.called_at <= deadline
                 && is_subset(self.prerequisites[index], prefix.done);
@@ -268,9 +280,9 @@ fn is_subset(part: u64, whole: u64) -> bool {
     part & !whole == 0
 }
 
-/// Returns the bit set of the operations with an unknown outcome that equal the operation at
-/// `index` and were called before it. The set is empty if the outcome of the operation at `index`
-/// is known.
+/// Returns, as a bit set, the earlier operations that are interchangeable with the operation at
+/// `index`. An operation is in the set if it is equal to that operation, was called before it, and
+/// has an unknown outcome. The set is empty if the operation at `index` has a known outcome.
 fn earlier_equals<O: PartialEq, R: PartialEq>(history: &[Recorded<O, R>], index: usize) -> u64 {
     let this = &history[index];
     if this.returned_at != UNKNOWN {

@@ -37,9 +37,11 @@ impl<L: Protocol> Replicas<L> {
         draw(&calls, &actions)
     }
 
-    /// Finds out whether `step` copies, merges, reads or writes a replica, by comparing it with the
-    /// steps that `self` builds from the same arguments. Returns `None` if the step has no first
-    /// argument.
+    /// Finds out whether `step` copies, merges, reads or writes a replica. `self` can build the
+    /// steps that copy, merge and read, so `step` is compared with each of those, built from its
+    /// own arguments. Any other step counts as a write.
+    ///
+    /// Returns `None` if the step has no first argument.
     fn classify(&self, step: &L::Step, response: &L::Response) -> Option<Action> {
         // A step is encoded as its variant's index, followed by its arguments.
         let bytes = postcard::to_stdvec(step).ok()?;
@@ -98,8 +100,9 @@ fn draw(calls: &[String], actions: &[Action]) -> Option<Diagram> {
     diagram::from_trace(calls, &trace)
 }
 
-/// Adds to `trace` a message that carries the content of the slot `from`, and arrives at the slot
-/// `to` in the script's step with index `step`.
+/// Adds to `trace` a message that carries a replica's state from the slot `from` to the slot `to`.
+/// A slot is a numbered place for such a state. The message arrives in the script's step with the
+/// index `step`.
 fn add_message(
     trace: &mut Trace,
     actions: &[Action],
@@ -120,8 +123,9 @@ fn without_receiver(call: &str) -> &str {
     method.trim_end_matches(';')
 }
 
-/// Returns whether `slot`, a numbered place for a replica's state, is never changed or read. A copy
-/// in such a slot stands for a message in flight.
+/// Returns whether `slot` stands for a message in flight, and not for a replica. A slot is a
+/// numbered place that holds a state. A message's slot only receives copies: no action reads it,
+/// writes to it or merges into it.
 fn is_message(actions: &[Action], slot: Slot) -> bool {
     actions.iter().all(|action| match action {
         Action::Merge { into: used, .. } | Action::Read(used, _) | Action::Write(used) => {

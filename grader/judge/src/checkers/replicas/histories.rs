@@ -17,7 +17,7 @@ use crate::property::{Case, PropertyRunner, Verdict, Violation};
 enum Op {
     /// The replica writes the key with the index 0 or 1.
     Write(Slot, usize),
-    /// The replica removes the key with the index 0 or 1.
+    /// The replica in the `Slot` removes a key. The `usize` is the key's index, 0 or 1.
     Remove(Slot, usize),
     /// Merges the second slot into the first.
     Merge(Slot, Slot),
@@ -66,8 +66,9 @@ const FIXED: &[&[Op]] = &[
       Merge(0, 1), Merge(1, 0)],
 ];
 
-/// The histories of writes and merges on which one exercise's replicas are checked. The histories
-/// use the replica numbers (slots) 0 to 34, those of `similar`, and [`MESSAGES`].
+/// The histories of writes and merges on which one exercise's replicas are checked. Replicas are
+/// numbered by *slots*. The histories use the slots 0 to 34, the slots in `similar`, and the slots
+/// in [`MESSAGES`].
 #[derive(Debug, Clone)]
 pub struct Histories {
     /// The numbers of the replicas whose names differ little. The first two replicas are paired,
@@ -195,7 +196,8 @@ fn many_writers(survivor: Slot) -> Vec<Op> {
     history
 }
 
-/// Generates a history of four replicas in eight phases.
+/// Generates a random history of operations on four replicas. The history has eight phases, each of
+/// which uses its own subset of the kinds of operation.
 fn random() -> impl Strategy<Value = Vec<Op>> {
     const REPLICA: Range<Slot> = 0..4;
     const KEY: Range<usize> = 0..2;

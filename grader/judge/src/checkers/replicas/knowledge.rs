@@ -9,7 +9,7 @@ use super::Slot;
 pub struct Knowledge {
     /// The writes that each replica has made or received.
     heard: BTreeMap<Slot, BTreeSet<usize>>,
-    /// For each write, the writes that its replica knew at the time.
+    /// For each write, the earlier writes that the writing replica had made or received.
     pasts: BTreeMap<usize, BTreeSet<usize>>,
 }
 

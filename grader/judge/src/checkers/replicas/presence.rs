@@ -21,7 +21,8 @@ impl Presence {
         self.insertions.insert(step, value.to_owned());
     }
 
-    /// Records a removal of the insertions of `value` known to `replica`.
+    /// Records that `replica` removed `value` in the step with the index `step`. The removal
+    /// cancels only the insertions of `value` that the replica has received.
     pub fn remove(&mut self, step: usize, replica: Slot, value: &str) {
         self.knowledge.write(replica, step);
         self.removals.insert(step, value.to_owned());
@@ -53,8 +54,11 @@ impl Presence {
         values
     }
 
-    /// Returns whether the step `write` removed `value` on a replica that had received the
-    /// insertion of the step `insertion`.
+    /// Returns whether one step of the script undid another step's insertion of `value`. `write`
+    /// and `insertion` are the indices of the two steps.
+    ///
+    /// That is so if the step `write` removed `value` on a replica that had already received the
+    /// insertion.
     fn undoes(&self, write: usize, insertion: usize, value: &str) -> bool {
         let Some(removed) = self.removals.get(&write) else {
             return false;

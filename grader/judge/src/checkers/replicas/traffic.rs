@@ -11,7 +11,8 @@ use runner::Protocol;
 
 use super::{Replicas, Slot};
 
-/// The default replica slots. Some bugs need three replicas to appear.
+/// The numbers (slots) of the replicas that scripts use by default. Some bugs need three replicas
+/// to appear.
 pub const REPLICAS: Range<Slot> = 0..3;
 
 /// The slots that hold messages in flight. A script changes these slots only by copying a replica's
@@ -22,7 +23,8 @@ impl<L: Protocol> Replicas<L>
 where
     L::Step: 'static,
 {
-    /// Generates a merge of one replica into another.
+    /// Returns a proptest strategy for a step that merges the state of one of the `replicas` into
+    /// another.
     pub fn merging(self, replicas: Range<Slot>) -> impl Strategy<Value = L::Step> {
         let merge = self.merge;
         pairs(replicas).prop_map(move |(replica, other)| merge(replica, other))
@@ -68,7 +70,8 @@ where
     }
 }
 
-/// Generates two distinct slots.
+/// Generates two different numbers from the range `slots`. A slot is a place in a script that holds
+/// a replica's state.
 pub fn pairs(slots: Range<Slot>) -> impl Strategy<Value = (Slot, Slot)> {
     let start = slots.start;
     let count = slots.end - start;
@@ -87,8 +90,9 @@ where
     vec(step, 1..24)
 }
 
-/// Generates a script of 1 to 23 parts. Most parts are one step from `step`, and about one in six
-/// is a two-way merge of replicas from `meeting`.
+/// Generates a script by joining 1 to 23 groups of steps. About one group in six comes from
+/// `meeting`, which generates the steps by which two replicas merge each other's state. Each other
+/// group is a single step from `step`.
 pub fn some_meetings<S: Strategy>(
     step: S,
     meeting: impl Strategy<Value = Vec<S::Value>>,
@@ -101,9 +105,11 @@ where
     vec(group, 1..24).prop_map(|groups| groups.concat())
 }
 
-/// Returns whether `steps` copy only into message slots and write only to replicas. Shrinking can
-/// break this rule. `written` returns the slot that a step changes, if any, and whether the step is
-/// a copy.
+/// Returns whether `steps` keep replicas and messages apart. A script keeps states in numbered
+/// slots, each of which stands for a replica or for a message in flight. A copy must go into a
+/// message's slot, and any other change into a replica's slot. Shrinking can break this rule.
+///
+/// `written` returns the slot that a step changes, if any, and whether the step is a copy.
 pub fn plays_by_the_rules<'s, T: 's>(
     written: impl Fn(&T) -> Option<(Slot, bool)>,
     steps: impl IntoIterator<Item = &'s T>,

@@ -30,12 +30,16 @@ struct KeyedWrite {
 pub struct Writes {
     knowledge: Knowledge,
     writes: BTreeMap<usize, KeyedWrite>,
-    /// For each write, its causal predecessors and the writes that it was observed to override.
+    /// For each write, the writes that it is known to come after. These are the writes of the same
+    /// key that its replica had received, and any concurrent writes that it was seen to override. A
+    /// write is identified by the index of its step.
     after: BTreeMap<usize, BTreeSet<usize>>,
 }
 
 impl Writes {
-    /// Records a write. Returns `false` if `value` was used before, which makes reads ambiguous.
+    /// Records that `replica` wrote `value` under `key` in the step with the index `step`. Returns
+    /// `false` if an earlier write had the same value, since a read then does not show which write
+    /// it saw.
     pub fn value(&mut self, step: usize, replica: Slot, key: &str, value: u32) -> bool {
         let is_new = self
             .writes
@@ -45,7 +49,7 @@ impl Writes {
         is_new
     }
 
-    /// Records a removal.
+    /// Records that `replica` removes `key` in the script's step with the index `step`.
     pub fn removal(&mut self, step: usize, replica: Slot, key: &str) {
         let latest = self.knowledge.latest(&self.heard(replica, key));
         let has_value = !latest.is_empty() && self.are_all_values(&latest);
@@ -76,10 +80,12 @@ impl Writes {
 
     /// Checks the read of `key` on `replica` in `step`, which returned `shown`.
     ///
-    /// In a last-writer-wins map, the write whose effect the read shows is the *winner*. No other
-    /// write that the replica has received may causally follow the winner, and no earlier read may
-    /// have shown that the winner loses to such a write. The win is recorded for the checks of
-    /// later reads.
+    /// The replicas form a last-writer-wins map. The write whose effect the read shows is the
+    /// *winner*, and must override every other write of `key` that the replica has received. The
+    /// check fails if such a write is known to override the winner, because the write causally
+    /// follows the winner or won in an earlier read.
+    ///
+    /// The order that this read reveals is recorded, to check later reads.
     pub fn read(
         &mut self,
         step: usize,
@@ -204,7 +210,8 @@ impl Writes {
         writes.iter().all(|write| self.is_value(*write))
     }
 
-    /// Returns the writes of `key` known to `replica`.
+    /// Returns the writes of `key` that `replica` has made or received. Each write is identified by
+    /// the index of its step in the script.
     fn heard(&self, replica: Slot, key: &str) -> BTreeSet<usize> {
         let mut heard = self.knowledge.heard_by(replica);
         heard.retain(|write| self.writes[write].key == key);

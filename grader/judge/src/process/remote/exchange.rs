@@ -23,7 +23,8 @@ pub(super) enum Replies {
 pub(super) struct Exchange<V> {
     /// The transcripts of the scripts that the process survived.
     pub completed: Vec<Transcript<V>>,
-    /// The transcript of the next script, if it ended the process.
+    /// The transcript of the script during which the process ended, if it ended. That script
+    /// follows the `completed` scripts.
     pub failure: Option<Transcript<V>>,
 }
 
@@ -183,10 +184,12 @@ impl<L: Protocol> Remote<L> {
             },
         };
 
-        // The submission controls the runner, so nothing in a reply can be trusted. The reply must
-        // make progress, carry this runner's nonce (a random token) and this script's number, and
-        // stay within the script's steps and the batch's size limit. `is_in_order` requires that no
-        // answer follows a step that failed to return.
+        // The submission controls the runner, so nothing in a reply can be trusted. A valid reply:
+        //
+        // - has an answer, or ends the script
+        // - carries this runner's nonce (a random token) and this script's number
+        // - stays within the script's number of steps and the batch's size limit
+        // - has no answer after a step that failed to return (`is_in_order`)
         let makes_progress = reply.done || !reply.answers.is_empty();
         let is_awaited = reply.nonce == process.nonce() && reply.script == script.number;
         let fits_script = answers.len() + reply.answers.len() <= script.steps.len();
@@ -207,8 +210,11 @@ impl<L: Protocol> Remote<L> {
     ///
     /// Normally the time limits are `full`. Once the submission has been seen to hang, which
     /// `self.hangs` records, the limits are reduced to a multiple of the time that the reference
-    /// needs for the step. Timing the reference is only worthwhile if the shortest possible limits
-    /// are exceeded, so the wait has two parts.
+    /// needs for the step.
+    ///
+    /// To avoid timing the reference for every step, the wait has two parts. The first part uses
+    /// the shortest possible limits. Only if these are exceeded is the reference timed, and the
+    /// wait continued.
     fn receive(
         &mut self,
         script: &[L::Step],
@@ -255,7 +261,8 @@ fn is_stop<V>(answer: &Answer<V>) -> bool {
     !matches!(answer, Answer::Returned(_))
 }
 
-/// Returns whether no answer follows a step that failed to return.
+/// Returns whether the answers `before`, followed by `more`, are a possible sequence. A step that
+/// fails to return, as in a panic, ends the script, so its answer must be the last.
 fn is_in_order<V>(before: &[Answer<V>], more: &[Answer<V>]) -> bool {
     let count = before.len() + more.len();
     match before.iter().chain(more).position(is_stop) {

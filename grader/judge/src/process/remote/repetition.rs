@@ -26,8 +26,9 @@ impl<L: Protocol> Remote<L> {
         std::mem::take(&mut self.unreproduced)
     }
 
-    /// Returns whether so many crashes and hangs have been forgiven that the next one must count.
-    /// The runner then replies after every step, so that the judge blames the right script.
+    /// Returns whether the runner has had too many crashes and hangs that did not recur in a
+    /// repetition. The next one then counts as a failure. The runner must therefore reply after
+    /// every step, so that the judge blames the right script.
     pub(super) fn is_erratic(&self) -> bool {
         self.tolerated >= MAX_TOLERATED
     }
@@ -67,8 +68,9 @@ impl<L: Protocol> Remote<L> {
         transcripts
     }
 
-    /// Returns whether there is a known reason why `termination` did not recur when its scripts
-    /// were repeated. `before` is the time that the runners had used before the repetition.
+    /// Returns whether there is a known reason why `termination`, a crash or a hang, did not recur
+    /// when its scripts were repeated. For example, memory may have run out only through the leaks
+    /// of earlier scripts. `before` is the time that the runners had used before the repetition.
     fn is_explained(&self, termination: Termination, before: Usage) -> bool {
         let half = |limit_ms| Duration::from_millis(limit_ms) / 2;
         let now = self.usage();

@@ -5,7 +5,8 @@ use crate::violation::Violation;
 /// The results of running two racing operations one after the other, in each of the two orders.
 #[derive(Debug, Default)]
 pub(super) struct Orders {
-    /// Indexed by the thread that runs first. `None` until that order has run.
+    /// The results of each of the two orders, indexed by the thread that runs first. An element is
+    /// `None` until the operations have been run in that order.
     orders: [Option<Order>; 2],
     runs: usize,
 }
@@ -15,12 +16,14 @@ pub(super) struct Orders {
 struct Order {
     /// The thread that ran first, as reports number it: 1 or 2.
     first_thread: usize,
-    /// The results as text. A result that varied between runs is `None`.
+    /// The results of the runs in this order, as text. A result that varied between these runs is
+    /// `None`.
     results: Vec<Option<String>>,
 }
 
 impl Order {
-    /// Returns the result at an index, if it was the same in all runs.
+    /// Returns the result at `index`, if all sequential runs in this order gave the same result
+    /// there.
     fn expected(&self, index: usize) -> Option<&str> {
         self.results.get(index)?.as_deref()
     }

@@ -14,10 +14,11 @@ use crate::subject::Transcript;
 /// The requirement on each run of a race, that is, of a script in which two threads each run an
 /// operation.
 pub(super) enum Oracle<'a, L: Protocol> {
-    /// The property holds.
+    /// Each run of the race must satisfy this property.
     Invariant(Property<'a, L>),
-    /// The results that this function extracts, which belong to the last steps, equal those of a
-    /// run in which one thread finishes before the other starts.
+    /// The race must give the same results as a run in which one thread finishes before the other
+    /// starts. The function extracts the results to compare, which are those of the script's last
+    /// steps.
     Atomic(&'a dyn Fn(&Case<'_, L>) -> Vec<String>),
 }
 
@@ -43,9 +44,11 @@ impl<L: Protocol> Race<'_, L> {
         script
     }
 
-    /// Checks a run under `schedule` against the race's requirement (its oracle). If the race must
-    /// be atomic, a run without preemption only records its results, with which the other runs are
-    /// compared.
+    /// Checks one run of the race, which was made under `schedule`.
+    ///
+    /// If the race has an invariant, the run must satisfy that invariant. If the race must be
+    /// atomic, the run's results are compared with those of the runs without preemption. A run
+    /// without preemption is not checked, and only records its results.
     pub(super) fn check(&self, schedule: Schedule, case: &Case<'_, L>) -> Result<(), Violation> {
         let results = match self.oracle {
             Oracle::Invariant(property) => return property(case),

@@ -64,8 +64,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 }
 
-/// Appends a line for each of the first `turns` of the racing threads to the message of the
-/// verdict's counterexample. Does nothing if the counterexample shows no steps.
+/// Appends a line for each of the first few `turns` to the message of the verdict's counterexample.
+/// A turn is a period in which one of the racing threads ran. Does nothing if the counterexample
+/// shows no steps.
 fn append_turns(verdict: &mut Verdict, turns: &[Turn]) {
     let (Verdict::Failed(counterexample)
     | Verdict::Crashed(counterexample, _)

@@ -17,8 +17,9 @@ const MAX_DOUBLE_SCHEDULES: usize = 256;
 /// The number of consecutive runs in which a thread may stall (seem blocked and lose its turn)
 /// before the check is inconclusive.
 const MAX_STALLS: usize = 5;
-/// The number of runs without preemption, in each order of the two threads, that must agree on a
-/// result before a difference from that result counts as a failure.
+/// The number of times that a race is run without preemption, for each choice of the thread that
+/// goes first. A result that varies among these runs is ignored. Any other result that differs
+/// under preemption counts as a failure.
 const ORDER_RUNS: usize = 64;
 /// The number of times that a race is repeated after an outcome that is not atomic. The failure
 /// counts if it recurs in at least half of the runs.
@@ -43,9 +44,11 @@ struct DoubleSchedule {
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Runs `scripts`, in each of which two threads race, under many thread schedules. Returns the
-    /// verdict for the first run that fails the requirement `oracle`. `preferred` is the first
-    /// schedule to run after those without preemption.
+    /// Runs `scripts`, in each of which two threads race, under many thread schedules. `oracle` is
+    /// the condition that each run must satisfy. Returns the verdict for the first run that fails,
+    /// or else `Passed`.
+    ///
+    /// The schedules without preemption run first, followed by the `preferred` schedule.
     pub(super) fn search_races(
         &mut self,
         scripts: Vec<Vec<L::Step>>,
@@ -118,8 +121,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return Err(faulty_check("a script must have exactly one race step"));
         }
 
-        // Start a new allowance of time. `sequential(n)` is the schedule that runs the thread `n`
-        // to its end before the other starts. Each run returns a log of how the threads ran.
+        // `begin` resets the limit on the total time of the scripts. `sequential(n)` is the
+        // schedule that runs the thread `n` to its end before the other starts. Each run returns a
+        // log of how the threads ran.
         self.subject.begin();
         let sequential_logs = self.run_schedules(race, &[sequential(0), sequential(1)])?;
 
@@ -137,6 +141,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let mut doubles = Vec::new();
         for (first, log) in sequential_logs.iter().enumerate() {
             // A thread can be preempted before each of its atomic operations, called points.
+            // `try_preempting` preempts the thread `first` at its points, and returns the schedules
+            // that add a second preemption.
             let point_count = log.points[first] as usize;
             doubles.extend(self.try_preempting(race, first, point_count)?);
         }
@@ -154,8 +160,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         first: usize,
         point_count: usize,
     ) -> Searched<Vec<Schedule>> {
-        // Choose where to preempt, among the thread's points and one more. The thread never reaches
-        // the extra point, which gives a schedule in which threads switch only where they block.
+        // Choose the points at which to preempt. The choice includes one extra point after the
+        // thread's last. The thread never reaches that point, so in its schedule the threads switch
+        // only where they block.
         let first_points = choose_points(point_count + 1);
 
         // `singles` are the schedules with one preemption. Late points are tried first, so that a
@@ -247,9 +254,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     ///
     /// A race runs two threads, and its oracle decides whether their results are correct. An
     /// `Atomic` oracle requires the results of a preempted run to equal those of a sequential run,
-    /// in which one thread finishes before the other starts. Results can be random, so a difference
-    /// counts only if it recurs in at least half of the repetitions. Any other failure counts at
-    /// once.
+    /// in which one thread finishes before the other starts.
+    ///
+    /// A submission's results can be random. So a difference from the sequential runs counts only
+    /// if it recurs in at least half of the repetitions. Any other failure, such as a panic, counts
+    /// at once.
     ///
     /// Returns `Err` with the verdict if a further sequential run fails.
     fn confirm(

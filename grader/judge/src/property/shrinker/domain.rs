@@ -8,17 +8,20 @@ use std::ops::RangeInclusive;
 
 use serde_json::Value;
 
-/// If the distinct steps of one kind occur this often on average in the sample scripts, the sample
-/// is assumed to hold all valid steps of that kind.
+/// The average number of repetitions from which a sample counts as complete. If each distinct step
+/// of one kind occurs this often on average in the sample scripts, the check is assumed to generate
+/// no other steps of that kind.
 const EXHAUSTIVE_REPEATS: usize = 8;
 
 /// The steps and arguments observed in a sample of generated scripts. Shrinking takes them as a
 /// guide to which arguments are valid.
 #[derive(Default)]
 pub(super) struct ArgumentDomain {
-    /// The whole steps that were observed, by the name of the step.
+    /// The complete steps that the sample has, grouped by the step's name, such as `put`.
     steps: HashMap<String, Observed>,
-    /// Values by path, such as `.put.key`, `.merge.clocks[]` (items) or `.merge.clocks#` (length).
+    /// The values that were observed inside steps, by their path in the step. For example,
+    /// `.put.key` is the field `key` of the step `put`. `.merge.clocks[]` stands for the items of
+    /// the list `clocks`, and `.merge.clocks#` for its length.
     paths: HashMap<String, Observed>,
 }
 
@@ -29,12 +32,13 @@ struct Observed {
     count: usize,
     /// The distinct values, as JSON.
     distinct: HashSet<String>,
-    /// The unsigned integers and string lengths among them.
+    /// The observed values that are unsigned integers, and the lengths of the observed strings.
     numbers: BTreeSet<u64>,
 }
 
 impl ArgumentDomain {
-    /// Adds `count` occurrences of a step to the sample.
+    /// Records that the check's sample scripts contain `step` `count` times, and so which argument
+    /// values the check generates.
     pub(super) fn learn(&mut self, step: &Value, count: usize) {
         let whole_steps = self.steps.entry(kind(step).to_owned()).or_default();
         whole_steps.add(step, count);
@@ -46,9 +50,12 @@ impl ArgumentDomain {
         });
     }
 
-    /// Returns whether the check could have generated `step`, judging by the sample. If the sample
-    /// seems to hold all steps of this kind, the whole step must be in the sample, because
-    /// arguments may depend on each other.
+    /// Returns whether the check could have generated `step`, judging by a sample of generated
+    /// steps.
+    ///
+    /// Usually each argument is judged separately. But if the sample seems to hold every possible
+    /// step of this kind, `step` itself must be in the sample, because its arguments may depend on
+    /// each other.
     pub(super) fn allows(&self, step: &Value) -> bool {
         if let Some(whole_steps) = self.steps.get(kind(step))
             && whole_steps.is_exhaustive()
@@ -87,8 +94,8 @@ impl Observed {
         self.distinct.contains(&value.to_string())
     }
 
-    /// Returns whether `value` was observed, or lies in the range that the values seem to come
-    /// from.
+    /// Returns whether shrinking may use `value`. That is so if `value` was observed in generated
+    /// scripts, or if the observed values seem to come from a range that contains `value`.
     fn allows(&self, value: &Value) -> bool {
         if self.contains(value) {
             return true;
@@ -108,13 +115,15 @@ impl Observed {
         self.count >= self.distinct.len() * EXHAUSTIVE_REPEATS
     }
 
-    /// Returns whether most values are distinct, which suggests a sample from a larger range.
+    /// Returns whether most of the observed values are distinct. That suggests that they were drawn
+    /// from a large range, and not from a few fixed choices.
     fn is_range(&self) -> bool {
         self.distinct.len() * 2 > self.count
     }
 
-    /// Estimates the range from which the observed numbers were drawn. The range starts at their
-    /// minimum minus their mean gap, and ends at their maximum.
+    /// Estimates the range from which the observed numbers were drawn. The range ends at the
+    /// largest number. It starts below the smallest number, by the mean distance between
+    /// neighbouring numbers.
     fn estimate_range(&self) -> Option<RangeInclusive<u64>> {
         let min = *self.numbers.first()?;
         let max = *self.numbers.last()?;

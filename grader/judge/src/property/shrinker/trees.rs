@@ -7,8 +7,8 @@ use runner::Protocol;
 
 use super::{ArgumentDomain, Failure, RunScript, Shrinker, allowed_runs};
 
-/// The maximum number of simpler candidates for one step. A candidate that was tried before costs
-/// time but no run, so the limit on runs would not end the search.
+/// The most simpler versions that shrinking tries for one step. The limit on runs is not enough to
+/// end the search, because a version that was tried before takes time but is not run again.
 const MAX_CANDIDATES: usize = 4096;
 
 /// A generated step, which can be simplified within the domain of its strategy.
@@ -17,9 +17,10 @@ pub(in crate::property) type StepTree<S> = Box<dyn ValueTree<Value = S>>;
 /// Returns the smallest script found that fails in the same way as `failure`. The first step is
 /// never removed.
 ///
-/// `run_script` runs a script and returns its failure, if any. `trees` holds the proptest value
-/// tree of each step of the failing script, which supplies simpler arguments. `cases` is the
-/// check's number of scripts, which limits the number of runs.
+/// `run_script` runs a script and returns its failure, if any. `trees` has a proptest `ValueTree`
+/// for each step of the failing script, which proposes simpler arguments for that step. `cases` is
+/// the number of scripts that the check generates. A check with more scripts may use more runs for
+/// shrinking.
 pub(in crate::property) fn shrink_trees<L: Protocol>(
     run_script: RunScript<'_, L>,
     failure: Failure<L>,

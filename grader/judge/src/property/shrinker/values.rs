@@ -26,7 +26,8 @@ pub(super) fn simplify(domain: &ArgumentDomain, path: &str, value: &Value) -> Ve
     }
 }
 
-/// Returns smaller numbers, each rounded up to one that is valid at `path`.
+/// Returns candidates below `number` for the shrinker to try. Each candidate is rounded up to a
+/// value that `domain` allows at `path`, the number's place within a step.
 fn simplify_unsigned(domain: &ArgumentDomain, path: &str, number: u64) -> Vec<Value> {
     let mut numbers = Vec::new();
     for wanted in numbers_below(number) {
@@ -41,7 +42,9 @@ fn simplify_unsigned(domain: &ArgumentDomain, path: &str, number: u64) -> Vec<Va
     numbers.into_iter().map(Value::from).collect()
 }
 
-/// Returns 0, the integer part and the absolute value of a float or a negative integer.
+/// Returns simpler values for the shrinker to try in place of `number`, which is a float or a
+/// negative integer. They are 0, its integer part and its absolute value, without any that equal
+/// `number`.
 fn simplify_as_float(number: &Number) -> Vec<Value> {
     let Some(float) = number.as_f64() else {
         return Vec::new();

@@ -28,7 +28,8 @@ pub(crate) struct Executor<'a> {
     changed: Arc<Notify>,
 }
 
-/// The waker of an operation.
+/// The waker of the future that one of the two racing operations runs. Waking unparks the
+/// operation's thread.
 struct Unparker {
     is_woken: AtomicBool,
     thread: Thread,

@@ -13,8 +13,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// The state of the running race, if there is one.
 pub(super) static STATE: Mutex<Option<State>> = Mutex::new(None);
-/// One condition variable per thread of a race, which signals that the thread has become ready or
-/// has been given the turn.
+/// One condition variable for each thread of a race. The variable signals that its thread has
+/// become ready, or has been chosen as the one thread that may run.
 static CHANGED: [Condvar; 3] = [const { Condvar::new() }; 3];
 
 pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -65,7 +65,7 @@ impl Locked {
         result
     }
 
-    /// Waits until `thread` has the turn.
+    /// Waits until `thread` has the turn, that is, the right to run.
     pub(super) fn wait_for_turn(self, thread: usize) -> Self {
         let (locked, _timed_out) = self.wait_for_turn_until(thread, None);
         locked

@@ -49,9 +49,11 @@ pub(super) fn main(policy: &Policy, command: &[OsString]) -> u8 {
 /// Confines this process as `policy`, the sandbox settings of one job, says. Then executes
 /// `command`, the job's program and arguments. The order of the steps matters:
 ///
-/// - Descriptors are arranged before anything is opened.
-/// - Limits and root-owned namespaces come before the change of user, user namespaces after it.
-///   The task limit follows the user namespace, so that it counts only the job.
+/// - File descriptors are arranged before anything is opened.
+/// - Resource limits are set before the change of user. Namespaces that root creates also come
+///   before it, and a new user namespace comes after it.
+/// - The limit on processes and threads is set after the user namespace, so that it counts only the
+///   job.
 /// - The parent-death signal is set after the change of user, which clears it.
 /// - Landlock needs the final mounts.
 /// - Seccomp is last, because it denies calls that the other steps need.
@@ -67,8 +69,9 @@ fn exec_program(
 
     // Close every file descriptor that the program must not inherit.
     arrange_descriptors(policy, error_pipe)?;
-    // A fork of the supervisor inherits its "not dumpable" flag, which makes root the owner of its
-    // files in `/proc`. This process must own them.
+    // A process that was forked from the supervisor inherits the flag "not dumpable". With that
+    // flag, root owns the process's files in `/proc`. Clear the flag, because this process must own
+    // these files.
     prctl::set_dumpable(true)?;
     new_session()?;
     umask(Mode::from_bits_truncate(0o022));

@@ -23,9 +23,11 @@ mod mounts;
 pub(super) struct Namespaces<'a> {
     /// The paths to mount in the new root.
     allowed_paths: &'a [AllowedPath],
-    /// An allowed directory whose parents this process may lack the permission to enter. The
-    /// directory must be the working directory, because a new mount namespace keeps no other way to
-    /// reach it.
+    /// A directory that the job may access, although this process may lack the permission to enter
+    /// its parents.
+    ///
+    /// The directory must be this process's working directory. In a new mount namespace, there is
+    /// no other way to reach the directory.
     pub(crate) entered: Option<&'a Path>,
     /// The network access of the job's network namespace, or `None` if the job needs no such
     /// namespace. A network namespace is slow to create, and unnecessary when seccomp denies all

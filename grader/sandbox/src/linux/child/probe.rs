@@ -52,8 +52,8 @@ pub(super) fn main(policy: &Policy) -> u8 {
     }
 }
 
-/// Continues the probe in a child that is the first process of a new PID namespace. If this
-/// succeeds, the child has printed the results.
+/// Tests the host's layers of isolation in a child process, which is the first process of a new PID
+/// namespace. If this function succeeds, the child has printed the results.
 fn probe_in_pid_namespace(policy: &Policy, owner: Owner) -> Result<()> {
     descriptors::close_from(CHANNEL_IN)?;
     namespaces::separate_processes(owner)?;
@@ -67,7 +67,8 @@ fn probe_in_pid_namespace(policy: &Policy, owner: Owner) -> Result<()> {
     }
 }
 
-/// Tries the remaining layers on this process and prints the results. Returns the exit status.
+/// Applies the layers of isolation to this process, to learn which of them the host supports, and
+/// prints the results. Returns the exit status.
 fn probe_here(policy: &Policy) -> u8 {
     // This reads the host's `/proc`, which the namespaces hide.
     let limits = rlimits::of(policy);
@@ -100,8 +101,9 @@ fn print(support: &Support) -> u8 {
 /// good to this disposable process. `policy` holds the sandbox settings of a sample job, and
 /// `limits` the resource limits to try.
 ///
-/// Returns the results for all isolation layers, including the earlier results for `namespaces` and
-/// the control group.
+/// Returns the results for all isolation layers. The control group and the namespaces were tried
+/// earlier. `namespaces` is the result of creating them: an error, or the kind of user namespace
+/// (the host's or a new one) that owns them.
 fn try_other_layers(policy: &Policy, limits: Vec<Rlimit>, namespaces: Result<Owner>) -> Support {
     let allowed_paths = view::allowed_paths(policy, Path::new(PROGRAM));
     let refused_limits = try_limits(limits);

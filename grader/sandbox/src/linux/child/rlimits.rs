@@ -98,10 +98,10 @@ fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
     let reserved = limits.tasks.saturating_mul(RESERVED_BY_THREAD);
     let address_space = limits.memory.saturating_mul(2).saturating_add(reserved);
 
-    // The supervisor enforces the exact total of CPU time. `RLIMIT_CPU` applies per process, in
-    // whole seconds, and the kernel counts it in ticks, which can run ahead. So it is set higher:
-    // if it killed a test's child process first, the test would treat that death as the child's
-    // result.
+    // The supervisor enforces the exact total of CPU time, and `RLIMIT_CPU` must not act first. If
+    // the kernel killed a test's child process, the test would take that death for the child's
+    // result. The kernel counts in ticks, which can run ahead, and the limit is in whole seconds.
+    // So set it higher.
     let cpu_seconds = limits.cpu.as_secs() + limits.cpu.as_secs() / 4 + 2;
 
     // A task is a thread or a process. Each may have three descriptors open.

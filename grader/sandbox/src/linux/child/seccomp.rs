@@ -94,7 +94,7 @@ fn architecture() -> Result<TargetArch> {
     }
 }
 
-/// Returns the rules for the calls that fail as if the kernel did not have them.
+/// Returns the seccomp rules for the system calls that fail as if the kernel did not have them.
 fn absent(rights: Rights) -> Rules {
     let mut rules = with_any_arguments(calls::ABSENT);
     if !rights.affinity {

@@ -42,7 +42,8 @@ const MAX_ERROR_BYTES: u64 = 4096;
 /// grader on the control socket.
 pub(super) fn main(policy: Policy, command: &[OsString]) -> ExitCode {
     // Take the file descriptors that the grader has passed: the `control` socket, the `lock` file
-    // of the job's slot, and the `channel` over which the program exchanges messages.
+    // that reserves the job's user ID and control group, and the `channel` over which the program
+    // exchanges messages.
     let Inherited {
         mut control,
         lock,
@@ -72,8 +73,8 @@ pub(super) fn main(policy: Policy, command: &[OsString]) -> ExitCode {
     // If the write fails, the grader is gone, and nobody needs the report.
     let _ = control.write_all(&text);
 
-    // The lock reserves the job's slot, which provides its user ID and control group. It is
-    // released only now, after the job has been cleaned up.
+    // The lock reserves the job's sandbox slot: the user ID and the control group that the job runs
+    // under. The lock is released only now, after the job has been cleaned up.
     drop(lock);
     ExitCode::SUCCESS
 }
@@ -236,14 +237,15 @@ impl Supervisor {
         let cpu = reaped.cpu.max(self.sampled_cpu);
 
         // Find out whether the kernel killed a process of the job because the whole host ran out of
-        // memory. `observed_end` covers only the job's first process, so a job that can fork may
-        // have lost another process unnoticed.
+        // memory. That is possible if the job's first process got `SIGKILL`. It is also possible if
+        // the job can fork, because `observed_end` says nothing about the other processes.
         let was_killed = observed_end == End::Signalled(Signal::SIGKILL as i32);
         let may_fork = self.policy.children || self.policy.profile == Profile::Compile;
         let host_out_of_memory = oom.has_host_run_out(self.oom_before, was_killed || may_fork);
 
-        // Processes that cannot be killed count as exceeding the process limit. A program that
-        // ended by itself may have done so because one of its children reached a limit.
+        // Processes that cannot be killed count as exceeding the process limit. A program may also
+        // have ended only because one of its children reached the memory or CPU limit. That limit
+        // is then reported in place of the program's own exit status.
         let ended_by_itself = matches!(observed_end, End::Exited(_) | End::Signalled(_));
         let end = if !all_killed {
             End::Processes

@@ -33,7 +33,8 @@ pub(super) fn fork(given: &[(OwnedFd, RawFd)], work: impl FnOnce() -> u8) -> io:
     std::process::exit(status.into())
 }
 
-/// Duplicates each descriptor to its number. Only the copy that [`fork`] makes may call this.
+/// Duplicates each descriptor in `given` to the descriptor number that it is paired with. Only the
+/// child process that [`fork`] creates may call this function.
 fn place_descriptors(given: &[(OwnedFd, RawFd)]) -> nix::Result<()> {
     for (descriptor, number) in given {
         // `dup2` leaves close-on-exec set if both numbers are the same.

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use super::tree::{self, Process};
 use crate::linux::protocol::STOP_TIMEOUT;
 
-/// The longest interval between samples.
+/// The longest time between two updates of a job's elapsed time.
 pub(super) const MAX_INTERVAL: Duration = Duration::from_millis(250);
 /// The longest gap between samples of a job that counts as normal. A longer gap means that the
 /// supervisor was paused, perhaps with the whole host.

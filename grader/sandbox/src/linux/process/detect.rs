@@ -12,7 +12,8 @@ use crate::{Job, LayerName, LayerState, Limits, Network, Profile, SandboxError, 
 /// The result of one run of the probe process.
 struct Probed {
     support: Support,
-    /// Whether the probe ran with the host's `/proc` instead of a new one.
+    /// Whether the process that tested the layers ran with the host's `/proc`, and not with a newly
+    /// mounted `/proc`.
     shared_proc: bool,
 }
 
@@ -117,10 +118,12 @@ impl ProcessSandbox {
     /// probe) that tries them. The probe runs with each kind of namespaces, strongest first, until
     /// a kind works. If none does, returns the result for the strongest kind.
     ///
-    /// Namespaces are created either by root (`Owner::Root`), which is tried only if jobs have
-    /// their own users, or without privileges in a user namespace (`Owner::User`). The strongest
-    /// kind uses the first possible way and has a new `/proc`. The weaker kinds share the host's
-    /// `/proc`, and are tried in each possible way.
+    /// `Owner` says how the namespaces are created: by root (`Owner::Root`), or without privileges
+    /// in a user namespace (`Owner::User`). Root is possible only if jobs have their own users. The
+    /// kinds are tried in this order:
+    ///
+    /// - a new `/proc`, with `Owner::Root` if possible and otherwise `Owner::User`
+    /// - the host's `/proc`, with each possible `Owner` in turn
     fn probe(&self) -> Result<Probed, SandboxError> {
         // Reserve a slot, which provides a user ID and a control group, as a real job would.
         let lease = match &self.slots {

@@ -90,8 +90,10 @@ impl ProcessSandbox {
     ///
     /// The sandbox child is a helper process, and `stage` says whether it supervises the job,
     /// probes the host or has another role. `lease` is the job's reserved slot, which provides its
-    /// user ID and control group. `channel` says where the program's descriptors 3 and 4, which
-    /// carry its messages, come from. A trusted job gets no namespaces, Landlock or seccomp.
+    /// user ID and control group.
+    ///
+    /// The program exchanges messages over its file descriptors 3 and 4, and `channel` says where
+    /// these come from. A trusted job gets no namespaces, Landlock or seccomp.
     pub(super) fn policy(
         &self,
         job: &Job,

@@ -19,8 +19,8 @@ use moulinette_model::message::Message;
 
 /// Maximum number of directory entries that are listed below one folder.
 const MAX_ENTRIES: usize = 50_000;
-/// The number of files that are listed, as a multiple of [`LoadLimits::files`]. Files beyond that
-/// limit are named but not read.
+/// At most this many times [`LoadLimits::files`] files of an upload are listed. The files beyond
+/// `LoadLimits::files` are not read, but a message can name them.
 const FILES_FACTOR: usize = 2;
 /// Folders that tools create.
 const GENERATED: [&str; 3] = ["target", "__MACOSX", "node_modules"];
@@ -32,8 +32,8 @@ pub(super) struct File {
     /// The path of the file below the outermost folder with code, such as `iter.rs`. The file's
     /// path in the crate must end with this path.
     pub(super) path: String,
-    /// The names of the outermost folder with code around the file, and of the folders above that
-    /// folder, the innermost first.
+    /// The names of the folders that enclose `path`, the innermost first. The last name is that of
+    /// the upload itself. The names help to find the file's path in the crate.
     pub(super) surroundings: Vec<String>,
     /// Whether the upload is laid out like the Cargo package, so that `path` is the file's whole
     /// path in the crate.
@@ -100,7 +100,7 @@ pub(super) fn read(
 
 /// A file of the upload that is not read yet.
 struct Listed<'a> {
-    /// The outermost folder with code around the file.
+    /// The outermost of the folders with code that contain the file.
     folder: &'a Folder,
     /// The path of the file below `folder`.
     path: String,
@@ -118,8 +118,9 @@ fn list_by_importance<'a>(
     let mut listed = Vec::new();
     for &folder in upload.folders {
         let paths = list(&folder.path, limits)?;
-        // If any file has the exact path of a starter's source, such as `src/lib.rs`, the folder is
-        // laid out like the crate. All its paths are then whole paths in the crate.
+        // A folder is laid out like the crate if it has a file at the exact path of a starter's
+        // source, such as `src/lib.rs`. `has_full_path` then says that each path in the folder is
+        // also the file's path in the crate.
         let has_full_path = paths.iter().any(|path| is_known_source(path, exercise));
         for path in paths {
             listed.push(Listed {

@@ -126,8 +126,12 @@ fn folders_before<'p>(file: &File, path: &'p str) -> Option<&'p str> {
     (start.is_empty() || start.ends_with('/')).then_some(start)
 }
 
-/// Returns whether the crate root was uploaded in the same folder as `file`, and `path` would put
-/// `file` at the same place relative to the root.
+/// Returns whether `path`, a possible path of `file` in the crate, agrees with where the crate's
+/// root file was uploaded.
+///
+/// That is so if the root file was uploaded in the same folder as `file`, and `path` keeps `file`
+/// at the same place relative to the root file. For `lib.rs` and `list.rs` that were uploaded side
+/// by side, `src/list.rs` agrees.
 fn is_beside_root(file: &File, files: &[File], path: &str, exercise: &Exercise) -> bool {
     let root = &exercise.entry;
     folders_before(file, path) == Some(parent(root))
@@ -179,8 +183,8 @@ fn moved_modules(files: &[File], paths: &BTreeSet<String>) -> Vec<String> {
     moved
 }
 
-/// Returns the path of each of the `files` that is one of the exercise's programs, moved into
-/// `src/bin`.
+/// Returns the uploaded path of each of the `files` that is a program of the exercise which the
+/// student has moved into `src/bin`.
 fn moved_programs<'a>(
     files: &'a [File],
     exercise: &'a Exercise,
@@ -241,9 +245,9 @@ fn choose_module_file<'c>(candidates: &'c [String], files: &[File]) -> Option<&'
     candidates.last()
 }
 
-/// Returns paths in the crate for the uploaded `files` that have no path yet, according to
-/// `places`. A path is returned if it fits such a file, and an uploaded Rust file names the path in
-/// a string, as in `include_str!`.
+/// Returns paths in the crate for uploaded data files, such as a file that `include_str!` reads.
+/// `places` says which of the `files` have a path in the crate so far. A path is returned if one of
+/// these files names it in a string, and it fits a file that has no path yet.
 fn quoted_files(files: &[File], places: &[Place]) -> Vec<String> {
     let mut quoted = BTreeSet::new();
     for (file, path) in placed(files, places) {

@@ -18,7 +18,7 @@ use libc::{SYS_renameat, SYS_sync_file_range};
     reason = "these are the names that `libc` uses elsewhere"
 )]
 mod aarch64 {
-    /// glibc's `rename` uses this call.
+    /// The number of the system call `renameat` on AArch64. glibc's `rename` uses this call.
     pub(crate) const SYS_renameat: i64 = 38;
     pub(crate) const SYS_sync_file_range: i64 = 84;
 }

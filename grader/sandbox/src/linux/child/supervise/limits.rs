@@ -58,10 +58,16 @@ impl Supervisor {
             return Some(End::Processes);
         }
 
-        // A control group limits the job's total memory. Without a group, the kernel's per-process
-        // limits (rlimits) are not enough in two cases: a job with `children` gets the limit for
-        // each process, and the room for thread `stacks` raises the limit. The total is then
-        // checked here, against the most memory that may be `resident`.
+        // A control group limits the job's total memory. Without a group, the kernel limits only
+        // each process (rlimits). The total can then grow too large in two cases:
+        //
+        // - The job may start other programs (`children`), and each of them gets the full memory
+        //   limit.
+        // - The rlimit includes extra bytes for thread stacks (`stacks`), which a process could
+        //   fill.
+        //
+        // In these cases the total is checked here. `resident()` is the most memory that all
+        // processes together may occupy.
         let can_outgrow_rlimits = policy.children || limits.stacks > 0;
         let must_check_memory = policy.confined && policy.group.is_none() && can_outgrow_rlimits;
         if must_check_memory && total_memory(processes) > limits.resident() {
