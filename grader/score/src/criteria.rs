@@ -117,19 +117,20 @@ fn deduct_findings(
         verdict => verdict.earns(),
     };
 
-    // The rubric's points are scaled so that they add up to 100. `factor` scales `each` in the same
-    // way.
+    // `each` is in the points of the rubric file. `Rubric::new` has set `factor`, which scales such
+    // points so that the exercise is worth 100.
     let price = criterion.factor.times(&each.into());
     let cost_of = |id: &CheckId| price.times(&findings.get(id).copied().unwrap_or(0).into());
 
-    // `share` sums the points of the lints that have examined the code. `less` subtracts, and stops
-    // at zero.
+    // A lint's share is its part of the criterion's points, by weight. `share` returns the exact
+    // sum of the shares of the lints that have examined the code. `less` subtracts, and stops at
+    // zero.
     let lost: Exact = criterion.checks.iter().map(|(id, _)| cost_of(id)).sum();
     let uncapped = share(criterion, was_checked).less(&lost);
 
     // Work out the rounded points to show for each lint. The findings of one lint may cost more
     // than its share. The excess is taken from the other lints, so that the shown points add up to
-    // at most `uncapped`.
+    // at most `uncapped`. `shares` returns the rounded share of each lint.
     let mut remaining = uncapped.round();
     let mut checks = Vec::new();
     for ((id, _), possible) in criterion.checks.iter().zip(shares(criterion)) {
@@ -143,8 +144,8 @@ fn deduct_findings(
 
     Marked {
         checks,
-        // A criterion may have its own `cap`, which is lower than the sum of its shares. `value` is
-        // then that cap.
+        // `value` is the most that the criterion can earn: its `cap` if it has one, or else the sum
+        // of its shares.
         earned: uncapped.min(criterion.value()),
     }
 }

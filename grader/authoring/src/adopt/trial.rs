@@ -54,7 +54,9 @@ pub(super) async fn run(
 
 /// Does the work of one trial: lists the tests of `exercise`, and grades its solution and its
 /// starter. Asks for the trial to be repeated if it has changed the exercise's settings or files.
-/// Fails if the solution passes no check, or if the starter passes every check.
+///
+/// Fails in two cases that make the exercise useless: the solution passes no check, or the starter
+/// passes every check. Also fails if the tests cannot be listed or run.
 async fn grade_solution_and_starter(
     grader: &Grader,
     exercise: &mut NewExercise,
@@ -73,7 +75,8 @@ async fn grade_solution_and_starter(
     };
 
     // 3. Adoption took the graded test files out of the starter's `tests/`. Put back the files that
-    //    no graded test uses, and try the changed starter in another trial.
+    //    no graded test uses, and try the changed starter in another trial. `exercise.copies` has
+    //    the files that adoption copies into the course, including the starter's.
     let starter_tests = &mut exercise.starter_tests;
     if starter_tests.restore_unused(package, &mut exercise.copies) {
         return Ok(TrialOutcome::Repeat);
@@ -88,7 +91,9 @@ async fn grade_solution_and_starter(
         return Err(TrialError::StarterPassesAll { cause, skipped }.into());
     }
 
-    // 5. Raise the CPU limit if the solution came close to it, since students' code may be slower.
+    // 5. `finish_trials` makes the settings final. If the solution came close to the CPU limit, it
+    //    also raises that limit, since students' code may be slower. It then returns the slowest
+    //    test, and otherwise `None`.
     counts.slowest = exercise.settings.finish_trials(&solution_checks);
     Ok(TrialOutcome::Passed(counts))
 }

@@ -40,8 +40,8 @@ enum Decision {
 
 impl Decision {
     /// Returns why students get the reference's file at `path`, or why they do not. `bytes` are the
-    /// file's contents. Returns `None` for the solution's code and for files such as the manifest,
-    /// which need no explanation.
+    /// file's contents. Returns `None` for the solution's source code and for files such as the
+    /// manifest, which need no explanation.
     fn about(path: &str, bytes: &[u8], suite: &Suite) -> Option<Self> {
         // `suite.files` holds the files that the tests are given. `used` says which files were seen
         // in use when the reference's tests were compiled and run. A file is `included` if a test
@@ -57,7 +57,7 @@ impl Decision {
         // - `secret`: files that are kept secret, such as those of secret tests.
         // - `work`: files of which students write their own version.
         // - `withheld`: files that a test uses, but that stay private because the solution is
-        //   compiled from them.
+        //   compiled from them. This is unrelated to results that are withheld until the due date.
         // - `undecided`: files that students get only if a test uses them.
         //
         // A provided file that is not the root of a test program is `Listed`: `data` in
@@ -75,10 +75,13 @@ impl Decision {
         } else if is_provided {
             Some(if is_root { Self::Test } else { Self::Listed })
         } else if used.solution.contains(path) {
+            // A data file that only the solution opens while it runs.
             Some(Self::OfSolution)
         } else if !suite.undecided.contains(path) {
             None
         } else if has_graded_example(bytes, suite) {
+            // A Markdown file, such as a README, with a code block that is a graded doctest.
+            // Students get that block, but not the file.
             Some(Self::Examples)
         } else {
             Some(Self::Unused)

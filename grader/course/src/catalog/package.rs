@@ -103,9 +103,11 @@ impl Package {
         })
     }
 
-    /// Returns a copy of an [unlisted](Self::unlisted) package with a check for each test of
-    /// `listing`, graded or not. The copy serves to run all the reference's tests, to observe which
-    /// files they use.
+    /// Returns a copy of this package with a check for each test of `listing`, even a test with
+    /// `#[ignore]`. The copy serves to run the reference's tests, to observe which files they use.
+    ///
+    /// This package must come from [`Self::unlisted`]: it was read before its tests were listed, so
+    /// it has no checks yet.
     #[must_use]
     pub fn for_observation(&self, course: &Course, listing: &Listing) -> Self {
         let mut package = self.clone();

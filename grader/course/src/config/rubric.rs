@@ -215,7 +215,8 @@ fn build_criteria(
             title: table.title,
             points: table.points,
             cap: table.cap,
-            // Only the rubrics of handouts have a factor, which rescales the points.
+            // Only the rubric files of handouts have the key `factor`. In every rubric,
+            // `Rubric::new` later rescales the factors so that the points add up to 100.
             factor: table.factor.unwrap_or(Exact::ONE),
             bonus: table.bonus,
             manual: table.manual,

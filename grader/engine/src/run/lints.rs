@@ -58,8 +58,11 @@ pub(crate) fn is_checked(lint: &CheckRecord) -> bool {
     !matches!(lint.verdict, Verdict::NotRun | Verdict::NotCompiled)
 }
 
-/// Takes away the points of `lints` from a submission that does no more than the starter. Each lint
-/// that examined any code gets the verdict `NotRun`, and a finding that gives this reason.
+/// Takes away the points of `lints`. Each lint that examined any code gets the verdict `NotRun`,
+/// and a finding that says that the submission has made no progress over the starter.
+///
+/// The caller decides this with `Grader::has_progress`, which compares the checks that the
+/// submission and the starter pass. Their code is not compared.
 pub(crate) fn withhold(lints: &mut [CheckRecord], package: &Package) {
     let finding = LintFinding {
         file: package.exercise.entry.clone(),

@@ -28,7 +28,8 @@ pub type Slot = u8;
 /// must use lower numbers.
 pub const COPIES: Slot = 100;
 
-/// Constructors for the steps that operate on replicas.
+/// Functions that build the script steps that copy, merge and read replicas. A *replica* is one
+/// instance of the student's replicated data type, such as one node's counter.
 pub struct Replicas<L: Protocol> {
     /// Builds the step that copies the replica in the first slot into the second slot.
     pub copy: fn(Slot, Slot) -> L::Step,

@@ -16,8 +16,12 @@ struct FormatString {
 }
 
 impl<'a> Call<'a> {
-    /// Splits `call` at its numbers, including those in string literals. Digits stay text if they
-    /// are part of a name, a float or an escape, or have a leading zero.
+    /// Splits `call` at its numbers, so that calls that differ only in their numbers can be folded
+    /// into a `for` loop.
+    ///
+    /// Outside a string literal, digits stay text if they are part of a name or a float. Inside a
+    /// string literal, such digits are numbers too. Digits with a leading zero always stay text,
+    /// and so does the one digit right after a backslash.
     ///
     /// For example, `put("k3", 30)` has the numbers 3 and 30, and the texts `put("k`, `", ` and
     /// `)`.

@@ -18,7 +18,7 @@ pub enum Verdict {
     TimedOut(Counterexample),
     /// A script exceeded the memory limit.
     OutOfMemory(Counterexample),
-    /// A script reached the disk limit. Contains the message.
+    /// A script reached the disk limit. Contains the message that tells the student the limit.
     OutOfDisk(String),
     /// A required item is missing. Contains the compiler's message.
     NotCompiled(String),

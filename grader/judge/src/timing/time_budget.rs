@@ -73,6 +73,8 @@ impl Bench {
     ) -> Result<Outcome, BenchError> {
         self.prepare_and_compare(workload, size)?;
 
+        // A few samples can decide the verdict if they are at least `limit * MARGIN` away from the
+        // limit. `UNIT` is the text that follows a ratio in messages.
         let mut sampling = Sampling::new(self.settings, limit, limit * MARGIN, UNIT);
         let mut min_iterations = 1;
         let mut cold_retries = 0;
@@ -88,7 +90,8 @@ impl Bench {
 
             let is_reliable = !measurement.is_cold && !self.has_short_batches(&measurement);
             if is_reliable || sampling.is_spent() {
-                // A failed outcome also gets the times of a typical sample, for the report's plot.
+                // A failed outcome also gets one point for the report's plot: the times of the
+                // sample with the median ratio.
                 return Ok(with_points(
                     sampling.outcome(),
                     measurement.median_point(size),

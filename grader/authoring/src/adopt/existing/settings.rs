@@ -11,8 +11,9 @@ use toml_edit::{DocumentMut, Item, TableLike};
 
 use crate::adopt::error::ExistingError;
 
-/// The three sides of a merge of one TOML value or table. `None` means that the key is absent on
-/// that side.
+/// The three sides of a merge of one TOML value or table: what the last adoption wrote, what the
+/// instructor's file has now, and what this adoption has generated. `None` means that the key is
+/// absent on that side.
 struct Versions<'a, T> {
     /// The value that the last adoption wrote.
     recorded: Option<&'a T>,

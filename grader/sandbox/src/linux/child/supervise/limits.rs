@@ -37,8 +37,11 @@ impl Supervisor {
         Ok(self.exceeded_limit(&processes))
     }
 
-    /// Returns the first limit that the job has exceeded, if any. `processes` are the job's current
-    /// processes, and `self` holds the job's latest CPU time and elapsed time.
+    /// Returns a limit that the job has exceeded, if any. The limits are tested in this order: CPU
+    /// time, wall-clock time, tasks, memory, and the time for which a process has been stopped.
+    ///
+    /// `processes` are the job's current processes, and `self` holds the job's latest CPU time and
+    /// elapsed time.
     fn exceeded_limit(&self, processes: &[Process]) -> Option<End> {
         let policy = &self.policy;
         let limits = &policy.limits;
