@@ -8,7 +8,7 @@
 use std::path::Path;
 
 use super::files::WorkComparer;
-use super::judged_work::View;
+use super::judged_work::{View, name_work};
 use super::judgement::{Judgements, Recorder};
 use super::layout::ADJUSTMENTS;
 use super::work::NO_UPLOAD;
@@ -242,14 +242,8 @@ fn describe_work(
         let upload = state.upload_of(attempt);
         judged.iter().any(|version| upload.has_version(version))
     });
-    match index.map(|index| index + 1) {
-        Some(number) if Some(number) == counted_number => {
-            format!("attempt {number} before the exercises changed")
-        }
-        Some(number) => format!("attempt {number}"),
-        None if judged == [NO_UPLOAD] => "an absentee".to_owned(),
-        None => "other work".to_owned(),
-    }
+    let number = index.map(|index| index + 1);
+    name_work(number, judged == [NO_UPLOAD], counted_number)
 }
 
 /// Returns the key under which the class stores the judgement of the student's `[[choice]]`, that

@@ -34,6 +34,9 @@ pub(super) struct Change {
     pub(crate) old: Option<String>,
     /// The new value, or `None` if the setting was removed.
     pub(crate) new: Option<String>,
+    /// The attempt that a row of the sheet names. It is only shown, to tell an owner's rows apart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) attempt: Option<usize>,
 }
 
 impl Change {
@@ -149,6 +152,11 @@ impl fmt::Display for Change {
             };
             return write!(out, "{CLASS}: the exercise {exercise} {event}");
         }
-        write!(out, "{}: {old} -> {new}", self.setting())
+
+        write!(out, "{}: {old} -> {new}", self.setting())?;
+        match self.attempt {
+            Some(number) => write!(out, " (attempt {number})"),
+            None => Ok(()),
+        }
     }
 }

@@ -138,6 +138,7 @@ fn lost_uploads(
             key: format!("{}{MATCHED}", student.id),
             old: Some(name.to_owned()),
             new: None,
+            attempt: None,
         });
     }
     changes
@@ -160,6 +161,7 @@ fn moved_times(
                 key: format!("{} submitted_at of attempt {}", student.id, index + 1),
                 old: before.submitted_at.map(|time| time.to_string()),
                 new: after.submitted_at.map(|time| time.to_string()),
+                attempt: None,
             });
         }
     }
@@ -215,6 +217,7 @@ fn compare(source: &str, old: &Values, new: &Values) -> Vec<Change> {
                 key: key.clone(),
                 old: old.get(key).cloned(),
                 new: new.get(key).cloned(),
+                attempt: None,
             });
         }
     }

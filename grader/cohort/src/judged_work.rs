@@ -60,6 +60,27 @@ impl ClassState {
     }
 }
 
+/// Names the work that a decision was made for, such as `attempt 2`, in a message which says that
+/// the decision waits.
+///
+/// `number` is the number of the student's attempt with that work, if there is one. `was_absent`
+/// says whether the decision was made without any upload. `counted_number` is the number of the
+/// attempt that counts, whose files differ from that work.
+pub(super) fn name_work(
+    number: Option<usize>,
+    was_absent: bool,
+    counted_number: Option<usize>,
+) -> String {
+    match number {
+        Some(number) if Some(number) == counted_number => {
+            format!("attempt {number} before the exercises changed")
+        }
+        Some(number) => format!("attempt {number}"),
+        None if was_absent => "an absentee".to_owned(),
+        None => "another upload".to_owned(),
+    }
+}
+
 /// The class as the author of a new decision could have seen it.
 #[derive(Clone, Copy)]
 pub(super) struct View<'a> {

@@ -190,6 +190,11 @@ impl Marking {
         let shared_history = store.shared_history(student);
         let shared = store.standing(student, &shared_history, &version)?;
 
+        let outcome = self.class.state.marks.get(&student.id);
+        let attempt = outcome.and_then(|outcome| outcome.attempt);
+        let mut problems = history.problems.clone();
+        problems.extend(standing.describe_waiting_member_rows(attempt));
+
         let comments = standing.current_comments().into_iter();
         Ok(Marks {
             criteria: self.list_criterion_marks(student, &standing),
@@ -197,7 +202,7 @@ impl Marking {
                 .map(|(entry, remark)| Comment::new(entry, remark))
                 .collect(),
             earlier: shared.describe_earlier(&self.class),
-            problems: history.problems.clone(),
+            problems,
         })
     }
 

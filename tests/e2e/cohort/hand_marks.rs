@@ -158,7 +158,7 @@ fn hand_marks_do_not_pass_to_other_work() {
         .expect(0)
         .stdout;
     assert!(
-        listed.contains("row 2 of hand-marks.csv were given for other work"),
+        listed.contains("the points in row 2 of hand-marks.csv are for attempt 1, but attempt 2"),
         "{listed}"
     );
     assert_eq!(

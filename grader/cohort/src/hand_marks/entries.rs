@@ -9,6 +9,23 @@ use crate::marker_files::entry::{Action, Entry, History, MarkerName, Remark, She
 use crate::work::UNKNOWN_UPLOAD;
 use crate::{ClassState, Student, storage};
 
+/// The points or the comment in one cell, in the form in which two sheets are compared.
+#[derive(Debug, Clone)]
+pub(crate) struct Value {
+    /// The cell's text. It names the row's attempt only if the number makes the cell count for
+    /// other work than it otherwise would, as in `12 for attempt 2`.
+    pub(crate) text: String,
+    /// The row's attempt, if the row has one that `text` does not name.
+    pub(crate) attempt: Option<usize>,
+}
+
+/// An attempt number that changes no mark makes no difference.
+impl PartialEq for Value {
+    fn eq(&self, other: &Self) -> bool {
+        self.text == other.text
+    }
+}
+
 impl HandSheet {
     /// Returns the sheet's entries about `student`, and the mistakes in the rows that concern them.
     ///
@@ -27,10 +44,10 @@ impl HandSheet {
         let mut history = History::default();
         for row in self.rows_of(&team) {
             let cells = row.cells.iter().filter(|cell| !is_replaced(cell));
-            row.add_entries(cells, state, student, &mut history);
+            self.add_entries(row, cells, state, student, &mut history);
         }
         for row in own_rows {
-            row.add_entries(row.cells.iter(), state, student, &mut history);
+            self.add_entries(row, row.cells.iter(), state, student, &mut history);
         }
         history
     }
@@ -42,7 +59,7 @@ impl HandSheet {
 
         let mut history = History::default();
         for row in self.rows_of(&owner) {
-            row.add_entries(row.cells.iter(), state, student, &mut history);
+            self.add_entries(row, row.cells.iter(), state, student, &mut history);
         }
         history
     }
@@ -51,10 +68,8 @@ impl HandSheet {
     /// `ada ex00/design` or `team red ex00/design comment`. An owner has a value for each row.
     ///
     /// The values do not depend on the order of the rows, or on how owners and numbers are spelled.
-    /// A value includes its row's attempt number, as in `12 for attempt 2`, only if that number
-    /// changes which work the value counts for.
-    pub(crate) fn values(&self, state: &ClassState) -> BTreeMap<String, Vec<String>> {
-        let mut values: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    pub(crate) fn values(&self, state: &ClassState) -> BTreeMap<String, Vec<Value>> {
+        let mut values: BTreeMap<String, Vec<Value>> = BTreeMap::new();
         for row in self.rows().filter(|row| row.has_known_owner) {
             for cell in &row.cells {
                 let mut key = format!("{} {}", row.owner, cell.criterion);
@@ -62,45 +77,48 @@ impl HandSheet {
                     key += " comment";
                 }
 
-                let mut value = cell.text.clone();
-                if let Some(number) = row.attempt
-                    && row.is_moved_by_attempt(cell, state)
-                {
-                    value += &format!(" for attempt {number}");
-                }
+                let value = match row.attempt {
+                    Some(number) if row.is_moved_by_attempt(cell, state) => Value {
+                        text: format!("{} for attempt {number}", cell.text),
+                        attempt: None,
+                    },
+                    attempt => Value {
+                        text: cell.text.clone(),
+                        attempt,
+                    },
+                };
                 values.entry(key).or_default().push(value);
             }
         }
         values
     }
-}
 
-impl Row {
-    /// Adds an entry about `student` to `history` for each of `cells`, which are in this row. A row
+    /// Adds an entry about `student` to `history` for each of `cells`, which are in `row`. A row
     /// with mistakes adds only their descriptions.
     fn add_entries<'a>(
         &self,
+        row: &Row,
         cells: impl Iterator<Item = &'a Cell>,
         state: &ClassState,
         student: &Student,
         history: &mut History,
     ) {
-        if self.mistakes.is_empty() {
-            let entries = cells.map(|cell| self.to_entry(cell, state, student));
+        if row.mistakes.is_empty() {
+            let entries = cells.map(|cell| self.to_entry(row, cell, state, student));
             history.entries.extend(entries);
         } else {
-            history.problems.extend(self.describe_mistakes());
+            history.problems.extend(row.describe_mistakes());
         }
     }
 
-    /// Returns `cell`, a filled cell in this row of the sheet, as an entry about `student`: the
+    /// Returns `cell`, a filled cell in `row` of the sheet, as an entry about `student`: the
     /// entry that a marker would have saved on the marking page in order to give the same value.
-    fn to_entry(&self, cell: &Cell, state: &ClassState, student: &Student) -> Entry {
+    fn to_entry(&self, row: &Row, cell: &Cell, state: &ClassState, student: &Student) -> Entry {
         // The cell's judgement, stored under a name such as `ada ex00/design 12`, says which
         // versions of the work the cell is for. `UNKNOWN_UPLOAD` matches no upload, so such an
         // entry never counts.
-        let name = self.decision_name(cell);
-        let mut versions = state.judged_versions(&name, self.attempt, student);
+        let name = row.decision_name(cell);
+        let mut versions = state.judged_versions(&name, row.attempt, student);
         if versions.is_empty() {
             versions.push(UNKNOWN_UPLOAD.to_owned());
         }
@@ -112,9 +130,10 @@ impl Row {
         let action = cell.to_action(&id, state, &name);
 
         let origin = SheetOrigin {
-            row: self.number,
-            attempt: self.attempt,
-            is_for_one_member: team_owner(student).is_some_and(|team| team != self.owner),
+            row: row.number,
+            attempt: row.attempt,
+            is_for_one_member: team_owner(student).is_some_and(|team| team != row.owner),
+            is_one_of_several: self.rows_of(&row.owner).len() > 1,
             other_versions: versions,
         };
         let exercise = &cell.criterion.exercise;
@@ -123,7 +142,9 @@ impl Row {
             ..Entry::new(&MarkerName::of_sheet(), &id, &version, exercise, action)
         }
     }
+}
 
+impl Row {
     /// Returns whether the attempt number in this row points `cell` at a different version of the
     /// work than the version that the cell was first filled in for.
     fn is_moved_by_attempt(&self, cell: &Cell, state: &ClassState) -> bool {

@@ -16,7 +16,7 @@ fn students() -> Vec<Student> {
         students.push(Student {
             id: StudentId::new(id),
             team: team.to_owned(),
-            attempts: vec![Attempt::of(0)],
+            attempts: vec![Attempt::of(0), Attempt::of(1)],
             ..Student::default()
         });
     }
@@ -127,7 +127,7 @@ fn bad_cells_are_reported_with_row_and_column() {
             "row 3, column B (`team`): the class has no team `blue`",
         ),
         (",,,1,", "row 3, column B"),
-        ("ada,,2,1,", "row 3, column C (`attempt`)"),
+        ("ada,,3,1,", "row 3, column C (`attempt`)"),
         ("ada,,0,1,", "row 3, column C"),
         ("7,,,1,", "row 3, column A (`id`): `007` is in row 2 too"),
         ("ada,,,12,5,", "line 4: more cells"),

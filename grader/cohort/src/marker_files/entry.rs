@@ -109,6 +109,8 @@ pub(crate) struct SheetOrigin {
     pub(crate) attempt: Option<usize>,
     /// Whether the row is for one member of a team, and not for the whole team.
     pub(crate) is_for_one_member: bool,
+    /// Whether the row's student or team has other filled rows, which are for other attempts.
+    pub(crate) is_one_of_several: bool,
     /// Further versions that the entry is for, besides [`Entry::version`].
     pub(crate) other_versions: Vec<String>,
 }
@@ -237,6 +239,14 @@ impl Entry {
     pub(crate) fn is_for_one_member(&self) -> bool {
         let origin = self.sheet_origin.as_ref();
         origin.is_some_and(|origin| origin.is_for_one_member)
+    }
+}
+
+impl SheetOrigin {
+    /// Returns whether the row is kept for one attempt: it names the attempt, or its owner's other
+    /// attempts have rows of their own.
+    pub(crate) fn is_for_one_attempt(&self) -> bool {
+        self.attempt.is_some() || self.is_one_of_several
     }
 }
 

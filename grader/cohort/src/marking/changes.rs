@@ -51,11 +51,14 @@ fn compare_sheets(saved: &ClassState, class: &Class, sheet: &HandSheet) -> Vec<C
 
         // An added value replaces a removed one. Only a removed value that is left over is a loss.
         for index in 0..removed.len().max(added.len()) {
+            let old = removed.get(index);
+            let new = added.get(index);
             changes.push(Change {
                 source: HAND_MARKS.to_owned(),
                 key: key.clone(),
-                old: removed.get(index).cloned(),
-                new: added.get(index).cloned(),
+                old: old.map(|value| value.text.clone()),
+                new: new.map(|value| value.text.clone()),
+                attempt: new.or(old).and_then(|value| value.attempt),
             });
         }
     }
@@ -76,6 +79,7 @@ fn compare_deductions(old_files: &MarkerFiles, new_files: &MarkerFiles) -> Vec<C
                 key: deduction.criterion.clone(),
                 old: old.map(|old| old.describe()),
                 new: Some(deduction.describe()),
+                attempt: None,
             });
         }
     }
@@ -97,6 +101,7 @@ fn compare_files(old_files: &MarkerFiles, new_files: &MarkerFiles) -> Vec<Change
             key: format!("{} marked by {}", gained.subject(), gained.marker),
             old: None,
             new: Some(count(gained.count, "new edit")),
+            attempt: None,
         });
     }
 
@@ -108,6 +113,7 @@ fn compare_files(old_files: &MarkerFiles, new_files: &MarkerFiles) -> Vec<Change
             key: format!("{subject} edits by {marker} that the file no longer has"),
             old: Some(count(lost.count, "edit")),
             new: None,
+            attempt: None,
         });
     }
     changes

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::lines;
 use super::standing::{OtherWork, Standing};
-use super::views::{Comment, Earlier, FileChange, Stage};
+use super::views::{Comment, Earlier, FileChange};
 use crate::files::Texts;
 use crate::manual_criterion::ManualCriterion;
 use crate::marker_files::entry::{Action, MarkerName, Remark};
@@ -96,7 +96,7 @@ impl<'a> Standing<'a> {
 
             // Move each comment to the lines that its code has in the current upload.
             let mut comments = Vec::new();
-            for (entry, remark) in self.unreviewed_comments(group) {
+            for (entry, remark) in self.waiting_comments(group) {
                 comments.push(Comment {
                     place: resubmission.follow(remark.place.as_ref()),
                     ..Comment::new(entry, remark)
@@ -117,18 +117,16 @@ impl<'a> Standing<'a> {
     /// the current upload. Marks that somebody has already carried over or dismissed are left out.
     ///
     /// A criterion that has no points yet gets the points of the newest work that has any, if the
-    /// markers of that work agreed. All comments are copied.
+    /// markers of that work agreed. All comments that wait are copied.
     pub(super) fn carry_over(
         &self,
         class: &Class,
         marker: &MarkerName,
         exercise: &ExerciseId,
     ) -> Vec<Action> {
-        // `Outdated` with nothing `given` means that the criterion has points only on other work.
         let mut criteria_without_points: Vec<&ManualCriterion> = Vec::new();
         for criterion in &self.rules.criteria {
-            let marks = self.criterion_marks(criterion);
-            if marks.stage == Stage::Outdated && marks.given.is_empty() {
+            if self.current_assessments(criterion).is_empty() {
                 criteria_without_points.push(criterion);
             }
         }
@@ -187,9 +185,8 @@ impl<'a> Standing<'a> {
             let reference = entry.reference();
             let is_part_of_points = copied_points.contains(&reference);
 
-            // Skip a comment that a marker has already carried over or dismissed, unless the copied
-            // points need its deduction.
-            if !is_part_of_points && self.is_reviewed(entry) {
+            // Skip a comment that no longer waits, unless the copied points need its deduction.
+            if !is_part_of_points && self.is_settled(group, entry, remark) {
                 continue;
             }
 

@@ -145,12 +145,10 @@ impl<'a> Standing<'a> {
             Stage::Disputed
         } else if let Some(obstacle) = first_obstacle {
             obstacle.stage()
+        } else if other_work.any(|group| !self.waiting_points(group, criterion).is_empty()) {
+            Stage::Outdated
         } else if distinct_points.len() == 1 {
             Stage::Marked
-        } else if other_work.any(|group| !self.unreviewed_points(group, criterion).is_empty()) {
-            // The current upload has no points. Other work has points, which nobody has carried
-            // over to the current upload or dismissed yet.
-            Stage::Outdated
         } else {
             Stage::Unmarked
         };
@@ -184,15 +182,34 @@ impl<'a> Standing<'a> {
         tally.agreed(criterion, self.rules)
     }
 
-    /// Returns the comments in `group`, the entries on other work, that nobody has carried over to
-    /// the current upload or dismissed.
-    pub(super) fn unreviewed_comments(
-        &self,
-        group: &OtherWork<'a>,
-    ) -> Vec<(&'a Entry, &'a Remark)> {
+    /// Returns the comments in `group`, the entries on other work, that a marker must still carry
+    /// over to the current upload or dismiss.
+    pub(super) fn waiting_comments(&self, group: &OtherWork<'a>) -> Vec<(&'a Entry, &'a Remark)> {
         let mut comments = group.tally.comments();
-        comments.retain(|(entry, _)| !self.is_reviewed(entry));
+        comments.retain(|(entry, remark)| !self.is_settled(group, entry, remark));
         comments
+    }
+
+    /// Returns whether a comment on other work needs no more attention. `entry` is in `group`, and
+    /// `remark` is its content.
+    ///
+    /// That is so once a marker has carried the comment over or dismissed it. A row of the sheet
+    /// that is kept for one attempt is also settled once the current upload has points from
+    /// elsewhere: its comment explains the points of that attempt, which may still count in a term.
+    pub(super) fn is_settled(&self, group: &OtherWork<'a>, entry: &Entry, remark: &Remark) -> bool {
+        if self.is_reviewed(entry) {
+            return true;
+        }
+        let (Some(origin), Some(criterion)) = (&entry.sheet_origin, &remark.criterion) else {
+            return false;
+        };
+        let Some(current) = self.current.get(group.exercise) else {
+            return false;
+        };
+
+        let is_kept_for_attempt = origin.is_for_one_attempt() && group.attempt.is_some();
+        let assessments = current.assessments(criterion);
+        is_kept_for_attempt && assessments.iter().any(|it| it.row() != Some(origin.row))
     }
 
     /// Returns the entries in `group` that give points for `criterion` on other work, and that
@@ -210,37 +227,38 @@ impl<'a> Standing<'a> {
         entries.filter(|entry| !self.is_reviewed(entry)).collect()
     }
 
-    /// Returns the entries in `group` that a marker must still look at. `group` has the entries on
-    /// another version of the student's work. An entry is returned if it gives points for a
-    /// criterion, and the current upload has no points to take their place.
-    pub(super) fn needed_points(&self, group: &OtherWork<'a>) -> Vec<&'a Entry> {
-        let mut needed = Vec::new();
-        for criterion in &self.rules.criteria {
-            let mut entries = self.unreviewed_points(group, criterion);
-            if entries.is_empty() {
-                continue;
-            }
+    /// Returns the entries in `group` whose points for `criterion` wait, because the current upload
+    /// has no points to take their place. The criterion then gives no points.
+    fn waiting_points(&self, group: &OtherWork<'a>, criterion: &ManualCriterion) -> Vec<&'a Entry> {
+        let current = self.current_assessments(criterion);
 
-            // New points for the whole team do not take the place of one member's own points.
-            if self.criterion_marks(criterion).stage != Stage::Outdated {
-                let current = self.current_assessments(criterion);
-                let has_own_points = current.iter().any(Assessment::is_for_one_member);
-                entries.retain(|entry| entry.is_for_one_member() && !has_own_points);
-            }
-            needed.extend(entries);
-        }
-        needed
+        // New points for the whole team do not take the place of one member's own points.
+        let is_replaced = |entry: &Entry| {
+            let mut current = current.iter();
+            current.any(|new| new.is_for_one_member() || !entry.is_for_one_member())
+        };
+        let mut entries = self.unreviewed_points(group, criterion);
+        entries.retain(|entry| !is_replaced(entry));
+        entries
+    }
+
+    /// Returns the entries in `group` whose points wait, for all criteria.
+    pub(super) fn all_waiting_points(&self, group: &OtherWork<'a>) -> Vec<&'a Entry> {
+        let criteria = self.rules.criteria.iter();
+        criteria
+            .flat_map(|criterion| self.waiting_points(group, criterion))
+            .collect()
     }
 
     /// Returns whether a marker must still deal with `group`, the entries on other work: the group
-    /// has comments to carry over or dismiss, or points that the current upload lacks.
+    /// has points or comments that wait.
     pub(super) fn is_open(&self, group: &OtherWork<'a>) -> bool {
-        !self.unreviewed_comments(group).is_empty() || !self.needed_points(group).is_empty()
+        !self.waiting_comments(group).is_empty() || !self.all_waiting_points(group).is_empty()
     }
 
     /// Returns whether a marker has carried `entry` over to newer work or dismissed the entry, and
     /// has not taken that back.
-    pub(super) fn is_reviewed(&self, entry: &Entry) -> bool {
+    fn is_reviewed(&self, entry: &Entry) -> bool {
         let reference = entry.reference();
         self.history.entries.iter().any(|other| {
             let is_review = matches!(other.action, Action::Review);

@@ -213,6 +213,11 @@ impl<'a> Assessment<'a> {
         &self.entries[0].marker
     }
 
+    /// Returns the number of the row that has the points, if the marker is the sheet.
+    pub(super) fn row(&self) -> Option<usize> {
+        self.entries[0].row()
+    }
+
     pub(super) fn is_overruled(&self) -> bool {
         !self.overruled_by.is_empty()
     }
@@ -251,7 +256,7 @@ impl<'a> Assessment<'a> {
             return Ok(start.points);
         }
 
-        let remedy = match self.entries[0].row() {
+        let remedy = match self.row() {
             Some(_) => {
                 format!("convert them, and end their heading with `(max {current_maximum})`")
             }
@@ -270,7 +275,7 @@ impl<'a> Assessment<'a> {
         let times = self.entries.iter().filter_map(|entry| entry.known_time());
         Given {
             marker: self.marker().clone(),
-            row: self.entries[0].row(),
+            row: self.row(),
             is_for_one_member: self.is_for_one_member(),
             time: times.max(),
             start: self.start.map(|start| start.points),

@@ -58,6 +58,7 @@ pub struct Marks {
     /// The marks on other work that nobody has carried over or dismissed.
     pub earlier: Vec<Earlier>,
     /// A message for each line of a marker's file, and each row of the sheet, that cannot be used.
+    /// That includes the row of one member of a team, while the row waits.
     pub problems: Vec<String>,
 }
 

@@ -1,42 +1,26 @@
 //! Tells the instructor which hand marks cannot be applied yet, and what to do about them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::standing::{OtherWork, Standing};
 use super::views::{Given, Stage};
+use crate::judged_work::name_work;
 use crate::layout::HAND_MARKS;
 use crate::manual_criterion::ManualCriterion;
-use crate::marker_files::entry::{Action, SheetOrigin};
+use crate::marker_files::entry::{Action, Entry, SheetOrigin};
+use crate::work::NO_UPLOAD;
 use crate::{Attention, Concern};
 use moulinette_model::adjustment::Adjustment;
 
 impl<'a> Standing<'a> {
-    /// Returns whether the current upload has hand marks on which markers disagree, or that cannot
-    /// be used. An exercise is ignored if one of the `adjustments` replaces its mark.
-    pub(crate) fn has_unusable_points(&self, adjustments: &[Adjustment]) -> bool {
-        for criterion in &self.rules.criteria {
-            if adjustments
-                .iter()
-                .any(|it| it.replaces(&criterion.exercise))
-            {
-                continue;
-            }
-
-            let marks = self.criterion_marks(criterion);
-            let has_other_maximum = marks.stage == Stage::Outdated && !marks.given.is_empty();
-            if marks.stage == Stage::Disputed || has_other_maximum {
-                return true;
-            }
-        }
-        false
-    }
-
-    /// Returns the names of the criteria whose points were given for other work, or out of another
-    /// maximum.
-    pub(crate) fn outdated_criteria(&self) -> Vec<&'a str> {
+    /// Returns the names of the criteria that are at this `stage`, leaving out each exercise whose
+    /// mark one of the `adjustments` replaces.
+    pub(crate) fn criteria_at(&self, stage: Stage, adjustments: &[Adjustment]) -> Vec<&'a str> {
         let mut names = Vec::new();
         for criterion in &self.rules.criteria {
-            if self.criterion_marks(criterion).stage == Stage::Outdated {
+            let mut adjustments = adjustments.iter();
+            let is_replaced = adjustments.any(|it| it.replaces(&criterion.exercise));
+            if !is_replaced && self.criterion_marks(criterion).stage == stage {
                 names.push(criterion.name.as_str());
             }
         }
@@ -51,7 +35,8 @@ impl<'a> Standing<'a> {
             texts.extend(self.describe_unusable_points(criterion));
         }
         for group in &self.others {
-            texts.extend(self.describe_other_work(group, attempt));
+            let waiting = self.list_waiting(group, attempt);
+            texts.extend(waiting.iter().map(|it| it.describe(group, attempt)));
         }
         texts.extend(self.describe_unknown_criteria());
 
@@ -99,34 +84,42 @@ impl<'a> Standing<'a> {
         texts
     }
 
-    /// Returns a message for each entry in `group` that a marker must look at, because the work has
-    /// changed since the entry was made. `group` has the entries on one other version of an
-    /// exercise. `attempt` is the number of the current upload.
-    fn describe_other_work(&self, group: &OtherWork<'a>, attempt: Option<usize>) -> Vec<String> {
-        // Points are needed if the current upload has no points to take their place.
-        let mut waiting = self.needed_points(group);
-
-        // Comments that nobody has carried over or dismissed are reported too. But an attempt that
-        // is later than the current attempt may still count in a term, or after a choice, so its
-        // comments are kept silently.
-        let is_later_attempt = group.attempt > attempt;
-        if !is_later_attempt {
-            let comments = self.unreviewed_comments(group).into_iter();
-            waiting.extend(comments.map(|(entry, _)| entry));
-        }
-
+    /// Returns a message for each row of the sheet that is for one member of a team, and that
+    /// waits. The marking page cannot carry such a row over, so the page shows these messages.
+    /// `attempt` is the number of the current upload, if the student has one.
+    pub(super) fn describe_waiting_member_rows(&self, attempt: Option<usize>) -> Vec<String> {
         let mut texts = Vec::new();
-        for entry in waiting {
-            texts.push(match &entry.sheet_origin {
-                Some(origin) => describe_waiting_row(origin, attempt),
-                None => format!(
-                    "{} has changed since it was marked; on the marking page, carry the marks over \
-                     or mark it afresh",
-                    group.exercise
-                ),
-            });
+        for group in &self.others {
+            for waiting in self.list_waiting(group, attempt) {
+                if waiting.origin.is_some_and(|row| row.is_for_one_member) {
+                    let reason = waiting.describe(group, attempt);
+                    texts.push(format!("One member has a row of their own: {reason}."));
+                }
+            }
         }
         texts
+    }
+
+    /// Returns the marks in `group` that a marker must look at, with one item for each row of the
+    /// sheet and one for the marking page. `group` has the entries on one other version of an
+    /// exercise. `attempt` is the number of the current upload.
+    fn list_waiting(&self, group: &OtherWork<'a>, attempt: Option<usize>) -> Vec<Waiting<'a>> {
+        let mut by_row = BTreeMap::new();
+        for entry in self.all_waiting_points(group) {
+            let waiting = by_row.entry(entry.row()).or_insert(Waiting::new(entry));
+            waiting.has_points = true;
+        }
+
+        // An attempt that is later than the current attempt may still count in a term, or after a
+        // choice, so its comments are kept silently.
+        let is_later_attempt = group.attempt > attempt;
+        if !is_later_attempt {
+            for (entry, _) in self.waiting_comments(group) {
+                let waiting = by_row.entry(entry.row()).or_insert(Waiting::new(entry));
+                waiting.has_comments = true;
+            }
+        }
+        by_row.into_values().collect()
     }
 
     /// Returns a message for each criterion that has points or comments on the current upload, but
@@ -169,20 +162,68 @@ fn name_source(given: &Given) -> String {
     }
 }
 
-/// Says that a row of the sheet has cells for other work, and how to confirm them for the student's
-/// `current_attempt`.
-fn describe_waiting_row(origin: &SheetOrigin, current_attempt: Option<usize>) -> String {
-    let confirmation = match current_attempt {
-        None => "empty them".to_owned(),
+/// The marks on other work that wait in one row of the sheet, or on the marking page.
+struct Waiting<'a> {
+    /// The row of the sheet, or `None` for the marking page.
+    origin: Option<&'a SheetOrigin>,
+    has_points: bool,
+    has_comments: bool,
+}
+
+impl<'a> Waiting<'a> {
+    fn new(entry: &'a Entry) -> Self {
+        Self {
+            origin: entry.sheet_origin.as_ref(),
+            has_points: false,
+            has_comments: false,
+        }
+    }
+
+    /// Says which marks wait, which work they are for, and what to do. The marks are in `group`.
+    /// `current_attempt` is the number of the attempt that counts, if the student has one.
+    fn describe(&self, group: &OtherWork<'_>, current_attempt: Option<usize>) -> String {
+        let marks = match (self.has_points, self.has_comments) {
+            (true, true) => "points and comments",
+            (true, false) => "points",
+            (false, _) => "comments",
+        };
+        let Some(origin) = self.origin else {
+            return format!(
+                "{} has changed since it was marked, so its {marks} wait; on the marking page, \
+                 carry the marks over or mark it afresh",
+                group.exercise
+            );
+        };
+
+        let marked_work = name_work(group.attempt, group.version == NO_UPLOAD, current_attempt);
+        let current_work = match current_attempt {
+            Some(number) => format!("attempt {number} counts"),
+            None => "there is no upload now".to_owned(),
+        };
+        format!(
+            "the {marks} in row {} of {HAND_MARKS} are for {marked_work}, but {current_work}; {}",
+            origin.row,
+            advise_on_row(origin, current_attempt)
+        )
+    }
+}
+
+/// Says how to make a waiting row of the sheet count for the student's `current_attempt`.
+fn advise_on_row(origin: &SheetOrigin, current_attempt: Option<usize>) -> String {
+    match current_attempt {
+        None => "change them or empty them".to_owned(),
         // The row already has this number, which stood for another upload when it was written.
         Some(number) if origin.attempt == Some(number) => format!(
-            "confirm them: empty the row's `attempt`, apply that, and write {number} there again"
+            "check them, then empty the row's `attempt`, apply that, and write {number} there again"
         ),
-        Some(number) => format!("confirm them by writing {number} in the row's `attempt`"),
-    };
-    format!(
-        "points or comments in row {} of {HAND_MARKS} were given for other work than counts now; \
-         check them, then change them, or {confirmation}",
-        origin.row
-    )
+        // Changing the cells would not move them to another attempt, and another row may already
+        // have the number.
+        Some(number) if origin.is_for_one_attempt() => {
+            format!("mark that attempt in a row that has {number} in `attempt`")
+        }
+        Some(number) => format!(
+            "check them, then change them, or confirm them by writing {number} in the row's \
+             `attempt`"
+        ),
+    }
 }

@@ -14,6 +14,8 @@ use moulinette_score::testing::exercise_id;
 use moulinette_submission::load::{LoadOutcome, Sources, Submission};
 
 const CODE: &str = "fn one() {}\nfn two() {}\n";
+/// Stands in place of the code for an upload that lacks the exercise.
+const MISSING: &str = "";
 const BOBS_FILE: &str = "class/marks/bob/students/ada.jsonl";
 
 /// A class whose students pass all checks, which give 80 points. `ex/design` gives the rest.
@@ -76,6 +78,9 @@ impl Site {
                 exercises: [(id.clone(), LoadOutcome::Received(sources))].into(),
                 ..Submission::default()
             };
+            if code == MISSING {
+                submission.exercises.clear();
+            }
             let other_files = submission.other_files.exercises.entry(id.clone());
             let texts = &mut other_files.or_default().texts;
             texts.insert("ANSWER.md".to_owned(), self.answer.to_owned());
@@ -398,6 +403,11 @@ impl Site {
         self.fixture.write("class/hand-marks.csv", &text);
     }
 
+    fn fill_attempts(&self, rows: &str) {
+        let text = format!("id,attempt,ex/design,ex/design comment\n{rows}");
+        self.fixture.write("class/hand-marks.csv", &text);
+    }
+
     fn stage(&self, student: &str) -> Stage {
         self.open().marks(student).unwrap().criteria["ex/design"].stage
     }
@@ -455,10 +465,75 @@ fn row_of_one_member_is_neither_carried_over_to_the_team_nor_forgotten() {
     let carry_over = json!({ "kind": "carry_over", "exercise": "ex" });
     site.save("eve", "1", "ada", carry_over);
 
-    assert_eq!(site.rescore()[1], "cy 92.00");
+    assert_eq!(site.rescore(), ["ada ", "cy 92.00"]);
     assert!(site.open().marks("cy").unwrap().comments.is_empty());
-    assert!(
-        site.attention()
-            .contains("row 2 of hand-marks.csv were given for other work")
-    );
+
+    let reason = "the points and comments in row 2 of hand-marks.csv are for attempt";
+    assert!(site.attention().contains(reason));
+    assert_eq!(site.stage("ada"), Stage::Outdated);
+    assert!(site.open().marks("ada").unwrap().problems[0].contains(reason));
+
+    site.fill("ada,,12,Read again\n,red,12,");
+    assert_eq!(site.rescore(), ["ada 92.00", "cy 92.00"]);
+    assert!(site.open().marks("ada").unwrap().problems.is_empty());
+}
+
+/// Returns a class in which Ada has resubmitted after the sheet got `row`. Cy has a mark.
+fn resubmitted_after_row(row: &str) -> Site {
+    let site = Site::new("public");
+    site.save("bob", "1", "cy", points(20));
+    site.fill_attempts(row);
+    site.rescore();
+    site.run(&[("ada", "// New.\n"), ("cy", CODE)], false)
+        .unwrap();
+    site
+}
+
+#[test]
+fn row_of_an_earlier_attempt_needs_no_attention_beside_a_row_of_the_new_attempt() {
+    for first_row in ["ada,,15,Good", "ada,1,15,Good"] {
+        let site = resubmitted_after_row(first_row);
+        site.fill_attempts(&format!("{first_row}\nada,2,17,Better"));
+
+        assert_eq!(site.rescore()[0], "ada 97.00");
+        assert_eq!(site.fixture.columns(&["attention"]), ["", ""]);
+        assert!(site.open().marks("ada").unwrap().earlier.is_empty());
+        assert!(site.report().contains("Better") && !site.report().contains("Good"));
+    }
+}
+
+#[test]
+fn row_that_names_its_attempt_waits_only_until_the_new_attempt_is_marked() {
+    let site = resubmitted_after_row("ada,1,15,Good");
+    let advice = "are for attempt 1, but attempt 2 counts; mark that attempt in a row that has 2";
+    assert!(site.attention().contains(advice));
+
+    site.save("bob", "2", "ada", points(17));
+    assert_eq!(site.rescore()[0], "ada 97.00");
+    assert_eq!(site.fixture.columns(&["attention"]), ["", ""]);
+}
+
+#[test]
+fn old_comment_beside_new_points_waits_alone() {
+    for rows in ["ada,,17,Good", "ada,,17,Good\nada,1,15,"] {
+        let site = resubmitted_after_row("ada,,15,Good");
+        site.fill_attempts(rows);
+
+        assert_eq!(site.rescore()[0], "ada 97.00");
+        let reason = "the comments in row 2 of hand-marks.csv are for attempt 1, but attempt 2";
+        assert!(site.attention().contains(reason));
+    }
+}
+
+#[test]
+fn waiting_points_hold_back_the_mark_for_an_exercise_that_is_missing_now() {
+    let site = Site::new("public");
+    site.fill("ada,,12,");
+    site.rescore();
+
+    site.run(&[("ada", MISSING), ("cy", CODE)], false).unwrap();
+    assert_eq!(site.fixture.grades()[0], "ada ");
+
+    site.fill("ada,,0,");
+    assert_eq!(site.rescore()[0], "ada 0.00");
 }

@@ -6,7 +6,7 @@ use super::Scorer;
 use crate::class::ResultsError;
 use crate::entry::Entry;
 use crate::layout::HAND_MARKS;
-use crate::marking::Standing;
+use crate::marking::{Stage, Standing};
 use crate::{Attention, CohortError, Concern, Record, Row, Status, Student, adjustments};
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, HandMarks};
@@ -94,18 +94,26 @@ impl Scorer<'_> {
         marks: &HandMarks,
         adjustments: &[Adjustment],
     ) -> Option<String> {
-        if standing.has_unusable_points(adjustments) {
+        let disputed = standing.criteria_at(Stage::Disputed, adjustments);
+        if !disputed.is_empty() {
             let reason =
                 "awaiting hand marks: some points disagree, have a mistake, or must be given again";
             return Some(reason.to_owned());
         }
 
-        let awaited = awaited_criteria(automatic.card.as_ref()?, marks, adjustments);
-        if awaited.is_empty() {
+        // Points that wait hold back the mark even where no points are needed, as for an exercise
+        // that is missing now, because the points count once they are confirmed.
+        let outdated = standing.criteria_at(Stage::Outdated, adjustments);
+        let mut unmarked = match &automatic.card {
+            Some(card) => awaited_criteria(card, marks, adjustments),
+            None => Vec::new(),
+        };
+        unmarked.retain(|name| !outdated.contains(&name.as_str()));
+
+        if unmarked.is_empty() && outdated.is_empty() {
             return None;
         }
-        let outdated = standing.outdated_criteria();
-        Some(describe_awaited(&awaited, &outdated, &self.class.dir))
+        Some(describe_awaited(&unmarked, &outdated, &self.class.dir))
     }
 
     /// Reads the stored results of the attempt that counts in `row`, a student's line in the table
@@ -186,23 +194,18 @@ fn awaited_criteria(
 }
 
 /// Tells the instructor what to do about the manual criteria that still need points, in the class
-/// in `dir`. `awaited` has their names, such as `ex00/design`. The criteria that are also in
-/// `outdated` already have points, but for other work.
-fn describe_awaited(awaited: &[String], outdated: &[&str], dir: &Path) -> String {
-    let (to_check, to_fill_in): (Vec<&str>, Vec<&str>) = awaited
-        .iter()
-        .map(String::as_str)
-        .partition(|name| outdated.contains(name));
-
+/// in `dir`. Both lists have names such as `ex00/design`. The `unmarked` criteria have no points.
+/// The `outdated` criteria have points for other work, or out of another maximum.
+fn describe_awaited(unmarked: &[String], outdated: &[&str], dir: &Path) -> String {
     let mut tasks = Vec::new();
-    if !to_fill_in.is_empty() {
-        let names = to_fill_in.join(", ");
+    if !unmarked.is_empty() {
+        let names = unmarked.join(", ");
         tasks.push(format!(
             "fill in {names} on the marking page or in {HAND_MARKS}"
         ));
     }
-    if !to_check.is_empty() {
-        let names = to_check.join(", ");
+    if !outdated.is_empty() {
+        let names = outdated.join(", ");
         tasks.push(format!("check the points that wait for {names}"));
     }
     format!(

@@ -420,7 +420,7 @@ fn dropping_the_row_for_one_attempt_needs_confirmation() {
     scene.fill(",red,2,6,");
     let error = scene.rescore().unwrap_err().to_string();
     assert!(
-        error.contains("team red alpha/design: 5 -> none"),
+        error.contains("team red alpha/design: 5 -> none (attempt 1)"),
         "{error}"
     );
 }
