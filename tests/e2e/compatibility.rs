@@ -252,8 +252,9 @@ fn hand_marked_class() -> TempDir {
 fn read_marks(site: &TempDir) -> Vec<String> {
     let mut lines = Vec::new();
     let rows = read_rows(&site.path().join("class/grades.csv"));
-    for row in rows.as_array().unwrap() {
-        let cells = ["id", "status", "mark", "attempt"].map(|key| row[key].as_str().unwrap());
+    for row in rows.as_array().expect("the rows are a list") {
+        let columns = ["id", "status", "mark", "attempt"];
+        let cells = columns.map(|column| row[column].as_str().expect("a cell is text"));
         lines.push(cells.join(" "));
     }
     lines

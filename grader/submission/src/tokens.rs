@@ -194,7 +194,7 @@ impl Tokens {
     }
 
     /// Returns whether there is no token.
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.list.is_empty()
     }
 
