@@ -303,3 +303,30 @@ fn hand_marks_of_version_1_1_wait_once_an_answer_changes_again() {
     expected[index.unwrap()] = "answer awaiting  2".to_owned();
     assert_eq!(read_marks(&site), expected);
 }
+
+#[test]
+fn downloads_that_version_1_1_has_graded_change_nothing() {
+    let site = unpack(&repository().join("tests/compatibility/resubmissions/1.1.0.tar.gz"));
+    let grades = site.path().join("class/grades.csv");
+    let recorded = read_rows(&grades);
+
+    for number in [2, 1, 2] {
+        let input = format!("download-{number} --moodle-worksheet worksheet-{number}.csv");
+        run(
+            &site,
+            &format!("cohort {input} --course course --output class"),
+        );
+
+        let rows = read_rows(&grades);
+        for index in 0..3 {
+            for column in ["id", "status", "mark", "attempts", "submitted_at"] {
+                let cell = rows[index].get(column).expect("the column exists");
+                assert_eq!(*cell, recorded[index][column], "{input}: {}", rows[index]);
+            }
+
+            // The class has the upload from each time in the worksheets.
+            let attention = rows[index]["attention"].as_str().unwrap();
+            assert!(!attention.contains("time"), "{input}: {}", rows[index]);
+        }
+    }
+}

@@ -103,7 +103,7 @@ fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
 
 /// Returns the time that the current roster gives for `attempt`. Call this before the function
 /// [`date`], which overwrites the roster's times in `student`.
-fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
+pub(super) fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
     attempt.submitted_at.or(student.submitted_at)
 }
 
@@ -212,10 +212,11 @@ fn report_unused_time(student: &mut Student, uploads: &[Upload]) {
         let Some(time) = roster_time(student, attempt) else {
             continue;
         };
-        let is_used = student
-            .attempts
-            .iter()
-            .any(|other| stored_time(student, other, uploads) == Some(time));
+        let is_used = student.attempts.iter().any(|other| {
+            let combined = uploads[other.upload].combined.as_ref();
+            stored_time(student, other, uploads) == Some(time)
+                || combined.is_some_and(|combined| combined.times.contains(&time))
+        });
         if !is_used {
             let text = format!(
                 "the roster gives the time {time}, but the class has no upload from then; grade a download that \
@@ -252,6 +253,7 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
         uploads.push(Upload {
             download,
             roster_times: BTreeMap::new(),
+            combined: None,
             ..uploads[original].clone()
         });
         uploads[original].is_current = false;

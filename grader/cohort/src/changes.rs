@@ -154,7 +154,7 @@ fn moved_times(
 ) -> Vec<Change> {
     let mut changes = Vec::new();
     for (index, (before, after)) in earlier.attempts.iter().zip(&student.attempts).enumerate() {
-        let is_same_upload = old.upload_of(before).key == new.upload_of(after).key;
+        let is_same_upload = old.upload_of(before).has_same_files(new.upload_of(after));
         if is_same_upload && before.submitted_at != after.submitted_at {
             changes.push(Change {
                 source: ROSTER.to_owned(),

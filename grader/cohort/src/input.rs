@@ -162,7 +162,8 @@ impl Input {
                 Err(error) => loaded.push((snapshot, Err(error))),
             }
         }
-        attempts::number(&mut loaded);
+        let ids: Vec<ExerciseId> = exercises.keys().cloned().collect();
+        attempts::number(&mut loaded, &ids);
         Ok(loaded)
     }
 

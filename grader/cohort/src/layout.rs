@@ -1,6 +1,8 @@
 //! The names of the files in a class directory that several modules know, relative to that
 //! directory.
 
+use std::path::{Path, PathBuf};
+
 /// The current state of the class.
 pub(super) const STATE_FILE: &str = "class.json";
 /// The folder with a copy of each earlier state.
@@ -13,3 +15,8 @@ pub(super) const HAND_MARKS: &str = "hand-marks.csv";
 pub(super) const MARKS: &str = "marks";
 /// The folder with a copy of the rubrics, which the instructor may edit.
 pub(super) const APPLIED_RUBRICS: &str = "applied-rubrics";
+
+/// Returns the path of the state with this `number` in the history of the class in `dir`.
+pub(super) fn history_file(dir: &Path, number: u32) -> PathBuf {
+    dir.join(format!("{HISTORY}/{number:04}.json"))
+}

@@ -212,6 +212,9 @@ pub struct Upload {
     /// graded. The map is empty if those files are not known.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) other_texts: OtherTexts,
+    /// The uploads that moulinette 1.1 counted as this one attempt, if 1.1 stored the attempt.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) combined: Option<CombinedUploads>,
     /// The name of the authors' team, if the same authors have handed in together before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) team: Option<String>,
@@ -225,6 +228,16 @@ pub struct Upload {
     pub is_current: bool,
     /// The submission times that rosters gave for this upload, by student.
     pub(crate) roster_times: BTreeMap<StudentId, Timestamp>,
+}
+
+/// The uploads that moulinette 1.1 counted as one attempt, because they have the same graded
+/// sources. They stay one attempt, so that giving their downloads again changes no mark.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct CombinedUploads {
+    /// The digests of the other text files of each upload.
+    pub(crate) other_texts: BTreeSet<OtherTexts>,
+    /// The submission times that rosters gave for the uploads.
+    pub(crate) times: BTreeSet<Timestamp>,
 }
 
 impl Upload {
@@ -262,10 +275,23 @@ impl Upload {
     /// Returns whether `other` has the same graded sources and the same other text files, in each
     /// exercise that both uploads were read for.
     pub(super) fn has_same_files(&self, other: &Self) -> bool {
+        self.has_same_sources(other) && work::agree(&self.other_texts, &other.other_texts)
+    }
+
+    fn has_same_sources(&self, other: &Self) -> bool {
         let are_both_read = !self.work.is_empty() && !other.work.is_empty();
-        let has_same_sources =
-            self.key == other.key || (are_both_read && work::agree(&self.work, &other.work));
-        has_same_sources && work::agree(&self.other_texts, &other.other_texts)
+        self.key == other.key || (are_both_read && work::agree(&self.work, &other.work))
+    }
+
+    /// Returns whether `other` is one of the uploads that moulinette 1.1 counted as this attempt.
+    pub(super) fn combines(&self, other: &Self) -> bool {
+        let Some(combined) = &self.combined else {
+            return false;
+        };
+        let mut known_texts = combined.other_texts.iter();
+        self.has_same_origin(other)
+            && self.has_same_sources(other)
+            && known_texts.any(|texts| work::agree(texts, &other.other_texts))
     }
 
     /// Returns the first of `exercises` that the upload was not read for, because the exercise was
@@ -280,14 +306,16 @@ impl Upload {
 
     /// Returns whether `other` is the same upload, seen in another download.
     pub(super) fn is_same(&self, other: &Self) -> bool {
+        self.has_same_origin(other) && self.has_same_files(other)
+    }
+
+    /// Returns whether the platform gives both uploads the same name, time and number.
+    pub(super) fn has_same_origin(&self, other: &Self) -> bool {
         let has_same_name = self.name == other.name || self.found.is_revealed_as(&other.found);
-        let has_same_origin = has_same_name && self.found.submitted_at == other.found.submitted_at;
+        let has_same_time = self.found.submitted_at == other.found.submitted_at;
         // Only Canvas's numbers are the same in every download.
         let has_other_number =
             self.found.platform == Platform::Canvas && self.found.sequence != other.found.sequence;
-        if !has_same_origin || has_other_number {
-            return false;
-        }
-        self.has_same_files(other)
+        has_same_name && has_same_time && !has_other_number
     }
 }

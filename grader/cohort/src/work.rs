@@ -70,6 +70,14 @@ pub(super) fn digest_other_texts(other_files: &OtherFiles, exercises: &[Exercise
     digests
 }
 
+/// Returns whether two uploads that were read for `exercises` have the same graded sources and the
+/// same other text files.
+pub(super) fn is_same(first: &Submission, second: &Submission, exercises: &[ExerciseId]) -> bool {
+    let other_texts = |it: &Submission| digest_other_texts(&it.other_files, exercises);
+    digest_sources(first, exercises) == digest_sources(second, exercises)
+        && other_texts(first) == other_texts(second)
+}
+
 /// Returns whether two uploads agree in each exercise that both were read for. `first` and `second`
 /// map the exercises of each upload to digests of its files.
 pub(super) fn agree<Digest: PartialEq>(

@@ -4,16 +4,19 @@
 //! an adjustment still applied. The conversion keeps the marks that this gave, and makes every
 //! later change of a text file count.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use serde::Deserialize;
 
-use super::{Class, ClassError};
+use super::{Class, ClassError, read_state};
 use crate::judgement::{Judgement, Judgements};
-use crate::layout::STATE_FILE;
-use crate::storage::{self, Format};
-use crate::work::{self, NO_UPLOAD};
+use crate::layout::{STATE_FILE, history_file};
+use crate::storage::{self, Format, Remedy};
+use crate::student::CombinedUploads;
+use crate::work::{self, NO_UPLOAD, OtherTexts};
 use crate::{ClassState, CohortError, Concern, Student, Upload};
+use crate::{attempts, matching};
 use moulinette_model::ids::ExerciseId;
 use moulinette_submission::load::{LoadOutcome, Submission};
 
@@ -55,6 +58,7 @@ impl Class {
         };
         if class.state.is_of_version_1_1 {
             class.add_digests_of_other_texts();
+            class.add_combined_uploads();
             class.add_other_files_to_outcomes();
             class.convert_judgements();
             class.state.is_of_version_1_1 = false;
@@ -66,15 +70,87 @@ impl Class {
     /// file such as a written answer is recognised.
     fn add_digests_of_other_texts(&mut self) {
         for index in 0..self.state.uploads.len() {
-            let upload = &self.state.uploads[index];
-            let exercises: Vec<ExerciseId> = upload.work.keys().cloned().collect();
-
             // Without a stored copy the texts stay unknown, until a download brings them.
-            if !upload.other_files.is_empty()
-                && let Ok(files) = self.other_files(&upload.other_files)
+            if let Some(texts) = self.read_other_texts(&self.state.uploads[index]) {
+                self.state.uploads[index].other_texts = texts;
+            }
+        }
+    }
+
+    /// Returns the digests of the upload's other text files, or `None` if they are not stored.
+    fn read_other_texts(&self, upload: &Upload) -> Option<OtherTexts> {
+        if upload.other_files.is_empty() {
+            return None;
+        }
+        let files = self.other_files(&upload.other_files).ok()?;
+        let exercises: Vec<ExerciseId> = upload.work.keys().cloned().collect();
+        Some(work::digest_other_texts(&files, &exercises))
+    }
+
+    /// Gives each attempt the uploads that moulinette 1.1 counted as that attempt. A resubmission
+    /// with the same sources replaced the attempt's other files, so only the history has them all.
+    fn add_combined_uploads(&mut self) {
+        let mut combined = vec![CombinedUploads::default(); self.state.uploads.len()];
+        let mut last_keys = BTreeMap::new();
+        for number in 1..=self.state.revision.number {
+            let path = history_file(&self.dir, number);
+            if let Ok(Some(earlier)) = read_state(&path, Remedy::ChooseAnotherState) {
+                self.collect_uploads(&earlier, &mut combined, &mut last_keys);
+            }
+        }
+        self.collect_uploads(&self.state, &mut combined, &mut last_keys);
+
+        for (upload, combined) in self.state.uploads.iter_mut().zip(combined) {
+            upload.combined = Some(combined);
+        }
+    }
+
+    /// Adds the texts and the times of the uploads in the state `earlier` to `combined`, which has
+    /// an element for each upload of the class. `last_keys` has the key of the other files that were
+    /// added last, by the index of the upload.
+    fn collect_uploads(
+        &self,
+        earlier: &ClassState,
+        combined: &mut [CombinedUploads],
+        last_keys: &mut BTreeMap<usize, String>,
+    ) {
+        // This maps the index of each resubmitted upload in `earlier` to its index in the class.
+        let mut resubmitted = BTreeMap::new();
+        for (old_index, old) in earlier.uploads.iter().enumerate() {
+            let Some(index) = self.state.uploads.iter().position(|upload| {
+                upload.download == old.download
+                    && upload.has_key(&old.key)
+                    && upload.has_same_origin(old)
+            }) else {
+                continue;
+            };
+
+            let last_key = last_keys.insert(index, old.other_files.clone());
+            if last_key.as_ref() == Some(&old.other_files) {
+                continue;
+            }
+
+            let known = &mut combined[index];
+            known.times.extend(old.roster_times.values());
+            let is_resubmission = !known.other_texts.is_empty();
+            if let Some(texts) = self.read_other_texts(old)
+                && known.other_texts.insert(texts)
+                && is_resubmission
             {
-                self.state.uploads[index].other_texts =
-                    work::digest_other_texts(&files, &exercises);
+                resubmitted.insert(old_index, index);
+            }
+        }
+        if resubmitted.is_empty() {
+            return;
+        }
+
+        // 1.1 did not store the time that Moodle's worksheet gave for a resubmission.
+        for student in matching::students(&earlier.uploads, earlier.roster.as_ref()) {
+            for attempt in &student.attempts {
+                if let Some(&index) = resubmitted.get(&attempt.upload) {
+                    let time = attempts::roster_time(&student, attempt);
+                    combined[index].times.extend(time);
+                }
             }
         }
     }

@@ -7,7 +7,8 @@
 use std::collections::BTreeMap;
 
 use super::{Found, Loaded, Part};
-use crate::{Attention, Concern, Platform};
+use crate::{Attention, Concern, Platform, work};
+use moulinette_model::ids::ExerciseId;
 use moulinette_submission::load::Versions;
 
 /// The difference in [`Found::sequence`] between one Canvas file ID and the next. The gap leaves
@@ -159,13 +160,16 @@ fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
 
 /// Sets `sequence`, the number by which attempts are ordered, in the `attempts` that one entry of a
 /// download contains. The attempts come oldest first. Each element is the description of an
-/// attempt, with its files or the error from reading them.
+/// attempt, with its files or the error from reading them for `exercises`.
 ///
-/// An attempt with the same sources as the previous attempt is dropped. If several attempts remain,
+/// An attempt with the same work as the previous attempt is dropped. If several attempts remain,
 /// each gets a higher `sequence` than the previous attempt, and a note for the instructor.
-pub(super) fn number(attempts: &mut Vec<Loaded>) {
-    // Replacing a file that is not graded makes no new attempt.
-    attempts.dedup_by(|later, earlier| have_same_sources(later, earlier));
+pub(super) fn number(attempts: &mut Vec<Loaded>, exercises: &[ExerciseId]) {
+    // Replacing a file that is not part of the work, such as an image, makes no new attempt.
+    attempts.dedup_by(|(_, later), (_, earlier)| match (later, earlier) {
+        (Ok(later), Ok(earlier)) => work::is_same(later, earlier, exercises),
+        _ => false,
+    });
 
     // `parts` locates the files in the download, which is not needed once they have been read.
     for (attempt, _) in attempts.iter_mut() {
@@ -203,13 +207,6 @@ pub(super) fn number(attempts: &mut Vec<Loaded>) {
         attempt.sequence = attempt.sequence.max(previous_sequence.saturating_add(1));
         previous_sequence = attempt.sequence;
         attempt.notes.push(remark.clone());
-    }
-}
-
-fn have_same_sources((_, first): &Loaded, (_, second): &Loaded) -> bool {
-    match (first, second) {
-        (Ok(first), Ok(second)) => first.exercises == second.exercises,
-        _ => false,
     }
 }
 

@@ -151,6 +151,40 @@ fn moodle_archives_are_attempts_in_the_order_of_their_times() {
 }
 
 #[test]
+fn archives_that_differ_only_in_a_text_are_attempts() {
+    for answer in ["ex00/ANSWER.md", "ANSWER.md", "docs/ANSWER.md"] {
+        let archive = |text: &[u8]| zip(&[("ex00/src/lib.rs", b"same"), (answer, text)]);
+        let first = archive(b"first");
+        let second = archive(b"second");
+        let moodle = zip(&[
+            ("Ada Example_5_assignsubmission_file/hw.zip", &first),
+            ("Ada Example_5_assignsubmission_file/hw-1.zip", &second),
+        ]);
+        let pair = |one, other| vec![(one, &first[..]), (other, &second[..])];
+
+        for (files, concern) in [
+            (
+                pair("ada_1_901_hw.zip", "ada_1_902_hw-1.zip"),
+                Concern::Attempts,
+            ),
+            (
+                pair("ada_1_901_hw.zip", "ada_1_902_hw.zip"),
+                Concern::Attempts,
+            ),
+            (pair("ada/hw.zip", "ada/hw-1.zip"), Concern::Conflict),
+            (vec![("download.zip", &moodle[..])], Concern::Attempts),
+        ] {
+            let (found, codes) = attempts(&files);
+            assert_eq!(codes, ["same", "same"], "{answer} in {}", files[0].0);
+            assert_eq!(concerns(&found[1]), [concern]);
+        }
+
+        let (found, _) = attempts(&[("ada/hw.zip", &first), ("ada/hw-1.zip", &first)]);
+        assert_eq!(found.len(), 1);
+    }
+}
+
+#[test]
 fn versions_without_times_are_a_conflict() {
     let archive = work("ex00", "other");
     for (files, expected) in [

@@ -23,11 +23,13 @@ impl<'a> Numbered<'a> {
         }
     }
 
-    /// Returns the student's other attempts, except attempts with the same sources as this attempt.
+    /// Returns the student's other attempts, except attempts with the same work as this attempt.
     fn alternatives(&self, state: &'a ClassState, student: &'a Student) -> Vec<Self> {
         let mut alternatives = Vec::new();
         for number in 1..=student.attempts.len() {
             let other = Self::new(state, student, number);
+            // The files are compared only in the exercises that both uploads were read for. The
+            // keys also differ if the work on an exercise that was added later has changed.
             if other.upload.key != self.upload.key || !other.upload.has_same_files(self.upload) {
                 alternatives.push(other);
             }

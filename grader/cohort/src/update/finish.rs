@@ -9,9 +9,9 @@ use super::{Update, encode};
 use crate::change::Change;
 use crate::class::ResultsError;
 use crate::entry::{Scorer, stream};
-use crate::layout::STATE_FILE;
+use crate::layout::{STATE_FILE, history_file};
 use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentId, state_numbers};
-use crate::{announce, history, outputs, review, storage};
+use crate::{announce, outputs, review, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
 
@@ -153,7 +153,11 @@ impl Update {
     fn changes_work_to_mark(&self, marks: &Outcomes) -> bool {
         let state = &self.class.state;
         let has_other_uploads = marks.iter().any(|(id, new)| match state.marks.get(id) {
-            Some(old) => old.upload != new.upload || old.attempts != new.attempts,
+            Some(old) => {
+                old.upload != new.upload
+                    || old.other_files != new.other_files
+                    || old.attempts != new.attempts
+            }
             None => true,
         });
         let has_other_settings = self.changes.iter().any(Change::concerns_markers);
@@ -187,7 +191,7 @@ impl Update {
         };
 
         let bytes = encode(state);
-        storage::write(&history::path(dir, number), &bytes)?;
+        storage::write(&history_file(dir, number), &bytes)?;
         storage::write(&dir.join(STATE_FILE), &bytes)
     }
 

@@ -42,7 +42,10 @@ pub struct FileSet {
 /// Reads the files of an upload that are not among the graded Rust sources of `submission`, so that
 /// markers can see them. A file that cannot be read is only named. `layout` says which folders of
 /// the upload hold exercises.
-pub(super) fn read(layout: &Layout, submission: &Submission) -> OtherFiles {
+///
+/// `later_entries` names the archives and folders at the top of the upload that belong to a later
+/// version of the work than `submission`. Their files are not read.
+pub(super) fn read(layout: &Layout, submission: &Submission, later_entries: &[&str]) -> OtherFiles {
     // Collect all folders that hold an exercise, including further copies of an exercise.
     let folder_lists = layout.copies.values().chain(layout.exercises.values());
     let exercise_folders: Vec<&Folder> = folder_lists.flatten().collect();
@@ -66,7 +69,9 @@ pub(super) fn read(layout: &Layout, submission: &Submission) -> OtherFiles {
     // Read the files outside all exercises. `unassigned` has every folder that belongs to no
     // exercise, including nested folders. So each folder is read only to a depth of 1.
     for folder in &layout.unassigned {
-        other.outside.add_folder(&folder.path, &folder.name, 1);
+        if !later_entries.contains(&top_entry(&folder.name)) {
+            other.outside.add_folder(&folder.path, &folder.name, 1);
+        }
     }
 
     // An archive inside the upload appears twice: as a file, and as a folder of the same name with
@@ -76,6 +81,53 @@ pub(super) fn read(layout: &Layout, submission: &Submission) -> OtherFiles {
         other.outside.left_out.remove(&folder.name);
     }
     other
+}
+
+/// Returns the archive or folder at the top of an upload that contains `path`, such as `hw.zip` for
+/// `hw.zip/ex00`.
+pub(super) fn top_entry(path: &str) -> &str {
+    path.split('/').next().unwrap_or_default()
+}
+
+/// The text files that come with one copy of an exercise, besides its graded sources.
+pub(super) struct TextsOfCopy {
+    /// The texts in the folder of the copy, by path.
+    inside: BTreeMap<String, String>,
+    /// The texts that belong to no exercise in the archive or folder around the copy, such as
+    /// `hw.zip/ANSWER.md` for `hw.zip/ex00`. `None` if the copy is at the top of the upload.
+    beside: Option<BTreeMap<String, String>>,
+}
+
+impl TextsOfCopy {
+    /// Reads the texts of the copy in `folder`, whose graded sources were read as `outcome`.
+    pub(super) fn read(layout: &Layout, folder: &Folder, outcome: &LoadOutcome) -> Self {
+        let mut inside = FileSet::default();
+        inside.add_folder(&folder.path, "", usize::MAX);
+        if let LoadOutcome::Received(sources) = outcome {
+            inside.remove_graded(sources);
+        }
+
+        // The paths leave out the name of the entry, in which copies always differ.
+        let entry = top_entry(&folder.name);
+        let mut beside = FileSet::default();
+        for other in &layout.unassigned {
+            if top_entry(&other.name) == entry {
+                beside.add_folder(&other.path, &other.name[entry.len()..], 1);
+            }
+        }
+
+        Self {
+            inside: inside.texts,
+            beside: (folder.depth > 1).then_some(beside.texts),
+        }
+    }
+
+    /// Returns whether two copies have the same texts. The texts beside the copies are compared only
+    /// if each copy has an archive or folder around it.
+    pub(super) fn agrees_with(&self, other: &Self) -> bool {
+        let are_comparable = self.beside.is_some() && other.beside.is_some();
+        self.inside == other.inside && (!are_comparable || self.beside == other.beside)
+    }
 }
 
 impl FileSet {

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use super::other_files::{TextsOfCopy, top_entry};
 use super::{
     LoadError, LoadLimits, LoadOutcome, Submission, misplaced, other_files, partial, read,
     read_layout,
 };
-use crate::locate::{self, Folder};
+use crate::locate::{self, Folder, Layout};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
@@ -44,7 +45,8 @@ pub struct Version {
 /// [`super::read`].
 ///
 /// The last submission has the latest copy of each exercise of `course`. Each earlier submission
-/// goes back one copy, for the exercises that have an older copy. Identical copies count once.
+/// goes back one copy, for the exercises that have an older copy. Copies with the same sources and
+/// the same other text files count once.
 ///
 /// `times` maps the name of each file or folder at the top of the upload to its time; larger is
 /// later. `known` lists further exercises that are not graded. Their folders are recognised only so
@@ -77,7 +79,7 @@ pub fn read_versions(
 
         let best_ranked = &layout.exercises[id];
         let candidates = sort_latest_first(folders, best_ranked, times);
-        let (history, left_out) = read_distinct(candidates, &course[id], limits)?;
+        let (history, left_out) = read_distinct(&layout, candidates, &course[id], limits)?;
         passed_over.extend(left_out);
 
         // The order is certain only if the times of the copies are known and all differ.
@@ -104,7 +106,9 @@ pub fn read_versions(
         // Replace each exercise that has a history with its copy of this age, then read the
         // ungraded files, which markers see.
         let mut version = assemble(&ordinary, &histories, age, course, &misplaced);
-        version.submission.other_files = other_files::read(&layout, &version.submission);
+        let later_entries = list_later_entries(&histories, age, &version.submission);
+        version.submission.other_files =
+            other_files::read(&layout, &version.submission, &later_entries);
         versions.push(version);
     }
 
@@ -131,6 +135,7 @@ struct Candidate<'a> {
 struct LoadedCopy<'a> {
     candidate: Candidate<'a>,
     outcome: LoadOutcome,
+    texts: TextsOfCopy,
 }
 
 /// Sorts the `folders` that hold copies of one exercise: the latest first, and backups last. Among
@@ -151,10 +156,9 @@ fn sort_latest_first<'a>(
             continue;
         }
 
-        let top_entry = folder.name.split('/').next().unwrap_or_default();
         candidates.push(Candidate {
             folder,
-            time: times.get(top_entry).copied(),
+            time: times.get(top_entry(&folder.name)).copied(),
             is_preferred,
             // A spare copy is a folder with a word such as `old`, `backup` or `starter` in its
             // path.
@@ -191,6 +195,7 @@ fn is_nested(folder: &Folder, folders: &[Folder]) -> bool {
 /// Backups are never among these copies. The second list names the folders that were passed over:
 /// the backups that differ from every returned copy, and the candidates that were not read.
 fn read_distinct<'a>(
+    layout: &Layout,
     candidates: Vec<Candidate<'a>>,
     exercise: &Exercise,
     limits: &LoadLimits,
@@ -211,7 +216,10 @@ fn read_distinct<'a>(
             folders: &[folder],
         };
         let outcome = partial::read(&upload, &as_crate, exercise, limits)?.unwrap_or(as_crate);
-        let is_duplicate = distinct.iter().any(|later| later.outcome == outcome);
+        let texts = TextsOfCopy::read(layout, folder, &outcome);
+        let is_duplicate = distinct
+            .iter()
+            .any(|later| later.outcome == outcome && later.texts.agrees_with(&texts));
         if is_duplicate {
             continue;
         }
@@ -219,7 +227,11 @@ fn read_distinct<'a>(
         if candidate.is_backup {
             passed_over.push(folder.name.clone());
         } else {
-            distinct.push(LoadedCopy { candidate, outcome });
+            distinct.push(LoadedCopy {
+                candidate,
+                outcome,
+                texts,
+            });
         }
     }
     Ok((distinct, passed_over))
@@ -280,6 +292,29 @@ fn assemble(
         folders,
         submission,
     }
+}
+
+/// Returns the archives and folders at the top of the upload that hold only later copies than those
+/// of `submission`, the version that is `age` steps before the latest.
+fn list_later_entries<'a>(
+    histories: &BTreeMap<&ExerciseId, Vec<LoadedCopy<'a>>>,
+    age: usize,
+    submission: &Submission,
+) -> Vec<&'a str> {
+    let mut entries = Vec::new();
+    for history in histories.values() {
+        for copy in history.iter().take(age) {
+            let entry = top_entry(&copy.candidate.folder.name);
+            let mut own_folders = submission.folders.values();
+            let is_used = own_folders.any(|folder| top_entry(folder) == entry);
+
+            // The upload itself has an empty name, and its files belong to every version.
+            if !is_used && !entry.is_empty() {
+                entries.push(entry);
+            }
+        }
+    }
+    entries
 }
 
 /// Replaces the notes that say which folder [`locate`] chose for the exercise `id` with a note that
