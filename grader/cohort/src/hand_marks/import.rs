@@ -107,6 +107,8 @@ impl<'a> Importer<'a> {
         stated_maximum: Option<Points>,
         mut work: MarkedWork,
     ) -> Result<(), CohortError> {
+        let seen_version = work.versions[0].clone();
+
         // Without a maximum in the heading, use the maximum in the rubric that the author had.
         let mut maximum = stated_maximum.or_else(|| self.find_seen_maximum(row, cell));
 
@@ -120,10 +122,9 @@ impl<'a> Importer<'a> {
             && (old.has_mistake || old.maximum != maximum)
         {
             let exercise = Some(&cell.criterion.exercise);
-            let seen_version = &work.versions[0];
             if !self
                 .comparer
-                .is_unchanged(exercise, &old.versions, seen_version)?
+                .is_unchanged(exercise, &old.versions, &seen_version)?
             {
                 work.versions.clear();
             }
@@ -143,10 +144,44 @@ impl<'a> Importer<'a> {
         // maximum in the heading still replaces that judgement's maximum. `has_mistake` lets a
         // later run recognise a correction.
         let rows_of_owner = self.sheet.rows_of(&row.owner);
+        let is_ambiguous = self.repeats_points_of_other_work(row, cell, &seen_version)?;
         let judgement = self.record(row, cell, work, maximum);
+        if is_ambiguous {
+            judgement.versions.clear();
+        }
         judgement.maximum = stated_maximum.or(judgement.maximum);
         judgement.has_mistake = rows_of_owner.iter().any(|row| !row.mistakes.is_empty());
         Ok(())
+    }
+
+    /// Returns whether `cell` has just returned to points that it once had for other work than
+    /// `seen_version`, the work that its author could have seen.
+    ///
+    /// Such points may come from an old copy of the sheet, or may be a new mark that happens to be
+    /// the same number. They count for neither piece of work until the row names an attempt.
+    fn repeats_points_of_other_work(
+        &mut self,
+        row: &Row,
+        cell: &Cell,
+        seen_version: &str,
+    ) -> Result<bool, CohortError> {
+        let name = row.decision_name(cell);
+        let Some(known) = self.recorder.earlier(&name) else {
+            return Ok(false);
+        };
+
+        let had_row = !self.applied_sheet.rows_of(&row.owner).is_empty();
+        let replaced = self.find_replaced_points(row, cell);
+        let is_as_applied = replaced.is_some_and(|(old_name, _)| old_name == name);
+        if !had_row || is_as_applied || row.attempt.is_some() {
+            return Ok(false);
+        }
+
+        let exercise = Some(&cell.criterion.exercise);
+        let is_same_work = self
+            .comparer
+            .is_unchanged(exercise, &known.versions, seen_version)?;
+        Ok(!is_same_work)
     }
 
     /// Records that `cell` is for `work`, unless the class already knows the cell. Returns the
