@@ -36,12 +36,15 @@ pub mod seeds;
 mod selection;
 mod starter;
 mod translations;
+mod warnings;
 mod written_tests;
 
 use case::{Outcome, VerifyCase};
 use mutants::Mutant;
 pub use results::score_results;
 pub use selection::Selection;
+use warnings::Warning;
+pub use warnings::Warnings;
 use written_tests::Subject;
 
 /// A fault in the course.
@@ -73,6 +76,8 @@ impl fmt::Display for Problem {
 pub struct Verification {
     /// The faults found.
     pub problems: Vec<Problem>,
+    /// The weaknesses found, which leave the exercise valid.
+    pub warnings: Warnings,
     /// The results of the mutants in mutants.toml, each of which must be caught.
     pub mutants: Tally,
     /// The results of the variants of the reference that test the cap, which limits the points of
@@ -147,7 +152,9 @@ pub async fn exercise(
     // 3. Make the further tests that rely on a correct reference. If selected, the reference is the
     //    case with the index `REFERENCE`.
     let mut proven_tests = 0;
-    if plan.has_reference && outcomes[REFERENCE].is_right() {
+    let mut warnings: Vec<Warning> = Vec::new();
+    let is_reference_right = plan.has_reference && outcomes[REFERENCE].is_right();
+    if is_reference_right {
         // Compare the public checks with `cargo test`, which builds the reference again. With
         // `--one-in N`, the mutants and samples are divided among N runs of `verify`. The
         // comparison is needed only once, so only the run that gets the first mutant or sample
@@ -175,9 +182,12 @@ pub async fn exercise(
     // 4. Report the cases that did not get their expected results.
     problems.extend(describe_wrong_outcomes(&plan.cases, &outcomes));
 
+    let has_all_warnings = is_reference_right && selection.is_everything();
+
     // `plan` has the range of indices that each kind of case occupies.
     Ok(Verification {
         problems,
+        warnings: Warnings::new(&package.exercise, warnings, has_all_warnings),
         mutants: Tally::of(&outcomes[plan.mutants]),
         // These test the cap on the points of work that fails a critical check.
         cap_cases: Tally::of(&outcomes[plan.cap_cases]),

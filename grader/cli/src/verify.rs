@@ -163,6 +163,9 @@ fn verify_exercises(
         for problem in &verification.problems {
             output::print(&format!("  {problem}"))?;
         }
+        for line in verification.warnings.lines() {
+            output::print(&format!("  {line}"))?;
+        }
 
         // Unless `--assignment` or `--case` was given, also verify the part that each assignment
         // counts. No list of leaks is passed, since the verification above covers the whole

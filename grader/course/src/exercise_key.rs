@@ -11,7 +11,7 @@ const UNUSED_FILES: [&str; 3] = [".md", "/mutants.toml", "/tests.lock"];
 
 /// The settings of exercise.toml that the exercise's digest leaves out. No verdict depends on these
 /// settings, except on `lint`, which the catalog adds to the cache key of the results.
-const PROSE_KEYS: [&str; 7] = [
+const PROSE_KEYS: [&str; 8] = [
     "lint",
     "title",
     "summary",
@@ -19,6 +19,7 @@ const PROSE_KEYS: [&str; 7] = [
     "core",
     "invariant",
     "may_publish",
+    "accepted_warnings",
 ];
 
 /// Returns a digest of the files that an exercise's judge and verdicts depend on.

@@ -47,6 +47,10 @@ pub struct Exercise {
     /// each path as the command `verify` reports it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub may_publish: Vec<String>,
+    /// The warnings of the command `verify` that the author accepts. Each key is the name of a
+    /// warning, and its value is the reason. Students see neither.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub accepted_warnings: BTreeMap<String, String>,
     /// Whether the library of a submission, and of the reference, is compiled with `opt-level = 1`.
     #[serde(default)]
     pub optimised: bool,

@@ -95,6 +95,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         network: Network::None,
         generated: false,
         may_publish: Vec::new(),
+        accepted_warnings: Default::default(),
         optimised: false,
         allows: Vec::new(),
         allowed_lints: Vec::new(),

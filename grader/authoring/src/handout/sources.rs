@@ -77,7 +77,8 @@ fn is_public_source(path: &str) -> bool {
 }
 
 /// Writes an exercise.toml without its comments. `tests.skip` is left out too, because it may name
-/// secret tests. Students find the other skipped tests in the statement.
+/// secret tests. Students find the other skipped tests in the statement. `accepted_warnings` is
+/// left out because it tells where the checks are weak.
 fn write_settings(
     out: &mut Writer<'_>,
     course: &Course,
@@ -88,6 +89,7 @@ fn write_settings(
     if let Some(toml::Value::Table(tests)) = table.get_mut("tests") {
         tests.remove("skip");
     }
+    table.remove("accepted_warnings");
 
     // Students do not get `checks.rs`, so its budgets move here.
     let budgets = &package.exercise.budgets;

@@ -17,6 +17,11 @@ pub struct Selection<'a> {
 }
 
 impl Selection<'_> {
+    /// Returns whether everything is selected.
+    pub(super) fn is_everything(&self) -> bool {
+        self.one_in == 1 && self.patterns.is_empty()
+    }
+
     /// Returns whether the patterns select the mutant, sample or other crate at `location`. With no
     /// patterns, everything is selected.
     pub(super) fn matches(&self, location: &str) -> bool {

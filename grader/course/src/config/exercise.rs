@@ -49,6 +49,10 @@ pub fn exercise(
             source.require_text(&format!("tests.skip.{check}"), reason);
         }
 
+        for (warning, reason) in &exercise.accepted_warnings {
+            source.require_line(&format!("accepted_warnings.{warning}"), reason);
+        }
+
         validate_limits(&exercise, source);
         validate_cargo(&exercise.cargo, source);
         validate_requirements(&exercise.requirements, source);

@@ -136,6 +136,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         network: Network::None,
         generated: false,
         may_publish: Vec::new(),
+        accepted_warnings: Default::default(),
         optimised: false,
         allows: Vec::new(),
         allowed_lints: Vec::new(),
