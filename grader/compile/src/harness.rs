@@ -77,6 +77,7 @@ pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf
         .env("DEBUG_VARIABLE", wire::DEBUG_VARIABLE)
         .env("OS_ERROR_NOTICE", runner::os_error::NOTICE)
         .env("THREAD_NOTICE", THREAD_NOTICE)
+        .env("CONSEQUENCES", runner::panics::CONSEQUENCES.join("|"))
         .env(
             "OS_SHORTAGES",
             runner::os_error::SHORTAGES.concat().join("|"),

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::contrast::contrast;
 use crate::diagram::Diagram;
+use crate::reason::Reason;
 use crate::replay::StoredScript;
 use crate::sanitize::{MAX_CHARS, sanitize};
 use crate::subject::Transcript;
@@ -24,6 +25,9 @@ pub struct Counterexample {
     pub lines: Vec<Line>,
     /// A description of the failure.
     pub violation: String,
+    /// The same description in parts.
+    #[serde(default)]
+    pub reason: Box<Reason>,
     /// How many scripts were run until one failed.
     pub found_after: u32,
     /// The picture of the failure, if there is one.
@@ -141,7 +145,8 @@ impl Counterexample {
             .get(step)
             .map(ToString::to_string)
             .unwrap_or_default();
-        self.violation = violation.message(&call);
+        *self.reason = violation.reason(&call);
+        self.violation = self.reason.message();
 
         if let Some(expected) = violation.expected_value()
             && let Some(line) = self.lines.get_mut(step)
@@ -154,6 +159,21 @@ impl Counterexample {
                 None => line.actual.clone(),
             };
             line.compare(expected, &actual);
+        }
+    }
+
+    /// Sets the counterexample's reason for a script whose step with the index `step` did not
+    /// return. `transcript` holds the submission's answers.
+    pub(crate) fn describe_unfinished<V>(&mut self, transcript: &Transcript<V>, step: usize) {
+        match (transcript.answers.get(step), transcript.termination) {
+            (Some(Answer::Panicked(panic)), _) => *self.reason = Reason::from_panic(panic),
+            (_, Some(termination)) => self.reason.actual = termination.to_string(),
+            (_, None) => {}
+        }
+
+        if let Some(line) = self.lines.get(step) {
+            self.reason.call = sanitize(&line.call);
+            self.reason.expected = line.expected.clone().unwrap_or_default();
         }
     }
 
@@ -174,6 +194,10 @@ impl Counterexample {
         Self {
             lines: Vec::new(),
             violation: sanitize(violation),
+            reason: Box::new(Reason {
+                actual: sanitize(violation),
+                ..Reason::default()
+            }),
             found_after: 0,
             diagram: None,
             script: None,
@@ -186,7 +210,7 @@ impl Counterexample {
 pub(crate) fn show<L: Protocol>(answer: &Answer<L::Response>) -> String {
     match answer {
         Answer::Returned(response) => L::show(response),
-        Answer::Panicked(message) => format!("panicked: {message}"),
+        Answer::Panicked(panic) => format!("panicked: {panic}"),
         Answer::Unavailable(message) => format!("unavailable: {message}"),
     }
 }

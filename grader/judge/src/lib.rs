@@ -73,6 +73,7 @@ mod in_process;
 mod process;
 mod program;
 mod property;
+mod reason;
 mod replay;
 mod sanitize;
 mod subject;
@@ -95,6 +96,7 @@ pub use property::{
     BURST, Case, Generated, Listed, Progress, PropertyRunner, Search, State, Verdict, Violation,
     assuming, matches_reference, pairs, shrink, with_suffix,
 };
+pub use reason::Reason;
 pub use replay::{ReplayedCall, StoredScript};
 pub use subject::{Subject, Termination, Traced, Transcript};
 pub use timeouts::{Cost, Hang, Hangs, Timeouts};

@@ -121,10 +121,16 @@ impl Bench {
         // `detail` explains the verdict, and `figures` holds the measured numbers, if there are
         // any.
         let mut crash = None;
+        let mut reason = None;
         let (verdict, detail, figures) = match self.measure(budget) {
             Ok(outcome) => outcome,
             Err(BenchError::Internal(error)) => return Err(error),
             Err(BenchError::Submission(verdict, detail)) => (verdict, detail, None),
+            Err(BenchError::Failed(cause)) => {
+                let detail = cause.message();
+                reason = Some(cause);
+                (Status::Failed, detail, None)
+            }
             Err(BenchError::Crashed(termination)) => {
                 crash = Some(termination);
                 (Status::Crashed, termination.to_string(), None)
@@ -137,6 +143,7 @@ impl Bench {
             name: budget.id.clone(),
             verdict,
             detail,
+            reason,
             crash,
             figures,
             cpu_ms: cpu.as_secs_f64() * 1e3,
@@ -253,7 +260,6 @@ impl Bench {
 
     fn wrong_result(&self, violation: Violation) -> BenchError {
         let rule = "Code that returns wrong results is not measured. Fix the other checks first.";
-        let message = violation.rule(rule).message(&self.prepared);
-        BenchError::Submission(Status::Failed, message)
+        BenchError::Failed(violation.rule(rule).reason(&self.prepared).into())
     }
 }

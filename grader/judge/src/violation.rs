@@ -4,6 +4,7 @@ use std::fmt::{Debug, Display};
 
 use crate::contrast::contrast;
 use crate::diagram::Diagram;
+use crate::reason::Reason;
 use crate::sanitize::{MAX_CHARS, sanitize};
 
 /// The most characters that the message of a violation shows of the expected value and of the
@@ -105,23 +106,22 @@ impl Violation {
         }
     }
 
-    /// Returns the message of the violation, with labelled lines for the rule, the `call`, and the
-    /// expected and the actual outcome. Untrusted text is escaped and truncated.
-    pub(crate) fn message(&self, call: &str) -> String {
-        let mut lines = Vec::new();
-        if let Some(rule) = &self.rule {
-            lines.push(labelled("rule:", rule));
-        }
-        lines.push(labelled("call:", call));
-
+    /// Returns the reason that a report gives for the violation in `call`. Untrusted text is
+    /// escaped and truncated.
+    pub(crate) fn reason(&self, call: &str) -> Reason {
         let width = match self.kind {
             Kind::Values => MAX_VALUE_CHARS,
             Kind::Phrases | Kind::Undecided => MAX_CHARS,
         };
         let [expected, actual] = contrast([&self.expected, &self.actual], width);
-        lines.push(labelled("expected:", &expected));
-        lines.push(labelled("actual:", &actual));
-        lines.join("\n")
+
+        Reason {
+            rule: self.rule.as_deref().map(sanitize),
+            call: sanitize(call),
+            expected: sanitize(&expected),
+            actual: sanitize(&actual),
+            ..Reason::default()
+        }
     }
 }
 
@@ -149,11 +149,6 @@ macro_rules! ensure {
     };
 }
 
-/// Returns one line of a message. The label is padded to the width of the longest, `expected:`.
-fn labelled(label: &str, text: &str) -> String {
-    format!("{label:9} {}", sanitize(text))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -178,7 +173,8 @@ mod tests {
     fn a_value_cannot_add_a_line() {
         let message = Violation::new(0, "1", "2\n3")
             .rule("counts grow")
-            .message("c.get()");
+            .reason("c.get()")
+            .message();
         assert_eq!(
             message,
             "rule:     counts grow\ncall:     c.get()\nexpected: 1\nactual:   2\\n3"
@@ -191,7 +187,9 @@ mod tests {
         let mut actual = expected.clone();
         actual[600] = 7;
 
-        let message = Violation::wrong_value(0, expected, actual).message("all()");
+        let message = Violation::wrong_value(0, expected, actual)
+            .reason("all()")
+            .message();
 
         assert!(
             message.contains("0, 7, 0") && message.len() < 400,
@@ -204,7 +202,7 @@ mod tests {
         let key = "k".repeat(900);
         let violation = Violation::new(0, format!("only {key}a{key}"), format!("{key}b{key}"));
 
-        let message = violation.message("all()");
+        let message = violation.reason("all()").message();
 
         assert!(message.contains("kak") && message.contains("kbk"));
     }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::counterexample::Counterexample;
 use crate::process::launcher::Launcher;
+use crate::reason::Reason;
 use crate::replay::{ReplayedCall, StoredScript};
 use crate::subject::Termination;
 use crate::timeouts::{Hangs, Timeouts};
@@ -143,6 +144,9 @@ pub enum Event {
         verdict: Status,
         /// A one-line explanation; empty if the budget passed.
         detail: String,
+        /// The explanation in parts, if the workload panicked or gave a wrong result.
+        #[serde(default)]
+        reason: Option<Box<Reason>>,
         /// How the bench ended, if the verdict is [`Status::Crashed`].
         crash: Option<Termination>,
         /// The measurement, if one was completed.

@@ -225,10 +225,7 @@ fn a_coarse_clock_decides_nothing_but_wrong_results() {
         }
     }
     for result in measure_both(["same", "baseline"], "wrong", settings) {
-        assert!(
-            matches!(result, Err(BenchError::Submission(Status::Failed, _))),
-            "{result:?}"
-        );
+        assert!(matches!(result, Err(BenchError::Failed(_))), "{result:?}");
     }
 }
 

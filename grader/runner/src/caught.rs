@@ -1,19 +1,16 @@
 //! Catches panics in submitted code.
 
 use std::any::Any;
-use std::cell::RefCell;
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo, resume_unwind};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use crate::panics::{self, NO_MESSAGE, Panic, truncate};
 use crate::{debugging, os_error};
-
-/// The length in bytes to which panic messages are truncated.
-const MAX_MESSAGE_BYTES: usize = 4096;
 
 /// The reason why a call did not return.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Caught {
-    Panicked { message: String, place: String },
+    Panicked(Panic),
     Unavailable(String),
 }
 
@@ -34,10 +31,6 @@ pub fn unavailable(reason: &str) -> ! {
     resume_unwind(Box::new(Missing))
 }
 
-thread_local! {
-    static PANIC_LOCATION: RefCell<String> = const { RefCell::new(String::new()) };
-}
-
 /// Installs a panic hook that records the location of each panic. The hook prints the panic only in
 /// debugging mode, which a replay turns on.
 pub(crate) fn install_panic_hook() {
@@ -48,28 +41,13 @@ pub(crate) fn install_panic_hook() {
             default_hook(info);
         }
         os_error::report_panic(info);
-        record_location(info);
+        panics::record(info);
     }));
-}
-
-/// Stores the `file:line` of a panic in [`PANIC_LOCATION`].
-fn record_location(info: &PanicHookInfo<'_>) {
-    let place = match info.location() {
-        Some(location) => format!("{}:{}", location.file(), location.line()),
-        None => String::new(),
-    };
-
-    // The hook must not panic if the thread-local is borrowed or destroyed.
-    let _ = PANIC_LOCATION.try_with(|cell| {
-        if let Ok(mut last) = cell.try_borrow_mut() {
-            *last = place;
-        }
-    });
 }
 
 /// Runs `code`. Fails if it panics, or if any thread calls [`unavailable`] meanwhile.
 pub(crate) fn caught<T>(code: impl FnOnce() -> T) -> Result<T, Caught> {
-    PANIC_LOCATION.with_borrow_mut(String::clear);
+    panics::forget();
     *missing() = None;
 
     // Unwind safety: a script stops at its first panic, so broken state is not observed.
@@ -90,24 +68,18 @@ fn describe_panic(payload: Box<dyn Any + Send>) -> Caught {
     } else if let Some(text) = payload.downcast_ref::<&str>() {
         truncate(text)
     } else {
-        "(the panic payload is not a string)".to_owned()
+        NO_MESSAGE.to_owned()
     };
 
     // Leak the payload, since its `Drop` may panic.
     std::mem::forget(payload);
-    Caught::Panicked {
-        message,
-        place: PANIC_LOCATION.with_borrow(String::clone),
-    }
-}
-
-fn truncate(text: &str) -> String {
-    text[..text.floor_char_boundary(MAX_MESSAGE_BYTES)].to_owned()
+    Caught::Panicked(panics::find_cause(message))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::panics::MAX_MESSAGE_BYTES;
 
     #[test]
     fn a_message_is_cut_at_a_character() {
@@ -166,7 +138,7 @@ mod tests {
         }
         assert!(matches!(
             caught(|| panic::panic_any(Bomb)),
-            Err(Caught::Panicked { .. })
+            Err(Caught::Panicked(_))
         ));
     }
 }

@@ -88,6 +88,7 @@ pub mod crash;
 mod debugging;
 pub mod network;
 pub mod os_error;
+pub mod panics;
 pub mod polling;
 mod protocol;
 pub mod raft;

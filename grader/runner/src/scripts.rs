@@ -137,7 +137,7 @@ fn take_steps<L: Protocol>(
 
 fn to_answer<V>(failure: Caught) -> Answer<V> {
     match failure {
-        Caught::Panicked { message, .. } => Answer::Panicked(message),
+        Caught::Panicked(panic) => Answer::Panicked(panic),
         Caught::Unavailable(reason) => Answer::Unavailable(reason),
     }
 }

@@ -6,6 +6,8 @@ use std::io::{self, Read, Write};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use crate::panics::Panic;
+
 /// The size limit of the body of a frame (one length-prefixed message), in bytes.
 pub const MAX_FRAME_BYTES: u32 = 16 << 20;
 
@@ -56,8 +58,8 @@ pub struct Reply<A> {
 pub enum Answer<V> {
     /// The step returned this value.
     Returned(V),
-    /// The step panicked with this message.
-    Panicked(String),
+    /// The step panicked.
+    Panicked(Panic),
     /// The step does not compile with the submission. Contains the compiler's message.
     Unavailable(String),
 }
@@ -109,8 +111,8 @@ pub enum WorkOutcome {
         /// Bytes allocated during the run.
         bytes: u64,
     },
-    /// The workload panicked with this message.
-    Panicked(String),
+    /// The workload panicked.
+    Panicked(Panic),
     /// The workload is unknown or does not compile with the submission.
     Unavailable(String),
     /// The workload is set up, and each of its calls takes a new input.

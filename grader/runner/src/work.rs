@@ -149,7 +149,7 @@ fn run(operation: &mut Work, iterations: u64) -> WorkOutcome {
 impl From<Caught> for WorkOutcome {
     fn from(caught: Caught) -> Self {
         match caught {
-            Caught::Panicked { message, .. } => Self::Panicked(message),
+            Caught::Panicked(panic) => Self::Panicked(panic),
             Caught::Unavailable(reason) => Self::Unavailable(reason),
         }
     }

@@ -228,6 +228,7 @@ fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Opti
         figures,
         cpu_ms,
         wall_ms,
+        ..
     } = event
     else {
         return None;

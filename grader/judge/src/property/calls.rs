@@ -6,6 +6,7 @@
 use proptest::strategy::{BoxedStrategy, Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 use runner::Protocol;
+use runner::panics::Panic;
 use runner::wire::Answer;
 
 use super::failure::Failure;
@@ -131,7 +132,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 Answer::Returned(response) if (calls.is_refusal)(&response) => return Ok(1),
                 Answer::Returned(_) => {}
                 _ if calls.skips_panics => return Ok(index),
-                Answer::Panicked(message) | Answer::Unavailable(message) => {
+                Answer::Panicked(Panic { message, .. }) | Answer::Unavailable(message) => {
                     let call = script[index].to_string();
                     return Err(AuthorError::Panics { call, message });
                 }

@@ -157,6 +157,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // supply the expected value of the step that it blames.
         if let Fault::Violation(violation) = &failure.fault {
             counterexample.describe::<L>(&failure.script, &failure.transcript, violation);
+        } else if let Some(step) = failure.fault.unfinished_step() {
+            counterexample.describe_unfinished(&failure.transcript, step);
         }
 
         // Insert the code that sets up the script before its calls. Then shorten the

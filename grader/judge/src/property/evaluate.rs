@@ -160,8 +160,8 @@ pub(super) fn find_unfinished_step<R>(
     for (step, answer) in transcript.answers.iter().enumerate() {
         match answer {
             Answer::Returned(_) => {}
-            Answer::Panicked(message) => {
-                let message = message.clone();
+            Answer::Panicked(panic) => {
+                let message = panic.message.clone();
                 return Some(Fault::Panicked { step, message });
             }
             Answer::Unavailable(message) => return Some(Fault::Missing(message.clone())),

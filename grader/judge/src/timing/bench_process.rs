@@ -7,6 +7,7 @@ use runner::wire::{WorkOutcome, WorkReply, WorkRequest};
 use super::error::BenchError;
 use crate::process::child::Process;
 use crate::process::launcher::Launcher;
+use crate::reason::Reason;
 use crate::sanitize::sanitize;
 use crate::subject::Termination;
 use crate::timeouts::{Cost, Hang, Hangs, Timeouts};
@@ -237,10 +238,7 @@ impl BenchProcess {
 /// Converts a workload that panicked or does not compile to an error.
 fn check_outcome(outcome: WorkOutcome) -> Result<WorkOutcome, BenchError> {
     match outcome {
-        WorkOutcome::Panicked(message) => {
-            let detail = sanitize(&format!("panicked: {message}"));
-            Err(BenchError::Submission(Status::Failed, detail))
-        }
+        WorkOutcome::Panicked(panic) => Err(BenchError::Failed(Reason::from_panic(&panic).into())),
         WorkOutcome::Unavailable(message) => Err(BenchError::Submission(
             Status::NotCompiled,
             sanitize(&message),

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::process::error::StartError;
+use crate::reason::Reason;
 use crate::subject::Termination;
 use crate::wire::Status;
 
@@ -13,6 +14,8 @@ pub enum BenchError {
     Internal(InternalError),
     /// The submission failed or cannot be timed, with this status and message.
     Submission(Status, String),
+    /// The submission panicked or gave a wrong result.
+    Failed(Box<Reason>),
     /// The submission's bench crashed in this way.
     Crashed(Termination),
     /// The submission exceeded the CPU limit of one request.
@@ -44,6 +47,7 @@ impl BenchError {
         Self::Internal(match self {
             Self::Internal(error) => error,
             Self::Submission(status, detail) => InternalError::BaselineFailed(status, detail),
+            Self::Failed(reason) => InternalError::BaselineFailed(Status::Failed, reason.message()),
             Self::Crashed(termination) => {
                 InternalError::BaselineFailed(Status::Crashed, termination.to_string())
             }

@@ -278,7 +278,7 @@ mod tests {
     #[test]
     fn no_answer_may_follow_a_panic() {
         let value = || Answer::Returned(1);
-        let panic = || Answer::<u8>::Panicked(String::new());
+        let panic = || Answer::<u8>::Panicked(runner::panics::Panic::default());
 
         assert!(is_in_order(&[value()], &[value(), panic()]));
         assert!(is_in_order::<u8>(&[], &[]));

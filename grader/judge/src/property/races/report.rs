@@ -79,8 +79,9 @@ fn append_turns(verdict: &mut Verdict, turns: &[Turn]) {
     }
 
     for turn in turns.iter().take(MAX_TURNS) {
-        counterexample.violation.push('\n');
-        counterexample.violation.push_str(&describe_turn(turn));
+        let line = describe_turn(turn);
+        counterexample.violation += &format!("\n{line}");
+        counterexample.reason.turns.push(line);
     }
 }
 

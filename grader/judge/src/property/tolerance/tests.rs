@@ -53,7 +53,7 @@ impl Faulty {
         self.is_out_of_time |= number == TOO_SLOW;
         match number {
             _ if self.is_out_of_time => terminated(Termination::TooSlow),
-            PANICS => completed(Answer::Panicked("refused".to_owned())),
+            PANICS => completed(Answer::Panicked(runner::panics::Panic::default())),
             MISSING => completed(Answer::Unavailable("no such method".to_owned())),
             BUSY => terminated(Termination::Hung(Hang::Busy)),
             IDLE => terminated(Termination::Hung(Hang::Idle)),

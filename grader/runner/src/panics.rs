@@ -1,0 +1,114 @@
+//! Records where panics happen, and tells a panic's cause from its consequences.
+
+use std::fmt;
+use std::panic::PanicHookInfo;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use serde::{Deserialize, Serialize};
+
+/// The length in bytes to which panic messages are truncated.
+pub(crate) const MAX_MESSAGE_BYTES: usize = 4096;
+
+/// The message of a panic whose payload has no text.
+pub(crate) const NO_MESSAGE: &str = "(the panic payload is not a string)";
+
+/// The folder of the driver and the workloads, as the compiler names it.
+const DRIVER_FOLDER: &str = "runner/";
+
+/// The texts by which the standard library and tokio show that another thread or task has
+/// panicked, as after `handle.join().unwrap()`.
+pub const CONSEQUENCES: [&str; 6] = [
+    "Any { .. }",
+    "a scoped thread panicked",
+    "JoinError::Panic",
+    "PoisonError",
+    "RecvError",
+    "SendError",
+];
+
+/// A panic, which displays as its message.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Panic {
+    /// The message.
+    pub message: String,
+    /// The place, in the form `src/lib.rs:7`; empty if unknown. The file may be one of the driver,
+    /// of a dependency or of the standard library.
+    pub place: String,
+}
+
+impl fmt::Display for Panic {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+/// Returns whether a panic with this `message` may only follow from the panic of another thread or
+/// task.
+pub fn is_consequence(message: &str) -> bool {
+    CONSEQUENCES.iter().any(|text| message.contains(text))
+}
+
+/// The panics of all threads since the last call of [`forget`].
+struct Seen {
+    /// The first panic outside the driver. A driver may panic on purpose, to poison a lock.
+    first: Option<Panic>,
+    last: Option<Panic>,
+}
+
+static SEEN: Mutex<Seen> = Mutex::new(Seen {
+    first: None,
+    last: None,
+});
+
+fn seen() -> MutexGuard<'static, Seen> {
+    SEEN.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Records a panic. The panic hook calls this function.
+pub(crate) fn record(info: &PanicHookInfo<'_>) {
+    let Some(location) = info.location() else {
+        return;
+    };
+    let panic = Panic {
+        message: truncate(info.payload_as_str().unwrap_or(NO_MESSAGE)),
+        place: format!("{}:{}", location.file(), location.line()),
+    };
+
+    let mut seen = seen();
+    if seen.first.is_none() && !panic.place.starts_with(DRIVER_FOLDER) {
+        seen.first = Some(panic.clone());
+    }
+    seen.last = Some(panic);
+}
+
+/// Forgets the recorded panics.
+pub(crate) fn forget() {
+    let mut seen = seen();
+    seen.first = None;
+    seen.last = None;
+}
+
+/// Returns the panic to report for a call that has unwound with `message`.
+pub(crate) fn find_cause(message: String) -> Panic {
+    let seen = seen();
+    if is_consequence(&message)
+        && let Some(first) = &seen.first
+    {
+        return first.clone();
+    }
+
+    // `resume_unwind` passes on the panic of a thread or task without calling the hook again.
+    let mut recorded = seen.last.iter().chain(&seen.first);
+    match recorded.find(|panic| panic.message == message) {
+        Some(panic) => panic.clone(),
+        None => Panic {
+            message,
+            place: String::new(),
+        },
+    }
+}
+
+/// Cuts `text` to [`MAX_MESSAGE_BYTES`].
+pub(crate) fn truncate(text: &str) -> String {
+    text[..text.floor_char_boundary(MAX_MESSAGE_BYTES)].to_owned()
+}
