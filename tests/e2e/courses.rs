@@ -30,6 +30,7 @@ mod mutants;
 mod output;
 mod partial;
 mod programs;
+mod reasons;
 mod repetitions;
 mod restructuring;
 mod secrets;

@@ -40,6 +40,7 @@ pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError>
 
     let mut options = for_stdout(Options::default());
     options.card_file = file.map(|path| path.display().to_string());
+    options.has_course = super::session::has_course_of(&card, common);
     let text = explain(&card, exercise.as_ref(), check, &options).map_err(CliError::usage)?;
     output::print(&text)?;
     Ok(Exit::Done)

@@ -293,6 +293,7 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
 
         // The report names this file when it advises the command `explain`.
         reports.options.card_file = Some(path.display().to_string());
+        reports.options.has_course = super::session::has_course_of(&card, common);
     }
     reports.write(card)?;
     Ok(Exit::Done)

@@ -18,6 +18,8 @@ use moulinette_host::signals;
 use moulinette_host::toolchain::{Toolchain, pinned};
 use moulinette_host::{advice, cache, isolation};
 use moulinette_model::advise;
+use moulinette_model::command_line;
+use moulinette_score::scorecard::Scorecard;
 use sandbox::{ProcessSandbox, SandboxMode};
 
 /// Returns the root folder of the handout that contains this program, or `None` if the program is
@@ -49,6 +51,23 @@ fn handout(common: &Common) -> Result<Option<Arc<Handout>>, Damaged> {
 /// Returns whether there is a course: `--course`, the built-in one or that of a handout.
 pub(super) fn has_course(common: &Common) -> bool {
     common.course.is_some() || Program::current().embedded.has_course() || handout_root().is_some()
+}
+
+/// Returns whether the commands that a report on `card` advises would find the card's exercises. A
+/// student may have a scorecard from a class, but no handout.
+pub(super) fn has_course_of(card: &Scorecard, common: &Common) -> bool {
+    // Advised commands repeat `--course`, also that of the last grading.
+    if command_line::context().course.is_some() {
+        return true;
+    }
+
+    let Ok(course) = course(common) else {
+        return false;
+    };
+    let known = course.entries("exercises");
+    card.exercises
+        .iter()
+        .all(|it| known.contains(&it.id.to_string()))
 }
 
 /// Loads the course that the options select: the folder of `--course`, or else the course of the

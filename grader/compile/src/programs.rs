@@ -18,6 +18,7 @@ use super::reference::{self, is_reference};
 use super::rustc::{BuildError, Builder, Crates, Emit, Executable, NotCompiled, Program};
 use super::scaffold::{self, Parts};
 use super::suite::{self, Tests};
+use crate::rustc::is_test_data;
 use moulinette_course::listing::TargetKind;
 use moulinette_course::suite::Suite;
 use moulinette_host::scheduler::Stage;
@@ -44,6 +45,8 @@ pub struct Programs {
     pub bench: Option<Result<Arc<Executable>, NotCompiled>>,
     /// The findings of the policy and the compiler.
     pub findings: Vec<Finding>,
+    /// The paths of the Rust files that the student wrote, as panics name them.
+    pub own_files: Arc<BTreeSet<String>>,
 }
 
 /// Whether backtraces have line numbers.
@@ -115,6 +118,7 @@ fn build_all(
     } else {
         Programs {
             findings: admitted.findings().to_vec(),
+            own_files: own_files(admitted),
             ..Programs::default()
         }
     };
@@ -323,7 +327,19 @@ pub(super) fn build_checks(
         runner,
         bench: bench.map(Ok),
         findings,
+        own_files: own_files(admitted),
     }))
+}
+
+/// Returns the paths of the submission's Rust files, except those that the course's tests replace.
+fn own_files(admitted: &Admitted) -> Arc<BTreeSet<String>> {
+    let paths = admitted.sources().files.keys();
+    Arc::new(
+        paths
+            .filter(|path| !is_test_data(admitted, path))
+            .cloned()
+            .collect(),
+    )
 }
 
 /// Returns whether all `selected` test programs have the same target kind as the suite's first

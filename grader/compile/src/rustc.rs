@@ -49,6 +49,7 @@ pub use library::{Compiled, Emit};
 pub(crate) use lint_tools::{CRATE, Checked, ClippyOptions};
 pub use program::{Executable, Program};
 pub use self_test::{SelfTestError, self_test};
+pub(crate) use test_program::is_test_data;
 pub use test_program::{Crates, TestProgram, test_files};
 
 /// The only folder of a working directory that the compiler may write to.

@@ -19,6 +19,7 @@
 //!    type remembers where each piece came from, so that [`CompilerError`] can point at the
 //!    author's line.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use syn::spanned::Spanned;
@@ -65,6 +66,8 @@ pub struct Expansion {
     pub(crate) checks: Vec<(String, Header)>,
     /// The settings of each budget, in the same form as a `[[budget]]` of exercise.toml.
     budgets: Vec<Budget>,
+    /// The sentence in the doc comment of each budget, by the budget's name.
+    pub(crate) budget_summaries: BTreeMap<String, String>,
     /// The ID of each requirement that a check or a budget names, with the byte range of the name
     /// of that check's or budget's function.
     requirements: Vec<(String, Range<usize>)>,
@@ -135,6 +138,7 @@ impl Expansion {
         let mut expansion = Self {
             checks: Vec::new(),
             budgets: Vec::new(),
+            budget_summaries: BTreeMap::new(),
             requirements: Vec::new(),
             files: Vec::new(),
         };
@@ -152,6 +156,11 @@ impl Expansion {
             let requirements = [budget.settings.requirement.clone()];
             expansion.add_requirements(&requirements, &budget.function.name);
             expansion.budgets.push(budget.settings.clone());
+
+            let name = budget.settings.id.clone();
+            expansion
+                .budget_summaries
+                .insert(name, budget.summary.clone());
         }
 
         // Generate only the files that are needed. An exercise with only budgets here may still

@@ -27,10 +27,12 @@ mod error;
 mod grading;
 pub mod listing;
 mod load;
+mod panic_lines;
 mod reference;
 mod request;
 mod starter;
 mod summary;
+mod temporary_paths;
 
 pub use build::{Build, BuildMode, BuildStage};
 pub use error::GradeError;
@@ -107,7 +109,18 @@ impl Grader {
         queue: Queue,
     ) -> Result<RunResults, RunError> {
         let stage = BuildStage::with_queue(self, package, queue);
+        let mut results = self.run_stages(&stage, package, sources, scope).await?;
+        temporary_paths::remove(&mut results, &self.env.scratch);
+        Ok(results)
+    }
 
+    async fn run_stages(
+        &self,
+        stage: &BuildStage<'_>,
+        package: &Package,
+        sources: Sources,
+        scope: &Scope,
+    ) -> Result<RunResults, RunError> {
         // 2. Policy: refuse sources that must not be built.
         let admitted = match stage.admit(sources).await {
             Ok(admitted) => admitted,
@@ -125,7 +138,7 @@ impl Grader {
 
         // 4. Run: public checks, hidden checks and budgets, and beside them the lints.
         let checks = build.run_checks(scope, &self.options);
-        let lints = lints::run(&build.context, admitted, scope);
+        let lints = lints::run(&build.context, admitted.clone(), scope);
         let (mut results, mut lints) = tokio::try_join!(biased; checks, lints)?;
 
         // Lints earn points only if the other checks show that the submission does more than the
@@ -133,6 +146,13 @@ impl Grader {
         if let RunResults::Graded { checks, .. } = &mut results {
             self.require_progress(package, &mut lints, checks).await?;
             checks.extend(lints);
+
+            // Like shrinking, the search for the line of a panic only serves the report.
+            if self.options.shrink
+                && let Err(error) = panic_lines::add(stage, admitted, checks, &self.options).await
+            {
+                tracing::debug!(%error, "the line of a panic was not found");
+            }
         }
         Ok(results)
     }
@@ -159,7 +179,9 @@ impl Grader {
     ) -> Scorecard {
         let mut graded = Vec::new();
         for (id, results) in results {
-            graded.push(Graded::new(&catalog.packages[id], results.clone()));
+            let mut results = results.clone();
+            temporary_paths::remove(&mut results, &self.env.scratch);
+            graded.push(Graded::new(&catalog.packages[id], results));
         }
         let request = Request::default();
         let grading =

@@ -26,6 +26,7 @@ pub mod lints;
 mod performance;
 pub mod public;
 pub(crate) mod reads;
+pub(crate) mod reasons;
 mod repeat;
 pub mod replay;
 pub mod result_cache;
@@ -180,8 +181,10 @@ async fn run_budgets(
         }
         Some(Ok(bench)) => {
             let env = options.env.clone();
-            let job =
-                move |context: &Context| performance::measure(context, &bench, &ids, hangs, &env);
+            let own_files = programs.own_files.clone();
+            let job = move |context: &Context| {
+                performance::measure(context, &bench, &ids, hangs, &env, &own_files)
+            };
             context.job(Stage::Budgets, job).await
         }
     }

@@ -143,6 +143,32 @@ pub fn take_over(program: &Path, kept: &Path) -> io::Result<()> {
     to.set_permissions(fs::Permissions::from_mode(0o755))
 }
 
+/// Makes the paths in `text` relative that lead into a working directory of `parent`. Such a path
+/// starts again below the folder of its job, so `/tmp/moulinette-a1B2c3/run/log` becomes `log`.
+pub fn make_relative(text: &str, parent: &Path) -> String {
+    if !text.contains(PREFIX) {
+        return text.to_owned();
+    }
+    let parent = parent.canonicalize().unwrap_or_else(|_| parent.to_owned());
+    let start = parent.join(PREFIX).display().to_string();
+
+    let mut pieces = text.split(&start);
+    let mut relative = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let below_directory = piece.trim_start_matches(|c: char| c.is_ascii_alphanumeric());
+        let below_job = match below_directory.strip_prefix('/') {
+            Some(job) => job.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || c == '-'),
+            None => below_directory,
+        };
+
+        match below_job.strip_prefix('/') {
+            Some(rest) => relative += rest,
+            None => relative += &format!(".{below_job}"),
+        }
+    }
+    relative
+}
+
 /// Removes abandoned working directories, ignoring errors.
 fn remove_stale(parent: &Path) {
     let Ok(entries) = fs::read_dir(parent) else {
@@ -180,6 +206,21 @@ fn is_abandoned(directory: &Path, metadata: &fs::Metadata) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn paths_into_a_working_directory_become_relative() {
+        for (text, expected) in [
+            (
+                "at /none/moulinette-a1B2c3/crate/src/lib.rs:3",
+                "at src/lib.rs:3",
+            ),
+            ("\"/none/moulinette-a1B2c3/run\" is full", "\".\" is full"),
+            ("cut off: /none/moulinette-a1[...]", "cut off: .[...]"),
+            ("/home/moulinette-course/src", "/home/moulinette-course/src"),
+        ] {
+            assert_eq!(make_relative(text, Path::new("/none")), expected);
+        }
+    }
 
     #[test]
     fn a_program_is_taken_over_as_it_is_and_links_are_not_followed() {

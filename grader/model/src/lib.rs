@@ -26,6 +26,7 @@ pub mod locale;
 pub mod message;
 pub mod points;
 pub mod progress;
+pub mod reason;
 pub mod repetition;
 pub mod result;
 pub mod rubric;

@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::ids::{CheckId, CheckKind};
-use super::locale::tr;
+use super::locale::{msg, translate_stored};
 use super::message::Message;
 
 /// The keywords that a lint can forbid.
@@ -106,25 +106,33 @@ impl Lint {
 
     /// Describes the lint's rule in the current language, as Markdown.
     pub fn describe(&self) -> String {
+        translate_stored(&self.rule())
+    }
+
+    /// Returns the message that states the lint's rule, as Markdown.
+    pub fn rule(&self) -> Message {
         let mut sentences = Vec::new();
         if self.rustfmt {
-            sentences.push(tr!("lint-rule-rustfmt"));
+            sentences.push(msg!("lint-rule-rustfmt"));
         } else if self.forbid.is_empty() {
-            sentences.push(tr!("lint-rule-clippy", names = quote(&self.clippy)));
+            sentences.push(msg!("lint-rule-clippy", names = quote(&self.clippy)));
         } else {
-            sentences.push(tr!("lint-rule-forbid", names = quote(&self.forbid)));
+            sentences.push(msg!("lint-rule-forbid", names = quote(&self.forbid)));
         }
 
         if !self.except.is_empty() {
-            sentences.push(tr!("lint-rule-except", names = quote(&self.except)));
+            sentences.push(msg!("lint-rule-except", names = quote(&self.except)));
         }
         if !self.functions.is_empty() {
-            sentences.push(tr!("lint-rule-functions", names = quote(&self.functions)));
+            sentences.push(msg!("lint-rule-functions", names = quote(&self.functions)));
         }
         if self.may_suppress {
-            sentences.push(tr!("lint-rule-suppress"));
+            sentences.push(msg!("lint-rule-suppress"));
         }
-        sentences.join(" ")
+
+        let join = |first, second| msg!("sentences", first = first, second = second);
+        let joined = sentences.into_iter().reduce(join);
+        joined.expect("there is a first sentence")
     }
 }
 

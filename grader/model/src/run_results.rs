@@ -7,6 +7,7 @@ use super::diagram::Diagram;
 use super::ids::CheckId;
 use super::lint::LintFinding;
 use super::message::Message;
+use super::reason::Reason;
 use super::repetition::Repetition;
 use super::verdict::{Finding, Resource, Verdict};
 
@@ -80,6 +81,9 @@ pub struct CheckRecord {
     pub verdict: Verdict,
     /// One line for the student: the panic message, the violation, the compiler's message.
     pub detail: String,
+    /// The explanation in the parts that reports show. Absent if `detail` says all that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Box<Reason>>,
     /// The end of the output of a failed public test. Empty for a secret test.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub printed: String,

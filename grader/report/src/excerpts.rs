@@ -1,9 +1,9 @@
 //! The quoted text below a failure: the output of a test, or the input and the output of a case.
 
 use crate::escape;
+use crate::page::{PLAIN, Page};
 use moulinette_model::locale::tr;
 use moulinette_model::run_results::Transcript;
-use moulinette_score::scorecard::CheckScore;
 
 /// The line that is shown in place of lines that were left out.
 const OMISSION: &str = "[...]";
@@ -41,20 +41,30 @@ impl Excerpt {
     }
 }
 
-/// Returns the blocks of text to quote below the failure of `check`: the output of a test, or the
-/// arguments, input, output difference and standard error of a case. Empty blocks are left out.
-pub(crate) fn of(check: &CheckScore) -> Vec<Excerpt> {
-    let mut excerpts = match &check.transcript {
-        None => vec![Excerpt::new(tr!("test-printed"), &check.printed, true)],
+/// Returns the blocks of text to quote below a failure: the output that a test `printed`, or the
+/// `transcript` and the standard error of a case. Empty blocks are left out.
+pub(crate) fn of(transcript: Option<&Transcript>, printed: &str) -> Vec<Excerpt> {
+    let mut excerpts = match transcript {
+        None => vec![Excerpt::new(tr!("test-printed"), printed, true)],
         Some(transcript) => vec![
             Excerpt::new(tr!("case-arguments"), &transcript.arguments, false),
             Excerpt::new(tr!("case-input"), &transcript.input, false),
             Excerpt::new(tr!("case-diff"), &diff(transcript), false),
-            Excerpt::new(tr!("case-stderr"), &check.printed, true),
+            Excerpt::new(tr!("case-stderr"), printed, true),
         ],
     };
     excerpts.retain(|excerpt| !excerpt.lines.is_empty());
     excerpts
+}
+
+/// Writes `excerpts` in full to a terminal page.
+pub(crate) fn write(page: &mut Page, indent: usize, excerpts: &[Excerpt]) {
+    for excerpt in excerpts {
+        page.text(indent, PLAIN, &excerpt.heading);
+        for line in &excerpt.lines {
+            page.code(indent + 2, PLAIN, line);
+        }
+    }
 }
 
 /// Returns a unified diff of a case's expected and actual output. The diff has no line numbers,

@@ -9,7 +9,7 @@ use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, S
 
 use super::failures::{self, Failure, Section};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, gates, hand_marks, lints, overall, replay, view};
+use super::{Options, excerpts, gates, hand_marks, lints, overall, reason, replay, view};
 
 /// The most lines that are shown of each counterexample when a whole exercise is explained.
 const MAX_STEP_LINES: usize = 20;
@@ -159,7 +159,7 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     let sections = failures::sections(exercise);
     let headed: Vec<&RequirementScore> = sections.iter().filter_map(|it| it.requirement).collect();
     for section in &sections {
-        write_section(page, card, exercise, section, &headed);
+        write_section(page, card, exercise, section, &headed, options);
     }
 
     page.blank();
@@ -193,6 +193,7 @@ fn write_section(
     exercise: &ExerciseScore,
     section: &Section<'_>,
     headed: &[&RequirementScore],
+    options: &Options,
 ) {
     page.blank();
     let heading = view::section_heading(exercise, section);
@@ -216,7 +217,7 @@ fn write_section(
     // If the section is not about one known requirement, show the hints of the requirements that
     // are likely to be broken.
     let hints = match section.requirement {
-        Some(requirement) => view::hint(card, exercise, requirement),
+        Some(requirement) => view::hint(card, exercise, requirement, options.has_course),
         None => view::likely_hints(exercise, &section.failures[0], headed),
     };
     for line in hints {
@@ -293,9 +294,7 @@ fn write_check(
     }
 
     // Suggest the command `replay` for a failed check, and the cargo command for a public test.
-    // `card_file` is the scorecard file that the suggested command must name, if any.
-    let card_file = options.card_file.as_deref();
-    if let Some((label, command)) = replay::suggestion(exercise, check, card_file) {
+    if let Some((label, command)) = replay::suggestion(card, exercise, check, options) {
         page.text(4, DIM, &label);
         page.code(6, PLAIN, &command);
     }
@@ -309,7 +308,7 @@ fn write_check(
         page.blank();
         page.text(0, BOLD, &view::requirement(requirement));
         if check.verdict != Verdict::Passed {
-            for line in view::hint(card, exercise, requirement) {
+            for line in view::hint(card, exercise, requirement, options.has_course) {
                 page.text(2, WARNING, &line);
             }
         }
@@ -395,27 +394,7 @@ fn write_failure(
         page.text(4, PLAIN, &invariant);
     }
 
-    // The summary states the rule that the check tests. A labelled reason, which has the lines
-    // `rule:`, `call:`, `expected:` and `actual:`, already includes it.
-    if !failure.is_labelled() {
-        page.text(4, PLAIN, &check.summary);
-    }
-    for line in failure.reason_lines() {
-        page.text(4, style, &line);
-    }
-
-    // If the check is a lint, list all its findings.
+    reason::write(page, 4, style, &view::rows(card, exercise, check));
     lints::write(page, 4, &check.findings, usize::MAX);
-
-    // An excerpt is quoted text, such as the output of a test.
-    for excerpt in failure.excerpts() {
-        page.text(4, PLAIN, &excerpt.heading);
-        for line in &excerpt.lines {
-            page.code(6, PLAIN, line);
-        }
-    }
-
-    if let Some(measurement) = view::measurement(card, exercise, check) {
-        page.text(4, PLAIN, &measurement);
-    }
+    excerpts::write(page, 4, &failure.excerpts());
 }

@@ -1,28 +1,22 @@
 //! Groups the failed checks of an exercise by cause, and words each group.
 
+use moulinette_model::ids::CheckKind;
 use moulinette_model::locale::tr;
+use moulinette_model::message::Message;
+use moulinette_model::reason::Location;
 use moulinette_model::verdict::{Resource, Verdict};
 use moulinette_score::scorecard::{
     CheckScore, ExerciseScore, InvariantScore, RequirementScore, State,
 };
 
-use super::escape;
 use super::excerpts::{self, Excerpt};
+use super::reason::message;
 
 mod order;
 mod requirements;
 
 pub(crate) use order::{Section, by_priority, sections};
 pub(crate) use requirements::{candidates, suspects};
-
-/// The labels with which a judge begins the lines that describe a violated property. Each label is
-/// paired with the ID of the message that translates it.
-const LABELS: [(&str, &str); 4] = [
-    ("rule:", "label-rule"),
-    ("call:", "label-call"),
-    ("expected:", "label-expected"),
-    ("actual:", "label-actual"),
-];
 
 /// Checks that did not pass for the same reason.
 pub struct Failure<'c> {
@@ -83,15 +77,19 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
         return first == second;
     }
 
-    // `reason` is the failure message.
-    let same_reason = !reason(left).is_empty() && reason(left) == reason(right);
-    if !same_reason {
+    let same_message = !message(left).is_empty() && message(left) == message(right);
+    if !same_message {
         return false;
     }
     // For a timeout, a crash or any other verdict that is not a wrong answer, the same message is
     // enough.
     if left.verdict != Verdict::Failed {
         return true;
+    }
+
+    // Each exceeded budget has a sentence and a measurement of its own.
+    if left.id.kind() == CheckKind::Budget && left.reason.is_none() {
+        return false;
     }
 
     // Different mistakes can give the same wrong answer, so the message alone is not enough.
@@ -105,67 +103,19 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     }
 }
 
-/// Returns the failure message of `check`: the violated property if the check has a counterexample,
-/// and otherwise the check's `detail`.
-fn reason(check: &CheckScore) -> &str {
-    match &check.counterexample {
-        Some(example) => &example.violation,
-        None => &check.detail,
-    }
-}
-
-/// Splits the failure message `reason` into escaped lines. Labels such as `expected:` are
-/// translated into the current language.
-pub(crate) fn reason_lines(reason: &str) -> Vec<String> {
-    // A judge escapes the line breaks of an `assert_eq!` in the submission.
-    let mut text = reason
-        .replace("\\n  left: ", "\n  left: ")
-        .replace("\\n right: ", "\n right: ");
-    // After the last value, the location would look like a part of it.
-    if let Some((heading, rest)) = text.split_once("\n  left: ")
-        && let Some((values, location)) = rest.rsplit_once(" (")
-        && location.contains(".rs:")
-    {
-        text = format!("{heading} ({location}\n  left: {values}");
-    }
-
-    escape::lines(&text).map(translate_label).collect()
-}
-
-/// Translates and pads the label with which `line` begins, if it is one of [`LABELS`].
-fn translate_label(line: String) -> String {
-    for (label, message) in LABELS {
-        if let Some(rest) = line.strip_prefix(label) {
-            return format!("{:9} {}", tr!(message), rest.trim_start());
-        }
-    }
-    line
-}
-
 fn is_todo(check: &CheckScore) -> bool {
-    reason(check).contains("not yet implemented")
+    message(check).contains("not yet implemented")
 }
 
-/// Returns the file and line at which the submission panicked, if the failure message of `check`
-/// ends like `message (src/lib.rs:7)`.
-fn location(check: &CheckScore) -> Option<(&str, u32)> {
-    let (_, location) = reason(check).strip_suffix(')')?.rsplit_once(" (")?;
-    let (file, line) = location.split_once(':')?;
-    if !file.starts_with("src/") {
-        return None;
-    }
-    Some((file, line.parse().ok()?))
+/// Returns the line of the student's code at which `check` panicked, if that is known.
+fn location(check: &CheckScore) -> Option<&Location> {
+    check.reason.as_ref()?.location.as_ref()
 }
 
-/// Returns the message of a panic in the submission, without its location and without the prefix
-/// `panicked: `. This lets public and hidden checks be compared, which word a panic differently.
-fn panic_message(check: &CheckScore) -> Option<&str> {
-    if location(check).is_none() {
-        return reason(check).strip_prefix("panicked: ");
-    }
-
-    let (message, _location) = reason(check).rsplit_once(" (")?;
-    Some(message.trim_start_matches("panicked: "))
+/// Returns the description of the panic by which the submission failed `check`, if it panicked.
+fn panic_message(check: &CheckScore) -> Option<&Message> {
+    let reason = check.reason.as_ref().filter(|reason| reason.is_panic)?;
+    reason.actual.as_ref()
 }
 
 impl<'c> Failure<'c> {
@@ -197,76 +147,14 @@ impl<'c> Failure<'c> {
         invariants.find(|invariant| invariant.checks.contains(&check.id))
     }
 
-    /// Returns the failure message, which may span several lines.
-    fn reason(&self) -> &'c str {
-        reason(self.first())
-    }
-
-    /// Returns the escaped lines of the failure message, with its labels in the current language.
-    pub(crate) fn reason_lines(&self) -> Vec<String> {
-        // A lint's message only counts its findings, because the caller shows the findings
-        // themselves.
-        match (self.first().findings.len(), self.first().verdict) {
-            (0, _) => {}
-            (count, Verdict::Failed) => return vec![tr!("lint-findings", count = count)],
-            _ => return Vec::new(),
-        }
-        reason_lines(self.labelled().as_deref().unwrap_or(self.reason()))
-    }
-
     /// Returns the blocks of text to quote below the failure message, such as the output of a test.
     pub(crate) fn excerpts(&self) -> Vec<Excerpt> {
-        excerpts::of(self.first())
-    }
-
-    /// Returns whether [`Self::reason_lines`] consists of labelled lines, such as `rule:`, `call:`,
-    /// `expected:` and `actual:`.
-    pub(crate) fn is_labelled(&self) -> bool {
-        self.labelled().is_some()
-    }
-
-    /// Returns the failure message as lines with the labels `rule:`, `call:`, `expected:` and
-    /// `actual:`. The check's summary supplies a missing rule. For a panic, crash or hang, the
-    /// counterexample supplies the call. Returns `None` if the message cannot be put in this form.
-    fn labelled(&self) -> Option<String> {
-        let reason = self.reason();
-        let has_labels = reason.contains("\nexpected: ");
-        let message = if has_labels {
-            reason.to_owned()
-        } else {
-            self.label_last_call()?
-        };
-
-        let rule = &self.first().summary;
-        if message.starts_with("rule:") || rule.is_empty() {
-            return Some(message);
-        }
-        Some(format!("rule: {rule}\n{message}"))
-    }
-
-    /// Returns the lines `call:`, `expected:` and `actual:` for the last call of the counterexample
-    /// that has a response. The failure message serves as the actual outcome. Returns `None` if
-    /// there is no such call, or if the check reached a `todo!()`.
-    fn label_last_call(&self) -> Option<String> {
-        if self.is_todo() {
-            return None;
-        }
-
-        let example = self.first().counterexample.as_ref()?;
-        let step = example.steps.iter().rfind(|step| !step.actual.is_empty())?;
-        let expected = match step.expected.as_deref() {
-            None | Some("") => "the call returns",
-            Some(value) => value,
-        };
-        Some(format!(
-            "call: {}\nexpected: {expected}\nactual: {}",
-            step.call,
-            self.reason()
-        ))
+        let check = self.first();
+        excerpts::of(check.transcript.as_deref(), &check.printed)
     }
 
     /// Returns the file and line at which the submission panicked, if known.
-    pub(crate) fn location(&self) -> Option<(&'c str, u32)> {
+    pub(crate) fn location(&self) -> Option<&'c Location> {
         self.checks.iter().find_map(|check| location(check))
     }
 

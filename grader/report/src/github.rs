@@ -6,12 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use moulinette_model::advise;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::verdict::FindingKind;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
-use super::{escape, failures, gates, lints, overall, view};
+use super::{escape, failures, gates, lints, overall, reason, view};
 
 /// The most annotations of one level (error, warning or notice) that GitHub keeps per workflow
 /// step.
@@ -150,12 +149,7 @@ fn summarize(level: &'static str, omitted: &[&Annotation]) -> Annotation {
             .push(annotation);
     }
 
-    let mut message = vec![tr!(
-        "github-omitted",
-        count = omitted.len(),
-        level = level,
-        command = advise!("explain")
-    )];
+    let mut message = vec![tr!("github-omitted", count = omitted.len(), level = level)];
     for (subject, annotations) in by_subject {
         let excerpt = escape::truncate(&annotations[0].message[0], MAX_EXCERPT_CHARS);
         message.push(format!("{subject} ({}): {excerpt}", annotations.len()));
@@ -215,6 +209,7 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
             };
             let mut message = vec![lints::problem(finding)];
             message.extend(lints::advice(finding));
+            message.extend(reason::lines(&view::rows(card, exercise, check)));
             add("warning", &check.id.to_string(), location, message);
         }
         if !check.findings.is_empty() {
@@ -232,12 +227,11 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
         };
 
         // Point to the line at which the submission panicked, if that is known.
-        let (file, line) = failure.location().unwrap_or_default();
-        let location = Location {
-            file,
-            line,
-            ..Location::default()
-        };
+        let mut location = Location::default();
+        if let Some(panic) = failure.location() {
+            location.file = &panic.file;
+            location.line = panic.line;
+        }
         let message = view::failure(card, exercise, &failure);
         add(level, title, location, message);
     }

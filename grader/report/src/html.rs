@@ -70,7 +70,7 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
                 @for notice in overall::general_notices(card) { p.warning { (prose(&notice)) } }
                 (overview(card, &sections))
                 (marked::render(card, options))
-                @for section in &sections { (details(card, section, max_rows)) }
+                @for section in &sections { (details(card, section, max_rows, options)) }
                 (listing::render(card, options))
                 (concepts(card))
                 // All diagrams share these SVG arrowheads.
@@ -199,7 +199,12 @@ fn first_fix(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Markup {
 
 /// Renders the foldable section of an exercise, with only its first failure unfolded. `max_rows`
 /// limits the rows of each space-time diagram.
-fn details(card: &Scorecard, (exercise, failures): &Section<'_>, max_rows: usize) -> Markup {
+fn details(
+    card: &Scorecard,
+    (exercise, failures): &Section<'_>,
+    max_rows: usize,
+    options: &Options,
+) -> Markup {
     let findings: Vec<String> = view::findings(exercise)
         .into_iter()
         .map(view::finding)
@@ -211,7 +216,7 @@ fn details(card: &Scorecard, (exercise, failures): &Section<'_>, max_rows: usize
             @for error in &exercise.errors { pre { (view::compile_error(error).join("\n")) } }
             @for (at, failure) in failures.iter().enumerate() {
                 details.failure id=(failure::anchor(exercise, failure)) open[at == 0] {
-                    (failure::render(card, exercise, failure, max_rows))
+                    (failure::render(card, exercise, failure, max_rows, options))
                 }
             }
             (list(&findings))

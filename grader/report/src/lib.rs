@@ -2,7 +2,8 @@
 //!
 //! Start at [`render`], which calls the module of each [`Format`]; `terminal.rs` is the default
 //! one. All formats take their wording from `view.rs` (one exercise) and `overall.rs` (the whole
-//! grading), group failed checks with `failures.rs`, and pass untrusted text through [`escape`].
+//! grading), group failed checks with `failures.rs`, tell each failure with `reason.rs`, and pass
+//! untrusted text through [`escape`].
 //!
 //! The other public items serve one command each: [`explain()`], [`replay`], [`watch`], [`diff`],
 //! the pages for the course staff in [`class`], and a student's [`statement`] for a term.
@@ -41,6 +42,7 @@ pub mod markup;
 pub mod notes;
 mod overall;
 mod page;
+mod reason;
 pub mod replay;
 pub mod results;
 pub mod statement;
@@ -92,6 +94,8 @@ pub struct Options {
     pub submission: classroom50::Submission,
     /// The scorecard file to name in suggested `explain` commands; `None` for the last grading.
     pub card_file: Option<String>,
+    /// Whether the reader has the course, which the commands `replay` and `show` need.
+    pub has_course: bool,
     /// The student and the assignment of an HTML report, if the report is written for a class.
     pub heading: Option<Heading>,
     /// The student's files that an HTML report shows. For each exercise, the text of each file by
@@ -121,6 +125,7 @@ impl Default for Options {
             max_score: None,
             submission: classroom50::Submission::new(|_| None),
             card_file: None,
+            has_course: true,
             heading: None,
             sources: BTreeMap::new(),
         }
@@ -130,13 +135,19 @@ impl Default for Options {
 /// Renders `card` in the current language; JSON is the same in all languages. The result is safe to
 /// print to a terminal or a CI log.
 pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
-    // The other formats, and the reports of a class, are sent to their readers.
+    // The other formats, and the reports of a class, are sent to their readers, who may have
+    // neither the scorecard nor the course.
     let is_read_here =
         matches!(format, Format::Terminal | Format::Html) && options.heading.is_none();
     if is_read_here {
         return render_format(card, format, options);
     }
-    command_line::for_other_machine(|| render_format(card, format, options))
+
+    let options = Options {
+        has_course: false,
+        ..options.clone()
+    };
+    command_line::for_other_machine(|| render_format(card, format, &options))
 }
 
 fn render_format(card: &Scorecard, format: Format, options: &Options) -> String {

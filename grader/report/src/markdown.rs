@@ -1,12 +1,11 @@
 //! Markdown for a pull request or a job summary.
 
-use moulinette_model::advise;
 use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{ExerciseScore, RequirementScore, Scorecard};
 
 use super::escape::{fenced, markdown, markdown_prose};
 use super::failures::{self, Failure, Section};
-use super::{gates, hand_marks, lints, overall, view};
+use super::{gates, hand_marks, lints, overall, reason, view};
 
 /// The number of bytes that the details of all exercises may take together. GitHub rejects a job
 /// summary above 1 MiB.
@@ -140,12 +139,7 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
     }
 
     if is_shortened {
-        shown.push(
-            tr!(
-                "details-too-long",
-                command = advise!("explain {}", exercise.id)
-            ) + "\n",
-        );
+        shown.push(tr!("details-too-long") + "\n");
     }
     shown.join("\n")
 }
@@ -174,18 +168,15 @@ fn section_blocks(
     }
 
     for failure in &section.failures {
-        blocks.push(item(describe(card, exercise, failure)));
+        blocks.push(item(describe(failure)));
         if let Some(invariant) = view::invariant(exercise, failure)
             && !heading.contains(&invariant)
         {
             blocks.push(markdown_prose(&invariant) + "\n");
         }
 
-        // The list item above includes the failure message if that has one line. A longer message,
-        // such as one with expected and actual values, gets a code block that keeps its line
-        // breaks.
-        let reason = failure.reason_lines();
-        if reason.len() > 1 {
+        let reason = reason::lines(&view::rows(card, exercise, failure.first()));
+        if !reason.is_empty() {
             blocks.push(fenced("text", &reason));
         }
         let findings = lints::lines(&failure.first().findings);
@@ -208,7 +199,7 @@ fn section_blocks(
     // are likely to be broken.
     let hints = match section.requirement {
         Some(requirement) if requirement.hint.is_empty() => Vec::new(),
-        Some(requirement) => vec![view::hint(card, exercise, requirement).join(" ")],
+        Some(requirement) => vec![view::hint(card, exercise, requirement, false).join(" ")],
         None => view::likely_hints(exercise, &section.failures[0], headed),
     };
     for hint in hints {
@@ -222,24 +213,16 @@ fn item(line: String) -> String {
     format!("- {}\n", markdown_prose(&line))
 }
 
-/// Returns a line that names the checks of a failure and their outcome. The line also has any
-/// measurement, and the failure message if that has only one line.
-fn describe(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) -> String {
+/// Returns a line that names the checks of a failure and their outcome.
+fn describe(failure: &Failure<'_>) -> String {
     let ids: Vec<String> = failure
         .checks
         .iter()
         .map(|check| format!("`{}`", check.id))
         .collect();
-    let mut text = tr!(
+    tr!(
         "failure-title",
         checks = ids.join(", "),
         outcome = failure.outcome()
-    );
-    if let [reason] = failure.reason_lines().as_slice() {
-        text = tr!("labelled", label = text, text = reason);
-    }
-    if let Some(measurement) = view::measurement(card, exercise, failure.first()) {
-        text = tr!("joined", first = text, second = measurement);
-    }
-    text
+    )
 }

@@ -8,7 +8,6 @@ use serde::Serialize;
 
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::run_results::CompileError;
-use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore};
 
 use super::{escape, lints};
@@ -103,11 +102,12 @@ fn find_panics(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
     for (line, checks) in checks_by_line {
         let first = checks[0];
         let others = checks.len() - 1;
+        let panic = first.reason.as_ref().and_then(|it| it.actual.as_ref());
         let text = tr!(
             "note-panic",
             check = first.id,
             count = others,
-            text = first.detail
+            text = panic.map(translate_stored).unwrap_or_default()
         );
         notes.push(Note::new(NoteKind::Panic, line, text));
     }
@@ -127,17 +127,8 @@ fn excerpt(error: &CompileError) -> String {
 
 /// Returns the line of the file `path` at which `check` panicked, if it did.
 fn find_panic(check: &CheckScore, path: &str) -> Option<u32> {
-    // The tests that ran are the course's, even if the student has a file of the same name.
-    if check.verdict != Verdict::Failed || path.starts_with("tests/") {
-        return None;
-    }
-
-    let (_, place) = check
-        .detail
-        .rsplit_once(&format!("({path}:"))
-        .or_else(|| check.detail.rsplit_once(&format!(" at {path}:")))?;
-    let digits = place.split(|c: char| !c.is_ascii_digit()).next()?;
-    digits.parse().ok()
+    let location = check.reason.as_ref()?.location.as_ref()?;
+    (location.file == path).then_some(location.line)
 }
 
 #[cfg(test)]

@@ -2,16 +2,16 @@
 
 use std::path::Path;
 
-use super::failures::Failure;
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, escape, view};
+use super::reason::{self, Facts};
+use super::{Options, escape, excerpts, view};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::tr;
 use moulinette_model::run_results::{CheckRecord, Replayed, RunResults};
 use moulinette_model::verdict::Verdict;
 use moulinette_model::{advise, command_line};
-use moulinette_score::scorecard::{CheckScore, ExerciseScore, Trust};
+use moulinette_score::scorecard::{Audience, CheckScore, ExerciseScore, Scorecard};
 
 /// The most lines that are shown of the output of one call. The last lines are kept, since they
 /// hold the backtrace.
@@ -20,13 +20,12 @@ const MAX_OUTPUT_LINES: usize = 200;
 const MAX_OUTPUT_CHARS: usize = 2000;
 
 /// Returns an introductory phrase and the command line that runs `check` again, if the check ran
-/// and failed.
-///
-/// `card_file` is the scorecard file to name in the command, if any.
+/// and failed, and the reader has all that the command needs.
 pub(super) fn suggestion(
+    card: &Scorecard,
     exercise: &ExerciseScore,
     check: &CheckScore,
-    card_file: Option<&str>,
+    options: &Options,
 ) -> Option<(String, String)> {
     let has_no_result = matches!(
         check.verdict,
@@ -38,13 +37,21 @@ pub(super) fn suggestion(
         return None;
     }
 
+    // Without its script, a hidden check needs the seed, which a student's scorecard may lack.
+    let example = check.counterexample.as_ref();
+    let has_script = example.is_some_and(|example| example.script.is_some());
+    let needs_seed = check.id.kind() == CheckKind::Hidden && !has_script;
+    if !options.has_course || (needs_seed && card.audience == Audience::Student) {
+        return None;
+    }
+
     // If the counterexample can be written as a test, the phrase offers that too.
     let label = match &check.counterexample {
         Some(example) if example.test.is_some() => tr!("replay-offer-test"),
         _ => tr!("replay-offer"),
     };
 
-    let mut command = match card_file {
+    let mut command = match &options.card_file {
         Some(file) => advise!("replay {} -e {} --check {}", file, exercise.id, check.id),
         None => advise!("replay -e {} --check {}", exercise.id, check.id),
     };
@@ -107,7 +114,7 @@ pub fn render(
     }
     page.blank();
 
-    write_verdict(&mut page, check, before, record);
+    write_verdict(&mut page, before, record);
     page.finish()
 }
 
@@ -127,7 +134,7 @@ fn write_output(page: &mut Page, output: &str) {
 
 /// Writes the outcome of a replay: how the new verdict in `record` compares with the verdict
 /// `before`, in the earlier grading, and the failure message if there is one.
-fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &CheckRecord) {
+fn write_verdict(page: &mut Page, before: Before, record: &CheckRecord) {
     let (style, verdict) = match record.verdict {
         // Only the stored counterexample was run, so other scripts of the check may still fail.
         Verdict::Passed if before.has_script => (
@@ -141,37 +148,10 @@ fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &Ch
     };
     page.text(0, style, &verdict);
 
-    // `Failure` words the reason as in the other reports, but it needs a `CheckScore`. A replay is
-    // not scored, so the fields about scoring get placeholders.
-    let score = CheckScore {
-        id: check.id.clone(),
-        requirements: check.requirements.clone(),
-        summary: check.summary.clone(),
-        critical: false,
-        trust: Trust::default(),
-        verdict: record.verdict,
-        detail: record.detail.clone(),
-        printed: String::new(),
-        transcript: record.transcript.clone(),
-        command: None,
-        counterexample: record.counterexample.clone(),
-        findings: record.findings.clone(),
-        resource: record.resource,
-        criterion: None,
-        points: None,
-    };
-    let failure = Failure::of(&score);
-    for line in failure.reason_lines() {
-        page.text(2, style, &line);
-    }
+    reason::write(page, 2, style, &Facts::of_record(record).rows());
 
-    // An excerpt is quoted text, such as the input and output of a case.
-    for excerpt in failure.excerpts() {
-        page.text(2, PLAIN, &excerpt.heading);
-        for line in &excerpt.lines {
-            page.code(4, PLAIN, line);
-        }
-    }
+    // The output is already shown above, below its call.
+    excerpts::write(page, 2, &excerpts::of(record.transcript.as_deref(), ""));
 }
 
 /// Renders the reason why a replay could not run the submission: its compiler errors, or the

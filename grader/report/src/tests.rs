@@ -5,6 +5,7 @@ mod comments;
 mod gates;
 mod languages;
 mod platforms;
+mod reasons;
 mod requirements;
 mod sample;
 mod settings;

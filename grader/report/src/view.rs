@@ -16,9 +16,9 @@ mod check;
 mod deductions;
 
 pub use check::{
-    failure, hint, invariant, likely_hints, measurement, requirement, section_heading, step, steps,
-    subject,
+    failure, hint, invariant, likely_hints, requirement, section_heading, step, steps, subject,
 };
+pub(crate) use check::{measurement, rows};
 pub use deductions::{
     cap, compile_error, costs_points, deductions, finding, findings, lateness, lost_points,
     penalty_cause,

@@ -5,7 +5,8 @@ use std::time::Duration;
 use anstyle::Style;
 
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, failures, terminal, view};
+use super::reason::Facts;
+use super::{Options, failures, lints, terminal, view};
 use moulinette_model::locale::{self, tr};
 use moulinette_model::run_results::{CheckRecord, CompileError};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
@@ -18,7 +19,7 @@ pub use update::{Change, Update};
 /// phases of a run. The first phase runs the public checks and the stored counterexamples, and the
 /// second runs the rest.
 const MAX_LISTED: usize = 4;
-const MAX_REASON_LINES: usize = 4;
+const MAX_REASON_LINES: usize = 6;
 const MAX_ERRORS: usize = 3;
 
 /// Renders the events of the command `watch` as lines of output, and tracks the current grading of
@@ -122,10 +123,14 @@ impl Log {
         // Only the first check that broke, and the first that still fails, show their reason.
         let is_first_failure = change != Change::Fixed && earlier_with_same_change == 0;
         if is_first_failure {
-            let reason = failures::reason_lines(&record.detail);
-            for line in reason.iter().take(MAX_REASON_LINES) {
-                page.clipped(10, DIM, line);
+            for row in Facts::of_record(record)
+                .rows()
+                .iter()
+                .take(MAX_REASON_LINES)
+            {
+                page.clipped(10, DIM, &row.line());
             }
+            lints::write(page, 10, &record.findings, 1);
         }
     }
 

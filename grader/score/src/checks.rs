@@ -92,6 +92,7 @@ fn all_from_records(infos: &[CheckInfo], records: &[CheckRecord]) -> Vec<CheckSc
         };
 
         let mut check = with_verdict(info, record.verdict, &record.detail);
+        check.reason = record.reason.clone();
         check.printed = record.printed.clone();
         check.transcript = record.transcript.clone();
         check.counterexample = record.counterexample.clone();
@@ -117,6 +118,7 @@ fn with_verdict(info: &CheckInfo, verdict: Verdict, detail: &str) -> CheckScore 
         verdict,
         detail: detail.to_owned(),
         command: None,
+        reason: None,
         printed: String::new(),
         transcript: None,
         counterexample: None,

@@ -19,6 +19,7 @@ use moulinette_model::language::Translations;
 use moulinette_model::lint::{LintFinding, Tool};
 use moulinette_model::message::Message;
 use moulinette_model::points::{Points, Weight};
+use moulinette_model::reason::Reason;
 use moulinette_model::result::{Digests, ExerciseDigests, SandboxReport};
 use moulinette_model::rubric::{Rule, Visibility};
 use moulinette_model::run_results::{CompileError, Counterexample};
@@ -328,6 +329,9 @@ pub struct CheckScore {
     pub verdict: Verdict,
     /// One line that explains the verdict to the student.
     pub detail: String,
+    /// The explanation in the parts that reports show. Absent if `detail` says all that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Box<Reason>>,
     /// The end of the output of a failed public test. Empty for a secret test.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub printed: String,

@@ -123,6 +123,7 @@ pub fn record(id: &CheckId, verdict: Verdict) -> CheckRecord {
         id: id.clone(),
         verdict,
         detail: String::new(),
+        reason: None,
         printed: String::new(),
         transcript: None,
         is_stand_in: false,

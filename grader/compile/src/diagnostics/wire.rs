@@ -16,6 +16,15 @@ const MAX_RENDERED_BYTES: usize = 64 << 10;
 /// Maximum number of `help:` lines per message.
 const MAX_HELPS: usize = 8;
 
+/// Texts that identify the notes about the file to which rustc writes a long type, and about the
+/// linker's command line.
+const TEMPORARY_FILE_NOTES: [&str; 4] = [
+    ".long-type-",
+    "`--verbose` to print the full",
+    "\"-Wl,",
+    "`--verbose` to show all linker arguments",
+];
+
 /// Parses one line of the compiler's JSON output. Returns `None` if the line is too long or
 /// invalid, or only points to `rustc --explain`.
 pub(super) fn parse_line(line: &[u8]) -> Option<Message> {
@@ -165,17 +174,34 @@ impl<E: Expansion> RawMessage<E> {
             related.extend(spans);
         }
 
+        let rendered = without_temporary_files(&self.rendered.unwrap_or_default());
         Some(Message {
             level,
             code,
             text: plain(&self.message, MAX_TEXT),
-            rendered: cut(self.rendered.unwrap_or_default(), MAX_RENDERED_BYTES),
+            rendered: cut(rendered, MAX_RENDERED_BYTES),
             spans: build_spans(self.spans, MAX_SPANS),
             related,
             help,
             suggestion,
         })
     }
+}
+
+/// Removes the notes from a `rendered` message that are about the compiler's temporary files. The
+/// files no longer exist when the message is read, and their names differ in every call.
+fn without_temporary_files(rendered: &str) -> String {
+    let is_about_temporary_file = |line: &str| {
+        let Some(note) = line.trim_start().strip_prefix("= note:") else {
+            return false;
+        };
+        TEMPORARY_FILE_NOTES.iter().any(|text| note.contains(text))
+    };
+
+    let lines = rendered.split_inclusive('\n');
+    lines
+        .filter(|line| !is_about_temporary_file(line))
+        .collect()
 }
 
 /// Converts the first `limit` of the `spans` in the compiler's JSON into `Span` values.

@@ -1,8 +1,9 @@
 //! Explains why a crate that builds with cargo has failed to build in the grader.
 //!
 //! A *cause* is a difference from cargo, such as a build script that is not run. A cause is
-//! reported only if a compiler error is about it. A manifest that asks for another version of a
-//! crate does not explain a misspelled variable.
+//! reported before a compiler error only if the error is about it. Another version of a crate can
+//! cause errors that never name the crate, so that difference is always mentioned, after the first
+//! error.
 
 use super::manifest_settings::find_prebuilt;
 use crate::diagnostics::Message;
@@ -54,7 +55,38 @@ pub(super) fn insert(
         }
         explained.push(shown_error);
     }
+
+    for dependency in &dependencies {
+        let line = admitted.manifest().line(&dependency.keys);
+        let is_reported = |error: &CompileError| error.file == FILE && error.line == line;
+        if !explained.iter().any(is_reported)
+            && let Some(message) = other_version(dependency, allowed, admitted.sources())
+        {
+            explained.insert(explained.len().min(1), cause(FILE, line, &message));
+        }
+    }
     explained
+}
+
+/// Names both versions of a `dependency` that the code in `sources` uses, if the requested version
+/// is not that of the prebuilt crate among `allowed`.
+fn other_version(
+    dependency: &ActiveDependency<'_>,
+    allowed: &[Library],
+    sources: &Sources,
+) -> Option<String> {
+    let version = &find_prebuilt(dependency, allowed)?.version;
+    let wanted = dependency.entry.try_req().ok()?;
+
+    let mut code = sources.files.values().flat_map(|text| words(text));
+    if wanted.matches(version) || !code.any(|word| word == &*dependency.name) {
+        return None;
+    }
+
+    let package = &dependency.package;
+    Some(format!(
+        "`{package}` {wanted} is requested, but the grader has {version}; if cargo builds your code, write the version \"={version}\" and adapt the code"
+    ))
 }
 
 /// Returns an error that tells the student to set an edition: the manifest names none, although the

@@ -276,7 +276,7 @@ impl Crates {
 /// The course's version is used for files in `tests/`, for the paths in the setting `tests.data`,
 /// and for `.snap` snapshots. A file in the setting `tests.own_files` is the student's to write,
 /// and is replaced only if `tests.data` names the file too.
-pub(super) fn is_test_data(admitted: &Admitted, path: &str) -> bool {
+pub(crate) fn is_test_data(admitted: &Admitted, path: &str) -> bool {
     let settings = &admitted.exercise().tests;
     let is_among = |paths: &[String]| paths.iter().any(|other| other == path);
     if is_among(&settings.own_files) && !is_among(&settings.data) {

@@ -29,6 +29,8 @@ const KINDS: [(&str, BudgetUnit); 4] = [
 pub(super) struct Budget {
     /// The limit and the sizes, in the same form as a `[[budget]]` of exercise.toml.
     pub(super) settings: exercise::Budget,
+    /// The author's sentence, from the doc comment.
+    pub(super) summary: String,
     /// The operation to measure.
     pub(super) function: Function,
     /// The expressions that compute the function's arguments, other than `size`.
@@ -81,6 +83,7 @@ impl Budget {
         };
         Ok(Self {
             settings,
+            summary: header.summary.clone(),
             function,
             inputs,
         })

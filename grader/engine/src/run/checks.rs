@@ -1,5 +1,6 @@
 //! The environment of hidden checks.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::Path;
 
@@ -18,6 +19,8 @@ use moulinette_model::verdict::Verdict;
 pub struct Checking<'a> {
     /// The compiled runner.
     pub program: &'a Program,
+    /// The paths of the Rust files that the student wrote.
+    pub own_files: &'a BTreeSet<String>,
     /// The exercise's kit, which has the judge.
     pub kit: &'a ExerciseKit,
     /// The sandbox for untrusted processes.
@@ -96,6 +99,7 @@ pub fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord {
         id,
         verdict,
         detail: detail.to_owned(),
+        reason: None,
         printed: String::new(),
         transcript: None,
         is_stand_in: false,

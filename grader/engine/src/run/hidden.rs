@@ -8,6 +8,7 @@ use super::check_run::{CheckRun, Conditions};
 use super::checks::{Checking, record, timeouts};
 use super::error::JudgeError;
 use super::judging::{self, Judged};
+use super::reasons::{self, OwnFiles};
 use super::repeat;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::repetition::{Repetition, RepetitionCause};
@@ -61,7 +62,12 @@ impl Checking<'_> {
     ) -> Result<Vec<CheckRun>, JudgeError> {
         let mut check_runs = Vec::new();
         for event in judged.events {
-            check_runs.extend(to_check_run(event, &judged.outcome, self.conditions()));
+            check_runs.extend(to_check_run(
+                event,
+                &judged.outcome,
+                self.conditions(),
+                self.own_files,
+            ));
         }
 
         let reported = check_runs.iter().map(|run| run.record.id.clone());
@@ -75,7 +81,12 @@ impl Checking<'_> {
 /// Converts an `event` that a judge has printed to the result of one hidden check. Returns `None`
 /// if the event is not about a hidden check. `outcome` says how the judge's job ended, and together
 /// with `conditions` decides whether the host may have caused the verdict.
-fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Option<CheckRun> {
+fn to_check_run(
+    event: Event,
+    outcome: &Outcome,
+    conditions: Conditions,
+    own_files: &OwnFiles,
+) -> Option<CheckRun> {
     let Event::Check {
         name,
         verdict: status,
@@ -92,7 +103,11 @@ fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Opti
     };
 
     let (verdict, resource) = judging::verdict(status);
+
+    // A check that ran out of its total time has no failing step, and only a `detail`.
+    let with_steps = counterexample.as_ref().filter(|it| !it.lines.is_empty());
     let mut record = CheckRecord {
+        reason: with_steps.map(|example| reasons::of_judge(&example.reason, own_files)),
         resource,
         counterexample: counterexample.map(judging::counterexample),
         wall_ms,

@@ -75,6 +75,7 @@ impl CheckJob<'_> {
             let testing = Testing {
                 context: self.context,
                 tests,
+                own_files: &self.programs.own_files,
                 options: self.options,
                 workdir: &self.context.workdir()?,
                 // The reference's tests are built on demand, to derive time limits after a hang.
@@ -125,6 +126,7 @@ impl CheckJob<'_> {
             let workdir = context.workdir()?;
             let checking = Checking {
                 program: &runner.program,
+                own_files: &programs.own_files,
                 kit: &context.kit,
                 sandbox: context.sandbox(),
                 scratch: &workdir.scratch("run")?,

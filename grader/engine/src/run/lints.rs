@@ -10,6 +10,7 @@ use moulinette_course::catalog::Package;
 use moulinette_host::scheduler::Stage;
 use moulinette_model::lint::{Lint, LintFinding};
 use moulinette_model::locale::msg;
+use moulinette_model::reason::Reason;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
@@ -33,8 +34,19 @@ pub async fn run(
 
         // One run of a tool serves several lints, so each lint gets an equal share of the time.
         let wall_ms = started.elapsed().as_secs_f64() * 1e3 / selected.len() as f64;
-        let records = results.into_iter().map(|linted| to_record(linted, wall_ms));
-        Ok(records.collect())
+        let mut records = Vec::new();
+        for linted in results {
+            let lint = selected.iter().find(|lint| lint.check_id() == linted.id);
+            let mut record = to_record(linted, wall_ms);
+            if record.verdict == Verdict::Failed && !record.findings.is_empty() {
+                record.reason = Some(Box::new(Reason {
+                    expected: lint.map(Lint::rule),
+                    ..Reason::default()
+                }));
+            }
+            records.push(record);
+        }
+        Ok(records)
     };
     context.job(Stage::Build, job).await
 }

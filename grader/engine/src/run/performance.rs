@@ -9,6 +9,7 @@ use judge::wire::{self, Bound, Event, Request};
 use crate::run::check_run::{CheckRun, Conditions};
 use crate::run::checks::{record, runner_limits, timeouts};
 use crate::run::judging::{self, Judged};
+use crate::run::reasons::{self, OwnFiles};
 use crate::run::{JudgeError, RunError, repeat};
 use moulinette_compile::context::Context;
 use moulinette_compile::partial::Loss;
@@ -43,6 +44,7 @@ pub(super) fn measure(
     ids: &[CheckId],
     hangs: Hangs,
     env: &[(OsString, OsString)],
+    own_files: &OwnFiles,
 ) -> Result<Vec<CheckRecord>, RunError> {
     let baseline = prebuilt::baseline(context)?;
 
@@ -61,6 +63,7 @@ pub(super) fn measure(
             baseline_scratch: workdir.scratch("measure-baseline")?,
             judge_scratch: workdir.scratch("measure-judge")?,
             env,
+            own_files,
         };
         let check_runs = measuring.measure(&budgets, hangs);
         check_runs.map_err(|error| RunError::of_judge(error, context))
@@ -79,6 +82,7 @@ struct Measuring<'a> {
     judge_scratch: PathBuf,
     /// Environment variables for the submission's bench.
     env: &'a [(OsString, OsString)],
+    own_files: &'a OwnFiles,
 }
 
 impl Measuring<'_> {
@@ -151,7 +155,7 @@ impl Measuring<'_> {
                 // `conditions` has the facts that decide whether the host may have caused a
                 // failure.
                 let conditions = Conditions::of(exercise, sandbox);
-                let convert = |event| to_check_run(event, &outcome, conditions);
+                let convert = |event| to_check_run(event, &outcome, conditions, self.own_files);
                 Ok(events.into_iter().filter_map(convert).collect())
             }
             Err(error) => {
@@ -219,16 +223,21 @@ fn to_request(budget: &Budget) -> wire::Budget {
 /// Converts an `event` that a judge has printed to the result of one budget. Returns `None` if the
 /// event is not about a budget. `outcome` says how the judge's job ended, and together with
 /// `conditions` decides whether the host may have caused the verdict.
-fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Option<CheckRun> {
+fn to_check_run(
+    event: Event,
+    outcome: &Outcome,
+    conditions: Conditions,
+    own_files: &OwnFiles,
+) -> Option<CheckRun> {
     let Event::Budget {
         name,
         verdict,
         detail,
+        reason,
         crash,
         figures,
         cpu_ms,
         wall_ms,
-        ..
     } = event
     else {
         return None;
@@ -253,6 +262,7 @@ fn to_check_run(event: Event, outcome: &Outcome, conditions: Conditions) -> Opti
     });
 
     let record = CheckRecord {
+        reason: reason.map(|reason| reasons::of_judge(&reason, own_files)),
         resource,
         measurement,
         wall_ms,

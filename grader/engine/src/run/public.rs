@@ -18,6 +18,7 @@ use sandbox::{Job, Profile, Watchdog};
 
 use super::check_run::{CheckRun, Conditions};
 use super::checks::{record, timeouts};
+use super::reasons::OwnFiles;
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::{TestProgram, test_files};
@@ -26,7 +27,7 @@ use moulinette_compile::{harness, prebuilt, reference, units};
 use moulinette_course::cases::Case;
 use moulinette_course::suite::Test;
 use moulinette_host::advice;
-use moulinette_host::workdir::Workdir;
+use moulinette_host::workdir::{self, Workdir};
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::repetition::RepetitionCause;
 use moulinette_model::run_results::CheckRecord;
@@ -36,6 +37,7 @@ mod case;
 mod comparison;
 mod execution;
 mod printed;
+mod test_reason;
 mod uncompiled;
 
 use execution::DiskUse;
@@ -57,6 +59,7 @@ const THREAD_REFUSED: &str = "a thread could not be started";
 pub(super) struct Testing<'a> {
     pub(super) context: &'a Context,
     pub(super) tests: &'a Tests,
+    pub(super) own_files: &'a OwnFiles,
     pub(super) options: &'a RunOptions,
     /// The parent of the folders that tests run in.
     pub(super) workdir: &'a Workdir,
@@ -253,12 +256,13 @@ impl Testing<'_> {
         execution: &Execution,
     ) -> CheckRecord {
         let mut record = execution.record(test.id.clone(), "the test");
-        record.detail = self.without_temporary_names(&record.detail, &program.root);
+        record.detail = self.without_temporary_names(&record.detail);
 
         // After a timeout or a crash, the amount of output would vary from run to run.
         if record.verdict == Verdict::Failed && !test.is_secret {
-            let output = self.without_temporary_names(&execution.printed(), &program.root);
+            let output = self.without_temporary_names(&execution.printed());
             record.printed = printed::excerpt(&output);
+            record.reason = self.explain_test(execution, &program.root).map(Box::new);
         }
         record
     }
@@ -309,6 +313,9 @@ impl Testing<'_> {
             record.detail = "the test did not finish".to_owned();
         }
 
+        // The place of the panic is not where the mistake is, so reports show only the `detail`.
+        record.reason = None;
+
         let limits = &self.context.package.exercise.limits;
         record.detail += &format!(
             "\n{THREAD_REFUSED}: this exercise allows {} threads at once, and {} MiB of memory including their stacks",
@@ -318,6 +325,7 @@ impl Testing<'_> {
 
     /// Removes everything from the `record` of a secret test that could quote the test's source.
     fn withhold_details(&self, record: &mut CheckRecord) {
+        record.reason = None;
         record.printed.clear();
         record.transcript = None;
 
@@ -331,15 +339,10 @@ impl Testing<'_> {
     }
 
     /// Removes from `message` the names of the harness and the working directories, which change
-    /// with every submission or grading. `root` is the copy of the Cargo package that the program
-    /// was compiled in.
-    fn without_temporary_names(&self, message: &str, root: &Path) -> String {
+    /// with every submission or grading.
+    fn without_temporary_names(&self, message: &str) -> String {
         let alias = harness::alias(self.tests.admitted.sources());
-        let mut cleaned = units::clean(message, &alias);
-        for folder in [root, self.workdir.path(), self.tests.workdir.path()] {
-            cleaned = cleaned.replace(&format!("{}/", folder.display()), "");
-        }
-        cleaned
+        workdir::make_relative(&units::clean(message, &alias), &self.context.env.scratch)
     }
 
     /// Runs `test` on the reference, and returns the CPU time and the wall-clock time that it

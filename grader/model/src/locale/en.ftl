@@ -11,6 +11,7 @@ points =
 part-of = { $part } of { $total }
 labelled = { $label }: { $text }
 joined = { $first }; { $second }
+sentences = { $first } { $second }
 and-more = { $names } and { $count } more
 critical = { $text } (critical)
 provisional = provisional
@@ -180,14 +181,49 @@ outcome-resource = exceeded a resource limit
 outcome-not-compiled = did not compile against your code
 outcome-not-run = did not run
 outcome-inconclusive = gave an inconclusive result (neither passed nor failed)
-unit-ratio = times the reference's time
-unit-exponent = as the growth exponent
-measured = measured { $value } { $unit }; the limit is { $limit }
-measured-between = measured { $value } { $unit } (between { $low } and { $high }); the limit is { $limit }
 label-rule = rule:
 label-call = call:
 label-expected = expected:
 label-actual = actual:
+label-left = left:
+label-right = right:
+label-measured = measured:
+label-location = at:
+label-test = test:
+expected-no-panic = no panic
+expected-panic = the panic that the test asks for
+expected-equal = left and right are equal
+expected-unequal = left and right differ
+expected-test-passes = the test passes
+expected-in-time = the code finishes in time
+expected-no-crash = no crash
+expected-within-limits = the code stays within the limits
+expected-compiles = the check compiles with your code
+actual-panic = panicked: { $text }
+actual-error = the test returned an error: { $text }
+case-status = exit status { $status }
+case-error-status = the exit status of an error
+case-line = line { $number } of the output is { $text }
+case-no-line = the output has no line { $number }
+budget-growth-limit = { $input } times the input takes at most { $time } times as long
+budget-growth = { $input } times the input took { $time } times as long
+budget-growth-figures = growth exponent { $value } (between { $low } and { $high }); the limit is { $limit }
+budget-time-limit = at most { $time } times as long as the reference solution
+budget-time = it took { $time } times as long as the reference solution
+budget-time-figures = time ratio { $value } (between { $low } and { $high }); the limit is { $limit }
+budget-allocations-limit =
+    { $count ->
+        [0] no memory allocation
+        [one] at most { $count } memory allocation per call
+       *[other] at most { $count } memory allocations per call
+    }
+budget-allocations =
+    { $count ->
+        [one] { $count } memory allocation per call
+       *[other] { $count } memory allocations per call
+    }
+budget-count-limit = at most { $count } { $unit }
+budget-count = { $count } { $unit }
 diff-legend = expected -, actual +
 test-printed = The test printed:
 case-arguments = Arguments:
@@ -201,6 +237,7 @@ invariant = Invariant { $id }: { $text }
 several-requirements = Requirements tested together: { $ids }
 likely-requirements = other failures point to { $ids }
 hint-reread = Reread requirement { $requirement } in `{ $command }`.
+hint-reread-statement = Reread requirement { $requirement } in the statement.
 hint-concepts = Course concepts to review: { $concepts }.
 
 ## Terminal summary and explain
@@ -286,12 +323,12 @@ plot-growth = CPU time of one operation, on logarithmic axes. Only the slope cou
 
 ## Platform reports
 
-details-too-long = Some details are too long to show here; run `{ $command }`.
+details-too-long = Some details are too long to show here.
 github-result = result
 github-missing = missing exercises
 github-notes = notes
 github-summary = summary
-github-omitted = { $count } more { $level }s; `{ $command }` shows them all.
+github-omitted = { $count } more { $level }s do not fit here.
 gradescope-not-final = The score counts only the points that are certain, and is not final.
 gradescope-regrade = Grading is incomplete: regrade before publishing
 

@@ -11,6 +11,7 @@ points =
 part-of = { $part } sur { $total }
 labelled = { $label } : { $text }
 joined = { $first } ; { $second }
+sentences = { $first } { $second }
 and-more =
     { $count ->
         [one] { $names } et { $count } autre
@@ -188,14 +189,49 @@ outcome-resource = limite de ressource dépassée
 outcome-not-compiled = compilation impossible avec votre code
 outcome-not-run = pas d'exécution
 outcome-inconclusive = résultat indécis (ni réussite ni échec)
-unit-ratio = fois le temps de la référence
-unit-exponent = comme exposant de croissance
-measured = mesure : { $value } { $unit } ; la limite est de { $limit }
-measured-between = mesure : { $value } { $unit } (entre { $low } et { $high }) ; la limite est de { $limit }
 label-rule = règle :
 label-call = appel :
 label-expected = attendu :
 label-actual = obtenu :
+label-left = gauche :
+label-right = droite :
+label-measured = mesure :
+label-location = ligne :
+label-test = test :
+expected-no-panic = aucune panique
+expected-panic = la panique que le test demande
+expected-equal = les valeurs de gauche et de droite sont égales
+expected-unequal = les valeurs de gauche et de droite diffèrent
+expected-test-passes = le test réussit
+expected-in-time = le code se termine à temps
+expected-no-crash = aucun plantage
+expected-within-limits = le code respecte les limites
+expected-compiles = la vérification compile avec votre code
+actual-panic = panique : { $text }
+actual-error = le test a renvoyé une erreur : { $text }
+case-status = code de sortie { $status }
+case-error-status = le code de sortie d'une erreur
+case-line = la ligne { $number } de la sortie est { $text }
+case-no-line = la sortie n'a pas de ligne { $number }
+budget-growth-limit = une entrée { $input } fois plus grande prend au plus { $time } fois plus de temps
+budget-growth = une entrée { $input } fois plus grande a pris { $time } fois plus de temps
+budget-growth-figures = exposant de croissance { $value } (entre { $low } et { $high }) ; la limite est de { $limit }
+budget-time-limit = au plus { $time } fois le temps de la solution de référence
+budget-time = { $time } fois le temps de la solution de référence
+budget-time-figures = rapport des temps { $value } (entre { $low } et { $high }) ; la limite est de { $limit }
+budget-allocations-limit =
+    { $count ->
+        [0] aucune allocation de mémoire
+        [one] au plus { $count } allocation de mémoire par appel
+       *[other] au plus { $count } allocations de mémoire par appel
+    }
+budget-allocations =
+    { $count ->
+        [one] { $count } allocation de mémoire par appel
+       *[other] { $count } allocations de mémoire par appel
+    }
+budget-count-limit = au plus { $count } { $unit }
+budget-count = { $count } { $unit }
 diff-legend = attendu -, obtenu +
 test-printed = Le test a affiché :
 case-arguments = Arguments :
@@ -209,6 +245,7 @@ invariant = Invariant { $id } : { $text }
 several-requirements = Exigences vérifiées ensemble : { $ids }
 likely-requirements = d'autres échecs désignent { $ids }
 hint-reread = Relisez l'exigence { $requirement } dans `{ $command }`.
+hint-reread-statement = Relisez l'exigence { $requirement } dans l'énoncé.
 hint-concepts = Notions du cours à revoir : { $concepts }.
 
 ## Terminal summary and explain
@@ -294,12 +331,12 @@ plot-growth = Temps CPU d'une opération, en échelles logarithmiques. Seule la 
 
 ## Platform reports
 
-details-too-long = Certains détails sont trop longs pour figurer ici ; lancez `{ $command }`.
+details-too-long = Certains détails sont trop longs pour figurer ici.
 github-result = résultat
 github-missing = exercices non rendus
 github-notes = remarques
 github-summary = résumé
-github-omitted = { $count } autres annotations de niveau `{ $level }` ; `{ $command }` les montre toutes.
+github-omitted = { $count } autres annotations de niveau `{ $level }` ne tiennent pas ici.
 gradescope-not-final = La note ne compte que les points acquis et n'est pas définitive.
 gradescope-regrade = La correction est incomplète : relancez-la avant de publier
 

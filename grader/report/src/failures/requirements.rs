@@ -4,8 +4,6 @@
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
-use super::reason;
-
 /// Returns the requirements that the outcome of `check` can be about, in the statement's order.
 /// These are the requirements that the check tests, narrowed to one if the failure message
 /// identifies it.
@@ -94,13 +92,11 @@ pub(super) fn is_called_by(requirement: &RequirementScore, check: &CheckScore) -
     example.steps.iter().any(|step| step.call.contains(&call))
 }
 
-/// Returns whether the judge named `requirement` as the violated rule, as in `rule: R2: keys are
+/// Returns whether the judge named `requirement` as the violated rule, as in `R2: keys are
 /// sorted`.
 fn is_named_by_rule(requirement: &RequirementScore, check: &CheckScore) -> bool {
-    let Some(rule) = reason(check).strip_prefix("rule:") else {
-        return false;
-    };
-    let label = rule.trim_start().split_once(':');
+    let rule = check.reason.as_ref().and_then(|it| it.rule.as_deref());
+    let label = rule.and_then(|rule| rule.split_once(':'));
     label.is_some_and(|(id, _)| id == requirement.id)
 }
 

@@ -2,12 +2,14 @@
 
 use maud::{Markup, html};
 
-use super::{plot, prose, space_time, timeline};
+use super::{listing, plot, prose, space_time, timeline};
 use crate::failures::Failure;
-use crate::{escape, lints, replay, view};
+use crate::reason::{Label, Row};
+use crate::{Options, escape, lints, replay, view};
 use moulinette_model::diagram::Diagram;
 use moulinette_model::lint::LintFinding;
 use moulinette_model::locale::tr;
+use moulinette_model::reason::Location;
 use moulinette_model::run_results::Counterexample;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, Scorecard};
 
@@ -27,6 +29,7 @@ pub(super) fn render(
     exercise: &ExerciseScore,
     failure: &Failure<'_>,
     max_rows: usize,
+    options: &Options,
 ) -> Markup {
     let check = failure.first();
     let title_class = if failure.is_inconclusive() {
@@ -42,16 +45,22 @@ pub(super) fn render(
     // If the broken requirement is not known, show the hints of the requirements that are likely to
     // be broken.
     let hints = match failure.requirement(exercise) {
-        Some(requirement) => vec![view::hint(card, exercise, requirement).join(" ")],
+        Some(requirement) => {
+            vec![view::hint(card, exercise, requirement, options.has_course).join(" ")]
+        }
         None => view::likely_hints(exercise, failure, &[]),
     };
 
     html! {
         summary.(title_class) { (escape::line(&failure.title())) }
-        (reason(failure))
+        (reason(&view::rows(card, exercise, check), code_link(exercise, check, options)))
+        @for excerpt in failure.excerpts() {
+            p { (excerpt.heading) }
+            pre { (excerpt.lines.join("\n")) }
+        }
         @for finding in &check.findings { (lint_finding(finding)) }
-        @for check in &failure.checks {
-            (measurement(card, exercise, check))
+        @if let Some(measurement) = view::measurement(card, exercise, check) {
+            (plot::render(measurement))
         }
         @if let Some(example) = &check.counterexample {
             (counterexample(example, max_rows))
@@ -60,37 +69,41 @@ pub(super) fn render(
         // These lines state the requirement and the invariant that the failure is about.
         @for line in view::subject(exercise, failure) { p { (prose(&line)) } }
         @for hint in hints { p.hint { (prose(&hint)) } }
-        @if let Some((label, command)) = replay::suggestion(exercise, check, None) {
+        @if let Some((label, command)) = replay::suggestion(card, exercise, check, options) {
             p { (prose(&label)) }
             pre { (escape::line(&command)) }
+        }
+        @if let Some(command) = &check.command {
+            p { (prose(&tr!("run-public-test", command = format!("`{command}`")))) }
         }
         @if !others.is_empty() { p.faint { (prose(&tr!("same-cause", names = others.join(", ")))) } }
     }
 }
 
-/// Renders the message of a failure, followed by quoted text such as the test's output. A message
-/// with labelled lines (`rule:`, `call:`, `expected:`, `actual:`) becomes a table. Any other
-/// message is shown as it is.
-fn reason(failure: &Failure<'_>) -> Markup {
-    let summary = &failure.first().summary;
-    let lines = failure.reason_lines();
+/// Renders the `rows` of a failure's reason as a table. The line of the student's code links to
+/// `target`, if that is given.
+fn reason(rows: &[Row], target: Option<String>) -> Markup {
     html! {
-        @if !summary.is_empty() && !failure.is_labelled() { p { (prose(summary)) } }
-        @if failure.is_labelled() {
-            dl.reason {
-                @for (label, text) in lines.iter().map(|line| line.split_once(':').unwrap_or(("", line))) {
-                    dt { (label.trim()) }
-                    dd { (prose(text.trim_start())) }
+        dl.reason {
+            @for row in rows {
+                dt { (row.label.text().trim_end_matches([':', ' ', '\u{a0}'])) }
+                dd {
+                    @match (row.label, &target) {
+                        (Label::Location, Some(target)) => a href={ "#" (target) } { (row.text) },
+                        (Label::Call | Label::Left | Label::Right, _) => code { (row.text) },
+                        _ => (prose(&row.text)),
+                    }
                 }
             }
-        } @else if !lines.is_empty() && failure.first().findings.is_empty() {
-            pre { (lines.join("\n")) }
-        }
-        @for excerpt in failure.excerpts() {
-            p { (excerpt.heading) }
-            pre { (excerpt.lines.join("\n")) }
         }
     }
+}
+
+/// Returns the ID of the line at which `check` panicked, if the page lists the file.
+fn code_link(exercise: &ExerciseScore, check: &CheckScore, options: &Options) -> Option<String> {
+    let Location { file, line } = check.reason.as_ref()?.location.as_ref()?;
+    let is_listed = options.sources.get(&exercise.id)?.contains_key(file);
+    is_listed.then(|| escape::line(&listing::anchor(&exercise.id, file, *line)))
 }
 
 /// Renders the location and the message of a lint's finding, then the tool's advice and the change
@@ -106,21 +119,6 @@ fn lint_finding(finding: &LintFinding) -> Markup {
                 }
             }
         }
-    }
-}
-
-/// Renders the measurement of a budget in words and as a plot. Renders nothing if `check` has no
-/// measurement.
-fn measurement(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Markup {
-    let exercise_timing = card.timing.exercises.get(&exercise.id);
-    let timing = exercise_timing.and_then(|timing| timing.checks.get(&check.id));
-    let measured = timing.and_then(|timing| timing.measurement.as_ref());
-
-    html! {
-        @if let Some(text) = view::measurement(card, exercise, check) {
-            p { code { (check.id) } " " (prose(&text)) }
-        }
-        @if let Some(measured) = measured { (plot::render(measured)) }
     }
 }
 

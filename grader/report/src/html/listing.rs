@@ -54,7 +54,8 @@ fn file(exercise: &ExerciseScore, path: &str, source: &str) -> Markup {
             summary { code { (escape::line(&hand_marks::file_name(&exercise.id, path))) } }
             @for (number, line) in (1..=MAX_LINES).zip(&lines) {
                 @let is_commented = comments.iter().any(|(range, _)| range.contains(&number));
-                @let id = is_commented.then(|| escape::line(&anchor(&exercise.id, path, number)));
+                @let is_linked = is_commented || notes.iter().any(|note| note.line == number);
+                @let id = is_linked.then(|| escape::line(&anchor(&exercise.id, path, number)));
                 div.line.commented[is_commented] id=[id] data-number=(number) { code { (line) } }
 
                 @for note in notes.iter().filter(|note| note.line == number) {

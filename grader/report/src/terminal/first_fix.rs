@@ -6,7 +6,8 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 use crate::failures::Failure;
 use crate::page::{BOLD, DIM, FAILED, PLAIN, Page, WARNING};
-use crate::{lints, values, view};
+use crate::reason::{self, Label, Row};
+use crate::{escape, lints, values, view};
 
 /// The most lines that are shown of a finding or a compiler error.
 const MAX_CODE_LINES: usize = 6;
@@ -15,8 +16,10 @@ const MAX_CALLS: usize = 7;
 /// The most lines that the calls of a counterexample may take in the summary, once they are
 /// wrapped.
 const MAX_CALL_LINES: usize = 10;
-/// The most lines that are shown of a failure message: enough for a rule, a call and two values.
-const MAX_REASON_LINES: usize = 6;
+/// The most further lines that are shown of a message that has several.
+const MAX_FURTHER_LINES: usize = 5;
+/// The most lines of the terminal that one row of a reason may take, unless the row has a value.
+const MAX_WRAPPED_LINES: usize = 3;
 /// The most lines that are shown of a test's output: enough for a small difference from a snapshot.
 const MAX_PRINTED_LINES: usize = 14;
 /// The indentation, in columns, of the second line of a wrapped message and of each line of quoted
@@ -24,6 +27,9 @@ const MAX_PRINTED_LINES: usize = 14;
 const WRAPPED_INDENT: usize = 4;
 /// The most findings that are shown of each lint.
 const MAX_LINT_FINDINGS: usize = 3;
+
+/// The file name of a crate's manifest.
+const MANIFEST: &str = "Cargo.toml";
 
 /// Returns a heading that names the first thing to fix in `exercise`: the first compiler error, or
 /// else the first of `failures`, or else the penalties. A failure is a group of checks with the
@@ -35,7 +41,7 @@ pub(crate) fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Str
     }
     if let Some(failure) = failures.first() {
         return match failure.location() {
-            Some((file, line)) => format!("{} ({file}:{line})", failure.title()),
+            Some(location) => format!("{} ({location})", failure.title()),
             None => failure.title(),
         };
     }
@@ -81,6 +87,11 @@ pub(crate) fn write_first_fix(
         for line in lines.iter().skip(1).take(MAX_CODE_LINES) {
             page.clipped(2, PLAIN, line);
         }
+
+        // A problem of the manifest, such as another version of a crate, may be the cause.
+        if let Some(cause) = exercise.errors[1..].iter().find(|it| it.file == MANIFEST) {
+            page.text(2, WARNING, &view::compile_error(cause).join(" "));
+        }
     } else if let Some(failure) = failures.first() {
         write_failure(page, card, exercise, failure);
     } else if let Some(finding) = view::findings(exercise).first() {
@@ -97,6 +108,7 @@ pub(crate) fn write_first_fix(
     for failure in failures.iter().skip(1) {
         if has_own_section(failure) {
             page.text(2, BOLD, &failure.title());
+            write_reason(page, 4, card, exercise, failure);
             lints::write(page, 4, &failure.first().findings, MAX_LINT_FINDINGS);
         }
     }
@@ -146,51 +158,14 @@ fn write_failure(
     failure: &Failure<'_>,
 ) {
     let check = failure.first();
-    let mut reason = failure.reason_lines();
-
-    // Code that reached a `todo!()` needs only one line.
+    write_reason(page, 2, card, exercise, failure);
     if failure.is_todo() {
-        page.clipped(2, FAILED, &reason.join(" "));
         return;
-    }
-
-    // The summary states the rule that the check tests. A labelled reason, which has the lines
-    // `rule:`, `call:`, `expected:` and `actual:`, already includes it.
-    if !failure.is_labelled() {
-        page.excerpt(2, PLAIN, &check.summary, 2);
-    }
-
-    let style = if failure.is_inconclusive() {
-        WARNING
-    } else {
-        FAILED
-    };
-    // `fit` shortens the lines with expected and actual values to about two terminal lines each,
-    // around their difference, and returns their indices. Other lines are cut off after
-    // `max_wrapped_lines`.
-    let value_lines = values::fit(&mut reason, 2 * (page.width - WRAPPED_INDENT));
-    let max_wrapped_lines = if reason.len() == 1 { 3 } else { 2 };
-    for (index, line) in reason.iter().enumerate() {
-        let is_value = value_lines.contains(&index);
-        let max_lines = if is_value {
-            usize::MAX
-        } else {
-            max_wrapped_lines
-        };
-
-        // The message of a race ends with one line for each turn that a thread took. These lines
-        // are shown even beyond the limit.
-        if index < MAX_REASON_LINES || is_turn_of_race(line) {
-            page.excerpt(2, style, line, max_lines);
-        }
     }
 
     // Excerpts are quoted text, such as the output of a test. Only lints have findings.
     write_excerpts(page, failure);
     lints::write(page, 2, &check.findings, MAX_LINT_FINDINGS);
-    if let Some(measurement) = view::measurement(card, exercise, check) {
-        page.text(2, PLAIN, &measurement);
-    }
 
     let Some(example) = &check.counterexample else {
         return;
@@ -205,7 +180,7 @@ fn write_failure(
         .sum();
     let has_few_calls = (2..=MAX_CALLS).contains(&example.steps.len());
     let is_short_script = has_few_calls && call_lines <= MAX_CALL_LINES;
-    let is_race = reason.iter().any(|line| is_turn_of_race(line));
+    let is_race = check.reason.as_ref().is_some_and(|it| !it.turns.is_empty());
     if is_short_script || is_race {
         for step in &example.steps {
             page.text(4, PLAIN, &step.call);
@@ -225,8 +200,44 @@ fn write_excerpts(page: &mut Page, failure: &Failure<'_>) {
     }
 }
 
-/// Returns whether `line` describes one turn that a thread took. Such lines end the failure message
-/// of a race.
-fn is_turn_of_race(line: &str) -> bool {
-    line.starts_with("thread ")
+/// Writes the rows that tell why `failure` happened, shortened for the summary.
+fn write_reason(
+    page: &mut Page,
+    indent: usize,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    failure: &Failure<'_>,
+) {
+    let mut rows = view::rows(card, exercise, failure.first());
+
+    // The summary states no requirements, so a check without a sentence gets its requirement's.
+    let has_rule = rows.iter().any(|row| row.label == Label::Rule);
+    if !has_rule && let Some(requirement) = failure.requirement(exercise) {
+        let text = escape::line(&view::on_one_line(&requirement.text));
+        let label = Label::Rule;
+        rows.insert(0, Row { label, text });
+    }
+
+    let style = if failure.is_inconclusive() {
+        WARNING
+    } else {
+        FAILED
+    };
+
+    // Values get about two lines each, which show the place where they differ.
+    let mut lines = reason::lines(&rows);
+    let value_width = 2 * (page.width - indent - 2);
+    let values = values::fit_rows(&rows, &mut lines, value_width);
+
+    let mut further_lines = 0;
+    for (index, (row, line)) in rows.iter().zip(&lines).enumerate() {
+        let is_further = matches!(row.label, Label::Continued | Label::Remark);
+        further_lines += usize::from(is_further);
+
+        if values.contains(&index) {
+            page.excerpt(indent, row.style(style), line, usize::MAX);
+        } else if !is_further || further_lines <= MAX_FURTHER_LINES {
+            page.excerpt(indent, row.style(style), line, MAX_WRAPPED_LINES);
+        }
+    }
 }

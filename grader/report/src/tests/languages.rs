@@ -70,13 +70,6 @@ fn explain_translates_hints_and_the_labels_of_a_violation() {
     for requirement in &mut card.exercises[0].requirements {
         requirement.hint_translations = [(Language::French, "Relisez Lamport.".to_owned())].into();
     }
-    for example in card.exercises[0]
-        .checks
-        .iter_mut()
-        .filter_map(|check| check.counterexample.as_mut())
-    {
-        example.violation = "call:     f()\nexpected: one leader\nactual:   two".to_owned();
-    }
     let text = locale::with(Language::French, || {
         explain(&card, None, None, &Options::default())
     })
@@ -87,7 +80,7 @@ fn explain_translates_hints_and_the_labels_of_a_violation() {
         "{text}"
     );
     assert!(
-        text.contains("appel :   f()\n    attendu : one leader\n    obtenu :  two"),
+        text.contains("appel :   c0.known_nodes()\n    attendu : 12 nodes\n    obtenu :  a node"),
         "{text}"
     );
 }

@@ -78,7 +78,7 @@ fn junit_has_reasons_in_element_text() {
     for reason in [
         "assertion failed",
         "used more than 512 MiB",
-        "measured 5.21",
+        "time ratio 5.21",
         "2 days late",
     ] {
         assert!(text.contains(reason), "{reason}");
@@ -252,5 +252,5 @@ fn markdown_fits_a_github_job_summary() {
     }
     let text = render(&card, Format::Markdown);
 
-    assert!(text.len() < 1 << 20 && text.contains("moulinette explain ex29"));
+    assert!(text.len() < 1 << 20 && text.contains("too long to show"));
 }

@@ -4,6 +4,7 @@
 use super::{Format, Options, render, student};
 use crate::explain;
 use moulinette_model::points::Points;
+use moulinette_model::reason::Reason;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CapScore, CheckScore, InvariantScore, Scorecard};
 
@@ -127,8 +128,10 @@ fn a_check_of_two_requirements_gets_both_hints() {
 #[test]
 fn a_rule_that_names_a_requirement_decides() {
     let mut card = solved();
-    fail(&mut card, THREADS, &["R1", "R2", "R3"]).detail =
-        "rule:     R3: each node once\ncall:     f()\nexpected: 1\nactual:   2".to_owned();
+    fail(&mut card, THREADS, &["R1", "R2", "R3"]).reason = Some(Box::new(Reason {
+        rule: Some("R3: each node once".to_owned()),
+        ..Reason::new("1".into(), "2".into())
+    }));
 
     assert_hints(&card, &["R3"]);
     assert!(render(&card, Format::Github).contains("title=ex01 R3::"));
@@ -185,8 +188,8 @@ fn a_wrong_answer_leads_only_the_hangs_of_unrelated_requirements() {
 #[test]
 fn a_shared_cause_is_filed_under_its_most_specific_check() {
     let mut card = solved();
-    fail(&mut card, MERGE, &["R1", "R2", "R3"]).detail = "panicked: empty".to_owned();
-    fail(&mut card, NODES, &["R3"]).detail = "panicked: empty".to_owned();
+    fail(&mut card, MERGE, &["R1", "R2", "R3"]).reason = Some(Reason::from_panic("empty").into());
+    fail(&mut card, NODES, &["R3"]).reason = Some(Reason::from_panic("empty").into());
 
     assert_leads(&card, NODES);
     assert_hints(&card, &["R3"]);
@@ -218,20 +221,25 @@ fn the_summary_keeps_the_difference_between_long_values() {
     let value = |middle: &str| format!("[{0}{middle}, {0}]", "0, ".repeat(110));
     let (left, right) = (value("41"), value("42"));
 
-    for (detail, printed) in [
+    for (reason, printed) in [
         (
-            format!("call: f()\nexpected: only {left}\nactual: {right}"),
+            Reason::new(format!("only {left}").into(), right.as_str().into()),
             String::new(),
         ),
         (
-            format!("assertion failed\n  left: {left}\n right: {right}"),
+            Reason::from_assertion(&format!(
+                "assertion failed\n  left: {left}\n right: {right}"
+            )),
             String::new(),
         ),
-        ("snapshot differs".to_owned(), format!("-{left}\n+{right}")),
+        (
+            Reason::from_assertion("snapshot differs"),
+            format!("-{left}\n+{right}"),
+        ),
     ] {
         let mut card = solved();
         let check = fail(&mut card, NODES, &["R3"]);
-        check.detail = detail;
+        check.reason = Some(Box::new(reason));
         check.printed = printed;
 
         for width in [40, 80, 120] {

@@ -9,6 +9,7 @@ use moulinette_model::exercise::{Exercise, Network, ProcessLimits, Requirement};
 use moulinette_model::ids::CheckId;
 use moulinette_model::locale::msg;
 use moulinette_model::points::{Points, Weight};
+use moulinette_model::reason::Reason;
 use moulinette_model::result::{Digests, ExerciseDigests, ExerciseResult, SandboxReport, Session};
 use moulinette_model::rubric::{Criterion, Penalties, Penalty, Rubric, Rule, Visibility};
 use moulinette_model::rules::{CourseRules, LatePolicy, Letter, Letters};
@@ -168,6 +169,7 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
         id: id(check),
         verdict,
         detail: detail.to_owned(),
+        reason: None,
         printed: String::new(),
         transcript: None,
         is_stand_in: false,
@@ -229,6 +231,16 @@ fn long_counterexample() -> Counterexample {
     }
 }
 
+/// Returns the parts of the labelled lines that describe `example`.
+fn reason(example: &Counterexample) -> Box<Reason> {
+    let (call, outcomes) = example.violation.split_once("\nexpected: ").unwrap();
+    let (expected, actual) = outcomes.split_once("\nactual:   ").unwrap();
+    Box::new(Reason {
+        call: call.replace("call:     ", ""),
+        ..Reason::new(expected.into(), actual.into())
+    })
+}
+
 fn measured(check: &str, verdict: Verdict, unit: &str, figures: [f64; 4]) -> CheckRecord {
     let [value, low, high, limit] = figures;
     let detail = if verdict == Verdict::Failed {
@@ -264,6 +276,7 @@ fn finding(kind: FindingKind, rule: &str, line: u32, message: &str) -> Finding {
 
 fn graded() -> RunResults {
     let counterexample = |check: &str, counterexample: Counterexample| CheckRecord {
+        reason: Some(reason(&counterexample)),
         counterexample: Some(counterexample),
         ..record(check, Verdict::Failed, "does not agree")
     };

@@ -1,12 +1,21 @@
 //! Tests of the terminal summary and of `explain`.
 
 use insta::assert_snapshot;
+use moulinette_model::reason::{Location, Reason};
 
 use super::{Format, Options, render, student};
 use crate::explain;
 use moulinette_model::points::Points;
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 use moulinette_score::scorecard::CapScore;
+
+fn panic_in_ring(message: &str) -> Box<Reason> {
+    let file = "src/ring.rs".to_owned();
+    Box::new(Reason {
+        location: Some(Location { file, line: 7 }),
+        ..Reason::from_panic(message)
+    })
+}
 
 #[test]
 fn the_summary_fits_the_terminal() {
@@ -63,9 +72,9 @@ fn one_panic_is_one_failure_across_public_and_hidden_checks() {
     let mut card = student();
     for check in &mut card.exercises[1].checks {
         check.verdict = Verdict::Failed;
-        check.detail = "panicked: empty ring".to_owned();
+        check.reason = Some(Box::new(Reason::from_panic("empty ring")));
     }
-    card.exercises[1].checks[0].detail = "empty ring (src/ring.rs:7)".to_owned();
+    card.exercises[1].checks[0].reason = Some(panic_in_ring("empty ring"));
     let text = render(&card, Format::Terminal);
 
     assert!(
@@ -224,15 +233,17 @@ fn an_assertion_keeps_its_lines_and_precedes_the_checks_with_the_same_cause() {
     let mut card = student();
     for check in &mut card.exercises[1].checks {
         check.verdict = Verdict::Failed;
-        check.detail = "assertion failed\n  left: 1\n right: 2 (src/ring.rs:7)".to_owned();
+        check.reason = Some(panic_in_ring("assertion failed\n  left: 1\n right: 2"));
     }
     let summary = render(&card, Format::Terminal);
 
     assert!(
-        summary.contains("assertion failed (src/ring.rs:7)\n    left: 1\n   right: 2\n"),
+        summary.contains(
+            "assertion failed\n  left:     1\n  right:    2\n  at:       src/ring.rs:7\n"
+        ),
         "{summary}"
     );
-    assert!(render(&card, Format::Markdown).contains("\n  left: 1\n right: 2\n"));
+    assert!(render(&card, Format::Markdown).contains("\nleft:     1\nright:    2\n"));
     let details = explain(
         &card,
         Some(&card.exercises[1].id),
@@ -243,7 +254,7 @@ fn an_assertion_keeps_its_lines_and_precedes_the_checks_with_the_same_cause() {
     let (reason, others) = details.split_once("Same cause").unwrap();
 
     assert!(
-        reason.contains("right: 2") && others.contains("and 5 more"),
+        reason.contains("right:    2") && others.contains("and 5 more"),
         "{details}"
     );
 }

@@ -1,13 +1,13 @@
 //! Wording about one check: its failure, requirements, measurement and counterexample.
 
 use moulinette_model::advise;
-use moulinette_model::ids::CheckKind;
-use moulinette_model::locale::{decimal, tr};
-use moulinette_model::run_results::{Counterexample, CounterexampleStep};
+use moulinette_model::locale::tr;
+use moulinette_model::run_results::{Counterexample, CounterexampleStep, Measurement};
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
 
 use super::{MAX_INLINE_CHARS, concept, on_one_line};
 use crate::failures::{Failure, Section, candidates, suspects};
+use crate::reason::{self, Facts, Row};
 use crate::{escape, lints};
 
 /// The most requirements whose hints are shown for one failure. A failure that may be about more
@@ -18,7 +18,7 @@ const MAX_HINTS: usize = 2;
 pub fn failure(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) -> Vec<String> {
     let check = failure.first();
     let mut lines = vec![failure.title()];
-    lines.extend(failure.reason_lines());
+    lines.extend(reason::lines(&rows(card, exercise, check)));
     lines.extend(lints::lines(&check.findings));
 
     for excerpt in failure.excerpts() {
@@ -26,7 +26,6 @@ pub fn failure(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>
         lines.extend(excerpt.lines);
     }
 
-    lines.extend(measurement(card, exercise, check));
     lines.extend(subject(exercise, failure));
     lines.extend(check.counterexample.iter().flat_map(steps));
     lines
@@ -105,13 +104,16 @@ pub fn requirement(requirement: &RequirementScore) -> String {
 }
 
 /// Returns the lines of the hint for `requirement`: the course's hint, or else the advice to read
-/// the statement again, followed by the concepts to review.
+/// the statement again, followed by the concepts to review. `has_course` says whether the reader
+/// can run the command that shows the statement.
 pub fn hint(
     card: &Scorecard,
     exercise: &ExerciseScore,
     requirement: &RequirementScore,
+    has_course: bool,
 ) -> Vec<String> {
     let text = match requirement.hint.as_str() {
+        "" if !has_course => tr!("hint-reread-statement", requirement = requirement.id),
         "" => tr!(
             "hint-reread",
             requirement = requirement.id,
@@ -131,40 +133,20 @@ pub fn hint(
     lines
 }
 
-/// Describes the measured value and the limit of a performance budget.
-///
-/// Returns `None` if `check` is not a budget, or was not measured.
-pub fn measurement(
-    card: &Scorecard,
+/// Returns the rows that tell the outcome of `check`: the author's sentence, what was expected,
+/// what happened, and where.
+pub(crate) fn rows(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Vec<Row> {
+    Facts::of_score(check, measurement(card, exercise, check)).rows()
+}
+
+/// Returns the figures of `check`, if it is a budget that was measured.
+pub(crate) fn measurement<'c>(
+    card: &'c Scorecard,
     exercise: &ExerciseScore,
     check: &CheckScore,
-) -> Option<String> {
-    if check.id.kind() != CheckKind::Budget {
-        return None;
-    }
+) -> Option<&'c Measurement> {
     let timing = card.timing.exercises.get(&exercise.id)?;
-    let measured = timing.checks.get(&check.id)?.measurement.as_ref()?;
-
-    let unit = match measured.unit.as_str() {
-        "ratio" => tr!("unit-ratio"),
-        "exponent" => tr!("unit-exponent"),
-        other => other.to_owned(),
-    };
-    // `low` and `high` bound the uncertainty of the value. They are shown only if they differ.
-    let is_exact = measured.low == measured.high;
-    let message = if is_exact {
-        "measured"
-    } else {
-        "measured-between"
-    };
-    Some(tr!(
-        message,
-        value = decimal(measured.value),
-        unit = unit,
-        low = decimal(measured.low),
-        high = decimal(measured.high),
-        limit = measured.limit
-    ))
+    timing.checks.get(&check.id)?.measurement.as_ref()
 }
 
 /// Returns the escaped lines of a counterexample.

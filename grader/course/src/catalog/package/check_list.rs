@@ -19,10 +19,14 @@ pub(super) fn list_checks(
         checks.extend(read_hidden_checks(course, &exercise.id)?);
     }
 
+    // A budget of exercise.toml has no sentence but that of its requirement.
+    let expansion = checks::read(course, &exercise.id).map_err(|problem| vec![problem])?;
+    let mut summaries = expansion.map(|it| it.budget_summaries).unwrap_or_default();
     for budget in &exercise.budgets {
         let id = CheckId::new(CheckKind::Budget, budget.id.clone());
         let requirements = vec![budget.requirement.clone()];
-        checks.push(CheckInfo::new(id, requirements, String::new()));
+        let summary = summaries.remove(&budget.id).unwrap_or_default();
+        checks.push(CheckInfo::new(id, requirements, summary));
     }
     checks.extend(exercise.lints.iter().map(lints::to_check));
 

@@ -102,7 +102,9 @@ impl Testing<'_> {
         if let Termination::Exited(status) = execution.outcome.termination {
             let stdout = &execution.outcome.stdout;
             let stderr = self.standard_error(&execution.outcome);
-            let Some(failure) = comparison::find_failure(case, status, stdout, &stderr) else {
+            let Some(failure) =
+                comparison::find_failure(case, status, stdout, &stderr, self.own_files)
+            else {
                 record.verdict = Verdict::Passed;
                 record.detail.clear();
                 return record;
@@ -110,6 +112,7 @@ impl Testing<'_> {
 
             record.verdict = Verdict::Failed;
             record.detail = failure.detail;
+            record.reason = failure.reason.map(Box::new);
             record.printed = printed::excerpt(&stderr);
             transcript.expected = failure.expected;
             transcript.actual = failure.actual;
@@ -123,7 +126,7 @@ impl Testing<'_> {
     /// that change with every run.
     fn standard_error(&self, outcome: &Outcome) -> String {
         let text = printed::without_thread_ids(&String::from_utf8_lossy(&outcome.stderr));
-        self.without_temporary_names(&text, &self.tests.workdir.path().join("crate"))
+        self.without_temporary_names(&text)
     }
 
     /// Runs the reference's program on `case`, and returns the CPU time and the wall-clock time

@@ -1,8 +1,14 @@
 //! Compares the output and the status of a program with those that its case expects.
 
+use runner::panics::is_consequence;
+
 use super::execution::is_placeholder;
 use super::printed::{MAX_LINE_CHARS, OMISSION, clip};
+use crate::run::reasons::{self, OwnFiles};
 use moulinette_course::cases::{Case, Status};
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+use moulinette_model::reason::Reason;
 
 /// The exit status of a Rust program that panics.
 pub(super) const PANIC_STATUS: i32 = 101;
@@ -26,6 +32,8 @@ const NO_ANSWER: &str = "the case has no expected result, because the reference'
 pub(super) struct Failure {
     /// A one-line message for the student.
     pub(super) detail: String,
+    /// The same message in parts.
+    pub(super) reason: Option<Reason>,
     /// The expected output around the first difference. Empty if the outputs do not differ.
     pub(super) expected: String,
     /// The program's output around the first difference.
@@ -39,13 +47,15 @@ pub(super) fn find_failure(
     status: i32,
     stdout: &[u8],
     stderr: &str,
+    own_files: &OwnFiles,
 ) -> Option<Failure> {
     let difference = case
         .output()
         .and_then(|expected| find_difference(expected, stdout, case.is_binary));
     let is_status_right = case.status.is_some_and(|expected| expected.accepts(status));
 
-    let panic = find_panic(stderr).filter(|_| status == PANIC_STATUS);
+    let panics = find_panics(stderr);
+    let panic = panics.last().copied().filter(|_| status == PANIC_STATUS);
 
     // Report the first of these faults that applies: a panic, a wrong status, a wrong output.
     //
@@ -54,24 +64,38 @@ pub(super) fn find_failure(
     // error.
     //
     // An incomplete case, which lacks an expected result, always fails.
-    let detail = if let Some((message, place)) = panic
+    let (detail, reason) = if let Some((message, place)) = panic
         && (!is_status_right || is_placeholder(message))
     {
-        format!("panicked: {} ({})", clip(message), clip(place))
+        // After `handle.join().unwrap()`, the cause is the panic of the other thread.
+        let (message, place) = if is_consequence(message) {
+            panics[0]
+        } else {
+            (message, place)
+        };
+        let detail = format!("panicked: {} ({})", clip(message), clip(place));
+        (
+            detail,
+            Some(reasons::of_panic(&clip(message), place, own_files)),
+        )
     } else if let Some(expected) = case.status
         && !is_status_right
     {
-        describe_status(status, expected)
+        (
+            describe_status(status, expected),
+            Some(explain_status(status, expected)),
+        )
     } else if difference.is_some() {
         return difference;
     } else if case.is_complete() {
         return None;
     } else {
-        NO_ANSWER.to_owned()
+        (NO_ANSWER.to_owned(), None)
     };
 
     Some(Failure {
         detail,
+        reason,
         ..difference.unwrap_or_default()
     })
 }
@@ -85,10 +109,23 @@ fn describe_status(status: i32, expected: Status) -> String {
     format!("the program exited with status {status} instead of {expected}")
 }
 
-/// Finds the last panic in `stderr`. Returns the first line of the panic's message, and its place
+fn explain_status(status: i32, expected: Status) -> Reason {
+    let expected = match expected {
+        Status::Success => msg!("case-status", status = "0"),
+        Status::Failed => msg!("case-error-status"),
+        Status::Code(code) => msg!("case-status", status = code.to_string()),
+    };
+    Reason::new(expected, msg!("case-status", status = status.to_string()))
+}
+
+/// Returns the panics in `stderr`, in order. Each has the first line of its message, and its place
 /// in the form `src/main.rs:7`.
-fn find_panic(stderr: &str) -> Option<(&str, &str)> {
-    let (_, report) = stderr.rsplit_once(" panicked at ")?;
+fn find_panics(stderr: &str) -> Vec<(&str, &str)> {
+    let reports = stderr.split(" panicked at ").skip(1);
+    reports.filter_map(parse_panic).collect()
+}
+
+fn parse_panic(report: &str) -> Option<(&str, &str)> {
     let (with_column, message) = report.split_once(":\n")?;
     let (place, _) = with_column.rsplit_once(':')?;
     Some((message.lines().next()?, place))
@@ -111,11 +148,42 @@ fn find_difference(expected: &[u8], actual: &[u8], is_binary: bool) -> Option<Fa
         }
         _ => 0,
     };
+    let describe = |lines| describe_line(lines, equal_lines, equal_chars, is_binary);
     Some(Failure {
         detail: format!("the output differs in line {}", equal_lines + 1),
+        reason: Some(Reason::new(describe(&expected), describe(&actual))),
         expected: excerpt(&expected, equal_lines, equal_chars),
         actual: excerpt(&actual, equal_lines, equal_chars),
     })
+}
+
+/// Quotes the line of an output in which it first differs from another output. `row` and `column`
+/// give the place of the difference among the `lines`, and count from 0.
+fn describe_line(lines: &[Vec<u8>], row: usize, column: usize, is_binary: bool) -> Message {
+    let number = (row + 1).to_string();
+    let Some(bytes) = lines.get(row) else {
+        return msg!("case-no-line", number = number);
+    };
+
+    // Only in binary output can the difference be in the line break.
+    let line = from_difference(bytes, column);
+    let shown = if is_binary { &line } else { line.trim_end() };
+    msg!(
+        "case-line",
+        number = number,
+        text = format!("{:?}", clip(shown))
+    )
+}
+
+/// Returns a `line` that differs from another line at `column`. The start of a long line is
+/// dropped, so that clipping cannot hide the difference.
+fn from_difference(line: &[u8], column: usize) -> String {
+    let text = String::from_utf8_lossy(line);
+    if column < MAX_LINE_CHARS / 4 {
+        return text.into_owned();
+    }
+    let rest: String = text.chars().skip(column - CONTEXT_CHARS).collect();
+    format!("{OMISSION}{rest}")
 }
 
 /// Splits `output` into lines, each with its line break.
@@ -150,13 +218,7 @@ fn excerpt(lines: &[Vec<u8>], row: usize, column: usize) -> String {
 
     let mut text = String::new();
     for (index, bytes) in lines.iter().enumerate().skip(first).take(MAX_LINES) {
-        let mut line = String::from_utf8_lossy(bytes).into_owned();
-        // Drop the start of a long line, so that clipping cannot hide the difference.
-        if index == row && column >= MAX_LINE_CHARS / 4 {
-            let rest: String = line.chars().skip(column - CONTEXT_CHARS).collect();
-            line = format!("{OMISSION}{rest}");
-        }
-
+        let line = from_difference(bytes, if index == row { column } else { 0 });
         match line.strip_suffix('\n') {
             Some(content) => text += &format!("{}\n", clip(content)),
             None => text += &clip(&line),

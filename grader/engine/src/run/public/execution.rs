@@ -33,6 +33,16 @@ pub(super) enum DiskUse {
     HostFull,
 }
 
+/// The way in which a test that ran to its end has failed.
+pub(super) enum Fault {
+    /// The test panicked with `message` at `place`, such as `src/lib.rs:7`.
+    Panicked { message: String, place: String },
+    /// The test should panic, but did not or had another message. This is libtest's note.
+    WrongPanic(String),
+    /// The test returned this error.
+    Returned(String),
+}
+
 /// One finished process of a public check.
 pub struct Execution {
     pub(super) outcome: Outcome,
@@ -196,6 +206,21 @@ impl Execution {
             TestResult::Unavailable => (Verdict::NotCompiled, panic),
             TestResult::Failed => (Verdict::Failed, self.describe_failure(panic)),
         }
+    }
+
+    /// Returns the fault of a test whose verdict is `Failed`, if that is known.
+    pub(super) fn fault(&self) -> Option<Fault> {
+        let reply = self.reply.as_ref()?;
+        if let Some(note) = self.should_panic_note() {
+            return Some(Fault::WrongPanic(note));
+        }
+        if reply.place.is_empty() {
+            return self.returned_error().map(Fault::Returned);
+        }
+        Some(Fault::Panicked {
+            message: truncate(&reply.message),
+            place: reply.place.clone(),
+        })
     }
 
     /// Returns whether the test ended with the panic of rstest's or ntest's `#[timeout]`.

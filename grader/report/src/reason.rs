@@ -1,0 +1,233 @@
+//! Tells why a check failed, in the same labelled rows for every kind of check and every format.
+//!
+//! ```text
+//! rule:     any list is handled.
+//! call:     any_list(&[])
+//! expected: None
+//! actual:   panicked: called `Option::unwrap()` on a `None` value
+//! at:       src/lib.rs:3
+//! ```
+
+use anstyle::Style;
+
+use moulinette_model::locale::{tr, translate_stored};
+use moulinette_model::reason::Reason;
+use moulinette_model::run_results::{CheckRecord, Measurement};
+use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::CheckScore;
+
+use super::escape;
+use super::page::{PLAIN, Page};
+
+mod budget;
+
+/// The meaning of a row.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Label {
+    /// The author's sentence.
+    Rule,
+    Call,
+    Expected,
+    Actual,
+    /// The left value of a failed assertion.
+    Left,
+    /// The right value of a failed assertion.
+    Right,
+    /// The figures of a budget.
+    Measured,
+    /// The line in the student's code.
+    Location,
+    /// The line in the test.
+    Test,
+    /// The row continues the previous row.
+    Continued,
+    /// The row describes a turn that a thread took in a race, and shows no label.
+    Turn,
+    /// The row is a remark that shows no label.
+    Remark,
+}
+
+/// One line of the reason for a failure.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Row {
+    pub(crate) label: Label,
+    /// The escaped text.
+    pub(crate) text: String,
+}
+
+/// The facts about one check from which its rows are made.
+pub(crate) struct Facts<'c> {
+    summary: &'c str,
+    verdict: Verdict,
+    /// The explanation as one text, which is shown if there is no `reason`.
+    detail: &'c str,
+    reason: Option<&'c Reason>,
+    /// The number of a lint's findings.
+    findings: usize,
+    measurement: Option<&'c Measurement>,
+}
+
+impl Label {
+    /// Returns the label in the current language, with its colon. Some labels are empty.
+    pub(crate) fn text(self) -> String {
+        match self {
+            Self::Rule => tr!("label-rule"),
+            Self::Call => tr!("label-call"),
+            Self::Expected => tr!("label-expected"),
+            Self::Actual => tr!("label-actual"),
+            Self::Left => tr!("label-left"),
+            Self::Right => tr!("label-right"),
+            Self::Measured => tr!("label-measured"),
+            Self::Location => tr!("label-location"),
+            Self::Test => tr!("label-test"),
+            Self::Continued | Self::Turn | Self::Remark => String::new(),
+        }
+    }
+}
+
+impl Row {
+    /// Returns the row as a line of plain text. The texts of labelled rows line up.
+    pub(crate) fn line(&self) -> String {
+        match self.label {
+            Label::Turn | Label::Remark => self.text.clone(),
+            label => format!("{:9} {}", label.text(), self.text),
+        }
+    }
+
+    /// Returns the style of the row in a terminal. `outcome` is the style of the verdict.
+    pub(crate) fn style(&self, outcome: Style) -> Style {
+        match self.label {
+            Label::Rule | Label::Call | Label::Measured | Label::Test => PLAIN,
+            _ => outcome,
+        }
+    }
+}
+
+impl<'c> Facts<'c> {
+    /// Collects the facts about a check of a scorecard, whose timing block has the `measurement`.
+    pub(crate) fn of_score(check: &'c CheckScore, measurement: Option<&'c Measurement>) -> Self {
+        Self {
+            summary: &check.summary,
+            verdict: check.verdict,
+            detail: message(check),
+            reason: check.reason.as_deref(),
+            findings: check.findings.len(),
+            measurement,
+        }
+    }
+
+    /// Collects the facts about a check that has just run, without the author's sentence.
+    pub(crate) fn of_record(record: &'c CheckRecord) -> Self {
+        Self {
+            summary: "",
+            verdict: record.verdict,
+            detail: &record.detail,
+            reason: record.reason.as_deref(),
+            findings: record.findings.len(),
+            measurement: record.measurement.as_ref(),
+        }
+    }
+
+    /// Returns the rows that tell the outcome of the check, in the current language.
+    pub(crate) fn rows(&self) -> Vec<Row> {
+        let mut rows = Vec::new();
+        let own_rule = self.reason.and_then(|reason| reason.rule.as_deref());
+
+        // The summary of a lint is its expected outcome in English.
+        let is_summary_expected = self.findings > 0 && self.reason.is_some();
+        if !is_summary_expected {
+            add(&mut rows, Label::Rule, own_rule.unwrap_or(self.summary));
+        }
+
+        let measurement = self
+            .measurement
+            .filter(|it| budget::explains(it, self.verdict));
+        if let Some(reason) = self.reason {
+            add_reason(&mut rows, reason);
+        } else if let Some(measurement) = measurement {
+            add(&mut rows, Label::Expected, &budget::expected(measurement));
+            add(&mut rows, Label::Actual, &budget::actual(measurement));
+            add(&mut rows, Label::Measured, &budget::figures(measurement));
+        } else if self.findings == 0 {
+            add_detail(&mut rows, self.verdict, self.detail);
+        }
+
+        if self.findings > 0 && self.verdict == Verdict::Failed {
+            let count = tr!("lint-findings", count = self.findings);
+            add(&mut rows, Label::Actual, &count);
+        }
+        rows
+    }
+}
+
+/// Returns the explanation of `check` as one English text.
+pub(crate) fn message(check: &CheckScore) -> &str {
+    match &check.counterexample {
+        Some(example) => &example.violation,
+        None => &check.detail,
+    }
+}
+
+/// Returns `rows` as lines of plain text.
+pub(crate) fn lines(rows: &[Row]) -> Vec<String> {
+    rows.iter().map(Row::line).collect()
+}
+
+/// Writes `rows` in full to a terminal page. `outcome` is the style of the verdict.
+pub(crate) fn write(page: &mut Page, indent: usize, outcome: Style, rows: &[Row]) {
+    for row in rows {
+        page.excerpt(indent, row.style(outcome), &row.line(), usize::MAX);
+    }
+}
+
+/// Adds a row for each line of `text`, of which only the first shows `label`. Empty text adds
+/// nothing.
+pub(crate) fn add(rows: &mut Vec<Row>, mut label: Label, text: &str) {
+    for text in escape::lines(text) {
+        rows.push(Row { label, text });
+        if !matches!(label, Label::Turn | Label::Remark) {
+            label = Label::Continued;
+        }
+    }
+}
+
+fn add_reason(rows: &mut Vec<Row>, reason: &Reason) {
+    add(rows, Label::Call, &reason.call);
+    if let Some(expected) = &reason.expected {
+        add(rows, Label::Expected, &translate_stored(expected));
+    }
+    if let Some(actual) = &reason.actual {
+        add(rows, Label::Actual, &translate_stored(actual));
+    }
+    if let Some([left, right]) = &reason.compared {
+        add(rows, Label::Left, left);
+        add(rows, Label::Right, right);
+    }
+
+    if let Some(location) = &reason.location {
+        add(rows, Label::Location, &location.to_string());
+    }
+    if let Some(location) = &reason.test_location {
+        add(rows, Label::Test, &location.to_string());
+    }
+    for turn in &reason.turns {
+        add(rows, Label::Turn, turn);
+    }
+}
+
+/// Adds the rows of a check that has only a `detail`. The `verdict` then says what was expected.
+fn add_detail(rows: &mut Vec<Row>, verdict: Verdict, detail: &str) {
+    let expected = match verdict {
+        _ if detail.is_empty() => return,
+        Verdict::TimedOut => tr!("expected-in-time"),
+        Verdict::Crashed => tr!("expected-no-crash"),
+        Verdict::Exhausted => tr!("expected-within-limits"),
+        Verdict::NotCompiled => tr!("expected-compiles"),
+        // This includes the wrong answers in a scorecard of version 1.1.
+        Verdict::Passed | Verdict::Failed | Verdict::NotRun | Verdict::Inconclusive => {
+            return add(rows, Label::Remark, detail);
+        }
+    };
+    add(rows, Label::Expected, &expected);
+    add(rows, Label::Actual, detail);
+}
