@@ -39,6 +39,7 @@ mod skipped;
 mod toolchains;
 mod units;
 mod weeks;
+mod work_files;
 
 /// Files by relative path.
 pub type Files<'a> = &'a [(&'a str, &'a str)];

@@ -55,6 +55,7 @@ mod summary;
 mod tests_crate;
 mod tests_folder;
 mod trial;
+mod work_in_tests;
 
 use counts::Counts;
 pub use error::{

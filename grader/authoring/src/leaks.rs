@@ -8,7 +8,7 @@
 //! `passages` cuts a solution into the texts to search for. The solutions of the course's other
 //! exercises are searched for too.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
 
@@ -131,7 +131,7 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
     }
 
     let id = &package.exercise.id;
-    let solution = CrateCode::read(course, &format!("reference/{id}"), &package.suite);
+    let solution = CrateCode::of_solution(course, id, &package.suite);
 
     // List the files that students get. `published.searched` has the files to search. Texts that
     // were written for students, such as the starter's code, are not among them.
@@ -163,6 +163,27 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
     leaks
 }
 
+/// Returns whether `text` has a passage of the Rust files of a `solution` that none of the
+/// `starter`'s files has. Both maps are by path in the crate.
+pub(crate) fn quotes_solution(
+    text: &[u8],
+    solution: &BTreeMap<String, String>,
+    starter: &BTreeMap<String, Vec<u8>>,
+) -> bool {
+    let mut passages = Passages::default();
+    for (path, code) in solution {
+        if path.starts_with("src/") || starter.contains_key(path) {
+            passages.add_code(path, code);
+        }
+    }
+
+    let mut found = passages.find(&normalize(text));
+    for bytes in starter.values() {
+        found = &found - &passages.find(&normalize(bytes));
+    }
+    !found.is_empty()
+}
+
 /// Returns the exercises other than `package` whose solution has a piece of text in common with
 /// `published`, the files of `package` that students get.
 ///
@@ -176,8 +197,12 @@ fn find_similar(course: &Course, package: &Package, published: &Published<'_>) -
         if id == package.exercise.id.as_str() {
             continue;
         }
-        for (path, bytes) in course.below(&format!("reference/{id}/src")) {
-            if path.ends_with(".rs") {
+        let folder = format!("reference/{id}/");
+        for (location, bytes) in course.below(&folder) {
+            // Students may write code in a test file that the starter has too.
+            let path = &location[folder.len()..];
+            let is_in_starter = || course.bytes(&format!("templates/{id}/{path}")).is_some();
+            if path.ends_with(".rs") && (path.starts_with("src/") || is_in_starter()) {
                 pieces.add_pieces(&id, bytes);
             }
         }
@@ -273,8 +298,7 @@ impl Search {
     /// A passage is public if the starter, the tests or the statement of either exercise has it,
     /// since a starter may build on the answer to an earlier exercise.
     fn for_other(course: &Course, other: &Package, published: &Published<'_>) -> Self {
-        let folder = format!("reference/{}", other.exercise.id);
-        let solution = CrateCode::read(course, &folder, &other.suite);
+        let solution = CrateCode::of_solution(course, &other.exercise.id, &other.suite);
         let of_other = Published::collect(course, other, &solution, None);
         let passages = cut_solution(other, &solution, &of_other);
 

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use moulinette_course::Course;
 use moulinette_course::source_edit::{Patch, patch};
 use moulinette_course::suite::Suite;
+use moulinette_model::ids::ExerciseId;
 use moulinette_submission::cfg::{Cfg, host_triple};
 use moulinette_submission::modules;
 
@@ -64,5 +65,14 @@ impl CrateCode {
             }
         }
         split
+    }
+
+    /// Reads the code of the exercise `id`'s solution: its `src/`, and its work in test files.
+    pub fn of_solution(course: &Course, id: &ExerciseId, suite: &Suite) -> Self {
+        let mut solution = Self::read(course, &format!("reference/{id}"), suite);
+        for (path, file) in &suite.test_work.files {
+            solution.code.insert(path.clone(), file.code.clone());
+        }
+        solution
     }
 }

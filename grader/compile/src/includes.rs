@@ -1,6 +1,7 @@
 //! Builds the reference with its tests, and records the files that the compiler reads for each.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -23,6 +24,8 @@ pub struct Includes {
     pub generated: BTreeSet<String>,
     /// The names of the variables that `env!` and `option_env!` ask for.
     pub variables: BTreeSet<String>,
+    /// For a single call, the name of the program that it writes.
+    output: Option<OsString>,
 }
 
 /// The test programs of the reference, with the files and variables that the compiler read for the
@@ -37,6 +40,8 @@ pub struct Built {
     pub public: Includes,
     /// The files and variables that the compiler read for the secret tests.
     pub secret: Includes,
+    /// The files that the compiler read for each test program, by its index in the listing.
+    pub files_by_program: BTreeMap<usize, BTreeSet<String>>,
 }
 
 /// Builds all tests of the exercise with the reference, and records which files and environment
@@ -66,10 +71,12 @@ pub fn of_reference(context: &Context) -> Result<Built, PrepareError> {
     // `program.root` is that folder.
     let suite = &package.suite;
     let mut is_secret_by_copy = BTreeMap::new();
+    let mut index_by_name = BTreeMap::new();
     for (index, program) in programs.tests.iter().flat_map(|tests| &tests.programs) {
         if let Ok(program) = program {
             let is_secret = suite.is_secret(&suite.listing.programs[*index]);
             is_secret_by_copy.insert(program.root.clone(), is_secret);
+            index_by_name.insert(program.path.file_name().map(OsStr::to_owned), *index);
         }
     }
 
@@ -78,8 +85,14 @@ pub fn of_reference(context: &Context) -> Result<Built, PrepareError> {
         solution: Includes::default(),
         public: Includes::default(),
         secret: Includes::default(),
+        files_by_program: BTreeMap::new(),
     };
     for (copy, includes) in recorder.into_calls() {
+        if let Some(index) = index_by_name.get(&includes.output) {
+            let files = built.files_by_program.entry(*index).or_default();
+            files.extend(includes.files.iter().cloned());
+        }
+
         match is_secret_by_copy.get(&copy) {
             Some(false) => built.public.extend(includes),
             Some(true) => built.secret.extend(includes),
@@ -156,13 +169,16 @@ impl<'a> Recorder<'a> {
     /// Records the files and environment variables that one compiler call read. `dep_info` is the
     /// compiler's list of them: a Makefile with a rule `PATH:` for each file, and a comment `#
     /// env-dep:NAME=VALUE` for each variable.
-    fn record(&self, dep_info: &str) {
+    fn record(&self, job: &Job, dep_info: &str) {
         let out_dir = self.context.kit.generated.as_deref();
 
         // Each subfolder of `self.directory` is a copy of the Cargo package. `copy` becomes the
         // folder of the copy that this call compiled.
         let mut copy = None;
-        let mut includes = Includes::default();
+        let mut includes = Includes {
+            output: output_name(job),
+            ..Includes::default()
+        };
         for line in dep_info.lines() {
             if let Some(variable) = line.strip_prefix("# env-dep:") {
                 let name = variable.split('=').next().unwrap_or(variable);
@@ -200,7 +216,7 @@ impl Sandbox for Recorder<'_> {
         }
 
         let outcome = self.context.sandbox().run(&with_dep_info(job))?;
-        self.record(&String::from_utf8_lossy(&outcome.stdout));
+        self.record(job, &String::from_utf8_lossy(&outcome.stdout));
         Ok(outcome)
     }
 
@@ -232,6 +248,16 @@ fn with_dep_info(job: &Job) -> Job {
         printing.args.push("--emit=dep-info=-".into());
     }
     printing
+}
+
+/// Returns the name of the program that a compiler `job` links, if the job links one.
+fn output_name(job: &Job) -> Option<OsString> {
+    job.args.iter().find_map(|argument| {
+        let argument = argument.to_str()?;
+        let linked = argument.split_once("link=").map(|(_, path)| path);
+        let path = argument.strip_prefix("-o").or(linked)?;
+        Path::new(path).file_name().map(OsStr::to_owned)
+    })
 }
 
 /// Returns `path` relative to `folder`, or `None` if it leads outside.

@@ -191,6 +191,8 @@ impl Linter<'_> {
         let has_unit_tests = programs.any(|program| {
             !matches!(program.kind, TargetKind::Test | TargetKind::Doc) && !program.tests.is_empty()
         });
+        let has_work_files = !self.builder.suite.work_files.is_empty();
+        let has_unit_tests = has_unit_tests || has_work_files;
         let has_budgets = !self.context.package.exercise.budgets.is_empty();
 
         let builds = [

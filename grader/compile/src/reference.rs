@@ -40,6 +40,7 @@ pub fn starter(course: &Course, package: &Package) -> Sources {
 /// Returns the files of the course's crate in the folder `PART/ID` in the form of a submission.
 /// `part` is `reference` or `templates`, and `ID` is the exercise of `package`. The files in
 /// `tests/` count as data (`assets`) and not as code, so that the crate can still include them.
+/// Only the files there in which students write code count as code.
 fn sources_below(course: &Course, package: &Package, part: &str) -> Sources {
     let root = format!("{part}/{}/", package.exercise.id);
     let mut sources = Sources::default();
@@ -53,9 +54,11 @@ fn sources_below(course: &Course, package: &Package, part: &str) -> Sources {
             continue;
         }
 
+        let suite = &package.suite;
+        let is_work = suite.work_files.contains(path) || suite.test_work.files.contains_key(path);
         if path == student_manifest::FILE {
             sources.manifest = Some(to_text(bytes));
-        } else if path.ends_with(".rs") && top_level != "tests" {
+        } else if path.ends_with(".rs") && (top_level != "tests" || is_work) {
             sources.files.insert(path.to_owned(), to_text(bytes));
         } else {
             sources.assets.insert(path.to_owned(), bytes.to_vec());

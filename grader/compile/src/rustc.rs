@@ -41,6 +41,7 @@ mod restrictions;
 mod self_test;
 mod test_program;
 mod unit_tests;
+mod work_tests;
 
 pub use error::{BuildError, NotCompiled};
 pub use integration_test::TestRejected;

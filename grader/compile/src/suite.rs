@@ -39,7 +39,8 @@ pub(super) fn selected(suite: &Suite, scope: &Scope) -> BTreeSet<usize> {
     if has_all_tests {
         for (index, listed) in suite.listing.programs.iter().enumerate() {
             // Examples that are not tests have `ignore`, so cargo does not compile them either.
-            let must_compile = listed.tests.is_empty() && listed.kind != TargetKind::Doc;
+            let must_compile =
+                listed.tests.is_empty() && listed.kind != TargetKind::Doc && !listed.needs_secrets;
             if must_compile && has_sources(suite, listed) {
                 indices.insert(index);
             }
@@ -122,10 +123,11 @@ fn check_listing_is_current(
     listed: &Listed,
     program: &TestProgram,
 ) -> Result<(), BuildError> {
+    let suite = &context.package.suite;
     let unlisted = program
         .listed
         .iter()
-        .find(|name| !listed.tests.contains(name));
+        .find(|name| suite.tests_of_target(listed).all(|known| known != *name));
     if let Some(name) = unlisted
         && reference::is_reference(context, admitted)
     {
@@ -158,11 +160,15 @@ pub(super) fn build_one(
             .map_err(|source| BuildError::Write { path, source })?;
     }
 
+    let is_secret = builder.suite.is_secret(listed);
     match listed.kind {
         TargetKind::Lib | TargetKind::Bin => {
             builder.unit_test_program(admitted, crates, target, listed)
         }
-        TargetKind::Test => builder.test_program(admitted, crates, target),
+        TargetKind::Test if builder.suite.work_roots.contains(&target.path) => {
+            builder.work_test_program(admitted, crates, target, is_secret)
+        }
+        TargetKind::Test => builder.test_program(admitted, crates, target, is_secret),
         TargetKind::Doc => builder.doctest_program(admitted, crates, listed),
     }
 }

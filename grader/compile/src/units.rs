@@ -7,16 +7,25 @@
 //!    any of the solution.
 //! 2. When a submission is graded, a [`Merge`] blanks the student's own tests and includes the
 //!    course's in the modules that a [`Placement`] has chosen.
+//!
+//! An integration test in whose files students write code is joined with that code by a
+//! [`WorkMerge`].
 
+mod counterpart;
 mod extract;
 mod item_layout;
 mod merge;
 mod own_imports;
 mod placement;
+mod transplant;
+mod work_files;
 
 pub use extract::{ExtractError, check_complete, extract};
 pub use merge::{Merge, Merged, clean, missing_module};
 pub use placement::Placement;
+pub use transplant::{replace_tests, starter_with_tests};
+pub use work_files::is_submitted_work;
+pub(crate) use work_files::{MergedWork, WorkMerge};
 
 #[cfg(test)]
 mod tests;

@@ -243,7 +243,7 @@ fn group_files(course: &Course, folder: &str) -> Result<Vec<Case>, Diagnostic> {
 
         let case = cases.entry(name).or_insert_with(|| Case {
             name: name.to_owned(),
-            is_secret: layout::is_secret(name),
+            is_secret: crate::file_path::is_in_secret_folder(name),
             ..Case::default()
         });
 

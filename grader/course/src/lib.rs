@@ -53,6 +53,7 @@ pub mod portable_manifest;
 pub mod skeleton;
 pub mod source_edit;
 pub mod suite;
+pub mod test_work;
 pub mod testing;
 pub mod translation;
 

@@ -73,6 +73,10 @@ pub struct Listed {
     /// tests used may remain.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_partial: bool,
+    /// Whether these tests need a file in a secret folder, and are therefore secret. The other tests
+    /// of the same target then have a record of their own.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_secrets: bool,
 }
 
 impl Listing {

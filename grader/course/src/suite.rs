@@ -10,8 +10,9 @@ use serde::{Deserialize, Serialize};
 
 use super::cases::Case;
 use super::diagnostic::Diagnostic;
-use super::extracted::Example;
+use super::extracted::{Example, UnitTests};
 use super::listing::{Listed, Listing, TargetKind};
+use super::test_work::{CrateFiles, TestWork};
 use super::{Course, discovery};
 use moulinette_model::advise;
 use moulinette_model::cargo_config::CargoConfig;
@@ -33,9 +34,6 @@ pub use places::Places;
 
 /// The path of `spec.rs` in a crate.
 const SPEC: &str = "tests/spec.rs";
-
-/// The contents of a crate's files, by path in the crate.
-type CrateFiles<'a> = BTreeMap<&'a str, &'a [u8]>;
 
 /// The tests of one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,6 +64,20 @@ pub struct Suite {
     /// submission's copy. If the submission has none, tests see the starter's copy.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub work: BTreeSet<String>,
+    /// The paths of the files of integration tests in which students write code. `files` has only
+    /// the course's part of such a file. See [`crate::test_work`].
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub work_files: BTreeSet<String>,
+    /// The root files of the integration tests that have one of the `work_files` as a module.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub work_roots: BTreeSet<String>,
+    /// The solution's code in the files of integration tests. Empty in a handout.
+    #[serde(skip)]
+    pub test_work: TestWork,
+    /// The `undecided` files that are below a secret folder and that the starter lacks. Students
+    /// never get these files, and a test that needs one is secret.
+    #[serde(skip)]
+    pub guarded: BTreeSet<String>,
     /// The files that tests use but do not get. Such a file is compiled into the solution and is
     /// missing from the starter, so publishing it would reveal a part of the solution.
     #[serde(skip)]
@@ -145,18 +157,35 @@ impl Suite {
     /// Reads the targets, files and cases of an exercise, but not its `tests.lock`. The suite's
     /// listing has only the digest that an up-to-date `tests.lock` must have.
     pub(super) fn unlisted(course: &Course, exercise: &Exercise) -> Result<Self, Diagnostic> {
-        let crates = files::Crates::read(course, exercise)?;
+        let mut crates = files::Crates::read(course, exercise)?;
 
         let mut suite = targets::read(course, exercise, &crates.reference)?;
+        crates.work = crates.find_test_work(&suite.targets);
+        suite.set_test_work(&crates.work, exercise);
         suite.optional_fields = exercise.tests.optional_fields;
         suite.cargo = exercise.cargo.clone();
         suite.undecided = crates.undecided(&suite.targets);
+        suite.guarded = suite.undecided.clone();
+        suite.guarded.retain(|path| crates.is_guarded(path));
         suite.has_build_script = exercise.generated;
         suite.files = crates.select_files(&suite.targets, &suite.undecided)?;
-        suite.secret = crates.select_secrets(&suite.files, &BTreeSet::new())?;
+        suite.secret = crates.select_secrets(&suite.files, &crates.secret_roots(&suite))?;
         suite.read_cases(course, &exercise.id)?;
         suite.listing.digest = crates.listing_digest(&suite);
         Ok(suite)
+    }
+
+    /// Records the `work` that students do in the files of integration tests.
+    fn set_test_work(&mut self, work: &TestWork, exercise: &Exercise) {
+        self.test_work = work.clone();
+        self.work_roots = work.programs.keys().cloned().collect();
+
+        // Students are not told the names of the files that only the solution has.
+        for (path, file) in &work.files {
+            if file.tests.is_some() || exercise.starter.files.contains_key(path) {
+                self.work_files.insert(path.clone());
+            }
+        }
     }
 
     /// Reads the tests of an exercise. Returns the suite, and the check of each graded test.
@@ -187,7 +216,8 @@ impl Suite {
 
         // Load the files of the reference and the starter. Files that are part of the solution must
         // not reach students, even if tests use them.
-        let crates = files::Crates::read(course, exercise)?;
+        let mut crates = files::Crates::read(course, exercise)?;
+        crates.work = suite.test_work.clone();
         suite.withhold_solution(&crates);
 
         // `suite.undecided` has the reference's files that students get only if a test uses them.
@@ -196,7 +226,10 @@ impl Suite {
         let used = &suite.listing.files;
         let kept = &used.of_tests() & &suite.undecided;
         suite.files = crates.select_files(&suite.targets, &kept)?;
-        suite.secret = crates.select_secrets(&suite.files, &used.secret)?;
+
+        let mut secret = &used.secret | &suite.guarded;
+        secret.extend(crates.secret_roots(&suite));
+        suite.secret = crates.select_secrets(&suite.files, &secret)?;
 
         // A case may omit its expected output, which is then the reference's output from
         // `tests.lock`. Fill these in. Then fail if students would get a copy of a secret case's
@@ -221,6 +254,8 @@ impl Suite {
     /// others in `self.withheld`.
     fn withhold_solution(&mut self, crates: &files::Crates<'_>) {
         self.work = crates.work(&self.targets, &self.listing.files);
+        self.work.extend(self.test_work.files.keys().cloned());
+        self.work.extend(self.test_work.included.iter().cloned());
         self.withheld = crates.withheld(&self.listing.files);
 
         let private = &self.work | &self.withheld;
@@ -265,6 +300,8 @@ impl Suite {
                 let listed = &mut self.listing.programs[index];
                 listed.tests.clear();
                 listed.ignored.clear();
+                listed.examples.clear();
+                listed.unit_tests = UnitTests::default();
             }
         }
 
@@ -295,6 +332,10 @@ impl Suite {
                 .examples
                 .retain(|example| self.grades_example(example));
         }
+
+        reduced
+            .work
+            .retain(|path| self.work_files.contains(path) || !self.test_work.contains(path));
 
         // The answer to a secret or skipped case must not be published.
         let answers = &mut reduced.listing.answers;
@@ -417,10 +458,22 @@ impl Suite {
             .find(|target| target.kind == kind && target.name == listed.target)
     }
 
-    /// Returns whether the root file of a test program is secret.
+    /// Returns whether a test program is secret, because it needs a secret file or its root file is
+    /// one.
     pub fn is_secret(&self, listed: &Listed) -> bool {
-        self.target(listed)
-            .is_some_and(|target| self.secret.contains(&target.path))
+        let has_secret_root = self
+            .target(listed)
+            .is_some_and(|target| self.secret.contains(&target.path));
+        listed.needs_secrets || has_secret_root
+    }
+
+    /// Returns the paths of all tests of the cargo target that `listed` is built from. A target has
+    /// two records if only some of its tests are secret.
+    pub fn tests_of_target<'s>(&'s self, listed: &'s Listed) -> impl Iterator<Item = &'s String> {
+        let records = self.listing.programs.iter();
+        records
+            .filter(|other| other.kind == listed.kind && other.target == listed.target)
+            .flat_map(|other| &other.tests)
     }
 
     /// Returns the test of a public check.

@@ -122,6 +122,9 @@ pub struct TestSettings {
     /// the student's work. Tests see the submission's own copies of these files.
     #[serde(skip)]
     pub own_files: Vec<String>,
+    /// The paths of the files of integration tests in which students write code.
+    #[serde(skip)]
+    pub work_files: Vec<String>,
     /// Whether the exercise has a folder of cases. Its programs may then call `std::process::exit`.
     #[serde(skip)]
     pub has_cases: bool,
@@ -144,6 +147,7 @@ impl Default for TestSettings {
             secret: Vec::new(),
             data: Vec::new(),
             own_files: Vec::new(),
+            work_files: Vec::new(),
             has_cases: false,
             optional_fields: false,
             skip: BTreeMap::new(),

@@ -7,7 +7,6 @@ use moulinette_course::module_tree::other_module_file;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
-use moulinette_model::starter::Starter;
 use moulinette_model::text::list_first;
 
 /// The files and folders at the top of a Cargo package that are not part of its library or its
@@ -26,9 +25,10 @@ impl Sources {
         !self.uploaded_as.is_empty()
     }
 
-    /// Adds the files of `starter` that a partial upload lacks. A whole crate stays as it is.
-    pub fn complete(&mut self, starter: &Starter) {
-        for path in self.lacking(starter) {
+    /// Adds the files of the starter that a partial upload lacks. A whole crate stays as it is.
+    pub fn complete(&mut self, exercise: &Exercise) {
+        let starter = &exercise.starter;
+        for path in self.lacking(exercise) {
             let bytes = &starter.files[path];
             let text = || String::from_utf8_lossy(bytes).replace("\r\n", "\n");
             if path == student_manifest::FILE {
@@ -49,7 +49,7 @@ impl Sources {
             return None;
         }
 
-        let from_starter = self.list_supplied_files(&exercise.starter);
+        let from_starter = self.list_supplied_files(exercise);
         Some(msg!(
             "note-completed",
             exercise = exercise.id.as_str(),
@@ -72,16 +72,16 @@ impl Sources {
         uploaded
     }
 
-    /// Returns the paths, in backticks, of the source files that `starter` supplies for a partial
+    /// Returns the paths, in backticks, of the source files that the starter supplies for a partial
     /// upload. If there are no such files, the list consists of a dash.
-    fn list_supplied_files(&self, starter: &Starter) -> Vec<String> {
+    fn list_supplied_files(&self, exercise: &Exercise) -> Vec<String> {
         // The files in the same folder as an uploaded file come first, because the student may have
         // forgotten to upload one of them.
         let is_beside_upload = |path: &str| {
             let mut uploaded = self.uploaded_as.keys();
             uploaded.any(|other| parent(other) == parent(path))
         };
-        let mut paths = self.lacking(starter);
+        let mut paths = self.lacking(exercise);
         paths.sort_by_key(|path| !is_beside_upload(path));
 
         let mut supplied = Vec::new();
@@ -96,11 +96,12 @@ impl Sources {
         supplied
     }
 
-    /// Returns the paths of the files that `starter` must supply for a partial upload.
+    /// Returns the paths of the files that the starter must supply for a partial upload.
     ///
     /// A file that the student uploaded is never supplied, even if the upload is unreadable or has
     /// the module in its other form (`list/mod.rs` for `list.rs`).
-    fn lacking<'s>(&self, starter: &'s Starter) -> Vec<&'s str> {
+    fn lacking<'s>(&self, exercise: &'s Exercise) -> Vec<&'s str> {
+        let starter = &exercise.starter;
         if !self.is_partial() {
             return Vec::new();
         }
@@ -110,14 +111,16 @@ impl Sources {
         let mut paths: Vec<&str> = starter.files.keys().map(String::as_str).collect();
         paths.retain(|path| {
             let is_moved = other_module_file(path).is_some_and(|other| is_uploaded(&other));
-            !is_outside_build(path) && !is_uploaded(path) && !is_moved
+            !is_outside_build(path, exercise) && !is_uploaded(path) && !is_moved
         });
         paths
     }
 }
 
-/// Returns whether the file at `path` lies outside the library and the programs of a Cargo package,
-/// as tests and examples do.
-pub(crate) fn is_outside_build(path: &str) -> bool {
-    OUTSIDE_BUILD.contains(&path.split('/').next().unwrap_or(path))
+/// Returns whether the file at `path` lies outside the code that students write for `exercise`, as
+/// examples and most tests do.
+pub(crate) fn is_outside_build(path: &str, exercise: &Exercise) -> bool {
+    let top_level = path.split('/').next().unwrap_or(path);
+    let is_work = exercise.tests.work_files.iter().any(|file| file == path);
+    OUTSIDE_BUILD.contains(&top_level) && !is_work
 }

@@ -95,7 +95,7 @@ impl Admitted {
 /// Only a procedural macro crate is refused. If the crate root is at another path than the exercise
 /// expects, the sources are admitted with a finding.
 pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
-    sources.complete(&exercise.starter);
+    sources.complete(exercise);
 
     let manifest = StudentManifest::read(&sources);
     if manifest.is_proc_macro() {

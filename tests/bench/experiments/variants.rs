@@ -14,6 +14,7 @@ use moulinette_authoring::verify::samples::to_sources;
 use moulinette_authoring::verify::{mutants, score_results};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
+use moulinette_course::test_work::TestWork;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
@@ -144,7 +145,8 @@ fn read(course: &Course, id: &ExerciseId, folder: &Path) -> Result<Vec<Variant>>
     let text = fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))?;
     let file: File =
         toml::from_str(&text).map_err(|error| format!("{}: {error}", path.display()))?;
-    let solution = to_sources(samples::files_in(course, id.as_str(), folder)?);
+    let files = samples::files_in(course, id.as_str(), folder)?;
+    let solution = to_sources(files, &TestWork::default());
 
     let mut variants = vec![Variant {
         name: "solution".to_owned(),

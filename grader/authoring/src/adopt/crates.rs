@@ -138,6 +138,12 @@ impl Crate {
         targets.map(|target| self.root(target)).collect()
     }
 
+    /// Returns the root files of the integration tests.
+    pub(super) fn test_roots(&self) -> Vec<String> {
+        let tests = self.package.targets.iter().filter(|it| it.is_test());
+        tests.map(|target| self.root(target)).collect()
+    }
+
     /// Returns whether both crates have the same files in `src/`.
     pub(crate) fn has_sources_of(&self, other: &Self) -> bool {
         let own_sources = read_files(&self.dir.join("src")).ok();

@@ -6,7 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Files;
+use super::crate_copy::is_test_file;
 use super::crates::Crate;
+use moulinette_course::test_work::TestWork;
 use moulinette_submission::cfg::{Cfg, host_triple};
 use moulinette_submission::modules::{self, Module};
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
@@ -25,7 +27,9 @@ pub(super) struct Differences {
     pub(super) changed_tests: BTreeMap<String, Vec<String>>,
     /// Whether the starter shows students any unit test.
     pub(super) shows_unit_tests: bool,
-    /// Whether the starter's library and programs differ from the solution's outside their tests.
+    /// Whether the solution has a Rust file in `tests/` that the starter lacks.
+    pub(super) adds_test_files: bool,
+    /// Whether the starter's code differs from the solution's outside the tests.
     pub(super) changes_code: bool,
     /// The names of the solution's items that its unit tests use, but that no file for students
     /// mentions.
@@ -35,8 +39,13 @@ pub(super) struct Differences {
 impl Differences {
     /// Compares the tests in the starter's files, `template`, with the tests in the solution's
     /// files, `reference`. The crate `solution` supplies the root files of both, such as
-    /// `src/lib.rs`.
-    pub(super) fn find(solution: &Crate, template: &Files, reference: &Files) -> Self {
+    /// `src/lib.rs`. `work` is the student's code in the test files.
+    pub(super) fn find(
+        solution: &Crate,
+        template: &Files,
+        reference: &Files,
+        work: &TestWork,
+    ) -> Self {
         // Students are shown the starter's tests, but are graded with the solution's tests.
         let shown = Items::read(solution, template);
         let graded = Items::read(solution, reference);
@@ -55,7 +64,10 @@ impl Differences {
                 || !changed_tests.is_empty(),
             changed_tests,
             shows_unit_tests,
-            changes_code: shown.code != graded.code,
+            adds_test_files: reference
+                .keys()
+                .any(|path| is_test_file(path) && !template.contains_key(path)),
+            changes_code: shown.code != graded.code || !work.files.is_empty(),
             unknown_items: unknown_items(&graded, &public_words(template, reference)),
         }
     }
@@ -88,10 +100,11 @@ fn changed_tests(
 
     let mut changed = BTreeMap::new();
     for (path, graded_text) in &graded_texts {
-        // Outside `tests/`, a file that belongs to no module is not compiled.
+        // Outside `tests/`, a file that belongs to no module is not compiled. In `tests/`, changed
+        // code beside the tests is the student's work, and is graded.
         let is_test_file = match holds_only_tests.get(path) {
             Some(is_test) => *is_test,
-            None if path.starts_with("tests/") => true,
+            None if path.starts_with("tests/") => false,
             None => continue,
         };
         let Some(shown_text) = shown_texts.get(path) else {

@@ -20,7 +20,7 @@ use super::settings::Settings;
 use super::starter_tests::StarterTests;
 use super::{
     AdoptError, Files, Inputs, cargo_config, cases, empty_starter, lint_settings, rename,
-    standalone_manifest,
+    standalone_manifest, work_in_tests,
 };
 use moulinette_course::skeleton;
 
@@ -28,6 +28,7 @@ mod copier;
 mod description;
 mod graded_tests;
 mod notes;
+mod shared_readme;
 
 use copier::Copier;
 use description::Description;
@@ -76,11 +77,14 @@ impl NewExercise {
         } else {
             empty_starter::of(&reference)
         };
+        description::add_missing_library(&mut template, &mut reference);
         let solution_files = reference.files.clone();
+        let work = work_in_tests::find(&pair.solution, &template.files, &solution_files);
 
         // 2. Give the reference the tests to grade. Those tests may import the solution by its own
         //    name, so the reference takes the starter's crate names only afterwards.
         let tests = graded_tests::install(pair, inputs, &mut template, &mut reference)?;
+        work_in_tests::restore(&work, &solution_files, &mut reference.files);
         rename::to_starter(&mut reference, pair);
 
         // 3. Remove the dependencies on solutions that students must not get. Give the template the
@@ -95,13 +99,18 @@ impl NewExercise {
 
         // 4. Compare the tests of both crates, and then take out the files that the course keeps
         // elsewhere: the cases, and the template's copies of the graded tests.
-        let differences = Differences::find(&pair.solution, &template.files, &reference.files);
+        let differences =
+            Differences::find(&pair.solution, &template.files, &reference.files, &work);
         let case_files = cases::take_if_program(&pair.solution, &mut template, &mut reference);
-        let starter_tests =
-            StarterTests::take(&mut template.files, &reference.files, &solution_files);
+        let starter_tests = StarterTests::take(
+            &mut template.files,
+            &reference.files,
+            &solution_files,
+            &work,
+        );
 
-        // Any test files that remain in the template are not graded.
-        let ungraded_test_files = template.test_files();
+        let mut ungraded_test_files = template.test_files();
+        ungraded_test_files.retain(|path| !reference.files.contains_key(path));
 
         // 5. Choose the settings for the first trial. `kinds` are the kinds of tests to grade, such
         //    as unit tests, and `cargo` holds the settings from `.cargo/config.toml`.
@@ -110,7 +119,14 @@ impl NewExercise {
         let mut settings = Settings::new(&pair.solution, inputs.include_ignored);
         settings.kinds = tests.kinds;
         settings.cargo = cargo.config;
-        let description = Description::of(pair)?;
+        let mut description = Description::of(pair)?;
+        description.name_work_files(&work, &template.files, &solution_files);
+
+        let mut readme_remark = None;
+        if let Some(readme) = shared_readme::read(pair, &template.files, &solution_files)? {
+            description.shared_readme = readme.statement;
+            readme_remark = Some(readme.remark);
+        }
 
         // 6. Put every file at its path in the course. The copier also copies the path crates that
         //    the template and the reference depend on.
@@ -127,6 +143,8 @@ impl NewExercise {
             differences,
             ungraded_test_files,
             replaced_tests: tests.replaced,
+            overwritten_tests: tests.overwritten,
+            readme_remark,
             drops_doctests: tests.drops_doctests,
             config_warnings: cargo.warnings,
             unsolved_helpers: copier.unsolved_helpers,
@@ -210,6 +228,9 @@ impl NewExercise {
             reason += &format!(
                 "\nonly single tests can be skipped; correct `{path}`, or remove it to keep the others"
             );
+        }
+        if let AdoptError::Trial(TrialError::StarterPassesAll { .. }) = error {
+            reason += self.notes.explain_equal_code();
         }
         self.notes.add_likely_causes(reason)
     }

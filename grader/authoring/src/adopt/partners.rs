@@ -77,7 +77,8 @@ impl Role {
     fn words(self) -> &'static [&'static str] {
         match self {
             Self::Starter => &[
-                "starter", "start", "template", "skeleton", "stub", "handout",
+                "starter", "start", "template", "skeleton", "stub", "handout", "exercise",
+                "problem",
             ],
             Self::Solution => &[
                 "ref",

@@ -78,6 +78,7 @@ impl Summary {
                 "tests get more CPU time, because the solution is slow in `{test}`"
             ));
         }
+        lines.extend(exercise.notes.readme_remark.clone());
         lines.extend(counts.file_decisions);
         self.adopted.insert(id.clone(), lines.join(NEXT_LINE));
 
@@ -260,6 +261,12 @@ fn warn_of_ungraded_tests(notes: &Notes, counts: &Counts) -> Vec<String> {
         let tests = notes.replaced_tests.join(", ");
         warnings.push(format!(
             "not graded, since other tests replace the solution's own: {tests}"
+        ));
+    }
+    if !notes.overwritten_tests.is_empty() {
+        let files = notes.overwritten_tests.join(", ");
+        warnings.push(format!(
+            "graded with the given tests in place of the solution's own: {files}"
         ));
     }
     if notes.drops_doctests {

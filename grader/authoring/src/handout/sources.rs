@@ -6,6 +6,7 @@ use super::HandoutError;
 use super::writer::Writer;
 use crate::repository::lockfile;
 use crate::statement;
+use moulinette_compile::units;
 use moulinette_course::catalog::Package;
 use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::{Course, lints, translation};
@@ -147,9 +148,12 @@ impl Crates {
         // files in `suite.cut`: they contain tests of other assignments, which must not be
         // published here. The rewritten manifest is added last, so that it replaces the original.
         for (path, bytes) in course.below(&folder) {
-            let belongs_to_other_assignment = package.suite.cut.contains(&path[folder.len() + 1..]);
-            if !belongs_to_other_assignment {
+            let name = &path[folder.len() + 1..];
+            if !package.suite.cut.contains(name) {
                 self.files.insert(path.to_owned(), bytes.to_vec());
+            } else if let Some(text) = units::starter_with_tests(&package.suite, name, bytes) {
+                // Students need the starter's code of this file, but only this assignment's tests.
+                self.files.insert(path.to_owned(), text.into_bytes());
             }
         }
         if let Some((path, bytes)) = own_manifest {

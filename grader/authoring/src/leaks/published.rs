@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::passages::normalize;
+use super::passages::{Passages, normalize};
 use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_course::catalog::Package;
@@ -126,6 +126,13 @@ impl<'a> Published<'a> {
     fn add_tests(&mut self, course: &Course, package: &'a Package, solution: &CrateCode) {
         let id = &package.exercise.id;
         let suite = &package.suite;
+
+        // The solution's work in one test file is easily copied along into another.
+        let mut work = Passages::default();
+        for (path, file) in &suite.test_work.files {
+            work.add_code(path, &file.code);
+        }
+
         let with_secrets = false;
         for (path, bytes) in suite.files_for(with_secrets) {
             // `add_starter` has added the files that the starter has too.
@@ -137,7 +144,8 @@ impl<'a> Published<'a> {
             // it. `is_test_code` rejects a file that is a copy of the solution.
             let is_root = suite.targets.iter().any(|target| target.path == path);
             let is_compiled = is_root || suite.listing.files.included.contains(path);
-            if is_compiled && is_test_code(path, bytes, solution) {
+            let has_work = !work.find(&normalize(bytes)).is_empty();
+            if is_compiled && !has_work && is_test_code(path, bytes, solution) {
                 self.for_students.push(bytes.into());
             } else {
                 let location = format!("reference/{id}/{path}");

@@ -6,6 +6,7 @@ use super::passages::normalize;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::extracted::Example;
+use moulinette_course::file_path::is_in_secret_folder;
 use moulinette_course::suite::Suite;
 
 /// The summary of published files names at most this many of the files that no test uses. All other
@@ -28,6 +29,10 @@ enum Decision {
     Examples,
     /// Private, because exercise.toml declares the file secret.
     Secret,
+    /// Private, because the file is in a folder such as `secret`.
+    InSecretFolder,
+    /// Private, because the solution's work in a test file includes the file.
+    OfWork,
     /// Private, because students write their own version of the file.
     Work,
     /// Private although a test uses it, because the solution is compiled from the file.
@@ -62,8 +67,15 @@ impl Decision {
         //
         // A provided file that is not the root of a test program is `Listed`: `data` in
         // exercise.toml lists it.
-        if suite.secret.contains(path) {
+        if suite.secret.contains(path) && is_in_secret_folder(path) {
+            Some(Self::InSecretFolder)
+        } else if suite.secret.contains(path) {
             Some(Self::Secret)
+        } else if suite.test_work.files.contains_key(path) {
+            // `describe_work` lists the items of such a file.
+            None
+        } else if suite.test_work.contains(path) {
+            Some(Self::OfWork)
         } else if suite.work.contains(path) {
             Some(Self::Work)
         } else if suite.withheld.contains(path) {
@@ -103,6 +115,10 @@ impl Decision {
             Self::Listed => "published, since `data` names it",
             Self::Examples => "published in part, since its examples are doctests",
             Self::Secret => "secret",
+            Self::InSecretFolder => {
+                "secret, because of its folder's name (to publish it, add it to `data` under `[tests]`)"
+            }
+            Self::OfWork => "private, since only the solution's code includes it",
             Self::Work => {
                 "private, and tests see each student's own copy, since the starter's differs (if it is not their work but data of the tests, add it to `data` under `[tests]`)"
             }
@@ -166,7 +182,7 @@ pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
         }
     }
 
-    let mut lines = Vec::new();
+    let mut lines = describe_work(suite);
     for (decision, mut names) in names_by_decision {
         if decision == Decision::Unused && names.len() > MAX_UNUSED {
             let others = names.split_off(MAX_UNUSED).len();
@@ -175,9 +191,48 @@ pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
         lines.push(format!("{}: {}", decision.heading(), names.join(", ")));
     }
 
+    lines.extend(describe_secret_tests(suite));
+
     // Add a line on the outputs of the reference's build script.
     lines.extend(describe_script(package));
     lines
+}
+
+/// Returns a heading and a line for each test file in which students write code, with the items
+/// that the solution adds or changes there. Returns no lines if there is no such file.
+fn describe_work(suite: &Suite) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (path, file) in &suite.test_work.files {
+        lines.push(format!("  {path}: `{}`", file.items.join("`, `")));
+    }
+
+    if !lines.is_empty() {
+        let heading = "private, since it is the students' work; they get these files with the \
+                       starter's code and the graded tests (if it is a helper of the tests, move \
+                       it into a test module, or add its file to `data` under `[tests]`):";
+        lines.insert(0, heading.to_owned());
+    }
+    lines
+}
+
+/// Returns a line that names the tests which are secret because they need a file in a secret
+/// folder. Returns `None` if there is no such test.
+fn describe_secret_tests(suite: &Suite) -> Option<String> {
+    let mut names = Vec::new();
+    for test in &suite.tests {
+        let listed = test.program.map(|index| &suite.listing.programs[index]);
+        if listed.is_some_and(|listed| listed.needs_secrets) {
+            names.push(format!("`{}`", test.id));
+        }
+    }
+    if names.is_empty() {
+        return None;
+    }
+
+    Some(format!(
+        "tests that are treated as secret, since they need a file in a secret folder: {}",
+        names.join(", ")
+    ))
 }
 
 /// Returns a line that says which outputs of the build script students get. Returns `None` if there

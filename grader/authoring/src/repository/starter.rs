@@ -4,6 +4,7 @@ use std::path::Path;
 
 use super::{Files, RepositoryError, lints, workspace};
 use crate::statement;
+use moulinette_compile::units;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::suite::Test;
@@ -29,6 +30,14 @@ pub(super) fn files(
     for (course_path, original) in course.below(&folder) {
         let name = &course_path[folder.len()..];
         let path = format!("{id}/{name}");
+
+        // Students write code in this test file. They get the starter's code with the graded tests.
+        let translated = translate(&translation, name, original);
+        if let Some(text) = units::starter_with_tests(&package.suite, name, &translated) {
+            files.insert(path, text.into_bytes());
+            continue;
+        }
+
         // `files` already has the tests and their data as they are graded. If the starter's copy of
         // such a file differs, the graded copy is kept.
         //
@@ -37,7 +46,17 @@ pub(super) fn files(
         let conflicts_with_graded = files.get(&path).is_some_and(|graded| graded != original);
         let belongs_to_other_assignment = package.suite.cut.contains(name);
         if !conflicts_with_graded && !belongs_to_other_assignment {
-            files.insert(path, translate(&translation, name, original));
+            files.insert(path, translated);
+        }
+    }
+
+    // Students create a work file that the starter lacks. They get its tests, if it has any.
+    for name in &package.suite.work_files {
+        let path = format!("{id}/{name}");
+        if !package.exercise.starter.files.contains_key(name)
+            && let Some(text) = units::starter_with_tests(&package.suite, name, b"")
+        {
+            files.insert(path, text.into_bytes());
         }
     }
 

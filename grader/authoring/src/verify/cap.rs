@@ -203,7 +203,7 @@ fn critical_checks(package: &Package) -> Vec<CheckId> {
 
 fn starter(course: &Course, package: &Package) -> Sources {
     let folder = format!("templates/{}/", package.exercise.id);
-    samples::to_sources(course.texts(&folder))
+    samples::to_sources(course.texts(&folder), &package.suite.test_work)
 }
 
 fn settings_path(package: &Package) -> String {

@@ -10,6 +10,7 @@ use super::results::{self, Verdicts, score_results};
 use crate::samples;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
+use moulinette_course::test_work::TestWork;
 use moulinette_engine::run::checks::record;
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::rules::CourseRules;
@@ -130,7 +131,7 @@ impl Sample {
 
         Ok(VerifyCase {
             location: self.folder(),
-            sources: to_sources(files),
+            sources: to_sources(files, &package.suite.test_work),
             scope: choose_scope(&expected, &wanted),
             compiles: results::expects_build(&wanted),
             judge: Box::new(move |results| {
@@ -163,13 +164,14 @@ pub(super) fn cases<'p>(
     }
 }
 
-/// Selects the manifest and the Rust sources among a crate's files.
-pub fn to_sources(files: samples::Files) -> Sources {
+/// Selects the manifest and the Rust sources among a crate's files. Of the test files, only those
+/// with the student's `work` are selected.
+pub fn to_sources(files: samples::Files, work: &TestWork) -> Sources {
     let mut sources = Sources::default();
     for (path, text) in files {
         if path == "Cargo.toml" {
             sources.manifest = Some(text);
-        } else if path.starts_with("src/") && path.ends_with(".rs") {
+        } else if (path.starts_with("src/") || work.contains(&path)) && path.ends_with(".rs") {
             sources.files.insert(path, text);
         }
     }
@@ -290,7 +292,7 @@ pub fn selected_cases<'p>(
         if !selected.is_empty() {
             cases.push(VerifyCase {
                 location: sample.folder(),
-                sources: to_sources(files),
+                sources: to_sources(files, &package.suite.test_work),
                 scope: Scope::Only(selected),
                 compiles: true,
                 judge: Box::new(move |results| results::differences(results, &wanted, MISMATCH)),

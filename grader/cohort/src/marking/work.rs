@@ -9,6 +9,7 @@ use super::{Marking, lines};
 use crate::files::Files;
 use crate::{CohortError, StudentId, storage};
 use moulinette_course::Course;
+use moulinette_course::catalog::Package;
 use moulinette_course::translation::Translation;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
@@ -166,6 +167,11 @@ fn describe(
 pub(super) fn read_starter(course: &Course, exercise: &ExerciseId) -> Result<Starter, CohortError> {
     let mut original = course.texts(&format!("reference/{exercise}"));
     original.retain(|path, _| path.starts_with("tests/"));
+
+    // The solution's code in a test file was not given to students.
+    if let Ok(package) = Package::unlisted(course, exercise) {
+        original.retain(|path, _| !package.suite.test_work.contains(path));
+    }
     if let Some(spec) = course.text(&format!("exercises/{exercise}/spec.rs")) {
         original.insert("tests/spec.rs".to_owned(), spec.into_owned());
     }

@@ -8,6 +8,8 @@ use fs_err as fs;
 
 use super::SimilarityError;
 use crate::{Class, Student, Upload};
+use moulinette_course::catalog::Package;
+use moulinette_course::test_work::TestWork;
 use moulinette_course::translation::{Translation, TranslationError};
 use moulinette_course::{Course, hash_file};
 use moulinette_model::ids::ExerciseId;
@@ -34,6 +36,8 @@ pub(super) struct Corpus {
     pub(super) authors: Vec<Vec<Author>>,
     /// The number of each solution, by the [`digest`] of its files.
     numbers: HashMap<blake3::Hash, usize>,
+    /// The solution's code in the exercise's test files, where students then write code too.
+    work: TestWork,
 }
 
 impl Corpus {
@@ -41,7 +45,9 @@ impl Corpus {
     /// folder below `parent`. The corpus starts with the reference, and with the starter code,
     /// which comparisons ignore. A `Document` holds the text of each file by its path.
     fn new(course: &Course, exercise: &ExerciseId, parent: &Path) -> Result<Self, SimilarityError> {
+        let package = Package::unlisted(course, exercise);
         let mut corpus = Self {
+            work: package.map(|it| it.suite.test_work).unwrap_or_default(),
             exercise: exercise.clone(),
             folder: parent.join(exercise.as_str()),
             authors: Vec::new(),
@@ -52,10 +58,14 @@ impl Corpus {
         // The reference's tests and `spec.rs` are treated as starter code, because students often
         // paste tests into their library. This also keeps secret tests out of the report, which may
         // show the reference but never shows starter code.
-        let mut starter = read_starter(course, exercise)?;
+        let mut starter = read_starter(course, exercise, &corpus.work)?;
         let mut reference = Document::new();
         for (path, text) in course.texts(&format!("reference/{exercise}")) {
-            if path.starts_with("src/") {
+            if let Some(file) = corpus.work.files.get(&path) {
+                let tests = file.tests.clone().unwrap_or_default();
+                starter.insert(format!("graded/{path}"), tests);
+                reference.insert(path, file.code.clone());
+            } else if path.starts_with("src/") {
                 reference.insert(path, text);
             } else if path.starts_with("tests/") && path.ends_with(".rs") {
                 starter.insert(path, text);
@@ -75,7 +85,7 @@ impl Corpus {
     /// `files`. If the corpus has an identical solution, `author` is only added to the authors of
     /// that solution.
     fn add(&mut self, author: Author, files: Document) -> io::Result<()> {
-        let document = library(files);
+        let document = library(files, &self.work);
         let digest = digest(&document);
         if let Some(&known) = self.numbers.get(&digest) {
             self.authors[known].push(author);
@@ -104,8 +114,12 @@ fn write(path: &Path, document: &Document) -> io::Result<()> {
 
 /// Returns the Rust files of an exercise's starter, without tests and the build script. Each
 /// translated file is added under a path such as `fr/src/lib.rs`.
-fn read_starter(course: &Course, exercise: &ExerciseId) -> Result<Document, TranslationError> {
-    let original = library(course.texts(&format!("templates/{exercise}")));
+fn read_starter(
+    course: &Course,
+    exercise: &ExerciseId,
+    work: &TestWork,
+) -> Result<Document, TranslationError> {
+    let original = library(course.texts(&format!("templates/{exercise}")), work);
 
     let mut starter = original.clone();
     for language in Language::ALL {
@@ -119,10 +133,12 @@ fn read_starter(course: &Course, exercise: &ExerciseId) -> Result<Document, Tran
     Ok(starter)
 }
 
-/// Keeps the Rust files other than tests and the build script.
-fn library(mut files: Document) -> Document {
+/// Keeps the Rust files other than tests and the build script. If students write code in test
+/// files, as `work` says, the Rust files in `tests/` are kept too.
+fn library(mut files: Document, work: &TestWork) -> Document {
     files.retain(|path, _| {
-        path.ends_with(".rs") && path != "build.rs" && !path.starts_with("tests/")
+        let is_test = path.starts_with("tests/") && work.files.is_empty();
+        path.ends_with(".rs") && path != "build.rs" && !is_test
     });
     files
 }

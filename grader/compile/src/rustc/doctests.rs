@@ -43,7 +43,7 @@ impl Builder<'_> {
         crates: &Crates,
         listed: &Listed,
     ) -> Result<TestProgram, BuildError> {
-        let is_secret = false;
+        let is_secret = self.suite.is_secret(listed);
         let root = self.write_test_root(admitted, is_secret)?;
         let examples: Vec<_> = listed
             .examples
@@ -65,7 +65,10 @@ impl Builder<'_> {
             flag("-o", &output),
             root.join(&sources.entry).into(),
         ]);
-        self.compile_replacing(sources, &examples, &root, || self.run(&job, &output))?;
+        let compiled =
+            self.compile_replacing(sources, &examples, &root, || self.run(&job, &output));
+        self.remove_secret_sources(&root, is_secret)?;
+        compiled?;
 
         // Move the executable to a folder that no sandboxed job can write to.
         let path = self.keep(&output, "debug/deps")?;

@@ -3,6 +3,7 @@
 //! The *policy* is the set of rules on what a submission may use. A *finding* is a remark about its
 //! files, such as a violation of the policy or a compiler warning.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use sandbox::{Job, Termination};
@@ -16,6 +17,7 @@ use crate::shims;
 use moulinette_model::exercise::Module;
 use moulinette_model::run_results::{CompileError, RunResults};
 use moulinette_model::verdict::Finding;
+use moulinette_submission::modules;
 use moulinette_submission::policy::{Admitted, rules};
 use moulinette_submission::sources::Sources;
 
@@ -94,12 +96,36 @@ impl Builder<'_> {
             self.add_output(unit, &mut crates)?;
         }
 
+        findings.extend(self.scan_work_files(admitted));
+
         // Compile the library again with the exercise's shims, which give the checks access to
         // private fields. The library is always the first unit.
         if crates.library.is_some() {
             self.rebuild_with_shims(admitted, units[0])?;
         }
         Ok(Compiled::Built { crates, findings })
+    }
+
+    /// Returns the policy's findings in the code that the student has written in test files.
+    fn scan_work_files(&self, admitted: &Admitted) -> Vec<Finding> {
+        let cfg = self.unit_cfg(admitted);
+        let files = &admitted.sources().files;
+
+        let mut paths = BTreeSet::new();
+        for entry in &self.suite.work_files {
+            let modules = modules::read(files, entry, &cfg).into_iter();
+            paths.extend(modules.filter(|it| !it.is_test).map(|module| module.file));
+        }
+
+        // Files that are also modules of the library have been scanned already.
+        paths.retain(|path| {
+            let is_course_file = self.suite.files.contains_key(path);
+            self.suite.work_files.contains(path) || !(is_course_file || path.starts_with("src/"))
+        });
+        if paths.is_empty() {
+            return Vec::new();
+        }
+        admitted.scan_code(&Vec::from_iter(paths), &cfg)
     }
 
     /// Lists the crates of the submission `admitted` to compile: the library, and then the

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use sandbox::{Job, Outcome, Profile, Termination};
 
 use super::{BuildError, Builder, Crates, Emit, failed_call, flag, flags, write};
 use crate::diagnostics::{self, Message};
+use moulinette_course::suite::Target;
 use moulinette_model::lint::Tool;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::policy::Admitted;
@@ -45,6 +46,15 @@ pub(crate) struct Checked {
     pub(crate) failure: Option<Outcome>,
 }
 
+impl Checked {
+    /// Adds the result for one more crate.
+    fn add(&mut self, other: Self) {
+        self.messages.extend(other.messages);
+        self.files.extend(other.files);
+        self.failure = other.failure;
+    }
+}
+
 impl Builder<'_> {
     /// Returns the conditions that `#[cfg]` sees when the lints check the submission.
     pub(crate) fn cfg_of(&self, admitted: &Admitted) -> Cfg {
@@ -52,9 +62,9 @@ impl Builder<'_> {
         self.cfg(manifest, &self.features(manifest))
     }
 
-    /// Type-checks the submission's library and programs, which must have been written to the
-    /// folder [`CRATE`], and stops at the first crate that fails. Returns the messages and the
-    /// submitted files that were read.
+    /// Type-checks the submission's library, its programs and its code in test files, which must
+    /// have been written to the folder [`CRATE`], and stops at the first crate that fails. Returns
+    /// the messages and the submitted files that were read.
     ///
     /// With `options`, this function runs clippy. Without `options`, it runs rustc, which reports
     /// every use of a deprecated item. The caller has then deprecated the functions whose calls it
@@ -72,35 +82,128 @@ impl Builder<'_> {
             // A unit is one crate. `units` asks for machine code if the student has added a
             // library, but lints only need metadata.
             unit.emit = Emit::Metadata;
-            let mut job = self.unit_job(admitted, unit, &crates);
-            self.configure_lints(&mut job, options)?;
-
-            // Findings would be lost if the messages are too many or too long to read.
-            let mut outcome = self.run(&job, &self.output(unit))?;
-            if diagnostics::exceeds_limits(&outcome.stderr) {
-                outcome.termination = Termination::Exhausted(sandbox::Resource::Output);
+            let job = self.unit_job(admitted, unit, &crates);
+            checked.add(self.check_crate(job, &self.output(unit), options)?);
+            if checked.failure.is_some() {
+                return Ok(checked);
             }
 
-            // The tool may read the submission and its own settings. If it has read a file outside
-            // the working directory, its messages could quote that file, and are dropped.
-            let Some(files) = self.files_read(&outcome, self.directory) else {
-                checked.failure = Some(Outcome::silent(Termination::Exited(1)));
-                break;
-            };
-            for file in files {
-                let submitted = file.strip_prefix(&format!("{CRATE}/"));
-                checked.files.extend(submitted.map(str::to_owned));
-            }
-
-            checked.messages.extend(diagnostics::read(&outcome.stderr));
-            if !outcome.termination.success() {
-                checked.failure = Some(outcome);
-                break;
-            }
             // The programs that follow may import the library.
             if unit.program.is_none() {
                 crates.library = Some(self.output(unit));
             }
+        }
+
+        for target in &self.suite.targets {
+            if self.suite.work_roots.contains(&target.path) && checked.failure.is_none() {
+                checked.add(self.check_work_files(admitted, &crates, target, options)?);
+            }
+        }
+        Ok(checked)
+    }
+
+    /// Type-checks the student's code in the files of the integration test `target`, without the
+    /// tests. The result is empty if that code fails to compile, since it then earns no test.
+    fn check_work_files(
+        &self,
+        admitted: &Admitted,
+        crates: &Crates,
+        target: &Target,
+        options: Option<&ClippyOptions>,
+    ) -> Result<Checked, BuildError> {
+        let root = self.directory.join(CRATE);
+        let submitted = &admitted.sources().files;
+
+        // The program may consist of the course's files too.
+        let mut of_course = BTreeSet::new();
+        for (path, bytes) in self.suite.files_for(false) {
+            let is_submitted = admitted.sources().assets.contains_key(path);
+            let is_work = self.suite.work_files.contains(path);
+            if !is_work && !is_submitted && path.starts_with("tests/") {
+                write(&root.join(path), bytes)?;
+                of_course.insert(path);
+            }
+        }
+        if !submitted.contains_key(&target.path) && !of_course.contains(target.path.as_str()) {
+            return Ok(Checked::default());
+        }
+
+        let output = self.out().join(format!("work-{}.rmeta", target.name));
+        let mut job = self.job(&target.crate_name(), &root);
+        self.add_cargo_variables(&mut job, admitted.manifest(), &root);
+        self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
+        for name in &self.suite.features {
+            job.args.push(format!("--cfg=feature=\"{name}\"").into());
+        }
+        job.args.extend([
+            "--crate-type=lib".into(),
+            format!("--edition={}", target.edition).into(),
+            flag("--emit=dep-info=-,metadata=", &output),
+            flag("--out-dir=", &self.out()),
+            root.join(&target.path).into(),
+        ]);
+
+        let mut checked = self.check_crate(job, &output, options)?;
+        checked.files.retain(|it| !of_course.contains(it.as_str()));
+
+        // Code that compiles only with the tests can earn them, so it must not escape the lints.
+        let has_errors = checked.messages.iter().any(Message::is_error);
+        if has_errors && !self.work_compiles(admitted, target)? {
+            return Ok(Checked::default());
+        }
+        Ok(checked)
+    }
+
+    /// Returns whether the integration test `target` compiles with the student's code, as it is
+    /// built for grading.
+    fn work_compiles(&self, admitted: &Admitted, target: &Target) -> Result<bool, BuildError> {
+        let directory = self.directory.join("graded");
+        let builder = Builder {
+            directory: &directory,
+            ..*self
+        };
+        write(&builder.out().join(".keep"), "")?;
+
+        let Ok((crates, _)) = builder.crates(admitted, Emit::Code)? else {
+            return Ok(false);
+        };
+        match builder.work_test_program(admitted, &crates, target, false) {
+            Ok(_) => Ok(true),
+            Err(BuildError::Checks { .. } | BuildError::Refused(_)) => Ok(false),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Runs a compiler `job` that type-checks one crate into `output`, with the lints in `options`.
+    fn check_crate(
+        &self,
+        mut job: Job,
+        output: &Path,
+        options: Option<&ClippyOptions>,
+    ) -> Result<Checked, BuildError> {
+        self.configure_lints(&mut job, options)?;
+
+        // Findings would be lost if the messages are too many or too long to read.
+        let mut outcome = self.run(&job, output)?;
+        if diagnostics::exceeds_limits(&outcome.stderr) {
+            outcome.termination = Termination::Exhausted(sandbox::Resource::Output);
+        }
+
+        // The tool may read the submission and its own settings. If it has read a file outside the
+        // working directory, its messages could quote that file, and are dropped.
+        let mut checked = Checked::default();
+        let Some(files) = self.files_read(&outcome, self.directory) else {
+            checked.failure = Some(Outcome::silent(Termination::Exited(1)));
+            return Ok(checked);
+        };
+        for file in files {
+            let submitted = file.strip_prefix(&format!("{CRATE}/"));
+            checked.files.extend(submitted.map(str::to_owned));
+        }
+
+        checked.messages = diagnostics::read(&outcome.stderr);
+        if !outcome.termination.success() {
+            checked.failure = Some(outcome);
         }
         Ok(checked)
     }

@@ -65,6 +65,7 @@ impl Builder<'_> {
             crates,
             target,
             entry,
+            is_secret: self.suite.is_secret(listed),
         };
 
         let missing = format!("the file `{}` is missing", target.path);
@@ -123,7 +124,8 @@ impl MergeSearch<'_> {
             ..
         } = subject;
 
-        let name = format!("unit-{:?}-{}", target.kind, target.name);
+        let prefix = if subject.is_secret { "secret-" } else { "" };
+        let name = format!("{prefix}unit-{:?}-{}", target.kind, target.name);
         let library_name = builder.own_library_name(admitted.manifest());
 
         // A `Merge` describes how to insert the tests into the submission's files, and `apply`

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use sandbox::Outcome;
+use sandbox::{Job, Outcome};
 
 use super::{BuildError, Builder, write};
 use crate::diagnostics::{self, Message};
@@ -46,6 +46,17 @@ pub(super) fn write_sources(
         }
     }
     Ok(())
+}
+
+/// Makes unsafe code a warning in a compiler `job` that has both the student's code and the course's
+/// tests, unless the exercise allows such code. `--forbid` would reject it in the tests too. The
+/// caller refuses a submission whose own files get this warning.
+pub(super) fn warn_of_unsafe_code(job: &mut Job, exercise: &Exercise) {
+    if !exercise.may_use(Module::Unsafe) {
+        for lint in UNSAFE_LINTS {
+            job.args.push(format!("--force-warn={lint}").into());
+        }
+    }
 }
 
 impl Builder<'_> {

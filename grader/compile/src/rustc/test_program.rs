@@ -66,7 +66,8 @@ impl TestProgram {
 
 impl Builder<'_> {
     /// Compiles the course's integration test `target` against the submission's compiled `crates`.
-    /// Tests that need an item which the submission lacks are disabled.
+    /// Tests that need an item which the submission lacks are disabled. The program gets the secret
+    /// files if `is_secret` is set.
     ///
     /// # Errors
     ///
@@ -76,15 +77,17 @@ impl Builder<'_> {
         admitted: &Admitted,
         crates: &Crates,
         target: &Target,
+        is_secret: bool,
     ) -> Result<TestProgram, BuildError> {
         // Tests import the grader's harness crate under this name, which no submission can shadow.
         let alias = harness::alias(admitted.sources());
-        let is_secret = self.suite.secret.contains(&target.path);
 
         // `root` is a folder with the submission's files and the course's tests and data.
         let root = self.write_test_root(admitted, is_secret)?;
 
-        let output = self.out().join(format!("test-{}", target.crate_name()));
+        // A target is built twice if only some of its tests are secret.
+        let prefix = if is_secret { "secret" } else { "test" };
+        let output = self.out().join(format!("{prefix}-{}", target.crate_name()));
         let mut job = self.test_job(admitted, crates, &target.crate_name(), &root);
         job.args.extend([
             format!("--edition={}", target.edition).into(),
@@ -145,7 +148,7 @@ impl Builder<'_> {
 
     /// Returns the imports to append to the root file of an integration test, whose source is
     /// `text`. `alias` is the crate name by which the test imports the harness.
-    fn root_imports(&self, text: &str, alias: &str) -> String {
+    pub(super) fn root_imports(&self, text: &str, alias: &str) -> String {
         let mut imports = format!("\nextern crate {alias};\n");
         // `#[macro_use]` would let the submission's macros replace standard ones, such as
         // `assert!`.
@@ -157,7 +160,11 @@ impl Builder<'_> {
 
     /// Removes the sources of secret tests that [`Self::write_test_root`] has written to `root`.
     /// `is_secret` must be the value that was passed to that function.
-    fn remove_secret_sources(&self, root: &Path, is_secret: bool) -> Result<(), BuildError> {
+    pub(super) fn remove_secret_sources(
+        &self,
+        root: &Path,
+        is_secret: bool,
+    ) -> Result<(), BuildError> {
         for (relative, _) in self.suite.files_for(is_secret) {
             if self.suite.is_secret_source(relative) {
                 let path = root.join(relative);

@@ -7,7 +7,7 @@ use sandbox::{Job, Outcome};
 
 use super::failed_call::errors;
 use super::manifest_settings::add_program_variables;
-use super::restrictions::{UNSAFE_LINTS, outside_file, unsafe_code, write_sources};
+use super::restrictions::{outside_file, unsafe_code, warn_of_unsafe_code, write_sources};
 use super::test_program::is_test_data;
 use super::{BuildError, Builder, Crates, TestProgram, flag, write};
 use crate::diagnostics::{self, Message};
@@ -15,7 +15,6 @@ use crate::partial::Editable;
 use crate::units::{self, Merge, Merged};
 use moulinette_course::extracted::UnitTests;
 use moulinette_course::suite::Target;
-use moulinette_model::exercise::Module;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::policy::Admitted;
 use moulinette_submission::sources::Sources;
@@ -33,6 +32,8 @@ pub(super) struct Subject<'a> {
     pub target: &'a Target,
     /// The root file of the submission's crate.
     pub entry: &'a str,
+    /// Whether the tests are secret, and so get the secret files.
+    pub is_secret: bool,
 }
 
 impl Builder<'_> {
@@ -84,7 +85,10 @@ impl Builder<'_> {
             ..admitted.sources().clone()
         };
         write_sources(root, &submitted, admitted.exercise())?;
-        let data_files = self.course_data(admitted, &submitted, merge.tests);
+        let mut data_files = self.course_data(admitted, &submitted, subject.is_secret);
+        for (path, text) in &merge.tests.included {
+            data_files.insert(path, text.as_bytes());
+        }
         for (path, bytes) in &data_files {
             write(&root.join(path), bytes)?;
         }
@@ -119,28 +123,26 @@ impl Builder<'_> {
             stub: &format!("::{alias}::unavailable"),
             role: self.test_role(),
         };
-        let disabled_parts = self.compile_editing(&editable, compile)?;
-        self.finish_test_program(output, root.to_owned(), disabled_parts)
+        let disabled_parts = self.compile_editing(&editable, compile);
+        self.remove_secret_sources(root, subject.is_secret)?;
+        self.finish_test_program(output, root.to_owned(), disabled_parts?)
     }
 
-    /// Returns the course's files that are written next to the `submitted` ones: test data, files
-    /// that the submission lacks, and files that the `tests` include.
-    fn course_data<'d>(
-        &'d self,
+    /// Returns the course's files that are written next to the `submitted` ones: test data, and
+    /// files that the submission lacks. Secret files are included if `is_secret` is set.
+    pub(super) fn course_data(
+        &self,
         admitted: &Admitted,
         submitted: &Sources,
-        tests: &'d UnitTests,
-    ) -> BTreeMap<&'d str, &'d [u8]> {
+        is_secret: bool,
+    ) -> BTreeMap<&str, &[u8]> {
         let mut data = BTreeMap::new();
-        for (path, bytes) in self.suite.files_for(false) {
+        for (path, bytes) in self.suite.files_for(is_secret) {
             let is_submitted =
                 submitted.files.contains_key(path) || submitted.assets.contains_key(path);
             if is_test_data(admitted, path) || !is_submitted {
                 data.insert(path, bytes);
             }
-        }
-        for (path, text) in &tests.included {
-            data.insert(path, text.as_bytes());
         }
         data
     }
@@ -152,6 +154,7 @@ impl Builder<'_> {
             crates,
             target,
             entry,
+            ..
         } = subject;
         let mut job = self.test_job(admitted, crates, &target.crate_name(), root);
 
@@ -170,13 +173,7 @@ impl Builder<'_> {
         // Link the prebuilt dev-dependencies, and nothing more from the submission.
         self.link_crates(&mut job, &no_own_crates, &[&self.kit.dev]);
 
-        // Unsafe code is only a warning here, because `--forbid` would reject it in the course's
-        // tests too. `check_submitted_part` refuses a submission whose own files get this warning.
-        if !admitted.exercise().may_use(Module::Unsafe) {
-            for lint in UNSAFE_LINTS {
-                job.args.push(format!("--force-warn={lint}").into());
-            }
-        }
+        warn_of_unsafe_code(&mut job, admitted.exercise());
         job.args.push("--cap-lints=allow".into());
         job
     }
@@ -186,7 +183,7 @@ impl Builder<'_> {
     ///
     /// A duplicate name is fatal because the usual remedy, disabling the course's item, would let
     /// the submission's item of that name take its place.
-    fn check_submitted_part(
+    pub(super) fn check_submitted_part(
         &self,
         outcome: &Outcome,
         root: &Path,

@@ -95,13 +95,18 @@ fn anonymize_imports(item: &TestItem, taken: &BTreeSet<String>) -> String {
         return item.text.clone();
     }
 
+    anonymize_names(&item.text, taken)
+}
+
+/// Returns the `use` item `text`, with each name that is in `taken` imported `as _` instead.
+pub(super) fn anonymize_names(text: &str, taken: &BTreeSet<String>) -> String {
     let mut patches = Vec::new();
-    for imported in imported_names(&item.text) {
+    for imported in imported_names(text) {
         if taken.contains(&imported.name) {
             patches.push(imported.anonymize);
         }
     }
-    patch(&item.text, patches)
+    patch(text, patches)
 }
 
 /// Returns the names that `items` of the file `text` define or import.
@@ -142,13 +147,20 @@ fn imported_names(text: &str) -> Vec<ImportedName> {
 /// Returns the imported name at the token index `at` of a `use` item in `text`, or `None` if that
 /// token is not the last word of a path.
 fn imported_name(tokens: &Tokens, at: usize, text: &str) -> Option<ImportedName> {
-    let name = tokens.word(at)?;
+    let mut name = tokens.word(at)?;
     let ends_path = matches!(
         tokens.kind(at + 1)?,
         Kind::Punct(',' | ';', _) | Kind::Close(_)
     );
     if !ends_path {
         return None;
+    }
+
+    // `use std::io::{self, Read};` imports the name `io`.
+    if name == "self" {
+        let is_enclosing = |open: &usize| tokens.group(*open).is_some_and(|(_, end)| end > at);
+        let open = (0..at).rev().find(is_enclosing)?;
+        name = tokens.word(open.checked_sub(3)?)?;
     }
 
     let bytes = tokens.span(at).byte_range();

@@ -1,10 +1,5 @@
 //! Tells from a file's path which case the file belongs to, and what role it has there.
 
-/// The names of the folders whose cases students never get. Programming contests use `secret`. An
-/// instructor who writes `hidden` or `private` means the same, and must not publish cases by
-/// mistake.
-const SECRET_FOLDERS: [&str; 3] = ["secret", "hidden", "private"];
-
 /// The purpose of a file within its case.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role<'a> {
@@ -33,12 +28,6 @@ pub fn classify(path: &str) -> Option<(&str, Role<'_>)> {
         _ => return None,
     };
     Some((name, role))
-}
-
-/// Returns whether the case `name` is below a secret folder.
-pub(super) fn is_secret(name: &str) -> bool {
-    let mut folders = name.split('/').rev().skip(1);
-    folders.any(|folder| SECRET_FOLDERS.contains(&folder.to_lowercase().as_str()))
 }
 
 /// Returns the name of the check for the case `name`: `secret::1_long` for `secret/1.long`.

@@ -84,6 +84,7 @@ impl Package {
         let suite = Suite::unlisted(course, &exercise).map_err(|problem| Invalid(vec![problem]))?;
         exercise.programs = list_programs(&suite);
         exercise.tests.has_cases = suite.has_cases;
+        exercise.tests.work_files = suite.work_files.iter().cloned().collect();
 
         // `undecided` has the reference's files for which it is not yet known whether the tests use
         // them. Until that is known, the tests may read all these files.
@@ -290,6 +291,7 @@ fn add_facts_of_suite(exercise: &mut Exercise, suite: &Suite) {
     let used = &suite.listing.files;
     exercise.tests.data.extend(used.of_tests());
     exercise.tests.own_files = used.solution.union(&suite.work).cloned().collect();
+    exercise.tests.work_files = suite.work_files.iter().cloned().collect();
 }
 
 /// Reads the rubric that distributes points over the `checks` of `exercise`. Also returns a digest

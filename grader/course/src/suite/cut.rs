@@ -82,6 +82,11 @@ impl Suite {
     fn remove_program(&mut self, index: usize) {
         // An empty entry takes its place, because tests refer to programs by index.
         let listed = mem::take(&mut self.listing.programs[index]);
+
+        // The secret and the public tests of one target are two programs.
+        if self.tests_of_target(&listed).next().is_some() {
+            return;
+        }
         self.targets
             .retain(|target| target.kind != TargetKind::Test || !is_built_from(&listed, target));
     }

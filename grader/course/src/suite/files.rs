@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{CrateFiles, SPEC, Suite, Target, TargetKind, undecided};
 use crate::diagnostic::Diagnostic;
+use crate::file_path::is_in_secret_folder;
 use crate::file_use::{FileUse, is_kept_by_test_crate};
+use crate::test_work::TestWork;
 use crate::{Course, hash_file};
 use moulinette_model::exercise::{Exercise, TestKind};
 use moulinette_model::ids::ExerciseId;
@@ -21,6 +23,9 @@ pub(super) struct Crates<'a> {
     pub(super) reference: CrateFiles<'a>,
     /// The files of `templates/ID`.
     starter: CrateFiles<'a>,
+    /// The student's work in the files of integration tests. The caller sets this field once the
+    /// targets are known.
+    pub(super) work: TestWork,
 }
 
 impl<'a> Crates<'a> {
@@ -50,29 +55,68 @@ impl<'a> Crates<'a> {
             exercise,
             reference,
             starter,
+            work: TestWork::default(),
         })
     }
 
-    /// Returns the paths of the files and folders of the reference that tests always get: the root
-    /// files of graded integration tests, and the paths in `tests.secret` and `tests.data` of
-    /// exercise.toml.
-    fn given_places<'p>(&'p self, targets: &'p [Target]) -> Vec<&'p String> {
-        let settings = &self.exercise.tests;
-        let mut places: Vec<_> = settings.secret.iter().chain(&settings.data).collect();
-        for target in targets {
-            if target.kind == TargetKind::Test && target.has_tests {
-                places.push(&target.path);
+    /// Finds the code that students write in the graded integration tests among `targets`.
+    pub(super) fn find_test_work(&self, targets: &[Target]) -> TestWork {
+        let roots: Vec<&str> = test_roots(targets).map(String::as_str).collect();
+
+        // `spec.rs` is no part of the solution, whatever the starter's copy looks like.
+        let spec_path = format!("exercises/{}/spec.rs", self.exercise.id);
+        let has_spec = self.course.bytes(&spec_path).is_some();
+        let data = &self.exercise.tests.data;
+
+        // Naming a folder of data must not publish the solution's code in that folder.
+        let is_published =
+            |path: &str| (has_spec && path == SPEC) || data.iter().any(|file| file == path);
+
+        TestWork::find(&roots, &self.reference, &self.starter, &is_published)
+    }
+
+    /// Returns whether the reference's file at `path` is secret because of its folder. That is so
+    /// unless the starter has the file, or `tests.data` names the file or that folder.
+    pub(super) fn is_guarded(&self, path: &str) -> bool {
+        let is_named = self.exercise.tests.data.iter().any(|place| {
+            let below = path.get(place.len()..).unwrap_or_default();
+            is_in(path, place) && !is_in_secret_folder(below)
+        });
+        is_in_secret_folder(path) && !self.starter.contains_key(path) && !is_named
+    }
+
+    /// Returns the root files of the integration tests of `suite` that are secret without a
+    /// setting: the root file is in a secret folder, or all its tests need a file in one.
+    pub(super) fn secret_roots(&self, suite: &Suite) -> BTreeSet<String> {
+        let mut roots = BTreeSet::new();
+        for root in test_roots(&suite.targets) {
+            let mut records = Vec::from_iter(&suite.listing.programs);
+            records.retain(|listed| suite.target(listed).is_some_and(|it| it.path == *root));
+
+            let needs_secrets = !records.is_empty() && records.iter().all(|it| it.needs_secrets);
+            let is_in_starter = self.starter.contains_key(root.as_str());
+            if self.is_guarded(root) || (needs_secrets && !is_in_starter) {
+                roots.insert(root.clone());
             }
         }
-        places
+        roots
+    }
+
+    /// Returns whether tests always get the reference's file at `path`: it is the root file of a
+    /// graded integration test, or `tests.secret` or `tests.data` of exercise.toml names it.
+    fn is_given(&self, path: &str, targets: &[Target]) -> bool {
+        let settings = &self.exercise.tests;
+        let is_among = |places: &[String]| places.iter().any(|place| is_in(path, place));
+
+        let is_data = is_among(&settings.data) && !self.is_guarded(path);
+        is_data || is_among(&settings.secret) || test_roots(targets).any(|root| root == path)
     }
 
     /// Returns the paths of the files that students get only if tests are observed to use them. See
     /// [`Suite::undecided`].
     pub(super) fn undecided(&self, targets: &[Target]) -> BTreeSet<String> {
-        let places = self.given_places(targets);
         let mut paths = undecided::find(&self.reference, &self.starter);
-        paths.retain(|path| !places.iter().any(|place| is_in(path, place)));
+        paths.retain(|path| !self.is_given(path, targets) && !self.work.contains(path));
         paths
     }
 
@@ -83,15 +127,12 @@ impl<'a> Crates<'a> {
     /// `targets` are the reference's cargo targets, and `used` says which files the tests were
     /// observed to use.
     pub(super) fn work(&self, targets: &[Target], used: &FileUse) -> BTreeSet<String> {
-        // `places` are the files and folders that tests always get from the reference, never from
-        // the submission.
-        let places = self.given_places(targets);
         let used_by_tests = used.of_tests();
 
         let mut work = BTreeSet::new();
         for (&path, bytes) in &self.reference {
             let is_changed = self.starter.get(path).is_some_and(|other| other != bytes);
-            let is_given = places.iter().any(|place| is_in(path, place));
+            let is_given = self.is_given(path, targets);
 
             // Files that a testing library manages, such as snapshots of insta, are not for
             // students to edit either.
@@ -105,9 +146,9 @@ impl<'a> Crates<'a> {
                 !path.ends_with(".rs")
             } else {
                 // Elsewhere, a file counts if tests use it as data, or if it is compiled into the
-                // solution. A Rust file in a folder such as `tests/` is test code, not data.
+                // solution.
                 let is_test_data =
-                    used_by_tests.contains(path) && !is_module_of_tests(path, targets);
+                    used_by_tests.contains(path) && !self.work.is_test_code(path, bytes);
                 is_test_data || used.compiled.contains(path)
             };
             if is_work {
@@ -129,9 +170,8 @@ impl<'a> Crates<'a> {
     /// crate.
     ///
     /// From the starter, all files other than Rust code are taken. From the reference, the files in
-    /// `used` are taken, and the [given places](Self::given_places): the root files of the test
-    /// `targets`, and the paths in `tests.secret` and `tests.data` of exercise.toml. `Cargo.lock`
-    /// is never included.
+    /// `used` are taken, and those that are [always given](Self::is_given). Of a work file, only
+    /// the course's part is taken. `Cargo.lock` is never included.
     ///
     /// Fails if a path in `tests.secret` or `tests.data` does not exist, or contains code of the
     /// solution.
@@ -144,7 +184,6 @@ impl<'a> Crates<'a> {
         for place in settings.secret.iter().chain(&settings.data) {
             self.check_place(place)?;
         }
-        let places = self.given_places(targets);
 
         let mut files = BTreeMap::new();
         for (&path, bytes) in &self.starter {
@@ -154,8 +193,14 @@ impl<'a> Crates<'a> {
         }
         // The reference's copy replaces the starter's.
         for (&path, bytes) in &self.reference {
-            if used.contains(path) || places.iter().any(|place| is_in(path, place)) {
+            let is_needed = used.contains(path) || self.is_given(path, targets);
+            if is_needed && !self.work.contains(path) {
                 files.insert(path.to_owned(), bytes.to_vec());
+            }
+        }
+        for (path, file) in &self.work.files {
+            if let Some(tests) = &file.tests {
+                files.insert(path.clone(), tests.clone().into_bytes());
             }
         }
 
@@ -247,6 +292,12 @@ impl<'a> Crates<'a> {
             }
         }
 
+        // The starter decides which code in a test file is the course's.
+        for (path, file) in &self.work.files {
+            let tests = file.tests.as_deref().unwrap_or_default();
+            hash_file(&mut hasher, path, tests.as_bytes());
+        }
+
         // Macros can generate a test for each data file, so the names of the files matter too.
         for path in suite.files.keys() {
             hash_file(&mut hasher, path, b"");
@@ -273,6 +324,9 @@ impl<'a> Crates<'a> {
         if suite.needs_observation() {
             let watched = format!("{:?} {:?}", suite.undecided, suite.secret);
             hash_file(hasher, "", watched.as_bytes());
+            for path in &suite.guarded {
+                hash_file(hasher, path, b"guarded");
+            }
             for skipped in tests.skip.keys() {
                 hash_file(hasher, "", skipped.to_string().as_bytes());
             }
@@ -297,11 +351,12 @@ fn crate_files<'a>(course: &'a Course, part: &str, id: &ExerciseId) -> CrateFile
     files
 }
 
-/// Returns whether `path` is Rust code in a folder of integration tests, such as `tests/`.
-fn is_module_of_tests(path: &str, targets: &[Target]) -> bool {
-    let tests = targets.iter().filter(|it| it.kind == TargetKind::Test);
-    let mut folders = tests.filter_map(|target| target.path.split('/').next());
-    path.ends_with(".rs") && folders.any(|folder| is_in(path, folder))
+/// Returns the root files of the graded integration tests among `targets`.
+fn test_roots(targets: &[Target]) -> impl Iterator<Item = &String> {
+    targets
+        .iter()
+        .filter(|target| target.kind == TargetKind::Test && target.has_tests)
+        .map(|target| &target.path)
 }
 
 /// Returns whether `path` is the file `place`, or is below the folder `place`.

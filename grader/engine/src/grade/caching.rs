@@ -37,7 +37,7 @@ impl Grader {
         // A partial upload is built with the starter's code, which the package's key leaves out.
         let mut sources = Cow::Borrowed(sources);
         if sources.is_partial() {
-            sources.to_mut().complete(&package.exercise.starter);
+            sources.to_mut().complete(&package.exercise);
         }
 
         let kit_key = self.env.kit.key();

@@ -19,6 +19,7 @@ use moulinette_model::ids::ExerciseId;
 
 mod file_use;
 mod paths;
+mod secrets;
 
 /// Returns the exercises whose listing, `tests.lock`, is missing or out of date. The returned
 /// packages have no tests yet.
@@ -114,7 +115,7 @@ pub async fn list_with_stage(
 /// the tests use, and records the reference's output for the cases that state no expected result.
 async fn list_tests_and_files(context: &Context) -> Result<Listing, RunError> {
     let mut listing = context.job(Stage::Build, suite::list).await?;
-    listing.files = file_use::observe(context, &listing).await?;
+    listing.files = file_use::observe(context, &mut listing).await?;
     answers::record(context, &mut listing).await?;
     Ok(listing)
 }

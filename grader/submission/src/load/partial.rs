@@ -74,7 +74,7 @@ pub(super) fn read(
 
     // `places` has, for each file, one path in the crate, several possible paths, or none.
     let places = placement::place(&files, exercise);
-    if !has_placed_code(&files, &places) {
+    if !has_placed_code(&files, &places, exercise) {
         let finding = explain_unknown(&files, as_crate, exercise);
         return Ok(finding.map(|finding| LoadOutcome::Malformed(vec![finding])));
     }
@@ -103,15 +103,15 @@ pub(super) fn read(
     }
 
     // Tell the student about the files that could not be placed, and so are not graded.
-    report_unknown(&mut sources, &files, &places);
+    report_unknown(&mut sources, &files, &places, exercise);
     Ok(Some(LoadOutcome::Received(sources)))
 }
 
 /// Returns whether any of the uploaded `files` is Rust code that may belong to the library or a
 /// program. `places` has each file's possible path in the crate.
-fn has_placed_code(files: &[File], places: &[Place]) -> bool {
+fn has_placed_code(files: &[File], places: &[Place], exercise: &Exercise) -> bool {
     files.iter().zip(places).any(|(file, place)| match place {
-        Place::At(path) => file.is_rust() && !is_outside_build(path),
+        Place::At(path) => file.is_rust() && !is_outside_build(path, exercise),
         Place::AnyOf(_) => file.is_rust(),
         Place::Unknown => false,
     })
@@ -145,7 +145,7 @@ fn initial_sources(as_crate: &LoadOutcome, files: &[File]) -> Sources {
 /// has several Rust files. Only then could the usual advice, to put the code into the crate's root
 /// file, be wrong.
 fn explain_unknown(files: &[File], as_crate: &LoadOutcome, exercise: &Exercise) -> Option<Finding> {
-    let is_code = |path: &str| path.ends_with(".rs") && !is_outside_build(path);
+    let is_code = |path: &str| path.ends_with(".rs") && !is_outside_build(path, exercise);
     let mut names = Vec::new();
     for file in files.iter().filter(|file| is_code(&file.path)) {
         names.push(format!("`{}`", file.name));
@@ -299,7 +299,7 @@ fn has_other_root(files: &[File], exercise: &Exercise) -> bool {
 fn is_meant_as_crate(files: &[File], exercise: &Exercise) -> bool {
     let has = |path: &str| files.iter().any(|file| file.path == path);
     let mut modules = exercise.starter.files.keys().filter(|path| {
-        path.ends_with(".rs") && !is_outside_build(path) && **path != exercise.entry
+        path.ends_with(".rs") && !is_outside_build(path, exercise) && **path != exercise.entry
     });
 
     let has_source_folder = files.iter().any(|file| file.path.starts_with("src/"));
@@ -321,6 +321,13 @@ fn collect<'a>(
     // Tests normally see the course's copy of a file. For the paths in `own_files`, such as data
     // that students edit, tests see the submission's copy.
     let own_files = &exercise.tests.own_files;
+    let is_of_course = |path: &String| {
+        // Code in a test file may declare modules of the student's own.
+        let is_new = !exercise.starter.files.contains_key(path);
+        let may_be_work = is_new && !exercise.tests.work_files.is_empty();
+        is_outside_build(path, exercise) && !own_files.contains(path) && !may_be_work
+    };
+
     let mut placed = BTreeMap::new();
     let mut findings = Vec::new();
     for (file, place) in files.iter().zip(places) {
@@ -328,7 +335,7 @@ fn collect<'a>(
         let message = match place {
             // Ignore an uploaded test or example that is not in `own_files`, since the course's
             // copy is used.
-            Place::At(path) if is_outside_build(path) && !own_files.contains(path) => continue,
+            Place::At(path) if is_of_course(path) => continue,
             Place::At(path) => {
                 // The first file takes the path. A second file is harmless only if its contents are
                 // equal.
@@ -405,7 +412,7 @@ fn add(sources: &mut Sources, path: &str, file: &File) {
 /// Adds a finding to `sources` for each file of a partial upload that is not graded because its
 /// path in the crate is unknown or ambiguous. `places` has the result of the search for that path,
 /// for each of the `files`.
-fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
+fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place], exercise: &Exercise) {
     // Before the upload was recognised as partial, it was read as a whole crate. That reading could
     // not see the modules that the starter's files declare. It may therefore have reported a
     // module's file as an ungraded copy of another file (`MISPLACED_ENTRY`). Withdraw that finding
@@ -428,7 +435,8 @@ fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
         // Skip files that are graded after all, and files such as tests, examples and extra
         // programs.
         let is_loaded = file.has_full_path && sources.uploaded_as.contains_key(name);
-        let is_other_target = is_outside_build(&file.path) || file.path.starts_with("src/bin/");
+        let is_other_target =
+            is_outside_build(&file.path, exercise) || file.path.starts_with("src/bin/");
         if is_loaded || is_other_target {
             continue;
         }

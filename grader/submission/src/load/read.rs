@@ -10,11 +10,11 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use super::file::{FileError, decode, normalize_text, read_inside};
-use crate::is_host_fault;
 use crate::locate::LoadError;
 use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::{self, StudentManifest};
 use crate::targets::{self, PROGRAMS_FOLDER, Targets};
+use crate::{is_host_fault, modules};
 use moulinette_course::manifest::BUILD_SCRIPT;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
@@ -138,6 +138,10 @@ pub(super) fn exercise(
 
     // Load every file whose name occurs in the loaded code, and the files of which tests see the
     // submission's own copy, such as data that students edit.
+    reader.load_existing(&exercise.tests.work_files);
+    for path in &exercise.tests.work_files {
+        reader.add_words(modules::parent(path));
+    }
     reader.load_named_files(&targets);
     reader.load_existing(&exercise.tests.own_files);
     reader.finish(LoadOutcome::Received)

@@ -22,6 +22,8 @@ pub(super) struct GradedTests<'p> {
     pub drops_doctests: bool,
     /// The solution's own tests that are no longer graded: file names, `unit tests` and `doctests`.
     pub replaced: Vec<String>,
+    /// The solution's test files that the given tests have in another version.
+    pub overwritten: Vec<String>,
 }
 
 /// Replaces the tests of `reference` with the tests that the instructor has given for `pair`.
@@ -52,6 +54,12 @@ pub(super) fn install<'p>(
     }
 
     graded.replaced = describe_replaced(&solution_files, &reference.files, &graded.kinds);
+    for (path, bytes) in &solution_files {
+        let is_overwritten = reference.files.get(path).is_some_and(|it| it != bytes);
+        if is_test_file(path) && is_overwritten {
+            graded.overwritten.push(format!("`{path}`"));
+        }
+    }
     Ok(graded)
 }
 
@@ -84,12 +92,12 @@ fn copy_from_folder(
     Ok(kinds)
 }
 
-/// Names the solution's own tests that are not graded: each test file that the reference lacks or
-/// has in another version, and the unit tests and doctests unless `graded_kinds` lists them.
+/// Names the solution's own tests that are not graded: each test file that the reference lacks, and
+/// the unit tests and doctests unless `graded_kinds` lists them.
 fn describe_replaced(solution: &Files, reference: &Files, graded_kinds: &[&str]) -> Vec<String> {
     let mut replaced = Vec::new();
     for (path, bytes) in solution {
-        if !is_test_file(path) || reference.get(path) == Some(bytes) {
+        if !is_test_file(path) || reference.contains_key(path) {
             continue;
         }
         let file = Files::from([(path.clone(), bytes.clone())]);

@@ -14,6 +14,10 @@ pub(in crate::adopt) struct Notes {
     /// The solution's own tests that were replaced by other tests. Each string is a file name,
     /// `unit tests` or `doctests`.
     pub(crate) replaced_tests: Vec<String>,
+    /// The solution's test files that are graded in the version of the given tests.
+    pub(crate) overwritten_tests: Vec<String>,
+    /// A line that says whether the README beside the crates is the statement.
+    pub(crate) readme_remark: Option<String>,
     /// Whether the exercise's crate of tests has doctests, which are not graded.
     pub(crate) drops_doctests: bool,
     /// The warnings about `.cargo/config.toml`, such as the settings that are not applied.
@@ -26,6 +30,23 @@ pub(in crate::adopt) struct Notes {
 }
 
 impl Notes {
+    /// Returns a further line for the error that the starter passes every test, if the two crates
+    /// differ only in their tests. Otherwise returns an empty text.
+    pub(super) fn explain_equal_code(&self) -> &'static str {
+        let differences = &self.differences;
+        if differences.changes_code {
+            ""
+        } else if !differences.changed_tests.is_empty() {
+            "\nthe crates differ only inside tests and test modules; move the task into a function \
+             outside those, which the tests call"
+        } else if differences.adds_test_files {
+            "\nthe crates differ only in test files that the starter lacks; if students write code \
+             in such a file, give the starter that file without the code"
+        } else {
+            ""
+        }
+    }
+
     /// Takes the `reason` why a trial has failed, and returns it with a further line for each known
     /// fact about the crates that may explain the failure.
     pub(super) fn add_likely_causes(&self, mut reason: String) -> String {

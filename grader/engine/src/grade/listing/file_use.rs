@@ -10,14 +10,16 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::paths::Paths;
+use super::secrets;
 use crate::run::reads::{self, Question};
 use crate::run::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::includes::{self, Built};
 use moulinette_course::catalog::exercise_key;
+use moulinette_course::file_path::is_in_secret_folder;
 use moulinette_course::file_use::{FileUse, is_kept_by_test_crate};
-use moulinette_course::listing::Listing;
+use moulinette_course::listing::{Listed, Listing};
 use moulinette_course::suite::Suite;
 use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::CheckId;
@@ -25,12 +27,44 @@ use moulinette_model::ids::CheckId;
 /// Builds and runs the tests in `listing` on the reference, and returns which of the reference's
 /// files the tests use. The result decides which files students get. `unlisted` is the context of
 /// the exercise before its tests were listed.
-pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<FileUse, RunError> {
+///
+/// The tests that need a file in a secret folder are marked as secret in `listing`.
+pub(super) async fn observe(
+    unlisted: &Context,
+    listing: &mut Listing,
+) -> Result<FileUse, RunError> {
     let suite = &unlisted.package.suite;
-    if !suite.needs_observation() {
+    let mut unit_test_files = listing
+        .programs
+        .iter()
+        .flat_map(|it| &it.unit_tests.modules);
+    let has_secret_modules = unit_test_files.any(|(path, _)| is_in_secret_folder(path));
+    if !suite.needs_observation() && !has_secret_modules {
         return Ok(FileUse::default());
     }
 
+    let (context, built, used) = observe_once(unlisted, listing).await?;
+    let mut needed = &used.included | &used.read;
+    needed.retain(|path| suite.guarded.contains(path));
+    if needed.is_empty() && !has_secret_modules {
+        return Ok(used);
+    }
+
+    // The files that only these tests use are secret too, so the observation starts again.
+    let readable = &needed & &used.read;
+    if secrets::separate(&context, &built, &readable, listing).await? {
+        let (_, _, used) = observe_once(unlisted, listing).await?;
+        return Ok(used);
+    }
+    Ok(used)
+}
+
+/// Builds and runs the tests in `listing`. Returns the context in which they ran, their programs,
+/// and the files that they use.
+async fn observe_once(
+    unlisted: &Context,
+    listing: &Listing,
+) -> Result<(Context, Built, FileUse), RunError> {
     // For the observation, the tests get all files that they might use. Compile them, and note
     // which files the compiler reads.
     let package = unlisted
@@ -54,10 +88,10 @@ pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<Fil
 
     // Also find the generated files and environment variables of the build script that students
     // need.
-    if suite.has_build_script {
+    if unlisted.package.suite.has_build_script {
         observation.add_script_outputs(&mut used).await?;
     }
-    Ok(used)
+    Ok((context, built, used))
 }
 
 /// The compiled tests of a reference, with the facts about the reference's code that decide whether
@@ -76,8 +110,8 @@ struct Observation<'a> {
 impl<'a> Observation<'a> {
     fn new(context: &'a Context, built: &'a Built) -> Self {
         let suite = &context.package.suite;
-        let folder = format!("reference/{}", context.package.exercise.id);
-        let code = CrateCode::read(&context.env.course, &folder, suite);
+        let id = &context.package.exercise.id;
+        let code = CrateCode::of_solution(&context.env.course, id, suite);
 
         // Collect the solution's code. `code` lacks the modules that are outside `src/`.
         let mut texts: Vec<String> = code.code.values().cloned().collect();
@@ -161,10 +195,9 @@ impl<'a> Observation<'a> {
         is_secret: bool,
     ) -> BTreeSet<String> {
         // Unit tests are compiled together with the solution. If there are any, the compiler's list
-        // for the public tests also has the files that only the solution includes.
-        let mut programs = self.suite.listing.programs.iter();
-        let has_unit_tests = programs.any(|listed| !listed.unit_tests.is_empty());
-        let lists_only_test_files = is_secret || !has_unit_tests;
+        // for the tests also has the files that only the solution includes.
+        let mut programs = self.programs(is_secret);
+        let lists_only_test_files = programs.all(|listed| listed.unit_tests.is_empty());
 
         let mut included = undecided & self.compiled_files(is_secret);
         included.retain(|path| {
@@ -216,8 +249,15 @@ impl<'a> Observation<'a> {
     /// Returns the source texts of the secret tests if `is_secret`, and otherwise of the public
     /// tests.
     fn test_code(&self, is_secret: bool) -> Vec<String> {
+        // The compiler reads a root file that has the student's work under another name.
+        let mut paths = self.compiled_files(is_secret).clone();
+        let targets = self
+            .programs(is_secret)
+            .filter_map(|it| self.suite.target(it));
+        paths.extend(targets.map(|target| target.path.clone()));
+
         let mut texts = Vec::new();
-        for path in self.compiled_files(is_secret) {
+        for path in &paths {
             let is_solution = is_outside_module(path) && self.built.solution.files.contains(path);
             if path.ends_with(".rs")
                 && !is_solution
@@ -226,18 +266,21 @@ impl<'a> Observation<'a> {
                 texts.push(String::from_utf8_lossy(bytes).into_owned());
             }
         }
-        if is_secret {
-            return texts;
-        }
 
-        // Unit tests and doctests are inside the solution's files, and are never secret.
-        for listed in &self.suite.listing.programs {
+        // Unit tests and doctests are inside the solution's files.
+        for listed in self.programs(is_secret) {
             if !listed.unit_tests.is_empty() {
                 texts.extend_from_slice(&self.code.tests);
             }
             texts.extend(listed.examples.iter().map(|example| example.code.clone()));
         }
         texts
+    }
+
+    /// Returns the secret test programs if `is_secret`, and otherwise the public ones.
+    fn programs(&self, is_secret: bool) -> impl Iterator<Item = &Listed> {
+        let programs = self.suite.listing.programs.iter();
+        programs.filter(move |listed| self.suite.is_secret(listed) == is_secret)
     }
 
     /// Returns the IDs of the secret tests if `is_secret`, and otherwise of the public tests. Tests

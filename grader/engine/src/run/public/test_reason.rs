@@ -33,16 +33,26 @@ impl Testing<'_> {
 
         // The course's unit tests are in files of their own, so no such line passes for a line of
         // the student's module.
-        let panic = reasons::of_panic(&message, &place, self.own_files);
-        if panic.location.is_some() || panic.is_in_std {
+        let suite = &self.context.package.suite;
+        let file = reasons::parse_place(&place).map_or(String::new(), |it| it.file);
+        let panic = if units::is_submitted_work(&file, &alias) {
+            reasons::of_panic(&message, &clean(&place), self.own_files)
+        } else {
+            reasons::of_panic(&message, &place, self.own_files)
+        };
+
+        // The course's version of a test file is compiled, even if the student has that file too.
+        let is_own = panic.location.is_some() && !suite.files.contains_key(&file);
+        if is_own || panic.is_in_std {
             return Some(panic);
         }
 
         let mut reason = Reason::from_assertion(&message);
-        if let Some(location) = reasons::parse_place(&place) {
+        if let Some(mut location) = reasons::parse_place(&place) {
             reason.call = clip(&clean(&read_statement(root, &location)));
 
-            let mut published = self.context.package.suite.files_for(false);
+            location.file = clean(&location.file);
+            let mut published = suite.files_for(false);
             let is_published = published.any(|(path, _)| path == location.file);
             reason.test_location = is_published.then_some(location);
         }

@@ -144,11 +144,14 @@ fn list_by_importance<'a>(
     Ok(listed)
 }
 
-/// Returns whether `path` is the whole path of a file in the starter's `src/`, or of one of the
-/// exercise's programs after a move to `src/bin`.
+/// Returns whether `path` is the whole path of a file in the starter's `src/`, of a test file in
+/// which students write code, or of one of the exercise's programs after a move to `src/bin`.
 fn is_known_source(path: &str, exercise: &Exercise) -> bool {
     let is_in_starter = exercise.starter.files.contains_key(path) || path == exercise.entry;
-    (path.starts_with("src/") && is_in_starter) || moved_program(path, exercise).is_some()
+    let is_work_file = exercise.tests.work_files.iter().any(|file| file == path);
+    (path.starts_with("src/") && is_in_starter)
+        || is_work_file
+        || moved_program(path, exercise).is_some()
 }
 
 /// Removes from the path of each loose file the number that a browser adds to a repeated download,

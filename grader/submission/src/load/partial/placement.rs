@@ -37,6 +37,7 @@ pub(super) fn place(files: &[File], exercise: &Exercise) -> Vec<Place> {
     // and the paths to which the student has moved a module or a program.
     let mut paths: BTreeSet<String> = exercise.starter.files.keys().cloned().collect();
     paths.insert(exercise.entry.clone());
+    paths.extend(exercise.tests.work_files.iter().cloned());
     paths.extend(moved_modules(files, &paths));
     paths.extend(moved_programs(files, exercise).cloned());
 
@@ -77,9 +78,9 @@ fn choose(file: &File, files: &[File], paths: &BTreeSet<String>, exercise: &Exer
     // precedence. A file that fits both a source file and a test or an example is taken for the
     // source file, unless it is an exact copy of the test or example.
     prefer(&mut candidates, |path| {
-        is_unchanged(path) && is_outside_build(path)
+        is_unchanged(path) && is_outside_build(path, exercise)
     });
-    prefer(&mut candidates, |path| !is_outside_build(path));
+    prefer(&mut candidates, |path| !is_outside_build(path, exercise));
 
     // Then prefer, in this order: the path that keeps the file next to an uploaded crate root, the
     // path whose folders are named in the upload (`week2` in `ada_week2.zip`), the path whose
@@ -217,6 +218,7 @@ fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec
     let mut roots = Vec::from_iter(exercise.programs.iter().map(|program| &program.path));
     roots.extend(moved_programs(files, exercise));
     roots.push(&exercise.entry);
+    roots.extend(&exercise.tests.work_files);
 
     let debug_assertions = true;
     let cfg = Cfg::new("", &[], debug_assertions);

@@ -82,7 +82,7 @@ fn a_file_is_placed_by_its_path_or_the_end_of_it() {
         let mut sources = received(&[(name, "// work")]);
         assert_eq!(Vec::from_iter(sources.files.keys()), [path], "{name}");
 
-        sources.complete(&exercise().starter);
+        sources.complete(&exercise());
         assert_eq!(sources.files[path], "// work");
         assert_eq!(sources.files.len(), 7, "{name}");
         assert_eq!(sources.manifest.as_deref(), Some(MANIFEST));
@@ -162,7 +162,7 @@ fn a_whole_crate_is_never_completed() {
     };
 
     let mut sources = received(&without("src/one/sums.rs"));
-    sources.complete(&exercise().starter);
+    sources.complete(&exercise());
     assert!(!sources.files.contains_key("src/one/sums.rs"));
     assert!(refusal(&without("src/lib.rs")).contains("`src/lib.rs` is missing"));
 }
@@ -172,7 +172,7 @@ fn an_uploaded_manifest_replaces_the_starters() {
     for name in ["sums.rs", "src/one/sums.rs"] {
         let own = format!("{MANIFEST}# mine");
         let mut sources = received(&[("Cargo.toml", &own), (name, "// work")]);
-        sources.complete(&exercise().starter);
+        sources.complete(&exercise());
         assert_eq!(sources.manifest, Some(own));
         assert!(sources.files.contains_key("src/lib.rs"));
     }
@@ -182,7 +182,7 @@ fn an_uploaded_manifest_replaces_the_starters() {
 fn an_unreadable_file_is_not_replaced_by_the_starters() {
     let large = "/".repeat(2 << 20);
     let mut sources = received(&[("sums.rs", &large)]);
-    sources.complete(&exercise().starter);
+    sources.complete(&exercise());
     assert!(!sources.files.contains_key("src/one/sums.rs"));
     assert!(sources.skipped.contains_key("src/one/sums.rs"));
 }
@@ -259,7 +259,7 @@ fn a_moved_program_is_not_replaced_by_the_starters() {
         let Some(LoadOutcome::Received(mut sources)) = read(root) else {
             panic!("`{root}` is refused");
         };
-        sources.complete(&exercise.starter);
+        sources.complete(&exercise);
         assert_eq!(Vec::from_iter(sources.files.keys()), [root, "src/sums.rs"]);
     }
 

@@ -1,0 +1,137 @@
+//! Tests of the division of test files into tests and work.
+
+use super::*;
+
+type Files<'a> = &'a [(&'a str, &'a str)];
+
+const ROOT: &str = "tests/a.rs";
+const TEST: &str = "#[test] fn works() { check(double(1), 2); }";
+const CHECK: &str = "fn check(a: u8, b: u8) { assert_eq!(a, b); }";
+
+fn find(starter: Files<'_>, reference: Files<'_>) -> TestWork {
+    fn to_files<'a>(files: Files<'a>) -> CrateFiles<'a> {
+        let pairs = files.iter().map(|(path, text)| (*path, text.as_bytes()));
+        pairs.collect()
+    }
+    TestWork::find(&[ROOT], &to_files(reference), &to_files(starter), &|_| {
+        false
+    })
+}
+
+/// Returns the course's code and the work of a test program of one file.
+fn divide(starter: &str, reference: &str) -> (String, Vec<String>) {
+    let file = find(&[(ROOT, starter)], &[(ROOT, reference)]).files[ROOT].clone();
+    (file.tests.expect("it is a root"), file.items)
+}
+
+#[test]
+fn every_kind_of_added_item_is_private() {
+    for (code, label) in [
+        ("fn double(n: u8) -> u8 { answer }", "fn double"),
+        ("#[cfg(test)] fn double() { answer }", "fn double"),
+        ("/// The answer.\nconst N: u8 = 1;", "const N"),
+        (
+            "impl Shape for Dot { fn answer() {} }",
+            "impl Shape for Dot",
+        ),
+        ("macro_rules! twice { () => { answer } }", "macro twice"),
+        ("thread_local! { static N: u8 = answer; }", "thread_local!"),
+        ("mod inner { pub fn answer() {} }", "fn answer"),
+        ("use answer::Map; fn double(_: Map) {}", "fn double"),
+        ("// The answer.\nstruct Dot;", "struct Dot"),
+        (
+            "mod inner { fn double() { answer } #[test] fn own() {} }",
+            "fn double",
+        ),
+    ] {
+        let (tests, items) = divide(TEST, &format!("{code}\n{TEST}"));
+
+        assert_eq!(items, [label]);
+        assert!(!tests.contains("answer"), "{tests}");
+        assert!(tests.contains(TEST), "{tests}");
+    }
+}
+
+#[test]
+fn added_tests_and_their_helpers_are_no_work() {
+    for added in [
+        "#[tokio::test] async fn more() {}",
+        "#[cfg(test)] mod more { fn helper() {} #[test] fn more() {} }",
+        "mod more { fn helper() {} #[test] fn more() {} }",
+        "#[cfg(test)] fn helper() {}",
+        "use std::fmt::Write; proptest! { #[test] fn more(n in 0..9) {} }",
+        "macro_rules! row { ($n:ident) => { #[test] fn $n() {} } } row!(more);",
+        "mod common;",
+    ] {
+        let starter = format!("{CHECK} {TEST}");
+        let formatted = CHECK.replace("b)", "b,\n)");
+        let reference = format!("/// Compares.\n{formatted} {TEST} {added}");
+        let common = ("tests/common/mod.rs", "pub fn helper() {}");
+
+        let work = find(&[(ROOT, &starter)], &[(ROOT, &reference), common]);
+
+        assert_eq!(work.files, BTreeMap::new(), "{added}");
+    }
+}
+
+#[test]
+fn given_code_is_the_courses_only_if_the_work_does_not_build_on_it() {
+    let given = format!(
+        "struct Point; struct Probe; impl Drop for Probe {{}} fn spare() {{}} {CHECK}
+        #[test] fn works() {{ check(double(Point, Probe), 2); }}"
+    );
+
+    let (tests, _) = divide(&given, &format!("fn double(_: Point) {{}} {given}"));
+
+    let parts = ["struct Point", "spare", "struct Probe", "Drop", "fn check"];
+    let is_kept = parts.map(|part| tests.contains(part));
+    assert_eq!(is_kept, [false, false, true, true, true], "{tests}");
+}
+
+#[test]
+fn tests_keep_their_lines_and_the_imports_that_they_need() {
+    let starter = format!("fn double(n: ???) {{\n// {CHECK}\n// {TEST}");
+    let reference = format!("use lab::{{a, b}};\r\nfn double() {{ a }}\n\n{CHECK}\n{TEST}");
+
+    let (tests, items) = divide(&starter, &reference.replace("(1)", "(b)"));
+
+    assert_eq!(items, ["fn double"]);
+    let test = TEST.replace("(1)", "(b)");
+    assert_eq!(
+        tests,
+        format!("use lab::b;\n\n\n{PLACEHOLDER} {CHECK}\n{test}\n")
+    );
+}
+
+#[test]
+fn files_that_the_solution_adds_for_its_work_are_private() {
+    let root = format!("mod inner; use inner::*; {TEST}");
+    let inner = "pub fn double() { include_str!(\"table.txt\") }";
+    let reference = [
+        (ROOT, root.as_str()),
+        ("tests/inner/mod.rs", inner),
+        ("tests/inner/table.txt", ""),
+    ];
+
+    let work = find(&[(ROOT, TEST)], &reference);
+
+    let tests = format!("{PLACEHOLDER} {TEST}\n");
+    assert_eq!(work.files[ROOT].tests, Some(tests));
+    assert_eq!(work.files["tests/inner/mod.rs"].tests, None);
+    assert!(work.contains("tests/inner/table.txt"));
+}
+
+#[test]
+fn work_in_a_shared_module_leaves_the_root_to_the_course() {
+    let root = (ROOT, "mod common; #[test] fn works() { common::double(); }");
+    let path = "tests/common/mod.rs";
+
+    let work = find(
+        &[(path, "pub fn double() { todo!() }")],
+        &[root, (path, "pub fn double() {}")],
+    );
+
+    assert_eq!(Vec::from_iter(work.files.keys()), [path]);
+    assert_eq!(work.files[path].tests, Some(format!("{PLACEHOLDER}\n")));
+    assert_eq!(work.programs[ROOT].len(), 2);
+}
