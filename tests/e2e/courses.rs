@@ -38,6 +38,7 @@ mod settings;
 mod skipped;
 mod toolchains;
 mod units;
+mod walk;
 mod weeks;
 mod work_files;
 

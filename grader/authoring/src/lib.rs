@@ -12,5 +12,7 @@ pub mod leaks;
 pub mod repository;
 pub mod samples;
 pub mod statement;
+mod test_merge;
+mod unknown_items;
 pub mod verify;
 mod written;

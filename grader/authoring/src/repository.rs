@@ -8,8 +8,8 @@
 //! .moulinette/               settings, scripts that install the handout and grade, and path crates
 //! ```
 //!
-//! A later run updates each file of an exercise that the student has not edited. Outside the
-//! exercises, it updates only the lockfile and the settings.
+//! A later run updates each file of an exercise that the student has not edited, and adds new unit
+//! tests to the edited ones. Outside the exercises, it updates only the lockfile and the settings.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -30,14 +30,17 @@ use moulinette_model::lint::Tool;
 use moulinette_model::locale::{self, tr};
 
 mod course_files;
+mod doctests;
 pub(crate) mod lints;
 pub mod lockfile;
 pub mod settings;
 mod starter;
 mod templates;
+mod unit_tests;
 mod workspace;
 
 use course_files::{CourseFiles, Record};
+pub(crate) use workspace::locate;
 
 /// The pattern in a workspace's `members` that matches the folders of all numbered exercises, such
 /// as `ex07`.
@@ -68,6 +71,8 @@ pub struct Summary {
     pub kept: usize,
     /// The paths of the unedited files that were replaced, because the course has changed them.
     pub updated: Vec<String>,
+    /// The paths of the edited files to which the course's new unit tests were added.
+    pub extended: Vec<String>,
     /// The paths of the unedited files that were removed, because the course no longer has them.
     pub removed: Vec<String>,
     /// Problems with existing files, which the user should resolve.
@@ -115,6 +120,17 @@ pub fn write(
     let without_kits = catalog.packages.values().map(|package| (package, None));
     leaks::require_none(course, without_kits)?;
 
+    write_without_search(root, course, catalog, rust, ci)
+}
+
+/// Like [`write()`], but does not search the files for the solution.
+pub(crate) fn write_without_search(
+    root: &Path,
+    course: &Course,
+    catalog: &Catalog,
+    rust: &str,
+    ci: Option<Ci>,
+) -> Result<Summary, RepositoryError> {
     let mut writer = Writer {
         root,
         summary: Summary::default(),
@@ -391,6 +407,7 @@ fn add_in_all_languages(
 ) -> Result<(), RepositoryError> {
     let render = || starter::files(course, package, manifest.clone());
     files.add(&package.exercise.id, render()?);
+    files.add_test_merges(starter::test_merges(course, package));
 
     for language in Language::ALL {
         if language != locale::current()

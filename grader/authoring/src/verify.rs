@@ -19,7 +19,6 @@ use moulinette_model::rules::CourseRules;
 mod api;
 mod batch;
 mod cap;
-mod cargo_test;
 pub mod case;
 pub mod concepts;
 mod core_api;
@@ -36,6 +35,7 @@ pub mod seeds;
 mod selection;
 mod starter;
 mod translations;
+mod walk;
 mod warnings;
 mod written_tests;
 
@@ -155,15 +155,15 @@ pub async fn exercise(
     let mut warnings: Vec<Warning> = Vec::new();
     let is_reference_right = plan.has_reference && outcomes[REFERENCE].is_right();
     if is_reference_right {
-        // Compare the public checks with `cargo test`, which builds the reference again. With
-        // `--one-in N`, the mutants and samples are divided among N runs of `verify`. The
-        // comparison is needed only once, so only the run that gets the first mutant or sample
-        // makes it.
+        // Go a student's way, which builds the solution again. With `--one-in N`, the mutants and
+        // samples are divided among N runs of `verify`. This step is needed only once, so only the
+        // run that gets the first mutant or sample makes it.
         let gets_first_case = selection.is_in_share(id, 0);
         if gets_first_case {
-            for message in cargo_test::differences(grader, package).await? {
-                problems.push(Problem::new(&plan.cases[REFERENCE].location, message));
+            for message in walk::differences(grader, package, rules).await? {
+                problems.push(Problem::new(format!("templates/{id}"), message));
             }
+            warnings.extend(walk::warn_of_unknown_items(grader, package).await?);
         }
 
         // A report may offer students a test that reproduces a failure. Prove that the test for

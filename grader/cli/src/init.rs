@@ -108,6 +108,9 @@ fn describe_changes(summary: &repository::Summary, ids: &[&str], dir: &Path) -> 
     for path in &summary.updated {
         text += &format!("\n{}", tr!("init-updated", path = path));
     }
+    for path in &summary.extended {
+        text += &format!("\n{}", tr!("init-extended", path = path));
+    }
     for path in &summary.removed {
         text += &format!("\n{}", tr!("init-removed", path = path));
     }

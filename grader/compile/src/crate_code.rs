@@ -20,6 +20,13 @@ pub struct CrateCode {
     pub modules: BTreeSet<String>,
 }
 
+/// Returns the `cfg` options of a build of the exercise with the default features and debug
+/// assertions.
+pub fn cfg(suite: &Suite) -> Cfg {
+    let features: Vec<&str> = suite.features.iter().map(String::as_str).collect();
+    Cfg::new(&host_triple(), &features, true).with_options(&suite.cargo.cfg)
+}
+
 impl CrateCode {
     /// Reads the Rust files in `src/` of the crate in the course's `folder`, such as
     /// `reference/ex00`, and separates the ordinary code from the unit tests. `suite` gives the
@@ -28,9 +35,7 @@ impl CrateCode {
         let mut texts = course.texts(folder);
         texts.retain(|path, _| path.starts_with("src/") && path.ends_with(".rs"));
 
-        // Evaluate `cfg` conditions as for a build with the default features and debug assertions.
-        let features: Vec<&str> = suite.features.iter().map(String::as_str).collect();
-        let cfg = Cfg::new(&host_triple(), &features, true).with_options(&suite.cargo.cfg);
+        let cfg = cfg(suite);
 
         // Find the test items in the modules of the library and the programs. A cut is an edit that
         // deletes one test item. `cuts_by_file` gets a list for each file with ordinary code, even

@@ -36,7 +36,7 @@ use moulinette_model::progress::{Event, Observer};
 
 mod cargo;
 mod cargo_build;
-mod cargo_test;
+pub mod cargo_test;
 mod cargo_verdict;
 mod collect;
 mod dependencies;
@@ -53,7 +53,6 @@ mod versions;
 mod workspace;
 
 pub use cargo::version as cargo_version;
-pub use cargo_test::CargoTests;
 pub use cargo_verdict::CargoVerdict;
 pub(crate) use error::file_error;
 pub use error::{KitError, ManifestError};

@@ -16,7 +16,7 @@
 //! and rustfmt.
 
 mod artifact;
-mod cargo_run;
+pub mod cargo_stand_in;
 pub mod child_limits;
 pub mod context;
 pub mod control;

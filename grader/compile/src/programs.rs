@@ -268,8 +268,11 @@ pub(super) fn build_checks(
     // The unit tests of the first crate, usually the library, compile that crate again from source.
     // So if only these tests are selected, nothing needs the machine code from this build. It is
     // then enough to check the code, like `cargo check`.
+    let may_start_own_program =
+        package.exercise.starts_programs() && package.suite.programs().next().is_some();
     let needs_code = has_hidden_checks
         || builds_bench
+        || may_start_own_program
         || needs(context, scope, CheckKind::Case)
         || !are_tests_of_first_crate(&package.suite, &selected_tests);
     let emit = if needs_code {

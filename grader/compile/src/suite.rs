@@ -152,25 +152,36 @@ pub(super) fn build_one(
         return Err(builder.checks_error(&problem, Vec::new()));
     };
 
-    // Tests that may start programs get a script that stands in for `cargo run`.
-    if admitted.exercise().starts_programs() {
-        let path = crates.cargo().unwrap_or_default();
-        crates
-            .write_cargo(&builder.suite.package)
-            .map_err(|source| BuildError::Write { path, source })?;
-    }
-
     let is_secret = builder.suite.is_secret(listed);
-    match listed.kind {
+    let program = match listed.kind {
         TargetKind::Lib | TargetKind::Bin => {
-            builder.unit_test_program(admitted, crates, target, listed)
+            builder.unit_test_program(admitted, crates, target, listed)?
         }
         TargetKind::Test if builder.suite.work_roots.contains(&target.path) => {
-            builder.work_test_program(admitted, crates, target, is_secret)
+            builder.work_test_program(admitted, crates, target, is_secret)?
         }
-        TargetKind::Test => builder.test_program(admitted, crates, target, is_secret),
-        TargetKind::Doc => builder.doctest_program(admitted, crates, listed),
+        TargetKind::Test => builder.test_program(admitted, crates, target, is_secret)?,
+        TargetKind::Doc => builder.doctest_program(admitted, crates, listed)?,
+    };
+
+    // Tests that may start programs get a script that stands in for cargo. They also find the
+    // programs from `env!("CARGO_MANIFEST_DIR")`, in that folder or in the folder above.
+    if admitted.exercise().starts_programs() {
+        let not_written = |source| BuildError::Write {
+            path: builder.directory.to_owned(),
+            source,
+        };
+        crates
+            .write_cargo(&builder.suite.package)
+            .map_err(not_written)?;
+
+        // A program that was not compiled has no folder.
+        let folders = program.root.ancestors().take(2);
+        for folder in folders.filter(|folder| folder.starts_with(builder.directory)) {
+            crates.link_programs(folder).map_err(not_written)?;
+        }
     }
+    Ok(program)
 }
 
 /// Builds every test target of an exercise with the reference, and returns the listing: the test

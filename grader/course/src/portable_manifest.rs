@@ -78,13 +78,8 @@ impl PortableManifest {
     /// and that only the `reference` manifest declares. Students could not compile the tests
     /// otherwise.
     fn add_crates_of_tests(&mut self, reference: &Manifest, suite: &Suite) {
-        let mut public_code = String::new();
         let with_secrets = false;
-        for (path, bytes) in suite.files_for(with_secrets) {
-            if path.ends_with(".rs") {
-                public_code += &String::from_utf8_lossy(bytes);
-            }
-        }
+        let public_code = suite.test_code(with_secrets);
 
         let declared = self.contents.dependencies_for_tests();
         let mut missing = reference.dependencies_for_tests();
@@ -196,11 +191,23 @@ impl PortableManifest {
         course: &Course,
         locate: &dyn Fn(&str) -> String,
     ) -> Result<BTreeMap<String, Vec<u8>>, SolutionCrate> {
+        for folder in self.path_crates(course).keys() {
+            require_public(folder)?;
+        }
+        Ok(self.export_with_solutions(course, locate))
+    }
+
+    /// Like [`Self::export`], but for files that no student gets: a path crate may be part of a
+    /// solution.
+    pub fn export_with_solutions(
+        self,
+        course: &Course,
+        locate: &dyn Fn(&str) -> String,
+    ) -> BTreeMap<String, Vec<u8>> {
         let path_crates = self.path_crates(course);
 
         let mut files = BTreeMap::new();
         for folder in path_crates.keys() {
-            require_public(folder)?;
             for (path, bytes) in course.below(folder) {
                 let moved_path = locate(folder) + &path[folder.len()..];
                 files.insert(moved_path, bytes.to_vec());
@@ -212,7 +219,7 @@ impl PortableManifest {
             let path = format!("{}/{}", locate(&manifest.folder), manifest::FILE);
             files.insert(path, manifest.render(locate).into_bytes());
         }
-        Ok(files)
+        files
     }
 
     /// Returns the text of the manifest, with the paths of its dependencies adjusted for a new

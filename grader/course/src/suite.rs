@@ -346,9 +346,41 @@ impl Suite {
         published
     }
 
+    /// Returns the Rust code of the integration tests, the unit tests and the graded doctests, joined
+    /// together. Secret files are included if `with_secrets` is set.
+    pub fn test_code(&self, with_secrets: bool) -> String {
+        let mut pieces = Vec::new();
+        for (path, bytes) in self.files_for(with_secrets) {
+            if path.ends_with(".rs") {
+                pieces.push(str::from_utf8(bytes).unwrap_or_default());
+            }
+        }
+        for listed in &self.listing.programs {
+            if self.is_secret(listed) && !with_secrets {
+                continue;
+            }
+
+            let unit_tests = &listed.unit_tests;
+            pieces.extend(unit_tests.items.iter().map(|item| item.text.as_str()));
+            pieces.extend(unit_tests.modules.values().map(String::as_str));
+
+            let graded = listed.examples.iter().filter(|it| self.grades_example(it));
+            pieces.extend(graded.map(|example| example.code.as_str()));
+        }
+        pieces.join("\n")
+    }
+
     /// Returns whether the doctest `example` is one of the graded tests.
     pub fn grades_example(&self, example: &Example) -> bool {
         self.tests.iter().any(|test| test.id.name() == example.name)
+    }
+
+    /// Returns the graded doctests that are not secret.
+    pub fn public_examples(&self) -> Vec<&Example> {
+        let programs = self.listing.programs.iter();
+        let public = programs.filter(|listed| !self.is_secret(listed));
+        let examples = public.flat_map(|listed| &listed.examples);
+        examples.filter(|it| self.grades_example(it)).collect()
     }
 
     /// Returns the doctests that are graded.

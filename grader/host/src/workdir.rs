@@ -78,11 +78,15 @@ impl Workdir {
         &self.path
     }
 
+    /// Returns the error for a file of this directory that cannot be prepared.
+    pub fn error(&self, cause: io::Error) -> WorkdirError {
+        WorkdirError(self.path.clone(), cause)
+    }
+
     /// Creates a subdirectory for a job.
     pub fn scratch(&self, name: &str) -> Result<PathBuf, WorkdirError> {
         let path = self.path.join(name);
-        permissions::create_dir_all(&path)
-            .map_err(|error| WorkdirError(self.path.clone(), error))?;
+        permissions::create_dir_all(&path).map_err(|error| self.error(error))?;
         Ok(path)
     }
 
@@ -102,15 +106,14 @@ impl Workdir {
 
         let root = self.scratch(name)?;
         for (path, bytes) in files() {
-            permissions::write(&root.join(path), bytes)
-                .map_err(|error| WorkdirError(self.path.clone(), error))?;
+            permissions::write(&root.join(path), bytes).map_err(|error| self.error(error))?;
         }
         Ok(root)
     }
 
     /// Removes a subdirectory, so that [`Self::scratch_with`] fills it again.
     pub fn discard(&self, scratch: &Path) -> Result<(), WorkdirError> {
-        remove_tree(scratch).map_err(|error| WorkdirError(self.path.clone(), error))
+        remove_tree(scratch).map_err(|error| self.error(error))
     }
 }
 

@@ -1,6 +1,9 @@
 //! Counts the tests of an exercise whose solution has passed them, for the summary.
 
+use std::collections::BTreeSet;
+
 use crate::leaks;
+use crate::unknown_items::UnknownItems;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::listing::TargetKind;
@@ -21,11 +24,18 @@ pub(super) struct Counts {
     pub(super) unit_tests: usize,
     /// The number of checks that the starter passes, or `None` if the starter does not compile.
     pub(super) starter_passes: Option<usize>,
+    /// The checks that the starter passes.
+    pub(super) passed_by_starter: BTreeSet<CheckId>,
+    /// Whether the starter fails a test or a case that is no unit test.
+    pub(super) has_work_without_unit_tests: bool,
+    /// The tests that need an item which students cannot know of.
+    pub(super) unknown_items: UnknownItems,
     /// A warning that names the test functions in the sources that the compiler did not list.
     pub(super) unlisted_warning: Option<String>,
     /// The lines of the summary that say which files of the solution's folder students get.
     pub(super) file_decisions: Vec<String>,
     /// The names of the test files and test modules, by which assignments could divide the tests.
+    /// A group is left out if the starter passes all its tests.
     pub(super) groups: Vec<String>,
     /// The slowest test, if the limit on CPU time was raised for that test.
     pub(super) slowest: Option<CheckId>,
@@ -33,14 +43,24 @@ pub(super) struct Counts {
 
 impl Counts {
     /// Counts the tests of `package`, an exercise of `course`, for the summary of an adoption.
-    /// `starter_passes` is the number of checks that the starter passes, or `None` if the starter
-    /// does not compile.
-    pub(super) fn of(course: &Course, package: &Package, starter_passes: Option<usize>) -> Self {
+    /// `passed` has the checks that the starter passes, or is `None` if the starter does not
+    /// compile.
+    pub(super) fn of(
+        course: &Course,
+        package: &Package,
+        passed: Option<&BTreeSet<CheckId>>,
+    ) -> Self {
+        let passed_by_starter = passed.cloned().unwrap_or_default();
         let suite = &package.suite;
         let programs = &suite.listing.programs;
 
         let mut cargo_tests = 0;
         let mut unit_tests = 0;
+        let is_work = |id: &CheckId| !passed_by_starter.contains(id);
+        let mut has_work_without_unit_tests = suite
+            .cases
+            .keys()
+            .any(|id| suite.test(id).is_some() && is_work(id));
         for test in &suite.tests {
             // `test.program` is the index of the test executable that holds the test. A case has
             // none, and neither has the check that the exercise compiles.
@@ -50,6 +70,8 @@ impl Counts {
             cargo_tests += 1;
             if matches!(programs[program].kind, TargetKind::Lib | TargetKind::Bin) {
                 unit_tests += 1;
+            } else {
+                has_work_without_unit_tests |= is_work(&test.id);
             }
         }
 
@@ -61,6 +83,10 @@ impl Counts {
 
         let cases = suite.graded_cases().count();
 
+        let places = suite.places();
+        let mut groups = Vec::from_iter(suite.groups());
+        groups.retain(|group| places.get(group).is_some_and(|ids| ids.iter().any(is_work)));
+
         // The summary also names test functions that the compiler did not list, says which files
         // students get, and lists the test files and modules (`groups`).
         Self {
@@ -69,10 +95,13 @@ impl Counts {
             secret_cases: suite.graded_cases().filter(|case| case.is_secret).count(),
             ignored,
             unit_tests,
-            starter_passes,
+            starter_passes: passed.map(BTreeSet::len),
+            passed_by_starter,
+            has_work_without_unit_tests,
+            unknown_items: UnknownItems::new(),
             unlisted_warning: suite.describe_unlisted(course, &package.exercise.id),
             file_decisions: leaks::describe_files(course, package),
-            groups: suite.groups().into_iter().collect(),
+            groups,
             slowest: None,
         }
     }

@@ -3,20 +3,15 @@
 //!
 //! In this module, *shown* code is the starter's, and *graded* code is the solution's.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::Files;
 use super::crate_copy::is_test_file;
 use super::crates::Crate;
+use crate::test_merge::significant_tokens;
 use moulinette_course::test_work::TestWork;
 use moulinette_submission::cfg::{Cfg, host_triple};
 use moulinette_submission::modules::{self, Module};
-use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
-
-/// The keywords that precede the name of an item.
-const DEFINITIONS: [&str; 8] = [
-    "const", "enum", "fn", "mod", "static", "struct", "trait", "type",
-];
 
 /// The ways in which the tests of a solution differ from the tests of its starter.
 pub(super) struct Differences {
@@ -31,9 +26,6 @@ pub(super) struct Differences {
     pub(super) adds_test_files: bool,
     /// Whether the starter's code differs from the solution's outside the tests.
     pub(super) changes_code: bool,
-    /// The names of the solution's items that its unit tests use, but that no file for students
-    /// mentions.
-    pub(super) unknown_items: Vec<String>,
 }
 
 impl Differences {
@@ -68,7 +60,6 @@ impl Differences {
                 .keys()
                 .any(|path| is_test_file(path) && !template.contains_key(path)),
             changes_code: shown.code != graded.code || !work.files.is_empty(),
-            unknown_items: unknown_items(&graded, &public_words(template, reference)),
         }
     }
 }
@@ -163,38 +154,6 @@ pub(super) fn has_test_functions(files: &Files) -> bool {
     modules.any(|module| module.items.iter().any(|item| item.is_test_function))
 }
 
-/// Returns the tokens of a test's `code` as strings, so that the starter's and the solution's
-/// copies of the test can be compared. Commas, doc comments, `#[ignore]` and `#[allow]` are left
-/// out, because they do not change what a test checks.
-fn significant_tokens(code: &str) -> Vec<String> {
-    with_lexer(|| {
-        let tokens = Tokens::read(code);
-        let mut kept = Vec::new();
-        let mut at = 0;
-        while at < tokens.len() {
-            // If an attribute starts here, `name` is the index of its first word, and `end` the
-            // index after its `]`. The lexer turns a doc comment into `#[doc = ...]`.
-            if let Some((name, end)) = tokens.attribute(at)
-                && matches!(tokens.word(name), Some("doc" | "ignore" | "allow"))
-            {
-                at = end;
-                continue;
-            }
-
-            // Only the text of a token counts. Leave out the spacing of punctuation, and the
-            // position of the matching bracket, which an opening bracket stores.
-            match tokens.kind(at) {
-                Some(Kind::Punct(',', _)) => {}
-                Some(Kind::Punct(character, _)) => kept.push(character.to_string()),
-                Some(Kind::Open(delimiter, _)) => kept.push(format!("{delimiter:?}")),
-                other => kept.push(format!("{other:?}")),
-            }
-            at += 1;
-        }
-        kept
-    })
-}
-
 /// Returns whether some file in `tests/` exists in both crates with different contents.
 fn changes_test_file(template: &Files, reference: &Files) -> bool {
     for (path, graded) in reference {
@@ -206,42 +165,6 @@ fn changes_test_file(template: &Files, reference: &Files) -> bool {
         }
     }
     false
-}
-
-/// Returns the words in the files that students get: the template, and the reference's `tests/`.
-/// Comments and the README count, since they may ask for an item by name.
-fn public_words(template: &Files, reference: &Files) -> BTreeSet<String> {
-    let test_files = reference
-        .iter()
-        .filter(|(path, _)| path.starts_with("tests/"));
-
-    let mut words = BTreeSet::new();
-    for (_, bytes) in template.iter().chain(test_files) {
-        let text = String::from_utf8_lossy(bytes);
-        for word in text.split(|c: char| !c.is_alphanumeric() && c != '_') {
-            words.insert(word.to_owned());
-        }
-    }
-    words
-}
-
-/// Returns the sorted names of the items that students cannot know: `solution` defines these items
-/// and its unit tests use them, but their names are not in `public_words`, the words in the files
-/// that students get.
-fn unknown_items(solution: &Items, public_words: &BTreeSet<String>) -> Vec<String> {
-    let used_by_tests = words(&solution.tests);
-
-    let mut unknown = BTreeSet::new();
-    for neighbours in words(&solution.code).windows(2) {
-        if let [keyword, name] = neighbours
-            && DEFINITIONS.contains(&keyword.as_str())
-            && used_by_tests.contains(name)
-            && !public_words.contains(name)
-        {
-            unknown.insert(name.clone());
-        }
-    }
-    unknown.into_iter().collect()
 }
 
 /// The source text of the items of a crate's library and programs, divided into tests and other
@@ -342,17 +265,6 @@ pub(super) fn rust_texts(files: &Files) -> BTreeMap<String, String> {
 /// Returns the `cfg` options of a debug build for this host, without features.
 pub(super) fn host_cfg() -> Cfg {
     Cfg::new(&host_triple(), &[], true)
-}
-
-/// Returns the identifiers and keywords of `code`, in order.
-fn words(code: &str) -> Vec<String> {
-    with_lexer(|| {
-        let tokens = Tokens::read(code);
-        (0..tokens.len())
-            .filter_map(|at| tokens.word(at))
-            .map(str::to_owned)
-            .collect()
-    })
 }
 
 #[cfg(test)]

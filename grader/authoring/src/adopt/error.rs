@@ -319,7 +319,10 @@ pub enum FullMarksCause {
     )]
     WorkInsideTests,
     /// The exercise only has to compile.
-    #[error("it compiles, and there are no tests")]
+    #[error(
+        "it compiles, and there are no tests; benchmarks are not graded, and the output of a \
+         program is graded only with cases"
+    )]
     NoTests,
     /// The starter is already solved, or the tests are too weak.
     #[error("it passes all the tests")]

@@ -53,6 +53,8 @@ pub(super) struct Failures {
     repeated: BTreeSet<CheckId>,
     /// For each graded test, the settings without which the solution fails that test.
     needs: BTreeMap<CheckId, Needs>,
+    /// The name of a path crate that the solution runs with in the starter's version, if any.
+    unsolved_helper: Option<String>,
 }
 
 /// The explanation of why a test is skipped.
@@ -66,6 +68,15 @@ pub(super) struct Skip {
 }
 
 impl Failures {
+    /// Creates an empty record. `unsolved_helper` names a path crate of which the solution gets the
+    /// starter's version in place of its own.
+    pub(super) fn new(unsolved_helper: Option<String>) -> Self {
+        Self {
+            unsolved_helper,
+            ..Self::default()
+        }
+    }
+
     /// Examines the test results of the `solution` in a trial. Returns `true` if the solution
     /// passes every test, also when the tests are repeated.
     ///
@@ -125,8 +136,9 @@ impl Failures {
         self.ask_cargo(solution, &within_limits).await?;
 
         for failure in within_limits {
-            let is_broken =
-                failure.verdict == Verdict::NotCompiled || self.fails_under_cargo(&failure.id);
+            // A test that the sandbox has stopped must run again, to show its true failure.
+            let has_true_failure = self.fails_under_cargo(&failure.id) && !was_forbidden(failure);
+            let is_broken = failure.verdict == Verdict::NotCompiled || has_true_failure;
 
             if let Some(path) = find_withheld(solution.package, failure) {
                 let reason = format!("it needs `{path}`, which is a part of the solution");
@@ -154,6 +166,9 @@ impl Failures {
                 // The test has now passed with the very settings with which it had failed, so its
                 // verdict varies.
                 SearchOutcome::Needs(needs) if needs.is_empty() => self.skip(failure, FLAKY),
+                SearchOutcome::Needs(_) if self.fails_under_cargo(&failure.id) => {
+                    self.skip_failure(failure);
+                }
                 SearchOutcome::Needs(needs) => {
                     let known_needs = self.needs.entry(failure.id.clone()).or_default();
                     known_needs.extend(needs);
@@ -246,17 +261,25 @@ impl Failures {
     }
 
     fn fails_under_cargo(&self, id: &CheckId) -> bool {
-        use CargoVerdict::{Failed, PassedWithOthers, TimedOut};
+        use CargoVerdict::{Failed, PassedInRelease, PassedWithOthers, TimedOut};
 
         matches!(
             self.under_cargo.get(id),
-            Some(Failed | TimedOut | PassedWithOthers)
+            Some(Failed | TimedOut | PassedWithOthers | PassedInRelease)
         )
     }
 
     /// Skips a test that no setting repairs. The reason says how the test fares under `cargo test`.
     fn skip_failure(&mut self, failure: &CheckRecord) {
-        let reason = explain(failure, self.under_cargo.get(&failure.id));
+        let under_cargo = self.under_cargo.get(&failure.id);
+
+        // With such a path crate, cargo has not run the solution as its author wrote it.
+        let reason = match &self.unsolved_helper {
+            Some(name) if under_cargo != Some(&CargoVerdict::Passed) => {
+                format!("it does not pass with the starter's version of the crate `{name}`")
+            }
+            _ => explain(failure, under_cargo),
+        };
         self.skip(failure, &reason);
     }
 
@@ -288,6 +311,11 @@ impl Failures {
         let mut lines = Vec::new();
         for (id, Skip { reason, detail }) in &self.skipped {
             lines.push(format!("`{id}` is skipped: {reason} ({detail})"));
+        }
+
+        // With the starter's path crate, cargo has not built the solution as its author wrote it.
+        if self.unsolved_helper.is_some() {
+            return lines;
         }
 
         let mut errors = BTreeSet::new();
@@ -390,6 +418,12 @@ fn find_withheld<'p>(package: &'p Package, failure: &CheckRecord) -> Option<&'p 
     withheld.find(|path| failure.detail.contains(path.as_str()))
 }
 
+/// Returns whether the message of a `failure` quotes `EPERM`, the system's error for an operation
+/// that the sandbox forbids.
+fn was_forbidden(failure: &CheckRecord) -> bool {
+    failure.detail.contains("Operation not permitted")
+}
+
 /// Returns whether a test has timed out, and has used more than half of `RAISED_CPU_MS`, the raised
 /// limit on CPU time.
 fn has_spent_cpu(check: &CheckRecord) -> bool {
@@ -418,6 +452,9 @@ fn explain(failure: &CheckRecord, under_cargo: Option<&CargoVerdict>) -> String 
         }
         Some(CargoVerdict::PassedWithOthers) => {
             "it passes only after other tests, and the grader runs each test on its own".to_owned()
+        }
+        Some(CargoVerdict::PassedInRelease) => {
+            "it passes only as under `--release`, and the grader runs tests with debug assertions and overflow checks".to_owned()
         }
         Some(CargoVerdict::NotCompiled(_)) | None => format!("it {outcome} with the solution"),
     }

@@ -5,7 +5,7 @@
 //! course.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use toml::Value;
 
@@ -14,6 +14,7 @@ use super::crates::Pair;
 use super::differences::{self, Differences};
 use super::error::TrialError;
 use super::failures::Failures;
+use super::file_tree::read_files;
 use super::helper_crates::Helpers;
 use super::ids::Name;
 use super::settings::Settings;
@@ -56,6 +57,9 @@ pub(super) struct NewExercise {
     pub(super) starter_tests: StarterTests,
     /// The facts about the crates that the summary may have to warn about.
     pub(super) notes: Notes,
+    /// The names of the items that students learn only from the starter's test files. The course
+    /// keeps those files in the reference, so the statement lists the names.
+    pub(super) names_in_tests: BTreeSet<String>,
     description: Description,
 }
 
@@ -86,12 +90,15 @@ impl NewExercise {
         let tests = graded_tests::install(pair, inputs, &mut template, &mut reference)?;
         work_in_tests::restore(&work, &solution_files, &mut reference.files);
         rename::to_starter(&mut reference, pair);
+        rename::use_own_target(&mut reference, pair);
+        rename::use_own_target(&mut template, pair);
 
         // 3. Remove the dependencies on solutions that students must not get. Give the template the
         //    dev-dependencies of the graded tests, and give the reference a lockfile.
         remove_private_dependencies(&mut template, pair, helpers);
         let withheld_dependencies = remove_private_dependencies(&mut reference, pair, helpers);
         standalone_manifest::add_dev_dependencies(&mut template.manifest, &reference.manifest);
+        let replaced_helpers = use_path_crates_of_starter(&mut reference, &template);
         reference.add_lockfile_of(&pair.solution)?;
         if let Some(tests_crate) = tests.separate_crate {
             reference.add_lockfile_of(tests_crate)?;
@@ -132,7 +139,7 @@ impl NewExercise {
         //    the template and the reference depend on.
         let id = &name.id;
         let lint_files = lint_settings::read(pair, &template.files)?;
-        let mut copier = Copier::new(helpers);
+        let mut copier = Copier::new(helpers, replaced_helpers);
         copier.add_files(&moulinette_course::cases::folder(id), case_files);
         copier.add_files(&format!("exercises/{id}"), lint_files);
         copier.add_crate(&format!("templates/{id}"), template)?;
@@ -150,11 +157,14 @@ impl NewExercise {
             unsolved_helpers: copier.unsolved_helpers,
             withheld_dependencies,
         };
+        let first_unsolved = notes.unsolved_helpers.first();
+        let failures = Failures::new(first_unsolved.map(|helper| helper.name.clone()));
         Ok(Self {
             name,
             label: pair.starter.label().to_owned(),
             settings,
-            failures: Failures::default(),
+            failures,
+            names_in_tests: BTreeSet::new(),
             copies: copier.files,
             helpers: copier.helper_names,
             starter_tests,
@@ -172,7 +182,12 @@ impl NewExercise {
         let settings = self.exercise_toml();
         files.insert(format!("exercises/{id}/exercise.toml"), settings.into());
 
-        let statement = self.description.statement(self.starter_readme());
+        let mut statement = self.description.statement(self.starter_readme());
+        if !self.names_in_tests.is_empty() {
+            let names = Vec::from_iter(self.names_in_tests.iter().cloned()).join("`, `");
+            statement +=
+                &format!("\nThe tests show what else your code must provide: `{names}`.\n");
+        }
         files.insert(format!("exercises/{id}/statement.md"), statement.into());
 
         files.insert(format!("rubrics/{id}.toml"), self.rubric().into());
@@ -265,6 +280,36 @@ fn remove_private_dependencies(
             .is_ok_and(|dir| dir == pair.solution.dir);
         helpers.is_withheld(path) && !is_own_solution
     })
+}
+
+/// Makes `reference` depend on the starter's copy of each path crate that both crates have, since
+/// students get that copy. Returns the folders of the starter's copies whose sources differ from
+/// the solution's.
+fn use_path_crates_of_starter(
+    reference: &mut CrateCopy<'_>,
+    template: &CrateCopy<'_>,
+) -> BTreeSet<PathBuf> {
+    let before = reference.manifest.clone();
+    let locate = |path: &str| {
+        let is_starter = Path::new(path).canonicalize().ok()? == template.source.dir;
+        (!is_starter).then(|| path.to_owned())
+    };
+    reference
+        .manifest
+        .use_path_crates_of(&template.manifest, locate);
+
+    let sources = |folder: &str| read_files(&Path::new(folder).join("src")).ok();
+    let after = reference.manifest.dependencies();
+    let mut differing = BTreeSet::new();
+    for (old, new) in before.dependencies().iter().zip(after) {
+        if let (Some(old), Some(new)) = (old.path(), new.path())
+            && old != new
+            && sources(old) != sources(new)
+        {
+            differing.extend(Path::new(new).canonicalize());
+        }
+    }
+    differing
 }
 
 /// Returns the first [`MAX_QUOTED_LINES`] lines of `text` that are not blank, followed by `...` if

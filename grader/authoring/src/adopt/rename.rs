@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use super::Files;
 use super::crate_copy::CrateCopy;
-use super::crates::Pair;
+use super::crates::{Crate, Pair};
 use super::differences::{host_cfg, rust_texts};
 use moulinette_course::manifest::{DependencyKind, Manifest, TargetList};
 use moulinette_course::source_edit::patch;
@@ -17,7 +17,11 @@ use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 
 /// The ways in which a test names a program. Each pair is the text before the name and the text
 /// after it.
-const PROGRAM_CONTEXTS: [(&str, &str); 4] = [
+const PROGRAM_CONTEXTS: [(&str, &str); 8] = [
+    ("target/debug/", "\""),
+    ("target/release/", "\""),
+    ("\"--bin\", \"", "\""),
+    ("\"-p\", \"", "\""),
     ("\"CARGO_BIN_EXE_", "\""),
     ("cargo_bin(\"", "\")"),
     ("cargo_bin!(\"", "\")"),
@@ -44,6 +48,28 @@ pub(super) fn to_starter(reference: &mut CrateCopy<'_>, pair: &Pair) {
     use_starter_package_name(&mut reference.manifest, pair);
     use_starter_library_name(reference, pair);
     use_starter_program_names(reference, pair);
+}
+
+/// Changes paths such as `../../target/debug` in a crate to `target/debug`, if they lead to the
+/// `target` of the solution's workspace. Students get the crate without that workspace.
+pub(super) fn use_own_target(copy: &mut CrateCopy<'_>, pair: &Pair) {
+    let Crate { dir, workspace, .. } = &pair.solution;
+    let workspace = workspace.canonicalize().unwrap_or(workspace.clone());
+    let Ok(below_workspace) = dir.strip_prefix(workspace) else {
+        return;
+    };
+    let depth = below_workspace.components().count();
+
+    // `../target` also exists for a member of the workspace that `init` writes.
+    let can_be_member = !copy.manifest.has_root_tables();
+    if depth == 1 && can_be_member {
+        return;
+    }
+
+    let shared_target = "../".repeat(depth) + "target/";
+    edit_texts(&mut copy.files, |_, text| {
+        text.replace(&shared_target, "target/")
+    });
 }
 
 fn use_starter_package_name(manifest: &mut Manifest, pair: &Pair) {

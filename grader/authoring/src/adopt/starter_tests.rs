@@ -14,6 +14,7 @@ use moulinette_course::catalog::Package;
 use moulinette_course::file_path::is_in_secret_folder;
 use moulinette_course::file_use::is_kept_by_test_crate;
 use moulinette_course::test_work::TestWork;
+use moulinette_submission::sources::words;
 
 /// The files that were taken out of the starter's `tests/`, by path in the crate.
 pub(super) struct StarterTests(Files);
@@ -41,6 +42,12 @@ impl StarterTests {
             path.starts_with("tests/") && !may_be_work && !is_in_secret_folder(path)
         };
         Self(template.extract_if(.., is_taken).collect())
+    }
+
+    /// Returns whether a taken file has the identifier `name`.
+    pub(super) fn mentions(&self, name: &str) -> bool {
+        let mut texts = self.0.values().filter_map(|it| str::from_utf8(it).ok());
+        texts.any(|text| words(text).any(|word| word == name))
     }
 
     /// Puts each taken file that no test of `package` uses back into the template, among the

@@ -242,8 +242,9 @@ fn warnings(exercise: &NewExercise, counts: &Counts) -> Vec<String> {
     let notes = &exercise.notes;
     warnings.extend(notes.config_warnings.iter().cloned());
     warnings.extend(warn_of_ungraded_tests(notes, counts));
-    warnings.extend(warn_of_unknown_unit_tests(&notes.differences, counts));
-    warnings.extend(warn_of_work_inside_tests(&notes.differences));
+    warnings.extend(warn_of_published_unit_tests(&notes.differences, counts));
+    warnings.extend(warn_of_unknown_items(counts));
+    warnings.extend(warn_of_work_inside_tests(&notes.differences, counts));
     warnings
 }
 
@@ -276,34 +277,45 @@ fn warn_of_ungraded_tests(notes: &Notes, counts: &Counts) -> Vec<String> {
     warnings
 }
 
-/// Returns a warning if students cannot tell from the starter what the graded unit tests require:
-/// the starter shows no unit tests, or the tests use items that no file for students mentions.
-fn warn_of_unknown_unit_tests(differences: &Differences, counts: &Counts) -> Option<String> {
-    if counts.unit_tests == 0 {
+/// Returns a warning if students get unit tests although the starter has none. Leaving these tests
+/// out is advised only if the starter would still fail another test.
+fn warn_of_published_unit_tests(differences: &Differences, counts: &Counts) -> Option<String> {
+    if counts.unit_tests == 0 || differences.shows_unit_tests {
         return None;
     }
 
-    if !differences.shows_unit_tests {
-        let tests = count(counts.unit_tests, "unit test");
-        return Some(format!(
-            "the starter lacks the solution's {tests}; if students cannot know what is tested, \
-             leave unit tests out with `kinds = [\"integration\", \"doc\"]` under `[tests]` in exercise.toml"
+    let tests = count(counts.unit_tests, "unit test");
+    let mut warning = format!("the starter lacks the solution's {tests}, which students get too");
+    if counts.has_work_without_unit_tests {
+        warning += "; to leave unit tests out, set `kinds = [\"integration\", \"doc\"]` under \
+                    `[tests]` in exercise.toml";
+    }
+    Some(warning)
+}
+
+/// Returns a warning for each item that tests need and that students cannot know of.
+fn warn_of_unknown_items(counts: &Counts) -> Vec<String> {
+    let mut tests_by_item: BTreeMap<&String, BTreeSet<String>> = BTreeMap::new();
+    for (test, item) in &counts.unknown_items {
+        let tests = tests_by_item.entry(item).or_default();
+        tests.insert(format!("`{test}`"));
+    }
+
+    let mut warnings = Vec::new();
+    for (item, tests) in tests_by_item {
+        warnings.push(format!(
+            "the starter never mentions `{item}`, so complete work may fail {}; ask for it in the \
+             statement",
+            list(&tests)
         ));
     }
-    if !differences.unknown_items.is_empty() {
-        let names = differences.unknown_items.join("`, `");
-        return Some(format!(
-            "the solution's unit tests use `{names}`, which the starter never mentions; \
-             correct work fails them until you change the tests or the statement"
-        ));
-    }
-    None
+    warnings
 }
 
 /// Returns warnings if the starter's tests differ from the solution's, as if students were meant to
 /// edit the tests. Such edits earn nothing, because the grader runs the solution's copy of each
 /// test.
-fn warn_of_work_inside_tests(differences: &Differences) -> Vec<String> {
+fn warn_of_work_inside_tests(differences: &Differences, counts: &Counts) -> Vec<String> {
     let mut warnings = Vec::new();
 
     let differs_only_in_tests = differences.changes_tests && !differences.changes_code;
@@ -314,12 +326,30 @@ fn warn_of_work_inside_tests(differences: &Differences) -> Vec<String> {
     }
 
     if !differences.changed_tests.is_empty() {
-        let warning = "work inside tests is not graded: the solution's version replaces the \
-                       student's in these. List those that need no other work under `[tests.skip]`";
+        let warning = "work inside tests is not graded: students get the solution's version of \
+                       these, unless they are skipped";
         warnings.push(warning.to_owned());
     }
     for (path, names) in &differences.changed_tests {
         warnings.push(format!("  {path}: `{}`", names.join("`, `")));
+    }
+
+    // Skipping only tests that the starter passes leaves it all the tests that it fails.
+    let changed = Vec::from_iter(differences.changed_tests.values().flatten());
+    let mut free_tests = BTreeSet::new();
+    for id in &counts.passed_by_starter {
+        if changed
+            .iter()
+            .any(|name| id.name().ends_with(name.as_str()))
+        {
+            free_tests.insert(format!("`{id}`"));
+        }
+    }
+    if !free_tests.is_empty() {
+        warnings.push(format!(
+            "list these under `[tests.skip]`, since the starter passes them: {}",
+            list(&free_tests)
+        ));
     }
     warnings
 }

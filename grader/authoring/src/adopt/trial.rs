@@ -3,17 +3,21 @@
 //! An exercise passes if the solution passes every graded test and the starter does not. If the
 //! solution fails only because of a setting, the trial changes that setting and asks to be repeated.
 
+use std::collections::BTreeSet;
+
 use super::built_solution::BuiltSolution;
 use super::counts::Counts;
 use super::error::{FullMarksCause, HostError, TrialError};
 use super::new_exercise::NewExercise;
 use super::{AdoptError, build_faults};
+use crate::unknown_items;
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::listing::Listing;
 use moulinette_engine::grade::{self, Build, BuildMode, BuildStage, Grader, listing};
 use moulinette_engine::run::RunOptions;
+use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 
@@ -84,14 +88,21 @@ async fn grade_solution_and_starter(
 
     // 4. Grade the starter, which must leave students something to do.
     let starter_passes = grade_starter(grader, &course, package, exercise).await?;
-    let mut counts = Counts::of(&course, package, starter_passes);
-    if starter_passes == Some(solution_checks.len()) {
+    let mut counts = Counts::of(&course, package, starter_passes.as_ref());
+    if counts.starter_passes == Some(solution_checks.len()) {
         let cause = cause_of_full_marks(&counts, exercise);
         let skipped = exercise.failures.describe();
         return Err(TrialError::StarterPassesAll { cause, skipped }.into());
     }
 
-    // 5. `finish_trials` makes the settings final. If the solution came close to the CPU limit, it
+    // 5. Find the tests that need an item which students cannot know of. The starter's own test
+    //    files, which the template has lost, may mention an item too.
+    let mut names = unknown_items::unmentioned_names(&course, package);
+    let in_tests = names.extract_if(.., |name| exercise.starter_tests.mentions(name));
+    exercise.names_in_tests.extend(in_tests);
+    counts.unknown_items = unknown_items::find(grader, &course, package, &names).await?;
+
+    // 6. `finish_trials` makes the settings final. If the solution came close to the CPU limit, it
     //    also raises that limit, since students' code may be slower. It then returns the slowest
     //    test, and otherwise `None`.
     counts.slowest = exercise.settings.finish_trials(&solution_checks);
@@ -214,7 +225,7 @@ fn describe_why_no_test_passes(package: &Package, exercise: &NewExercise) -> Vec
     lines
 }
 
-/// Grades the starter in a trial. Returns the number of checks that the starter passes, or `None`
+/// Grades the starter in a trial. Returns the IDs of the checks that the starter passes, or `None`
 /// if the starter does not compile. Changes the settings of `exercise` to permit the starter's code
 /// that the policy objects to. Fails if the policy has refused the starter.
 async fn grade_starter(
@@ -222,13 +233,16 @@ async fn grade_starter(
     course: &Course,
     package: &Package,
     exercise: &mut NewExercise,
-) -> Result<Option<usize>, AdoptError> {
+) -> Result<Option<BTreeSet<CheckId>>, AdoptError> {
     let sources = reference::starter(course, package);
     let results = grader.check(package, sources, &Scope::All).await?;
     exercise.settings.allow_findings(&results);
 
     match results {
-        RunResults::Graded { checks, .. } => Ok(Some(count_passes(&checks))),
+        RunResults::Graded { checks, .. } => {
+            let passed = checks.into_iter().filter(|check| check.verdict.earns());
+            Ok(Some(passed.map(|check| check.id).collect()))
+        }
         RunResults::BuildFailed { .. } => Ok(None),
         RunResults::Unfinished { reason } => Err(HostError::Unsupported { reason }.into()),
         RunResults::Refused { .. } | RunResults::Missing => {

@@ -2,7 +2,7 @@
 //!
 //! A record has the digest of each file as `init` wrote it. A file that still has that digest is
 //! unedited, so it is updated or removed when the course changes. Any other file is the student's
-//! work, and is never changed or removed.
+//! work. Such a file is never removed, and only gains the unit tests that the course has added.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -12,6 +12,7 @@ use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
 use super::{Files, Writer};
+use crate::test_merge::TestMerge;
 use crate::written::{self, digest};
 use moulinette_course::module_tree::other_module_file;
 use moulinette_model::ids::ExerciseId;
@@ -62,6 +63,8 @@ pub(super) struct CourseFiles {
     assignments: BTreeMap<String, BTreeSet<String>>,
     /// The new folder of each exercise whose folder the student has renamed, by the exercise's ID.
     renamed: BTreeMap<String, String>,
+    /// The rules for adding tests to an edited file, for each file that may hold graded tests.
+    test_merges: BTreeMap<String, TestMerge>,
 }
 
 impl Record {
@@ -101,6 +104,11 @@ impl CourseFiles {
             exercises.insert(id.clone());
         }
         self.files.extend(files);
+    }
+
+    /// Records the rules for adding tests to the student's edited files, by path.
+    pub(super) fn add_test_merges(&mut self, merges: BTreeMap<String, TestMerge>) {
+        self.test_merges.extend(merges);
     }
 
     /// Records the assignments whose tests are among the files of an exercise.
@@ -262,7 +270,11 @@ impl Writer<'_> {
             return Ok(recorded_digest.to_owned());
         }
 
-        // Both have changed the file. Save the course's new file elsewhere, and tell the student.
+        // Both have changed the file. Add the course's new tests, save the course's new file
+        // elsewhere, and tell the student.
+        if let Some(merge) = course.test_merges.get(path) {
+            self.add_new_tests(&place, bytes, merge)?;
+        }
         self.offer_new_version(&place, bytes, !recorded_digest.is_empty())?;
 
         // Returning the new digest means that the student is told only once. That suits the
@@ -271,12 +283,29 @@ impl Writer<'_> {
         //
         // For any other file, such as a test or a file of a path crate in `.moulinette/`, return
         // the old digest. That file is then reported in every run until the student updates it.
-        let is_work = path.ends_with("/Cargo.toml") || source_folder(path).is_some();
+        let is_source = source_folder(path).is_some() || course.test_merges.contains_key(path);
+        let is_work = path.ends_with("/Cargo.toml") || is_source;
         let is_in_helper = path.starts_with('.');
         if is_work && !is_in_helper {
             return Ok(digest(bytes));
         }
         Ok(recorded_digest.to_owned())
+    }
+
+    /// Adds to the student's file `place` the tests that only `bytes`, the course's file, has.
+    fn add_new_tests(&mut self, place: &str, bytes: &[u8], merge: &TestMerge) -> io::Result<()> {
+        let file = self.root.join(place);
+        let Ok(own) = fs::read_to_string(&file) else {
+            return Ok(());
+        };
+
+        // In unfinished code, the end of a module may be unclear.
+        let merged = merge.apply(&own, &String::from_utf8_lossy(bytes));
+        if merged != own && syn::parse_file(&merged).is_ok() {
+            replace(&file, merged.as_bytes())?;
+            self.summary.extended.push(place.to_owned());
+        }
+        Ok(())
     }
 
     /// Saves `bytes`, the course's new copy of the student's file `place`, in [`NEW_VERSIONS`], and

@@ -99,9 +99,8 @@ pub(crate) fn of_exercise<'c>(course: &'c Course, id: &ExerciseId) -> Option<&'c
 /// the right versions, and the next cargo command without `--locked` completes it.
 pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<(), LockError> {
     let path = root.join("Cargo.lock");
-    let of_course = course.bytes("Cargo.lock").unwrap_or_default();
 
-    let mut lockfile: Lockfile;
+    let mut existing = None;
     if path.exists() {
         // `resolve` runs `cargo update --workspace`. With `--frozen`, cargo fails if it would have
         // to change the file or use the network.
@@ -109,10 +108,32 @@ pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<
         if is_complete {
             return Ok(());
         }
-        lockfile = toml::from_slice(&fs::read(&path)?)?;
-    } else {
-        // Start with the course's format version and no packages.
-        lockfile = toml::from_slice(of_course)?;
+        existing = Some(fs::read(&path)?);
+    }
+    let text = with_course_versions(existing.as_deref(), course, exercises)?;
+    fs::write(&path, text)?;
+
+    // Let cargo remove the unused entries. `--offline` is only a fallback, because it makes cargo
+    // prefer whichever versions it has downloaded. If both fail, the first error is returned.
+    let online = resolve(root, &[]);
+    if online.is_err() && resolve(root, &["--offline"]).is_ok() {
+        return Ok(());
+    }
+    online
+}
+
+/// Returns the text of the lockfile `existing`, or of a new lockfile, with the versions that the
+/// course and its `exercises` have locked. The result may have unused entries.
+pub(crate) fn with_course_versions(
+    existing: Option<&[u8]>,
+    course: &Course,
+    exercises: &[ExerciseId],
+) -> Result<String, LockError> {
+    let of_course = course.bytes("Cargo.lock").unwrap_or_default();
+
+    // A new lockfile has the course's format version.
+    let mut lockfile: Lockfile = toml::from_slice(existing.unwrap_or(of_course))?;
+    if existing.is_none() {
         lockfile.package.clear();
     }
 
@@ -123,15 +144,7 @@ pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<
         }
     }
     lockfile.extend(toml::from_slice(of_course)?);
-    fs::write(&path, toml::to_string(&lockfile)?)?;
-
-    // Let cargo remove the unused entries. `--offline` is only a fallback, because it makes cargo
-    // prefer whichever versions it has downloaded. If both fail, the first error is returned.
-    let online = resolve(root, &[]);
-    if online.is_err() && resolve(root, &["--offline"]).is_ok() {
-        return Ok(());
-    }
-    online
+    Ok(toml::to_string(&lockfile)?)
 }
 
 /// Lets cargo add the missing entries to the lockfile in `root`, and remove the unused ones.

@@ -1,13 +1,17 @@
 //! The files that a student starts an exercise with.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::{Files, RepositoryError, lints, workspace};
+use super::unit_tests::{self, Texts};
+use super::{Files, RepositoryError, doctests, lints, workspace};
 use crate::statement;
-use moulinette_compile::units;
+use crate::test_merge::TestMerge;
+use moulinette_compile::{crate_code, units};
 use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::listing::TargetKind;
 use moulinette_course::portable_manifest::PortableManifest;
-use moulinette_course::suite::Test;
+use moulinette_course::suite::{Suite, Test};
 use moulinette_course::translation::Translation;
 use moulinette_course::{Course, cargo_config};
 use moulinette_model::ids::ExerciseId;
@@ -60,6 +64,8 @@ pub(super) fn files(
         }
     }
 
+    add_tests_in_sources(&mut files, package);
+
     // The starter's lockfile is not copied. `lockfile::update` later writes one at the root of the
     // workspace, where cargo reads it.
     files.remove(&format!("{id}/Cargo.lock"));
@@ -85,6 +91,63 @@ pub(super) fn files(
     Ok(files)
 }
 
+/// Returns whether `suite` has unit tests or doctests.
+fn has_tests_in_sources(suite: &Suite) -> bool {
+    let mut programs = suite.listing.programs.iter();
+    programs.any(|listed| listed.kind != TargetKind::Test)
+}
+
+/// Adds the unit tests and doctests of `package` to its `files`.
+fn add_tests_in_sources(files: &mut Files, package: &Package) {
+    if !has_tests_in_sources(&package.suite) {
+        return;
+    }
+    let folder = format!("{}/", package.exercise.id);
+
+    let mut texts = Texts::new();
+    for (path, bytes) in files.extract_if(.., |_, bytes| str::from_utf8(bytes).is_ok()) {
+        let text = String::from_utf8_lossy(&bytes).into_owned();
+        texts.insert(path[folder.len()..].to_owned(), text);
+    }
+
+    unit_tests::add(&mut texts, &package.suite);
+    doctests::add(&mut texts, &package.suite);
+    for (path, text) in texts {
+        files.insert(format!("{folder}{path}"), text.into_bytes());
+    }
+}
+
+/// Returns the rules for adding new tests to a student's edited files, by path in the repository.
+pub(super) fn test_merges(course: &Course, package: &Package) -> BTreeMap<String, TestMerge> {
+    let id = &package.exercise.id;
+    let suite = &package.suite;
+    if !has_tests_in_sources(suite) && suite.work_files.is_empty() {
+        return BTreeMap::new();
+    }
+
+    // Each pair is a file, and whether it holds nothing but tests. A later pair wins.
+    let starter = course.texts(&format!("templates/{id}"));
+    let mut sources = Vec::from_iter(starter.keys().map(|path| (path, false)));
+    sources.retain(|(path, _)| path.starts_with("src/") && path.ends_with(".rs"));
+    sources.extend(suite.work_files.iter().map(|path| (path, false)));
+    for listed in &suite.listing.programs {
+        let tests = &listed.unit_tests;
+        sources.extend(tests.items.iter().map(|item| (&item.file, false)));
+        sources.extend(tests.modules.keys().map(|path| (path, true)));
+    }
+
+    let mut merges = BTreeMap::new();
+    for (path, is_test_file) in sources {
+        let merge = TestMerge {
+            cfg: crate_code::cfg(suite),
+            is_test_file,
+            is_starter: false,
+        };
+        merges.insert(format!("{id}/{path}"), merge);
+    }
+    merges
+}
+
 /// Translates the comments of the starter's file `name`. A binary file stays as it is.
 fn translate(translation: &Translation, name: &str, bytes: &[u8]) -> Vec<u8> {
     match str::from_utf8(bytes) {
@@ -99,10 +162,27 @@ pub(super) fn manifest(course: &Course, package: &Package) -> PortableManifest {
 
     // Cargo reads a crate's `.cargo/config.toml` only if it is started in that folder. In the shared
     // workspace, `cargo test -p` would silently do without it.
-    if !package.exercise.cargo.is_empty() {
+    if !package.exercise.cargo.is_empty() || needs_own_target(package) {
         manifest.contents.make_workspace();
     }
     manifest
+}
+
+/// Returns whether the public tests seem to look for programs in the crate's own `target` folder,
+/// which a member of a workspace lacks. `verify` shows whether this guess is right.
+fn needs_own_target(package: &Package) -> bool {
+    if !package.exercise.starts_programs() {
+        return false;
+    }
+
+    let with_secrets = false;
+    let code = package.suite.test_code(with_secrets);
+    code.split(';').any(|statement| {
+        let has = |texts: &[&str]| texts.iter().any(|text| statement.contains(text));
+        let names_target = has(&["target/", "\"target\"", "/target\""]);
+        let leaves_crate = has(&["../", "\"..\"", "parent()", "ancestors()"]);
+        names_target && !leaves_crate
+    })
 }
 
 /// Returns the folder of an exercise's crate if the student has renamed it, as in `ex02-raft`. If

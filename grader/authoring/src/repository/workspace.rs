@@ -16,7 +16,7 @@ pub(super) const SUPPORT: &str = ".moulinette";
 ///
 /// For `ex00`, `templates/ex00/macros` is at `ex00/macros`, and `crates/util` is at
 /// `.moulinette/crates/util`.
-pub(super) fn locate(id: &ExerciseId, folder: &str) -> String {
+pub(crate) fn locate(id: &ExerciseId, folder: &str) -> String {
     match folder.strip_prefix(&format!("templates/{id}")) {
         Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("{id}{rest}"),
         _ => format!("{SUPPORT}/{folder}"),

@@ -1,105 +1,193 @@
-//! Runs `cargo test` on a reference, as its author would: outside the sandbox.
+//! Runs `cargo test` on the course's own code, outside the sandbox.
+//!
+//! All runs share the kit's target directory, so that dependencies are compiled only once.
 
-use std::path::PathBuf;
-use std::process::Output;
+use std::fs::File;
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+use std::time::Duration;
+
+use fs_err as fs;
+use tempfile::TempDir;
 
 use super::{Kit, KitError, PROFILE, cargo, file_error, workspace};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::extracted::Example;
 use moulinette_course::listing::{Listed, TargetKind};
-use moulinette_course::suite::{Suite, Test};
+use moulinette_course::manifest::{self, Manifest};
 use moulinette_host::cache;
 use moulinette_host::toolchain::Toolchain;
-use moulinette_model::exercise::TestKind;
 
-/// The tests that cargo lists for a reference, and their results. Only the kinds of tests that the
-/// exercise grades are included.
-#[derive(Debug, Default)]
-pub struct CargoTests {
-    /// The paths of the integration and unit tests, ignored ones included.
-    pub tests: Vec<String>,
-    /// The names of the doctests.
-    pub doctests: Vec<String>,
-    /// The tests that failed.
-    pub failed: Vec<String>,
-    /// The test programs that have a skipped test and do not compile, as indices in the listing.
-    /// Cargo can neither list nor run the other tests of such a program.
-    pub uncompiled: Vec<usize>,
-    /// The end of cargo's output, if it did not succeed.
-    pub error: Option<String>,
+/// The keys of a cargo profile that change what code does, and that `--release` turns off.
+const DEBUG_CHECKS: [&str; 2] = ["overflow-checks", "debug-assertions"];
+
+/// A temporary folder in which cargo can test one exercise. No kit is built while it exists.
+pub struct CargoTest<'a> {
+    folder: TempDir,
+    /// Cargo's target directory.
+    target: PathBuf,
+    profile: &'static str,
+    package: &'a Package,
+    toolchain: &'a Toolchain,
+    _lock: File,
+}
+
+/// The place of an exercise's crate in a [`CargoTest`].
+#[derive(Debug, Clone)]
+pub struct CratePlace {
+    /// The folder of the crate.
+    pub folder: PathBuf,
+    /// The root of the crate's workspace. Cargo starts there, and reads its configuration there.
+    pub workspace: PathBuf,
 }
 
 impl Kit {
-    /// Lists the tests of an exercise's reference with cargo, and runs those that are not skipped.
-    pub fn cargo_test(
+    /// Creates an empty folder for running cargo on the exercise `package`.
+    pub fn cargo_test<'a>(
         &self,
         course: &Course,
-        package: &Package,
-        toolchain: &Toolchain,
-    ) -> Result<CargoTests, KitError> {
-        self.with_cargo(course, package, toolchain, |cargo| cargo.run_all(package))
-    }
-
-    /// Writes the reference into a temporary workspace, and lets `work` run cargo there.
-    pub(super) fn with_cargo<T>(
-        &self,
-        course: &Course,
-        package: &Package,
-        toolchain: &Toolchain,
-        work: impl FnOnce(&CargoTest<'_>) -> Result<T, KitError>,
-    ) -> Result<T, KitError> {
-        let exercise = &package.exercise;
-        let lock = self.directory.join("lock");
-        let _lock = cache::lock(&lock).map_err(file_error("lock", &lock))?;
-
-        let root = tempfile::tempdir_in(&self.directory)?;
+        package: &'a Package,
+        toolchain: &'a Toolchain,
+    ) -> Result<CargoTest<'a>, KitError> {
+        fs::create_dir_all(&self.directory)?;
+        let lock_path = self.directory.join("lock");
+        let lock = cache::lock(&lock_path).map_err(file_error("lock", &lock_path))?;
 
         // With the kit's cargo profile, the crates that were compiled for the kit are reused. That
         // is not possible for an exercise with a judge, whose kit is instrumented for race checks.
-        let profile = if course.has_judge(&exercise.id) {
-            "test"
-        } else {
-            PROFILE
-        };
-        workspace::write_reference(root.path(), course, package, profile)?;
-
-        let cargo = CargoTest {
-            workspace: root.path().to_owned(),
-            manifest: format!("reference/{}/Cargo.toml", exercise.id),
+        let has_judge = course.has_judge(&package.exercise.id);
+        Ok(CargoTest {
+            folder: tempfile::tempdir_in(&self.directory)?,
             target: self.directory.join("target"),
-            profile,
-            flags: exercise.cargo.flags(),
+            profile: if has_judge { "test" } else { PROFILE },
+            package,
             toolchain,
-        };
-        work(&cargo)
+            _lock: lock,
+        })
     }
 }
 
-/// Returns cargo's flags that select the graded unit and integration tests. The programs whose
-/// indices are in `uncompiled` are left out, so the result may be empty.
-fn select_tests(package: &Package, uncompiled: &[usize]) -> Vec<String> {
-    let kinds = &package.exercise.tests.kinds;
-    let has_both_kinds = kinds.contains(&TestKind::Unit) && kinds.contains(&TestKind::Integration);
-    if has_both_kinds && uncompiled.is_empty() {
-        return vec!["--tests".to_owned()];
+impl CargoTest<'_> {
+    /// Returns the folder, which the caller fills.
+    pub fn root(&self) -> &Path {
+        self.folder.path()
     }
 
-    let mut flags = Vec::new();
-    for target in &package.suite.targets {
-        if target.has_tests {
-            flags.push(select_program(target.kind, &target.name));
+    /// Runs `cargo build` on the crate at `place`, if the crate has programs. The programs then
+    /// appear in `target/debug` of the crate's workspace, where cargo usually puts them.
+    ///
+    /// A failed build is no error here, because `cargo test` then fails for the same reason.
+    pub fn build_programs(&self, place: &CratePlace) -> Result<(), KitError> {
+        if self.package.suite.programs().next().is_none() {
+            return Ok(());
         }
+
+        // Cargo names the output of the profile `test` after the profile `dev`.
+        let profile_folder = self.profile.replace("test", "debug");
+        let output = self.target.join(self.toolchain.host()).join(profile_folder);
+        fs::create_dir_all(place.workspace.join("target"))?;
+        symlink(output, place.workspace.join("target/debug"))?;
+
+        let mut build = self.command(place, "build");
+        build.output().map_err(KitError::NoCargo)?;
+        Ok(())
     }
-    for &index in uncompiled {
-        let Listed { kind, target, .. } = &package.suite.listing.programs[index];
-        flags.retain(|flag| *flag != select_program(*kind, target));
+
+    /// Builds the test program `listed`. Returns cargo's first error with its place, or `None` if
+    /// cargo succeeds.
+    pub fn build_error(
+        &self,
+        place: &CratePlace,
+        listed: &Listed,
+    ) -> Result<Option<String>, KitError> {
+        let mut command = self.command(place, "test");
+        command.arg(select_program(listed.kind, &listed.target));
+        command.args(["--", "--list"]);
+
+        let output = command.output().map_err(KitError::NoCargo)?;
+        Ok((!output.status.success()).then(|| first_error(&output)))
     }
-    flags
+
+    /// Runs `cargo test` with the flags `selection`, and passes `arguments` to the test programs.
+    /// Each test program is killed after `timeout`, together with the processes that it started.
+    pub fn run(
+        &self,
+        place: &CratePlace,
+        selection: &[String],
+        arguments: &[&str],
+        timeout: Duration,
+    ) -> Result<Output, KitError> {
+        let host = self.toolchain.host();
+        let seconds = timeout.as_secs();
+
+        let mut command = self.command(place, "test");
+        command.arg(format!(
+            "--config=target.{host}.runner=['timeout', '-s', 'KILL', '{seconds}']"
+        ));
+        command.arg("--no-fail-fast").args(selection);
+        command.arg("--").args(arguments);
+        command.output().map_err(KitError::NoCargo)
+    }
+
+    /// Returns the flags with which the reference behaves as under `--release`. Unlike that flag,
+    /// they leave the compiled dependencies usable.
+    pub(super) fn release_flags(&self) -> Vec<String> {
+        let name = &self.package.suite.package;
+        let table = format!("profile.{}.package.{name:?}", self.profile);
+        Vec::from(DEBUG_CHECKS.map(|flag| format!("--config={table}.{flag}=false")))
+    }
+
+    /// Returns the cargo `subcommand` for the crate at `place`.
+    fn command(&self, place: &CratePlace, subcommand: &str) -> Command {
+        let flags = self.package.exercise.cargo.flags();
+        let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
+
+        let mut command = cargo::command(&place.workspace, self.toolchain, &flags);
+        command.args([subcommand, "--profile", self.profile]);
+        command.args(["--target", self.toolchain.host()]);
+        command.arg("--manifest-path");
+        command.arg(place.folder.join(manifest::FILE));
+        for setting in self.profile_settings(place) {
+            command.arg(format!("--config=profile.{}.{setting}", self.profile));
+        }
+        cargo::set_target_directory(&mut command, &self.target);
+
+        command.env("RUSTDOC", rustdoc);
+        command.env("CARGO_ENCODED_RUSTDOCFLAGS", flags.join("\x1f"));
+        command
+    }
+
+    /// Returns the keys of the cargo profile, each as `KEY=VALUE`.
+    fn profile_settings(&self, place: &CratePlace) -> Vec<String> {
+        let shared = if self.profile == PROFILE {
+            workspace::kit_profile()
+        } else {
+            toml::toml! { debug = false incremental = false }
+        };
+        let mut settings = Vec::new();
+        for (key, value) in shared {
+            settings.push(format!("{key}={value}"));
+        }
+
+        // Optimising the exercise's own crate would not pay off.
+        let manifest = Manifest::read(&place.folder).unwrap_or_default();
+        let name = manifest.package_name();
+        let own = format!("package.{:?}", name.unwrap_or(&self.package.suite.package));
+
+        settings.push(format!("{own}.opt-level=0"));
+
+        for flag in DEBUG_CHECKS {
+            if let Some(is_on) = manifest.test_profile_flag(flag) {
+                settings.push(format!("{own}.{flag}={is_on}"));
+            }
+        }
+        settings
+    }
 }
 
 /// Returns cargo's flag that selects the tests of one target.
-pub(super) fn select_program(kind: TargetKind, name: &str) -> String {
+pub fn select_program(kind: TargetKind, name: &str) -> String {
     match kind {
         TargetKind::Lib => "--lib".to_owned(),
         TargetKind::Bin => format!("--bin={name}"),
@@ -108,151 +196,24 @@ pub(super) fn select_program(kind: TargetKind, name: &str) -> String {
     }
 }
 
-/// Returns the example that `test` comes from, if it is a doctest.
-pub(super) fn example<'s>(suite: &'s Suite, test: &Test) -> Option<&'s Example> {
-    let examples = &suite.listing.programs[test.program?].examples;
-    examples.iter().find(|example| example.test == test.name)
-}
+/// Returns the first error that a failed cargo command has printed, with its place or its cause.
+pub fn first_error(output: &Output) -> String {
+    let log = String::from_utf8_lossy(&output.stderr);
+    let mut lines = log.lines().skip_while(|line| !line.starts_with("error"));
+    let Some(error) = lines.next() else {
+        return cargo::end_of_log(&output.stderr);
+    };
 
-/// Returns a test filter that matches the doctest of `example`, and few other doctests.
-///
-/// rustdoc splits its arguments at spaces, so the filter is only the last word of the name, such as
-/// `12)` for `src/lib.rs - push (line 12)`.
-pub(super) fn doctest_filter(example: &Example) -> &str {
-    example.rustdoc_name.rsplit(' ').next().unwrap_or_default()
-}
-
-/// The settings of `cargo test` for one reference.
-pub(super) struct CargoTest<'a> {
-    /// The root of the temporary workspace. Cargo starts there, because in the reference's folder
-    /// rustup would follow its `rust-toolchain.toml`.
-    workspace: PathBuf,
-    /// The path of the reference's manifest, relative to the workspace.
-    manifest: String,
-    /// Cargo's target directory.
-    target: PathBuf,
-    profile: &'a str,
-    /// The flags for rustc and rustdoc.
-    flags: Vec<String>,
-    pub toolchain: &'a Toolchain,
-}
-
-impl CargoTest<'_> {
-    fn run_all(&self, package: &Package) -> Result<CargoTests, KitError> {
-        let suite = &package.suite;
-        let mut results = CargoTests {
-            uncompiled: self.find_uncompiled(suite)?,
-            ..CargoTests::default()
-        };
-
-        // Tests and doctests run separately, each without the tests that the exercise skips.
-        let mut test_arguments = vec!["--test-threads=1", "--exact"];
-        if package.exercise.tests.ignored {
-            test_arguments.push("--include-ignored");
-        }
-        let mut doctest_arguments = vec!["--test-threads=1"];
-        for test in &suite.skipped {
-            match example(suite, test) {
-                Some(example) => doctest_arguments.extend(["--skip", doctest_filter(example)]),
-                None => test_arguments.extend(["--skip", &test.name]),
-            }
-        }
-
-        // `list_and_run` returns the names of the tests, and records any failures in `results`.
-        let selection = select_tests(package, &results.uncompiled);
-        if !selection.is_empty() {
-            results.tests = self.list_and_run(&selection, &test_arguments, &mut results)?;
-        }
-
-        if suite.targets.iter().any(|target| target.has_doctests) {
-            let selection = ["--doc".to_owned()];
-            results.doctests = self.list_and_run(&selection, &doctest_arguments, &mut results)?;
-        }
-        Ok(results)
+    let mut details = lines.take_while(|line| !line.starts_with("error"));
+    let next_line = details.next().unwrap_or_default();
+    if let Some((_, place)) = next_line.split_once("--> ") {
+        return format!("{error} at {place}");
     }
 
-    /// Returns the indices of the test programs that have a skipped test and that cargo cannot
-    /// build.
-    fn find_uncompiled(&self, suite: &Suite) -> Result<Vec<usize>, KitError> {
-        let mut uncompiled = Vec::new();
-        for (index, listed) in suite.listing.programs.iter().enumerate() {
-            let has_skipped_test = suite.skipped.iter().any(|test| test.program == Some(index));
-            if has_skipped_test && self.build_error(listed)?.is_some() {
-                uncompiled.push(index);
-            }
-        }
-        Ok(uncompiled)
+    // Cargo prints the cause of an error of its own below a heading.
+    let mut causes = details.skip_while(|line| *line != "Caused by:").skip(1);
+    match causes.next() {
+        Some(cause) => format!("{error}: {}", cause.trim()),
+        None => error.to_owned(),
     }
-
-    /// Builds the test program `listed` and lists its tests. Returns cargo's first error with its
-    /// place, or `None` if cargo succeeds.
-    pub fn build_error(&self, listed: &Listed) -> Result<Option<String>, KitError> {
-        let selection = [select_program(listed.kind, &listed.target)];
-        let output = self.run(&selection, &["--list"])?;
-        if output.status.success() {
-            return Ok(None);
-        }
-
-        let log = String::from_utf8_lossy(&output.stderr);
-        let mut lines = log.lines().skip_while(|line| !line.starts_with("error"));
-        let mut error = lines.next().unwrap_or("it printed no error").to_owned();
-        if let Some((_, place)) = lines.next().and_then(|line| line.split_once("--> ")) {
-            error += &format!(" at {place}");
-        }
-        Ok(Some(error))
-    }
-
-    /// Returns the tests that cargo's flags `selection` select. If there are any, runs them with
-    /// `arguments` and adds their failures to `results`.
-    fn list_and_run(
-        &self,
-        selection: &[String],
-        arguments: &[&str],
-        results: &mut CargoTests,
-    ) -> Result<Vec<String>, KitError> {
-        // Each test is listed on a line of the form `NAME: test`.
-        let mut output = self.run(selection, &["--list"])?;
-        let names = names_between(&output, "", ": test");
-
-        if !names.is_empty() {
-            output = self.run(selection, arguments)?;
-            results
-                .failed
-                .extend(names_between(&output, "test ", " ... FAILED"));
-        }
-
-        // This is the output of the test run, or that of the listing if no test was listed.
-        if !output.status.success() {
-            results.error = Some(cargo::end_of_log(&output.stderr));
-        }
-        Ok(names)
-    }
-
-    /// Runs `cargo test` with the flags `selection`, and passes `arguments` to the test programs.
-    pub fn run(&self, selection: &[String], arguments: &[&str]) -> Result<Output, KitError> {
-        let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
-        let mut command = cargo::command(&self.workspace, self.toolchain, &self.flags);
-        command.args(["test", "--no-fail-fast", "--profile", self.profile]);
-        command.args(["--manifest-path", &self.manifest]);
-        cargo::set_target_directory(&mut command, &self.target);
-        command
-            .args(["--target", self.toolchain.host()])
-            .env("RUSTDOC", rustdoc)
-            .env("CARGO_ENCODED_RUSTDOCFLAGS", self.flags.join("\x1f"))
-            .args(selection)
-            .arg("--")
-            .args(arguments)
-            .output()
-            .map_err(KitError::NoCargo)
-    }
-}
-
-/// Returns the text between `prefix` and `suffix` in each line of standard output that has both.
-/// libtest prints the names of tests in such lines, as in `test NAME ... ok`.
-pub(super) fn names_between(output: &Output, prefix: &str, suffix: &str) -> Vec<String> {
-    String::from_utf8_lossy(&output.stdout)
-        .lines()
-        .filter_map(|line| line.strip_prefix(prefix)?.strip_suffix(suffix))
-        .map(str::to_owned)
-        .collect()
 }

@@ -1,13 +1,15 @@
 //! Asks cargo for its verdict on single tests that a reference fails in the sandbox.
 
 use std::collections::BTreeMap;
+use std::os::unix::fs::symlink;
 use std::process::Output;
 use std::time::{Duration, Instant};
 
-use super::cargo_test::{CargoTest, doctest_filter, example, names_between, select_program};
-use super::{Kit, KitError};
+use super::cargo_test::{CargoTest, CratePlace, select_program};
+use super::{Kit, KitError, workspace};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
+use moulinette_course::extracted::Example;
 use moulinette_course::listing::Listed;
 use moulinette_course::suite::{Suite, Test};
 use moulinette_host::toolchain::Toolchain;
@@ -21,6 +23,8 @@ pub enum CargoVerdict {
     /// The test fails when run alone, but passes in one process with the other tests of the same
     /// test program.
     PassedWithOthers,
+    /// The test passes only without debug assertions and overflow checks.
+    PassedInRelease,
     /// The test fails.
     Failed,
     /// The test was stopped after [`Self::TIMEOUT`].
@@ -35,9 +39,39 @@ impl CargoVerdict {
     const TIMEOUT: Duration = Duration::from_secs(120);
 }
 
+/// A copy of a reference in which cargo can run.
+struct Reference<'a> {
+    cargo: CargoTest<'a>,
+    place: CratePlace,
+}
+
+impl Reference<'_> {
+    fn build_error(&self, listed: &Listed) -> Result<Option<String>, KitError> {
+        self.cargo.build_error(&self.place, listed)
+    }
+
+    /// Runs the test program `listed` with `arguments`, for at most [`CargoVerdict::TIMEOUT`].
+    fn run(&self, listed: &Listed, arguments: &[&str]) -> Result<Output, KitError> {
+        let selection = [select_program(listed.kind, &listed.target)];
+        let timeout = CargoVerdict::TIMEOUT;
+        self.cargo.run(&self.place, &selection, arguments, timeout)
+    }
+
+    /// Returns the tests among `names`, of the program `listed`, that pass as under `--release`.
+    fn pass_in_release(&self, listed: &Listed, names: &[&str]) -> Result<Vec<String>, KitError> {
+        let mut flags = self.cargo.release_flags();
+        flags.push(select_program(listed.kind, &listed.target));
+        let arguments = [&["--test-threads=1", "--include-ignored", "--exact"], names].concat();
+
+        let timeout = CargoVerdict::TIMEOUT;
+        let output = self.cargo.run(&self.place, &flags, &arguments, timeout)?;
+        Ok(names_between(&output, "test ", " ... ok"))
+    }
+}
+
 impl Kit {
     /// Runs the tests `ids` of an exercise's reference with cargo, outside the sandbox, and returns
-    /// their verdicts. An ID that is not a cargo test gets no verdict.
+    /// their verdicts. `cargo build` runs first. An ID that is not a cargo test gets no verdict.
     ///
     /// A test that fails alone is run again with the other tests of its test program, to learn
     /// whether it depends on them. That second run leaves out the `avoided` tests and the tests
@@ -51,21 +85,32 @@ impl Kit {
         avoided: &[CheckId],
     ) -> Result<BTreeMap<CheckId, CargoVerdict>, KitError> {
         let suite = &package.suite;
-        self.with_cargo(course, package, toolchain, |cargo| {
-            let mut verdicts = BTreeMap::new();
+        let cargo = self.cargo_test(course, package, toolchain)?;
+        let place = CratePlace {
+            folder: workspace::write_reference(cargo.root(), course, package)?,
+            workspace: cargo.root().to_owned(),
+        };
 
-            // `listed` is one test program of the reference. Tests refer to their program by its
-            // index in the listing.
-            for (index, listed) in suite.listing.programs.iter().enumerate() {
-                let is_wanted =
-                    |test: &&Test| test.program == Some(index) && ids.contains(&test.id);
-                let tests: Vec<&Test> = suite.tests.iter().filter(is_wanted).collect();
-                if !tests.is_empty() {
-                    verdicts.extend(judge_program(cargo, suite, listed, &tests, avoided)?);
-                }
+        // The author's `target` may have been in the crate, or in any folder above it.
+        let ancestors = place.folder.ancestors();
+        for folder in ancestors.take_while(|folder| *folder != place.workspace) {
+            symlink(place.workspace.join("target"), folder.join("target"))?;
+        }
+        cargo.build_programs(&place)?;
+
+        let cargo = &Reference { cargo, place };
+        let mut verdicts = BTreeMap::new();
+
+        // `listed` is one test program of the reference. Tests refer to their program by its
+        // index in the listing.
+        for (index, listed) in suite.listing.programs.iter().enumerate() {
+            let is_wanted = |test: &&Test| test.program == Some(index) && ids.contains(&test.id);
+            let tests: Vec<&Test> = suite.tests.iter().filter(is_wanted).collect();
+            if !tests.is_empty() {
+                verdicts.extend(judge_program(cargo, suite, listed, &tests, avoided)?);
             }
-            Ok(verdicts)
-        })
+        }
+        Ok(verdicts)
     }
 }
 
@@ -76,7 +121,7 @@ impl Kit {
 /// another test. That second run leaves out the `avoided` tests and the tests that the exercise
 /// skips.
 fn judge_program(
-    cargo: &CargoTest<'_>,
+    cargo: &Reference<'_>,
     suite: &Suite,
     listed: &Listed,
     tests: &[&Test],
@@ -112,11 +157,22 @@ fn judge_program(
         arguments.extend(["--skip", &test.name]);
     }
 
-    let output = run_with_timeout(cargo, listed, &arguments)?;
+    let output = cargo.run(listed, &arguments)?;
     let passed = names_between(&output, "test ", " ... ok");
     for test in tests {
         if verdicts[&test.id] == CargoVerdict::Failed && passed.contains(&test.name) {
             verdicts.insert(test.id.clone(), CargoVerdict::PassedWithOthers);
+        }
+    }
+
+    // The course may be meant for `cargo test --release`.
+    let mut failed = tests.to_vec();
+    failed.retain(|test| verdicts[&test.id] == CargoVerdict::Failed);
+    if !failed.is_empty() {
+        let names = Vec::from_iter(failed.iter().map(|test| test.name.as_str()));
+        let passed = cargo.pass_in_release(listed, &names)?;
+        for test in failed.iter().filter(|test| passed.contains(&test.name)) {
+            verdicts.insert(test.id.clone(), CargoVerdict::PassedInRelease);
         }
     }
     Ok(verdicts)
@@ -126,7 +182,7 @@ fn judge_program(
 /// verdict. The program must be compiled already, since the duration of the run tells a timeout
 /// from a failure.
 fn judge_alone(
-    cargo: &CargoTest<'_>,
+    cargo: &Reference<'_>,
     suite: &Suite,
     listed: &Listed,
     test: &Test,
@@ -137,7 +193,7 @@ fn judge_alone(
     let has_passed = match example(suite, test) {
         Some(example) => {
             let arguments = ["--include-ignored", doctest_filter(example)];
-            let output = run_with_timeout(cargo, listed, &arguments)?;
+            let output = cargo.run(listed, &arguments)?;
             // The filter may match other doctests too, so look for this doctest among the tests
             // that passed. Cargo prints the doctest's name with a longer path.
             let passed = names_between(&output, "test ", " ... ok");
@@ -147,9 +203,7 @@ fn judge_alone(
         }
         None => {
             let arguments = ["--include-ignored", "--exact", &test.name];
-            run_with_timeout(cargo, listed, &arguments)?
-                .status
-                .success()
+            cargo.run(listed, &arguments)?.status.success()
         }
     };
 
@@ -162,18 +216,26 @@ fn judge_alone(
     }
 }
 
-/// Runs the test program `listed` with `arguments`, and kills it after [`CargoVerdict::TIMEOUT`].
-/// This uses the command `timeout`, which also ends the processes that the tests start.
-fn run_with_timeout(
-    cargo: &CargoTest<'_>,
-    listed: &Listed,
-    arguments: &[&str],
-) -> Result<Output, KitError> {
-    let host = cargo.toolchain.host();
-    let seconds = CargoVerdict::TIMEOUT.as_secs();
-    let flags = [
-        format!("--config=target.{host}.runner=['timeout', '-s', 'KILL', '{seconds}']"),
-        select_program(listed.kind, &listed.target),
-    ];
-    cargo.run(&flags, arguments)
+/// Returns the example that `test` comes from, if it is a doctest.
+fn example<'s>(suite: &'s Suite, test: &Test) -> Option<&'s Example> {
+    let examples = &suite.listing.programs[test.program?].examples;
+    examples.iter().find(|example| example.test == test.name)
+}
+
+/// Returns a test filter that matches the doctest of `example`, and few other doctests.
+///
+/// rustdoc splits its arguments at spaces, so the filter is only the last word of the name, such as
+/// `12)` for `src/lib.rs - push (line 12)`.
+fn doctest_filter(example: &Example) -> &str {
+    example.rustdoc_name.rsplit(' ').next().unwrap_or_default()
+}
+
+/// Returns the text between `prefix` and `suffix` in each line of standard output that has both.
+/// libtest prints the names of tests in such lines, as in `test NAME ... ok`.
+fn names_between(output: &Output, prefix: &str, suffix: &str) -> Vec<String> {
+    String::from_utf8_lossy(&output.stdout)
+        .lines()
+        .filter_map(|line| line.strip_prefix(prefix)?.strip_suffix(suffix))
+        .map(str::to_owned)
+        .collect()
 }

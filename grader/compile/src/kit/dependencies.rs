@@ -7,6 +7,7 @@ use toml::Table;
 use moulinette_course::Course;
 use moulinette_course::file_path::join;
 use moulinette_course::manifest::{Dependency, DependencyKind, Manifest, table_at};
+use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_model::exercise::Exercise;
 use moulinette_submission::sources::words;
 
@@ -19,7 +20,7 @@ pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Manifest {
     let mut allowed = Manifest::default();
 
     let reference_folder = reference_folder(exercise);
-    let reference = course.manifest_in(&reference_folder);
+    let reference = reference_manifest(course, exercise);
     if let Some(features) = reference.copy_table(&["features"]) {
         *allowed.section("features") = features;
     }
@@ -70,8 +71,12 @@ pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Manifest {
     }
 
     let mut needed = Manifest::default();
-    for folder in [reference, starter_folder(exercise)] {
-        let manifest = course.manifest_in(&folder);
+    let starter = starter_folder(exercise);
+    let manifests = [
+        (reference_manifest(course, exercise), reference),
+        (course.manifest_in(&starter), starter),
+    ];
+    for (manifest, folder) in manifests {
         for dependency in manifest.dependencies_of(DependencyKind::Dev) {
             // A crate that no file mentions is kept too, because a test may import its library
             // under a name other than the package's.
@@ -119,14 +124,30 @@ pub(super) fn complete(manifest: &mut Manifest, course: &Course, exercise: &Exer
     }
 }
 
-/// Returns the table `[patch]` with the patches of the course and of the Cargo package in
-/// `package_folder`. The paths in the table are relative to the course's root.
-pub(super) fn patches(course: &Course, package_folder: &str) -> Option<Table> {
+/// Returns the table `[patch]` with the patches of the course and of the exercise's reference. The
+/// paths in the table are relative to the course's root.
+pub(super) fn patches(course: &Course, exercise: &Exercise) -> Option<Table> {
+    let folder = reference_folder(exercise);
+    let reference = reference_manifest(course, exercise);
+
     let mut patched = Manifest::default();
-    for folder in ["", package_folder] {
-        patched.inherit_patches(&course.manifest_in(folder), |path| join(folder, path));
-    }
+    patched.inherit_patches(&course.manifest_in(""), |path| join("", path));
+    patched.inherit_patches(&reference, |path| join(&folder, path));
     patched.copy_table(&["patch"])
+}
+
+/// Returns the reference's manifest, with the starter's copy of each path crate that both depend
+/// on. Students get that copy, so their work must be graded with it.
+pub(super) fn reference_manifest(course: &Course, exercise: &Exercise) -> Manifest {
+    let starter = PortableManifest::read(course, &starter_folder(exercise));
+    let mut reference = course.manifest_in(&reference_folder(exercise));
+
+    // The starter's paths are relative to the course, which is two folders above the reference.
+    reference.use_path_crates_of(&starter.contents, |folder| {
+        let is_starter = folder == starter_folder(exercise);
+        (!is_starter).then(|| format!("../../{folder}"))
+    });
+    reference
 }
 
 fn reference_folder(exercise: &Exercise) -> String {

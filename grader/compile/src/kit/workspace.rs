@@ -3,7 +3,7 @@
 //! A *kit* holds everything that is compiled ahead of grading, such as the crates that submissions
 //! may use and the judges, which run the hidden checks.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use fs_err as fs;
 use toml::Table;
@@ -115,29 +115,18 @@ fn write_empty_package(
 }
 
 /// Writes into `root` a Cargo workspace in which `cargo test` can run on the reference of the
-/// exercise `package`. `profile` names the Cargo profile that will be used. The reference gets the
-/// course's tests and data, and all crates that the tests may use.
+/// exercise `package`, and returns the reference's folder. The reference gets the course's tests
+/// and data, and all crates that the tests may use.
 pub(super) fn write_reference(
     root: &Path,
     course: &Course,
     package: &Package,
-    profile: &str,
-) -> Result<(), KitError> {
+) -> Result<PathBuf, KitError> {
     let Package {
         exercise, suite, ..
     } = package;
     let folder = format!("reference/{}", exercise.id);
-    let mut reference_manifest = course.manifest_in(&folder);
-
-    let mut root_manifest = workspace_manifest(course, &[&folder], "")?;
-    let test_profile = table_at(&mut root_manifest, &["profile", "test"]);
-    test_profile.insert("debug".to_owned(), false.into());
-    test_profile.insert("incremental".to_owned(), false.into());
-
-    // Copy the reference's `overflow-checks` and `debug-assertions` to the root manifest, because
-    // Cargo reads profiles only from there.
-    let override_keys = ["profile", profile, "package", &suite.package];
-    *table_at(&mut root_manifest, &override_keys) = profile_override(&reference_manifest);
+    let root_manifest = workspace_manifest(course, &[&folder], "")?;
     write_root(root, root_manifest, course, exercise, &[&folder])?;
 
     // Add the course's tests and data, secret ones included, that the reference lacks.
@@ -149,25 +138,14 @@ pub(super) fn write_reference(
         }
     }
 
-    // The reference becomes a member, so it loses the tables that only a workspace's root may have.
-    reference_manifest.remove_root_tables();
+    // A member must not be a workspace itself. Its profiles stay, for `CargoTest` to read.
+    let mut manifest = dependencies::reference_manifest(course, exercise);
+    manifest.remove("workspace");
 
     // Add the dependencies with which grading compiles the reference and its tests.
-    dependencies::complete(&mut reference_manifest, course, exercise);
-    overwrite_manifest(&root.join(folder), reference_manifest)
-}
-
-/// Returns the contents of `[profile.NAME.package.REFERENCE]` for testing a reference. The table
-/// copies `overflow-checks` and `debug-assertions` from the reference's manifest, `reference`. It
-/// also turns off optimisation, which would not pay off.
-fn profile_override(reference: &Manifest) -> Table {
-    let mut settings = toml::toml! { opt-level = 0 };
-    for flag in ["overflow-checks", "debug-assertions"] {
-        if let Some(is_on) = reference.test_profile_flag(flag) {
-            settings.insert(flag.to_owned(), is_on.into());
-        }
-    }
-    settings
+    dependencies::complete(&mut manifest, course, exercise);
+    overwrite_manifest(&root.join(&folder), manifest)?;
+    Ok(root.join(folder))
 }
 
 /// Writes the workspace of `exercise` into `root`: the root `manifest` with the course's patches,
@@ -181,7 +159,7 @@ fn write_root(
     members: &[&str],
 ) -> Result<(), KitError> {
     let reference = format!("reference/{}", exercise.id);
-    if let Some(patches) = dependencies::patches(course, &reference) {
+    if let Some(patches) = dependencies::patches(course, exercise) {
         manifest.insert("patch".to_owned(), patches.into());
     }
     write(&root.join("Cargo.toml"), manifest.to_string().as_bytes())?;
@@ -200,6 +178,13 @@ fn write_root(
 
     for folder in members.iter().copied().chain(course.path_crates()) {
         copy_member(root, course, folder)?;
+    }
+
+    // A workspace cannot have both the reference's and the starter's copy of a path crate.
+    if members.contains(&reference.as_str()) {
+        let mut member = dependencies::reference_manifest(course, exercise);
+        member.remove_root_tables();
+        overwrite_manifest(&root.join(reference), member)?;
     }
     Ok(())
 }
@@ -249,7 +234,13 @@ fn workspace_manifest(course: &Course, members: &[&str], runtime: &str) -> Resul
 
     let mut manifest = Table::new();
     manifest.insert("workspace".to_owned(), workspace.into());
-    *table_at(&mut manifest, &["profile", PROFILE]) = toml::toml! {
+    *table_at(&mut manifest, &["profile", PROFILE]) = kit_profile();
+    Ok(manifest)
+}
+
+/// Returns the settings of the Cargo profile that kits are built with.
+pub(super) fn kit_profile() -> Table {
+    toml::toml! {
         inherits = "dev"
         opt-level = 1
         debug = false
@@ -257,8 +248,7 @@ fn workspace_manifest(course: &Course, members: &[&str], runtime: &str) -> Resul
         // Thin local LTO takes 40 % of a judge's build time and barely speeds it up.
         lto = "off"
         strip = "debuginfo"
-    };
-    Ok(manifest)
+    }
 }
 
 /// Returns the tables of the course's `[workspace]` that workspace members can inherit.

@@ -59,6 +59,12 @@ impl Starter {
         // `add_version` records the code of the starter in one human language, here the original.
         starter.add_version(files.values().map(ToString::to_string).collect(), cfg);
 
+        // `init` adds the course's tests to the starter, so their layout is not the student's.
+        let with_secrets = false;
+        let tests = context.package.suite.test_code(with_secrets);
+        starter.lines.extend(tests.lines().map(str::to_owned));
+        starter.texts.push(tests);
+
         // A student may have started from a starter that was translated into another human
         // language.
         for language in Language::ALL {

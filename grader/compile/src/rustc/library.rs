@@ -82,7 +82,7 @@ impl Builder<'_> {
         // so that the programs can import the library.
         let units = self.units(admitted, &root, emit);
 
-        let mut crates = Crates::default();
+        let mut crates = Crates::in_directory(self.directory);
         let mut findings = Vec::new();
         for &unit in &units {
             let mut unit_findings = match self.compile_unit(admitted, unit, &crates)? {

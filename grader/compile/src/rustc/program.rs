@@ -99,6 +99,7 @@ impl Builder<'_> {
         }
 
         let mut editors = Editors::new(*sources);
+        let mut first_error = None;
         // Round `MAX_ROUNDS` gives up on small edits, and disables everything in the files that
         // still have errors. One more round compiles the result.
         for round in 0..=MAX_ROUNDS + 1 {
@@ -112,9 +113,18 @@ impl Builder<'_> {
             let changed_files = editors.apply(&messages, disable_everything);
             // No edit is possible after a linker error or a crash, which point to no source code,
             // or in a file whose syntax is valid only in an old edition.
+            let error = self.unfixable(&messages, &outcome, sources.root);
             if changed_files.is_empty() {
-                return Err(self.unfixable(&messages, &outcome, sources.root));
+                // If our edits have left a program that cannot be linked, the cause is the error
+                // that led to those edits.
+                let is_in_code =
+                    |message: &Message| message.is_error() && !message.spans.is_empty();
+                let has_own_cause = messages.iter().any(is_in_code);
+                let earlier = first_error.filter(|_| !has_own_cause);
+                return Err(earlier.unwrap_or(error));
             }
+            first_error.get_or_insert(error);
+
             for (name, text) in &changed_files {
                 write(&folder.join(name), text)?;
             }

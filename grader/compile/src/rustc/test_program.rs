@@ -40,12 +40,20 @@ pub struct Crates {
     pub(super) library: Option<PathBuf>,
     /// The paths of the submission's executables, by program name.
     pub programs: BTreeMap<String, PathBuf>,
+    /// The path of the script that stands in for cargo. The script exists only if the exercise may
+    /// start programs.
+    pub cargo: PathBuf,
 }
 
 impl TestProgram {
     /// Returns the path in this program of the test that the reference calls `name`.
     pub fn path_of<'n>(&'n self, name: &'n str) -> &'n str {
         self.moved.get(name).map_or(name, String::as_str)
+    }
+
+    /// Returns whether all test code was compiled into the program.
+    pub fn is_complete(&self) -> bool {
+        self.absent.is_empty() && self.lost.first.is_none() && self.lost.parts.is_empty()
     }
 
     /// Returns the reason why the program lacks the test `name`, or `None` if the program has that
@@ -267,14 +275,22 @@ impl Builder<'_> {
 }
 
 impl Crates {
+    /// Returns an empty set of crates for a build in the working directory `directory`.
+    pub(crate) fn in_directory(directory: &Path) -> Self {
+        Self {
+            cargo: directory.join("tools/cargo"),
+            ..Self::default()
+        }
+    }
+
     /// Returns the names and values of the environment variables `CARGO_BIN_EXE_*` and `CARGO`,
     /// through which tests start the submission's programs.
     pub fn variables(&self) -> impl Iterator<Item = (OsString, OsString)> {
         let programs = self.programs.iter();
-        let cargo = self.cargo().map(|path| ("CARGO".into(), path.into()));
+        let cargo = ("CARGO".into(), self.cargo.clone().into());
         programs
             .map(|(name, path)| (format!("CARGO_BIN_EXE_{name}").into(), path.into()))
-            .chain(cargo)
+            .chain([cargo])
     }
 }
 

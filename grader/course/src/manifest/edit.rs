@@ -93,6 +93,25 @@ impl Manifest {
         self.replace_dependencies(|dependency| dependency.with_path(&move_path));
     }
 
+    /// Points each path dependency at the crate that `other` depends on under the same name.
+    /// `locate` converts a path of `other` for this manifest, or returns `None` to change nothing.
+    pub fn use_path_crates_of(&mut self, other: &Self, locate: impl Fn(&str) -> Option<String>) {
+        let preferred = other.dependencies();
+        self.replace_dependencies(|dependency| {
+            let namesakes = preferred.iter().filter(|it| it.name == dependency.name);
+            match namesakes.filter_map(Dependency::path).find_map(&locate) {
+                Some(path) => dependency.with_path(|_| path),
+                None => dependency.entry.clone(),
+            }
+        });
+    }
+
+    /// Copies the `dependency` of another manifest into the same table of this manifest.
+    pub fn set_dependency(&mut self, dependency: &Dependency<'_>) {
+        let table = table_at(&mut self.table, &dependency.table_keys);
+        table.insert(dependency.name.to_owned(), dependency.entry.clone());
+    }
+
     /// Replaces the TOML value of each of the [`Self::dependencies`] with the result of
     /// `new_entry`.
     pub(super) fn replace_dependencies(&mut self, new_entry: impl Fn(&Dependency<'_>) -> Value) {

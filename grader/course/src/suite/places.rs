@@ -28,7 +28,7 @@ impl Suite {
     /// `src/list/tests.rs` belongs to that file, to the folders `src/list` and `src`, to its own
     /// path, and to the modules `list::tests` and `list`. The module path of a test outside the
     /// library may also start with the name of its program.
-    pub(crate) fn places(&self) -> Places {
+    pub fn places(&self) -> Places {
         let mut places = Places::new();
         for LocatedTest {
             test,

@@ -33,6 +33,7 @@ use moulinette_model::repetition::RepetitionCause;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 
+mod cargo;
 mod case;
 mod comparison;
 mod execution;
@@ -182,7 +183,8 @@ impl Testing<'_> {
         let (execution, record) = match runnable {
             Runnable::Libtest(program) => {
                 let execution = self.execute(test, program, limits)?;
-                let record = self.record_test(test, program, &execution);
+                let mut record = self.record_test(test, program, &execution);
+                self.explain_refused_cargo(test, &mut record)?;
                 (execution, record)
             }
             Runnable::Case(case, program) => {
@@ -393,15 +395,8 @@ impl Testing<'_> {
         job.reads.push(program.root.clone());
         job.reads.extend(crates.programs.values().cloned());
         job.env.extend(crates.variables());
-        // If the exercise may start programs (`children`), put the script that stands in for `cargo
-        // run` on the test's `PATH`.
-        if job.children
-            && let Some(cargo) = crates.cargo()
-        {
-            let tools = cargo.parent().unwrap_or(&cargo).display();
-            let search_path = format!("{tools}:/usr/local/bin:/usr/bin:/bin");
-            job.env.push(("PATH".into(), search_path.into()));
-            job.reads.push(cargo);
+        if job.children {
+            self.offer_cargo(&mut job, program);
         }
         // The crate insta compares values with snapshot files below this folder. Unlike `folder`,
         // this copy is read-only, so the submission cannot rewrite a snapshot.
@@ -423,9 +418,19 @@ impl Testing<'_> {
             .files_for(test.is_secret)
             .filter(|(path, _)| !suite.is_secret_source(path));
         let files = || test_files(&self.tests.admitted, given);
-        Ok(self
-            .workdir
-            .scratch_with(&format!("{name}{suffix}"), files)?)
+
+        let name = format!("{name}{suffix}");
+        let is_new = !self.workdir.path().join(&name).exists();
+        let folder = self.workdir.scratch_with(&name, files)?;
+
+        // Cargo puts the programs below the package, or below the workspace around the package.
+        if is_new && self.context.package.exercise.starts_programs() {
+            for place in [&folder, self.workdir.path()] {
+                let linked = self.tests.crates.link_programs(place);
+                linked.map_err(|error| self.workdir.error(error))?;
+            }
+        }
+        Ok(folder)
     }
 
     /// Returns a job that runs only `test` of a libtest `program`, in `folder`.

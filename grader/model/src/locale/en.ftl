@@ -453,6 +453,8 @@ init-kept =
        *[other] kept { $count } existing files
     }
 init-updated = updated `{ $path }`
+init-extended = added the course's new tests to `{ $path }`
+init-doctests = Graded examples, which `cargo test` runs. The grader uses its own copy.
 init-removed = removed `{ $path }`, which the course no longer has
 init-edited = the course has changed `{ $path }`, which you have edited; yours was kept, and the new one is `{ $copy }`
 init-differs = kept `{ $path }`, which differs from the course's `{ $copy }`; if you never edited it, delete it and run the same command again

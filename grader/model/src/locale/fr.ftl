@@ -461,6 +461,8 @@ init-kept =
        *[other] { $count } fichiers existants conservés
     }
 init-updated = `{ $path }` mis à jour
+init-extended = les nouveaux tests du cours ont été ajoutés à `{ $path }`
+init-doctests = Exemples notés, que `cargo test` exécute. La notation utilise sa propre copie.
 init-removed = `{ $path }` supprimé, car il ne fait plus partie du cours
 init-edited = le cours a changé `{ $path }`, que vous avez modifié ; votre version est conservée, et la nouvelle est `{ $copy }`
 init-differs = `{ $path }` est conservé, mais diffère de la version du cours, `{ $copy }` ; si vous ne l'avez jamais modifié, supprimez-le et relancez la même commande

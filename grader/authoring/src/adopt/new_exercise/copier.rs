@@ -1,8 +1,11 @@
 //! Copies an exercise's crates, and the helpers that they depend on, to their paths in the course.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use cargo_metadata::Target;
+
+use super::notes::UnsolvedHelper;
 use crate::adopt::crate_copy::CrateCopy;
 use crate::adopt::crates::Crate;
 use crate::adopt::error::CrateError;
@@ -17,13 +20,16 @@ pub(super) struct Copier<'h> {
     pub(super) files: Files,
     /// The names in `crates/` of the path crates that were copied so far.
     pub(super) helper_names: BTreeSet<String>,
-    /// The names of the copied path crates that are the unsolved starters of other exercises.
-    pub(super) unsolved_helpers: Vec<String>,
+    /// The copied path crates that lack code which the solution's copy has.
+    pub(super) unsolved_helpers: Vec<UnsolvedHelper>,
+    /// The folders of the starter's path crates that replace different copies of the solution's.
+    replacements: BTreeSet<PathBuf>,
 }
 
 impl<'h> Copier<'h> {
-    pub(super) fn new(helpers: &'h mut Helpers) -> Self {
+    pub(super) fn new(helpers: &'h mut Helpers, replacements: BTreeSet<PathBuf>) -> Self {
         Self {
+            replacements,
             helpers,
             files: Files::new(),
             helper_names: BTreeSet::new(),
@@ -79,8 +85,11 @@ impl<'h> Copier<'h> {
 
         // If that starter still lacks the solution's code, remember the starter as a likely cause
         // of a failed trial.
-        if self.helpers.is_unsolved(&dir) {
-            self.unsolved_helpers.push(name.clone());
+        if self.helpers.is_unsolved(&dir) || self.replacements.contains(&dir) {
+            self.unsolved_helpers.push(UnsolvedHelper {
+                name: name.clone(),
+                is_macro: helper.package.targets.iter().any(Target::is_proc_macro),
+            });
         }
 
         let is_new = self.helper_names.insert(name.clone());

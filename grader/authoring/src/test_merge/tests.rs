@@ -1,0 +1,82 @@
+//! Tests of adding test code to a file.
+
+use super::*;
+use moulinette_submission::cfg::host_triple;
+
+fn merge(own: &str, given: &str, is_starter: bool) -> String {
+    let rules = TestMerge {
+        cfg: Cfg::new(&host_triple(), &[], true),
+        is_test_file: false,
+        is_starter,
+    };
+    rules.apply(own, given)
+}
+
+const OWN: &str = "fn work() { 1 }
+
+#[cfg(test)]
+mod tests {
+    use super::a;
+    #[test]
+    fn old() { one() }
+    #[test]
+    fn mine() {}
+}
+";
+
+const GIVEN: &str = "fn work() { todo!() }
+fn other() {}
+#[cfg(test)]
+mod tests {
+    use super::{a, b};
+    #[test]
+    fn old() { two() }
+    #[test]
+    fn new() {}
+}";
+
+#[test]
+fn edited_file_only_gains_the_missing_tests() {
+    let expected = OWN
+        .replace("use super::a;", "use super::b;\n    use super::a;")
+        .replace("mine() {}\n", "mine() {}\n\n    #[test]\n    fn new() {}\n");
+
+    assert_eq!(merge(OWN, GIVEN, false), expected);
+    assert_eq!(merge(&expected, GIVEN, false), expected);
+}
+
+#[test]
+fn outdated_tests_of_a_starter_are_replaced() {
+    let merged = merge(OWN, GIVEN, true);
+
+    assert_eq!(merged, merge(OWN, GIVEN, false).replace("one()", "two()"));
+}
+
+#[test]
+fn a_syntax_error_in_a_test_is_left_to_the_student() {
+    let broken = "#[test] fn t() { let = 1; }";
+
+    assert_eq!(merge(broken, "#[test] fn t() { let _ = 1; }", true), broken);
+}
+
+#[test]
+fn macro_calls_are_not_duplicated() {
+    let with = |call: &str| format!("#[cfg(test)] mod tests {{ cases! {{ {call} }} }}");
+
+    assert_eq!(merge(&with("a"), &with("a b"), true), with("a b"));
+    assert_eq!(merge(&with("a"), &with("a b"), false), with("a"));
+}
+
+#[test]
+fn tests_are_added_after_comments_and_into_inline_modules() {
+    let test = "#[test] fn t() {}";
+    let nested = format!("mod a {{ {test} }}");
+
+    assert_eq!(merge("// to do", test, true), format!("// to do\n{test}\n"));
+    assert_eq!(merge("", &nested, true), format!("{nested}\n"));
+    assert_eq!(merge("", &nested, false), "");
+    assert_eq!(
+        merge("pub mod a {}", &nested, true),
+        format!("pub mod a {{\n    {test}\n}}")
+    );
+}

@@ -1,0 +1,169 @@
+//! Goes a student's way: runs `init`, puts in the solution's work, and runs `cargo test` there.
+//!
+//! The tests, their data and the path crates come only from what `init` wrote. So cargo agrees with
+//! the grader only if students get all that they need.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+
+use super::warnings::Warning;
+use crate::repository::{self, RepositoryError, lockfile};
+use crate::{unknown_items, written};
+use moulinette_compile::kit::KitError;
+use moulinette_compile::kit::cargo_test::{CargoTest, CratePlace};
+use moulinette_compile::reference;
+use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::manifest::Manifest;
+use moulinette_course::{Course, hash_file};
+use moulinette_engine::grade::Grader;
+use moulinette_engine::run::RunError;
+use moulinette_engine::run::result_cache::Key;
+use moulinette_host::scheduler::Stage;
+use moulinette_model::rules::CourseRules;
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scope::Scope;
+
+mod comparison;
+mod documentation;
+mod work;
+
+/// The contents of files, by path in the student's repository.
+type Files = BTreeMap<String, Vec<u8>>;
+
+/// Returns a message for each way in which a student's `cargo test` differs from the public checks.
+/// The reference must have passed all checks.
+///
+/// The result is cached only if there is no difference.
+pub(super) async fn differences(
+    grader: &Grader,
+    package: &Package,
+    rules: &CourseRules,
+) -> Result<Vec<String>, RunError> {
+    let course = &grader.env.course;
+    let mut files = match run_init(course, package, rules) {
+        Ok(files) => files,
+        Err(RepositoryError::Io(error)) => return Err(KitError::from(error).into()),
+        Err(error) => return Ok(vec![format!("`init` fails: {error}")]),
+    };
+    work::put_in(&mut files, course, package);
+
+    let key = cache_key(grader, package, &files);
+    if let Some(cache) = &grader.cache
+        && cache.get(key).is_some()
+    {
+        return Ok(Vec::new());
+    }
+
+    let env = Arc::clone(&grader.env);
+    let package = package.clone();
+    let job = move || {
+        let cargo = env.kit.cargo_test(&env.course, &package, &env.toolchain)?;
+        let place = write_repository(&cargo, &env.course, &package, &files)?;
+        comparison::differences(&cargo, &place, &env.course, &package)
+    };
+    let queue = grader.env.scheduler.queue();
+    let messages = queue.run_now(Stage::Kit, job).await?;
+
+    if let Some(cache) = &grader.cache
+        && messages.is_empty()
+    {
+        // The cache can only store `RunResults`. Empty ones mean that no difference was found.
+        let sentinel = RunResults::Graded {
+            checks: Vec::new(),
+            findings: Vec::new(),
+        };
+        cache.insert(key, &sentinel);
+    }
+    Ok(messages)
+}
+
+/// Returns a warning for each graded test that needs an item which students cannot know of. The
+/// reference must have passed all checks.
+pub(super) async fn warn_of_unknown_items(
+    grader: &Grader,
+    package: &Package,
+) -> Result<Vec<Warning>, RunError> {
+    let course = &grader.env.course;
+    let names = unknown_items::unmentioned_names(course, package);
+
+    let mut warnings = Vec::new();
+    for (test, item) in unknown_items::find(grader, course, package, &names).await? {
+        let message = format!(
+            "the test needs `{item}`, which neither the starter nor the statement mentions, so complete work may fail it; ask for `{item}`, or change the test"
+        );
+        warnings.push(Warning::new("unknown-item", test, message));
+    }
+    Ok(warnings)
+}
+
+/// Returns the files that `init` writes for the exercise `package` alone.
+fn run_init(
+    course: &Course,
+    package: &Package,
+    rules: &CourseRules,
+) -> Result<Files, RepositoryError> {
+    let catalog = Catalog {
+        packages: [(package.exercise.id.clone(), package.clone())].into(),
+        rules: rules.clone(),
+    };
+    let folder = tempfile::tempdir()?;
+    let root = folder.path();
+    repository::write_without_search(root, course, &catalog, "", None)?;
+
+    let mut files = Files::new();
+    for entry in walkdir::WalkDir::new(root) {
+        let entry = entry.map_err(std::io::Error::from)?;
+        let path = entry.path().strip_prefix(root).unwrap_or(entry.path());
+
+        // Cargo must use the grader's compiler, and rustup must not download another one.
+        let name = entry.file_name().to_string_lossy();
+        if entry.file_type().is_file() && !name.starts_with("rust-toolchain") {
+            files.insert(path.display().to_string(), fs_err::read(entry.path())?);
+        }
+    }
+    Ok(files)
+}
+
+/// Returns a key that covers the repository's `files` and the reference's results.
+fn cache_key(grader: &Grader, package: &Package, files: &Files) -> Key {
+    let mut hasher = blake3::Hasher::new();
+    for (path, bytes) in files {
+        // A correction of the statement cannot change what cargo does.
+        if !path.ends_with("/STATEMENT.md") && !path.ends_with("/files.lock") {
+            hash_file(&mut hasher, path, bytes);
+        }
+    }
+
+    let sources = reference::sources(&grader.env.course, package);
+    let results_key = grader.cache_key(package, &sources, &Scope::All).to_string();
+    Key::new(hasher.finalize(), &["cargo test", &results_key])
+}
+
+/// Writes `files` and a lockfile into the folder of `cargo`, and returns the place of the exercise.
+fn write_repository(
+    cargo: &CargoTest<'_>,
+    course: &Course,
+    package: &Package,
+    files: &Files,
+) -> Result<CratePlace, KitError> {
+    let root = cargo.root();
+    for (path, bytes) in files {
+        written::write(root, path, bytes)?;
+    }
+
+    let id = &package.exercise.id;
+    let folder = root.join(id.as_str());
+    let is_workspace = |folder: &Path| Manifest::read(folder).is_some_and(|it| it.is_workspace());
+    let workspace = if is_workspace(&folder) {
+        folder.clone()
+    } else {
+        root.to_owned()
+    };
+
+    // Cargo reports an invalid lockfile of the course when the kit is built.
+    if let Ok(text) = lockfile::with_course_versions(None, course, std::slice::from_ref(id)) {
+        written::write(&workspace, "Cargo.lock", text.as_bytes())?;
+    }
+    Ok(CratePlace { folder, workspace })
+}

@@ -1,0 +1,165 @@
+//! Puts the solution's work, but none of its tests, into the repository that `init` wrote.
+
+use std::collections::BTreeSet;
+
+use super::{Files, documentation};
+use crate::repository;
+use crate::test_merge::{File, TestMerge};
+use moulinette_compile::crate_code::{self, CrateCode};
+use moulinette_course::Course;
+use moulinette_course::catalog::Package;
+use moulinette_course::file_use::is_kept_by_test_crate;
+use moulinette_course::manifest::{self, DependencyKind, Manifest, TargetList};
+use moulinette_course::module_tree::other_module_file;
+use moulinette_course::portable_manifest::PortableManifest;
+use moulinette_course::source_edit::patch;
+
+/// The top-level files and folders of a reference that are never a student's work by themselves.
+const NOT_WORK: [&str; 8] = [
+    ".cargo",
+    "Cargo.lock",
+    "Cargo.toml",
+    "benches",
+    "examples",
+    "rust-toolchain",
+    "rust-toolchain.toml",
+    "tests",
+];
+
+/// Edits the repository's `files` as a student would who arrives at the solution of `package`.
+pub(super) fn put_in(files: &mut Files, course: &Course, package: &Package) {
+    let id = &package.exercise.id;
+    let folder = format!("reference/{id}");
+    let mut solution = CrateCode::read(course, &folder, &package.suite);
+
+    // Students may also write code in the files of integration tests.
+    for path in package.suite.test_work.files.keys() {
+        let text = course.text(&format!("{folder}/{path}")).unwrap_or_default();
+        let code = without_tests(&text, package);
+        solution.code.insert(path.clone(), code);
+    }
+
+    for (course_path, bytes) in course.below(&folder) {
+        let path = &course_path[folder.len() + 1..];
+        if !is_work(path, package, &solution) {
+            continue;
+        }
+
+        let place = format!("{id}/{path}");
+        let Some(code) = solution.code.get(path) else {
+            files.insert(place, bytes.to_vec());
+            continue;
+        };
+
+        // The solution may have moved `name.rs` to `name/mod.rs`.
+        let mut given = files.remove(&place);
+        if let Some(other) = other_module_file(path)
+            && !solution.code.contains_key(&other)
+        {
+            given = given.or_else(|| files.remove(&format!("{id}/{other}")));
+        }
+        let given = String::from_utf8_lossy(&given.unwrap_or_default()).into_owned();
+        let merged = with_tests_of(code, &given, package);
+
+        // Repairing the syntax of a test is a part of the work.
+        if syn::parse_file(&merged).is_ok() {
+            files.insert(place, merged.into_bytes());
+        } else {
+            files.insert(place, bytes.to_vec());
+        }
+    }
+    complete_manifest(files, course, package);
+}
+
+/// Returns the Rust file `text` without its test functions and test modules.
+fn without_tests(text: &str, package: &Package) -> String {
+    let mut cuts = Vec::new();
+    for module in File::read(text, &crate_code::cfg(&package.suite)).modules {
+        let tests = module.items.into_iter().filter(|item| item.is_test);
+        cuts.extend(tests.map(|item| (item.bytes, String::new())));
+    }
+    patch(text, cuts)
+}
+
+/// Returns whether the reference's file at `path` is something that a student writes.
+fn is_work(path: &str, package: &Package, solution: &CrateCode) -> bool {
+    let suite = &package.suite;
+    let own_files = &package.exercise.tests.own_files;
+    if own_files.iter().any(|own| own == path) || suite.withheld.contains(path) {
+        return true;
+    }
+
+    let top_level = path.split('/').next().unwrap_or(path);
+    let holds_only_tests = solution.modules.contains(path) && !solution.code.contains_key(path);
+    let mut programs = suite.listing.programs.iter();
+    let is_for_tests = holds_only_tests
+        || suite.files.contains_key(path)
+        || is_kept_by_test_crate(path)
+        || programs.any(|listed| listed.unit_tests.included.contains_key(path));
+    !is_for_tests && !NOT_WORK.contains(&top_level)
+}
+
+/// Returns the solution's `code` with the unit tests and doctests of `given`, the file that `init`
+/// wrote.
+fn with_tests_of(code: &str, given: &str, package: &Package) -> String {
+    let mut code = code.to_owned();
+    if package.suite.graded_examples().next().is_some() {
+        code = documentation::with_examples_of(&code, given);
+    }
+
+    let merge = TestMerge {
+        cfg: crate_code::cfg(&package.suite),
+        is_test_file: false,
+        is_starter: false,
+    };
+    merge.apply(&code, given)
+}
+
+/// Adds to the student's manifest the crates, features and targets that only the solution declares.
+/// The crates for tests are not added, since `init` must provide those.
+fn complete_manifest(files: &mut Files, course: &Course, package: &Package) {
+    let id = &package.exercise.id;
+    let path = format!("{id}/{}", manifest::FILE);
+    let mut own = Manifest::parse_or_empty(files.get(&path).map_or(&[], Vec::as_slice));
+
+    // A dependency is the student's work if the starter lacks it, or lacks one of its features.
+    let starter = PortableManifest::starter(course, id, &package.suite).contents;
+    let declared = starter.dependencies();
+    let folder = format!("reference/{id}");
+    let mut solution = PortableManifest::read(course, &folder);
+    solution
+        .contents
+        .use_path_crates_of(&starter, |folder| Some(folder.to_owned()));
+    solution.contents.retain_dependencies(|needed| {
+        let features = BTreeSet::from_iter(needed.features());
+        let is_declared = declared.iter().any(|given| {
+            let is_same = given.name == needed.name && given.kind == needed.kind;
+            is_same && features.is_subset(&given.features().into_iter().collect())
+        });
+        matches!(needed.kind, DependencyKind::Normal | DependencyKind::Build) && !is_declared
+    });
+
+    // The path crates that `init` wrote stay as they are.
+    let locate = |crate_folder: &str| match crate_folder.strip_prefix(&folder) {
+        Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("{id}{rest}"),
+        _ => repository::locate(id, crate_folder),
+    };
+    let mut exported = solution.export_with_solutions(course, &locate);
+    let added = Manifest::parse_or_empty(&exported.remove(&path).unwrap_or_default());
+    for (path, bytes) in exported {
+        files.entry(path).or_insert(bytes);
+    }
+
+    for dependency in added.dependencies() {
+        own.set_dependency(&dependency);
+    }
+    for key in ["features", "lib"] {
+        for (name, value) in added.copy_table(&[key]).unwrap_or_default() {
+            own.section(key).entry(name).or_insert(value);
+        }
+    }
+    if own.targets(TargetList::Programs).is_empty() {
+        own.copy_targets(TargetList::Programs, &added);
+    }
+    files.insert(path, own.into_text().into_bytes());
+}
