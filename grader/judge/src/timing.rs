@@ -14,6 +14,8 @@
 //!   ([`Settings::max_age`]).
 //! - *Inputs* that an operation changes or consumes are made anew for each iteration, before the
 //!   batch. If a batch would need too many, the result is inconclusive.
+//! - *Remembered answers* make all calls but the first cheap. The cost that they save is measured
+//!   in new processes, and added.
 //! - *Noise* is handled by a distribution-free confidence interval of the median. Sampling
 //!   continues while it contains the limit; if effort runs out, the result is inconclusive.
 //! - *A coarse clock* cannot time a batch, so time and growth budgets are inconclusive on its host.
@@ -32,6 +34,7 @@ mod clock;
 mod cold_cache;
 mod count_budget;
 mod error;
+mod first_call;
 mod growth_budget;
 mod outcome;
 mod sampling;
@@ -171,7 +174,7 @@ impl Bench {
     fn check_untimed(&mut self, workload: &str, sizes: &[u64]) -> Result<Outcome, BenchError> {
         for &size in sizes {
             match self.prepare_and_compare(workload, size) {
-                Ok(()) => {}
+                Ok(_) => {}
                 // The CPU limit is measured by the same unreliable clock.
                 Err(BenchError::CpuLimit { .. }) => break,
                 Err(error) => return Err(error),
@@ -180,20 +183,28 @@ impl Bench {
         Ok((Status::Inconclusive, COARSE_CLOCK.to_owned(), None))
     }
 
-    /// Sets up the workload in both processes, and fails if their first results differ. Later
-    /// iteration counts depend on the host, so only the first result can be quoted in a
-    /// reproducible message.
-    fn prepare_and_compare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
-        let results = self.prepare_and_run_once(workload, size)?;
-        if results.baseline == results.candidate {
-            return Ok(());
+    /// Sets up the workload in both processes, and returns its first call in each. Fails if their
+    /// results differ. Later iteration counts depend on the host, so only the first result can be
+    /// quoted in a reproducible message.
+    fn prepare_and_compare(
+        &mut self,
+        workload: &str,
+        size: u64,
+    ) -> Result<Pair<Batch>, BenchError> {
+        let calls = self.prepare_and_run_once(workload, size)?;
+        if calls.baseline.last == calls.candidate.last {
+            return Ok(calls);
         }
-        let violation = Violation::wrong_value(0, results.baseline, results.candidate);
+        let violation = Violation::wrong_value(0, calls.baseline.last, calls.candidate.last);
         Err(self.wrong_result(violation))
     }
 
-    /// Sets up the workload in both processes, and returns the result of its first call in each.
-    fn prepare_and_run_once(&mut self, workload: &str, size: u64) -> Result<Pair<u64>, BenchError> {
+    /// Sets up the workload in both processes, and returns its first call in each.
+    fn prepare_and_run_once(
+        &mut self,
+        workload: &str,
+        size: u64,
+    ) -> Result<Pair<Batch>, BenchError> {
         // The baseline goes first, because the submission's timeouts may depend on its cost.
         self.baseline
             .prepare(workload, size)
@@ -206,8 +217,8 @@ impl Bench {
         self.candidate.reference = self.baseline.peak;
         let candidate = self.candidate.run(1)?;
         Ok(Pair {
-            baseline: baseline.last,
-            candidate: candidate.last,
+            baseline,
+            candidate,
         })
     }
 
@@ -241,15 +252,19 @@ impl Bench {
         };
 
         if batches.baseline.checksum != batches.candidate.checksum {
-            // A workload is not a script, so there is no particular step to name.
-            let step = 0;
-            return Err(self.wrong_result(Violation::new(
-                step,
-                "the same result as the reference in every repetition",
-                "the first result is right, but a later one differs",
-            )));
+            return Err(self.wrong_later_result());
         }
         Ok(batches)
+    }
+
+    fn wrong_later_result(&self) -> BenchError {
+        // A workload is not a script, so there is no particular step to name.
+        let step = 0;
+        self.wrong_result(Violation::new(
+            step,
+            "the same result as the reference in every repetition",
+            "the first result is right, but a later one differs",
+        ))
     }
 
     fn run_baseline(&mut self, iterations: u64) -> Result<Batch, BenchError> {

@@ -111,7 +111,7 @@ pub use protocol::default_setup;
 pub use run::{Runner, run};
 pub use scripts::{Driver, Protocol, perform};
 pub use serving::serve;
-pub use work::{SLOWDOWN, Table, Work, work, work_on};
+pub use work::{SLOWDOWN, Table, Work, shared_input, work, work_on};
 
 #[doc(hidden)]
 pub mod macros {

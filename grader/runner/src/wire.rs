@@ -84,6 +84,11 @@ pub enum WorkRequest {
         /// The number of inputs to make.
         count: u64,
     },
+    /// Write to free heap memory, so that the next `Run` does not pay for page faults.
+    TouchHeap {
+        /// The number of bytes that the next `Run` will allocate.
+        bytes: u64,
+    },
 }
 
 /// A runner's reply to a request about a workload.

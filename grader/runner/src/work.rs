@@ -7,10 +7,12 @@ use crate::wire::{self, MAX_FRAME_BYTES, WorkOutcome, WorkReply, WorkRequest};
 use crate::{alloc, channel};
 
 mod inputs;
+mod memory;
 mod slowdown;
 
 use inputs::MakeInputs;
 pub use inputs::work_on;
+pub use memory::shared_input;
 pub use slowdown::SLOWDOWN;
 
 /// The operation of a workload, which is called repeatedly and returns a number. The numbers must
@@ -72,6 +74,10 @@ pub(crate) fn serve(table: Table) -> io::Result<()> {
             (WorkRequest::MakeInputs { count }, Some(prepared)) => make_inputs(prepared, count),
             (WorkRequest::Run { iterations }, Some(prepared)) => {
                 run(&mut prepared.operation, iterations)
+            }
+            (WorkRequest::TouchHeap { bytes }, Some(_)) => {
+                memory::touch_heap(bytes);
+                WorkOutcome::Ready
             }
             (_, None) => WorkOutcome::Unavailable("no workload is set up".to_owned()),
         };

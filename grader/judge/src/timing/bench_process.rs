@@ -15,7 +15,7 @@ use crate::wire::Status;
 
 /// The measurements of one batch, which is a number of iterations of a workload that are timed
 /// together.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Batch {
     /// CPU time of all threads.
     pub cpu: Duration,
@@ -25,6 +25,8 @@ pub(crate) struct Batch {
     pub last: u64,
     /// Allocations, as reported by the process itself.
     pub allocations: u64,
+    /// Bytes allocated, as reported by the process itself.
+    pub bytes: u64,
     /// The cost of making the batch's inputs. The measurements in the other fields do not include
     /// this cost.
     pub inputs: InputCost,
@@ -110,9 +112,30 @@ impl BenchProcess {
     /// Sets up a workload in a new process. The old process is not reused, because its heap and its
     /// threads would depend on how long it was measured.
     pub(crate) fn prepare(&mut self, workload: &str, size: u64) -> Result<(), BenchError> {
+        self.stop();
+        self.peak = Cost::default();
+        self.prepare_in_same_process(workload, size)
+    }
+
+    /// Ends the process. Its folder is emptied, unless another process uses the folder.
+    pub(crate) fn stop(&mut self) {
         self.spent = self.cpu();
         self.process = None;
-        self.peak = Cost::default();
+    }
+
+    /// Lets the process write to `bytes` of free memory, so that the next call causes few page
+    /// faults.
+    pub(crate) fn touch_heap(&mut self, bytes: u64) -> Result<(), BenchError> {
+        self.request(&WorkRequest::TouchHeap { bytes })?;
+        Ok(())
+    }
+
+    /// Sets up a workload in the running process, whose statics and files stay as they are.
+    pub(crate) fn prepare_in_same_process(
+        &mut self,
+        workload: &str,
+        size: u64,
+    ) -> Result<(), BenchError> {
         self.age = 0;
 
         let outcome = self.request(&WorkRequest::Prepare {
@@ -149,7 +172,7 @@ impl BenchProcess {
             checksum,
             last,
             allocations,
-            ..
+            bytes,
         } = outcome
         else {
             return Err(invalid_reply());
@@ -160,6 +183,7 @@ impl BenchProcess {
             checksum,
             last,
             allocations,
+            bytes,
             inputs,
         })
     }
@@ -256,8 +280,8 @@ fn termination_error(termination: Termination, request: &WorkRequest, cpu: Durat
     let status = match termination {
         Termination::Hung(Hang::Busy) => {
             let iterations = match request {
-                WorkRequest::Prepare { .. } | WorkRequest::MakeInputs { .. } => 0,
                 WorkRequest::Run { iterations } => *iterations,
+                _ => 0,
             };
             return BenchError::CpuLimit { cpu, iterations };
         }

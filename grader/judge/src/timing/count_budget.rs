@@ -12,7 +12,8 @@ const UNCOUNTED_CALLS: u64 = 2;
 const COUNTED_CALLS: u64 = 8;
 
 impl Bench {
-    /// Compares the number that the workload returns with `limit`.
+    /// Compares the number that the workload returns with `limit`. There is only one call, in a new
+    /// process, so nothing can be remembered.
     pub(super) fn measure_count(
         &mut self,
         workload: &str,
@@ -24,8 +25,8 @@ impl Bench {
 
         let point = Point {
             size,
-            submission: counts.candidate as f64,
-            reference: counts.baseline as f64,
+            submission: counts.candidate.last as f64,
+            reference: counts.baseline.last as f64,
         };
         Ok(exact_outcome(point, limit, 1, unit))
     }
@@ -37,13 +38,20 @@ impl Bench {
         size: u64,
         limit: f64,
     ) -> Result<Outcome, BenchError> {
-        self.prepare_and_compare(workload, size)?;
+        let first = self.prepare_and_compare(workload, size)?;
         self.run_pair(UNCOUNTED_CALLS, Order::BaselineFirst)?;
         let batches = self.run_pair(COUNTED_CALLS, Order::BaselineFirst)?;
 
+        // The uncounted calls may have stored the answer.
+        let mut allocations = batches.candidate.allocations as f64 / COUNTED_CALLS as f64;
+        let is_only_first_over = allocations <= limit && first.candidate.allocations as f64 > limit;
+        if is_only_first_over {
+            allocations += self.saved_allocations(workload, size, first)? as f64;
+        }
+
         let point = Point {
             size,
-            submission: batches.candidate.allocations as f64 / COUNTED_CALLS as f64,
+            submission: allocations,
             reference: batches.baseline.allocations as f64 / COUNTED_CALLS as f64,
         };
         let unit = "allocations per operation";

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use super::bench_process::BenchProcess;
+use super::bench_process::{Batch, BenchProcess};
+use super::first_call::Calls;
 use super::outcome::{Outcome, with_points};
 use super::sampling::Sampling;
-use super::{Bench, BenchError, Order, stats};
+use super::{Bench, BenchError, Order, Pair, stats};
 use crate::wire::{Point, Status};
 
 /// The unit of a growth budget, for messages.
@@ -21,6 +22,8 @@ struct Series {
     size: u64,
     /// The iterations per batch.
     iterations: u64,
+    /// The first call at this size.
+    first: Pair<Batch>,
     process: BenchProcess,
     /// The CPU nanoseconds per iteration of each batch so far.
     costs: Vec<f64>,
@@ -51,10 +54,25 @@ impl Bench {
 
         // Take the median cost at each size. `absorb` ends a process and accounts for its CPU time.
         let mut median_costs = Vec::new();
+        let mut all_calls = Vec::new();
         for series in all_series {
-            let median = stats::range(&series.costs).map_or(0.0, |range| range.median);
-            median_costs.push((series.size, median));
+            let cost = median(&series.costs);
+            median_costs.push((series.size, cost));
+            all_calls.push(Calls {
+                size: series.size,
+                first: series.first,
+                later: Duration::from_nanos(cost as u64),
+            });
             self.candidate.absorb(series.process);
+        }
+
+        // Remembered answers save the most at the largest size.
+        if sampling.outcome().0 != Status::Failed
+            && let Some(&largest) = all_calls.last()
+            && self.remembers(workload, largest)?
+        {
+            sampling = Sampling::new(self.settings, limit, MARGIN, UNIT);
+            median_costs = self.sample_first_calls(workload, &all_calls, &mut sampling)?;
         }
 
         // The exponent depends only on the submission: `start_series` ran the reference only to
@@ -83,7 +101,7 @@ impl Bench {
     /// Sets up the workload at `size` in a process of the submission, compares its first results
     /// with the baseline's, and finds the number of iterations per timed batch.
     fn start_series(&mut self, workload: &str, size: u64) -> Result<Series, BenchError> {
-        self.prepare_and_compare(workload, size)?;
+        let first = self.prepare_and_compare(workload, size)?;
         self.run_pair(1, Order::BaselineFirst)?;
 
         let mut process = self.candidate.detach();
@@ -91,6 +109,7 @@ impl Bench {
         Ok(Series {
             size,
             iterations,
+            first,
             process,
             costs: Vec::new(),
         })
@@ -133,6 +152,33 @@ impl Bench {
         Ok(())
     }
 
+    /// Samples the exponent of a submission that remembers answers, by adding the time that
+    /// remembering saves. Returns each size with its median cost in CPU nanoseconds.
+    fn sample_first_calls(
+        &mut self,
+        workload: &str,
+        all_calls: &[Calls],
+        sampling: &mut Sampling,
+    ) -> Result<Vec<(u64, f64)>, BenchError> {
+        let mut all_costs = vec![Vec::new(); all_calls.len()];
+        while sampling.needs_samples() {
+            let mut nanos_by_size = Vec::new();
+            let mut effort = Duration::ZERO;
+            for (&calls, costs) in all_calls.iter().zip(&mut all_costs) {
+                let probe = self.probe_time(workload, calls)?;
+                let nanos = (calls.later + probe.saved_time()).as_nanos() as f64;
+                costs.push(nanos);
+                nanos_by_size.push((calls.size as f64, nanos));
+                effort += probe.effort;
+            }
+            sampling.add(stats::log_log_slope(&nanos_by_size), effort);
+        }
+
+        let sizes = all_calls.iter().map(|calls| calls.size);
+        let medians = all_costs.iter().map(|costs| median(costs));
+        Ok(sizes.zip(medians).collect())
+    }
+
     /// Returns the CPU nanoseconds of one operation of the reference.
     fn time_reference(&self, workload: &str, size: u64) -> Result<f64, BenchError> {
         let mut process = self.baseline.another();
@@ -142,6 +188,10 @@ impl Bench {
         let batch = process.run_warm(iterations, self.settings.warm_up)?;
         Ok(batch.nanos_each(iterations))
     }
+}
+
+fn median(costs: &[f64]) -> f64 {
+    stats::range(costs).map_or(0.0, |range| range.median)
 }
 
 impl Series {

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use super::bench_process::Batch;
 use super::cold_cache::ColdCacheDetector;
+use super::first_call::Calls;
 use super::outcome::{Outcome, over_limit_message, with_points};
 use super::sampling::Sampling;
 use super::{Bench, BenchError, Order, Pair};
@@ -71,7 +72,7 @@ impl Bench {
         size: u64,
         limit: f64,
     ) -> Result<Outcome, BenchError> {
-        self.prepare_and_compare(workload, size)?;
+        let first = self.prepare_and_compare(workload, size)?;
 
         // A few samples can decide the verdict if they are at least `limit * MARGIN` away from the
         // limit. `UNIT` is the text that follows a ratio in messages.
@@ -90,12 +91,20 @@ impl Bench {
 
             let is_reliable = !measurement.is_cold && !self.has_short_batches(&measurement);
             if is_reliable || sampling.is_spent() {
+                let outcome = sampling.outcome();
+                let Some(point) = measurement.median_point(size) else {
+                    return Ok(outcome);
+                };
+
+                let later = Duration::from_nanos(point.submission as u64);
+                let calls = Calls { size, first, later };
+                if outcome.0 != Status::Failed && self.remembers(workload, calls)? {
+                    return self.measure_first_calls(workload, calls, point.reference, limit);
+                }
+
                 // A failed outcome also gets one point for the report's plot: the times of the
                 // sample with the median ratio.
-                return Ok(with_points(
-                    sampling.outcome(),
-                    measurement.median_point(size),
-                ));
+                return Ok(with_points(outcome, [point]));
             }
 
             if measurement.is_cold {
@@ -106,6 +115,31 @@ impl Bench {
             }
             sampling.restart();
         }
+    }
+
+    /// Decides a time budget for a submission that remembers answers, by adding the time that
+    /// remembering saves. `reference` is the CPU nanoseconds of one call of the reference.
+    fn measure_first_calls(
+        &mut self,
+        workload: &str,
+        calls: Calls,
+        reference: f64,
+        limit: f64,
+    ) -> Result<Outcome, BenchError> {
+        let mut sampling = Sampling::new(self.settings, limit, limit * MARGIN, UNIT);
+        while sampling.needs_samples() {
+            let probe = self.probe_time(workload, calls)?;
+            let cost = calls.later + probe.saved_time();
+            sampling.add(cost.as_nanos() as f64 / reference, probe.effort);
+        }
+
+        let outcome = sampling.outcome();
+        let point = outcome.2.as_ref().map(|figures| Point {
+            size: calls.size,
+            submission: figures.value * reference,
+            reference,
+        });
+        Ok(with_points(outcome, point))
     }
 
     /// Takes samples for a time budget. Each sample times a batch of iterations of the reference

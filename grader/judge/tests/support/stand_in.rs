@@ -97,6 +97,7 @@ pub fn serve_work(fault: &str, workload: fn(usize) -> Work) -> io::Result<()> {
                 WorkOutcome::Ready
             }
             WorkRequest::MakeInputs { .. } => WorkOutcome::InputsMade { bytes: 0 },
+            WorkRequest::TouchHeap { .. } => WorkOutcome::Ready,
             WorkRequest::Run { iterations } => {
                 let iterations = if fault == "skips-work" { 0 } else { iterations };
                 let mut checksum = 0;
