@@ -16,6 +16,7 @@ use moulinette_report as report;
 use moulinette_score as score;
 
 mod check;
+mod shares;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum RubricAction {

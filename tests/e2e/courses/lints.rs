@@ -407,3 +407,31 @@ fn verify_requires_the_reference_to_pass_its_lints() {
     assert!(printed.contains("`lint/format` is failed"), "{printed}");
     assert_eq!(course.submit(&[("src/lib.rs", SOLUTION)]).0["mark"], 100.0);
 }
+
+#[test]
+fn rubric_check_shows_the_shares_and_warns_of_lints_under_star() {
+    let example = course(LINTS, &[("src/lib.rs", SOLUTION), ("tests/all.rs", TEST)]);
+    let shares = |checked: &str| {
+        let row = checked.lines().rfind(|line| line.starts_with("  lists "));
+        Vec::from_iter(row.unwrap().split_whitespace()).join(" ")
+    };
+
+    let checked = example.run("rubric check").expect(0);
+    assert_eq!(shares(&checked.stdout), "lists 25.0 - - 75.0 -");
+    assert!(
+        checked.stderr.contains("`*` gives lints 75.0 %"),
+        "{}",
+        checked.stderr
+    );
+
+    let by_hand = "{ id = 'design', title = 'Design', points = 25, manual = true },\n]";
+    let rubric = RUBRIC.replace("\n]", by_hand);
+    example.write("course/rubrics", &[("lists.toml", &rubric)]);
+    let checked = example.run("rubric check").expect(0);
+    assert_eq!(shares(&checked.stdout), "lists 56.0 - - 24.0 20.0");
+    assert!(
+        !checked.stderr.contains("gives lints"),
+        "{}",
+        checked.stderr
+    );
+}

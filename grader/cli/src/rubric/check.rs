@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use jiff::Timestamp;
 use walkdir::WalkDir;
 
+use super::shares;
 use crate::{CliError, Common, output, selection, session};
 use moulinette_course::catalog::{Catalog, Invalid, Package};
 use moulinette_course::{Course, Origin, config};
@@ -23,7 +24,7 @@ const MAX_CHECKS: usize = 5;
 
 /// Runs the command `rubric check`: validates all rubrics and assignments, even if `--assignment`
 /// selects only one. Prints warnings, and returns the report, which lists the files that were read
-/// and the dates that apply.
+/// and the dates that apply, and shows where the points are.
 pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
 
@@ -42,12 +43,15 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
 
     // Warn of settings that are valid, but probably unintended: checks worth no points, overridden
     // due dates, hidden results without a due date to wait for, dropped marks of unequal weight,
-    // and checks that no assignment counts.
+    // checks that no assignment counts, and lints with many points.
     let mut warnings = point_warnings(&catalog);
     warnings.extend(date_warnings(rules));
     warnings.extend(withholding_warning(rules));
     warnings.extend(drop_warnings(rules));
     warnings.extend(catalog.packages.values().filter_map(unassigned_warning));
+    for package in catalog.packages.values() {
+        warnings.extend(shares::lint_warning(&course, package));
+    }
     for warning in &warnings {
         output::warn(warning, common);
     }
@@ -61,6 +65,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     }
     lines.push("Without `--assignment`:".to_owned());
     lines.extend(list_dates(rules, None, &rules.exercises));
+    lines.extend(shares::table(&catalog));
     lines.push(super::describe_pass_mark(rules));
 
     let count = report::count(catalog.packages.len(), "rubric");

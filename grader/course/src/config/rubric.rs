@@ -22,6 +22,7 @@ use moulinette_model::rules::CourseRules;
 
 mod selectors;
 
+pub use selectors::left_to_star;
 pub(crate) use selectors::selects;
 use selectors::{Known, assign_checks, assign_weights, validate_selectors};
 

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use wildmatch::WildMatch;
 
-use super::{CriterionTable, SKIPPED_REMEDY};
+use super::{CriterionTable, RubricFile, SKIPPED_REMEDY};
 use crate::config::source::{Source, suggest};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckId;
@@ -80,6 +80,26 @@ impl Match {
 /// Returns whether `selector`, a pattern in a rubric such as `budget/*`, matches `check`.
 pub(crate) fn selects(selector: &str, check: &CheckInfo) -> bool {
     Match::of(selector, check).is_some()
+}
+
+/// Returns those of the `checks` that only `*` selects in the rubric with the given `text`. An
+/// invalid rubric selects nothing.
+pub fn left_to_star(text: &str, checks: &[CheckInfo]) -> Vec<CheckId> {
+    let Ok(file) = toml::from_str::<RubricFile>(text) else {
+        return Vec::new();
+    };
+
+    let mut left_over = Vec::new();
+    for check in checks {
+        let selectors = file.criterion.iter().flat_map(|table| &table.checks);
+        let best = selectors
+            .filter_map(|selector| Match::of(selector, check))
+            .min();
+        if best == Some(Match::Any) {
+            left_over.push(check.id.clone());
+        }
+    }
+    left_over
 }
 
 /// Each of `selectors` is a selector, such as `budget/*`, paired with a value. Returns the value of
