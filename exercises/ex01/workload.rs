@@ -2,10 +2,6 @@
 
 use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
 use runner::Work;
-use std::any::Any;
-use std::cell::RefCell;
-use std::collections::BTreeMap;
-use std::rc::Rc;
 
 runner::workloads! { lookup, lookup_with_replicas, add_node, distribution_stats }
 
@@ -33,25 +29,9 @@ fn keys(count: usize) -> Vec<String> {
     (0..count).map(|number| format!("key-{number}")).collect()
 }
 
-thread_local! {
-    /// Cached rings, by replication factor and size.
-    static KEPT: RefCell<BTreeMap<(usize, usize), Rc<dyn Any>>> = const { RefCell::new(BTreeMap::new()) };
-}
-
-/// A ring of `size` nodes of 50 virtual nodes each, built once: growth is measured by going through
-/// the sizes again and again, and building the largest rings takes far longer than what is timed.
-fn kept_ring(replication_factor: usize, size: usize) -> Rc<ConsistentHashRing> {
-    KEPT.with_borrow_mut(|kept| {
-        let ring = kept
-            .entry((replication_factor, size))
-            .or_insert_with(|| Rc::new(ring(50, replication_factor, size)));
-        Rc::clone(ring).downcast().expect("only rings are kept")
-    })
-}
-
-/// Looks 100 keys up; counts their holders.
+/// Looks 100 keys up on `size` nodes of 50 virtual nodes each; counts their holders.
 fn lookups(replication_factor: usize, size: usize) -> Work {
-    let ring = kept_ring(replication_factor, size);
+    let ring = ring(50, replication_factor, size);
     let keys = keys(100);
     runner::work(move || {
         keys.iter()

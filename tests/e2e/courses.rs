@@ -11,6 +11,7 @@ use crate::support::{Outcome, command, grade, run, scratch};
 
 mod adoption;
 mod advice;
+mod budgets;
 mod cargo_config;
 mod checks;
 mod classes;

@@ -55,7 +55,7 @@ impl Student {
 fn a_replay_shows_prints_and_a_backtrace_without_the_seed() {
     let student = Student::new();
     let card = student
-        .run("report card.json --hide-seed --format json --output public.json")
+        .run("report card.json --format json --output public.json")
         .expect(0);
     assert!(!card.stdout.contains("987654321"));
     student.replace_bug(

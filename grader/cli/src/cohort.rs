@@ -9,8 +9,8 @@ use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, class_course, output, selection, session};
 use moulinette_cohort::{
-    self as cohort, Class, CohortError, Completion, Concern, Input, Partition, Platform, Roster,
-    RosterFiles, Settings, Update, Upload,
+    Class, CohortError, Completion, Concern, Input, Partition, Platform, Roster, RosterFiles,
+    Settings, Update, Upload,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
@@ -155,7 +155,7 @@ fn set_up_class(
 
     // Read the inputs first, so that an invalid one leaves the class unchanged.
     let exercises: Vec<_> = catalog.packages.keys().cloned().collect();
-    let seed = choose_seed(args, existing_class)?;
+    let seed = choose_seed(args, existing_class, common)?;
     let input = match &args.input {
         Some(path) => Some(Input::open(path, args.from, &exercises, &args.output)?),
         None => None,
@@ -396,9 +396,13 @@ fn require_fixed_tests(catalog: &Catalog) -> Result<(), CliError> {
 
 /// Returns the seed to grade with. Without `--seed`, an existing class keeps its seed, and a new
 /// class gets a random seed.
-fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, CliError> {
-    if let Some(seed) = args.seed {
-        return Ok(seed);
+fn choose_seed(
+    args: &CohortArgs,
+    earlier: Option<&Class>,
+    common: &Common,
+) -> Result<u64, CliError> {
+    if args.seed.is_some() {
+        return crate::seed::given_or_random(args.seed, common);
     }
     if let Some(class) = earlier {
         return Ok(class.state.settings.seed);
@@ -408,7 +412,7 @@ fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, CliErr
             "all parts need the same seed; give each the same private number with `--seed`",
         ));
     }
-    Ok(cohort::random_seed().map_err(CohortError::Host)?)
+    crate::seed::given_or_random(None, common)
 }
 
 /// Returns the files from which this run reads the roster.

@@ -104,8 +104,9 @@ impl GateArgs {
         // The baseline is an earlier scorecard to compare with. Test cases are generated from the
         // seed, so a baseline with another seed was graded on other cases.
         if let Some(baseline) = &self.baseline {
-            let seed = baseline.card.seed;
-            if seed != card.seed {
+            if let Some(seed) = baseline.card.seed
+                && Some(seed) != card.seed
+            {
                 let warning = format!(
                     "the baseline ran other test cases; pass `--seed {seed}` to repeat them"
                 );

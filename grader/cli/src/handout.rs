@@ -2,7 +2,6 @@
 //! publishes to students.
 
 use std::env::consts::ARCH;
-use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -176,12 +175,7 @@ fn write_gradescope(
     ids: &[&str],
     common: &Common,
 ) -> Result<(), CliError> {
-    let seed = match args.seed {
-        Some(seed) => seed,
-        // `RandomState` serves as a source of random bits. Only 32 are kept, because some JSON
-        // parsers would round a larger seed in a scorecard.
-        None => RandomState::new().hash_one(0) >> 32,
-    };
+    let seed = crate::seed::given_or_random(args.seed, common)?;
     let settings = gradescope::Settings {
         assignment: common.assignment.as_deref(),
         seed,

@@ -41,6 +41,7 @@ mod rescore;
 mod rubric;
 mod sample;
 mod schema;
+mod seed;
 mod selection;
 mod session;
 mod similarity;

@@ -46,6 +46,11 @@ const REMOVED_OPTIONS: &[RemovedOption] = &[
     },
     RemovedOption {
         command: Some("report"),
+        names: &["--hide-seed"],
+        remedy: "leave it out; a scorecard for a student never has a private seed",
+    },
+    RemovedOption {
+        command: Some("report"),
         names: &["--submission"],
         remedy: "to get paths within the repository, write the report while grading, with \
                  `--report FORMAT=FILE`",

@@ -102,7 +102,12 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         package.exercise.shims.clear();
     }
 
-    let grader = create_grader(args, course, card.seed, common)?;
+    // A stored script needs no seed. A whole check gets other inputs without the private seed.
+    let needs_seed = script.is_none() && check.id.kind() == CheckKind::Hidden;
+    if needs_seed && card.seed.is_none() {
+        output::warn(&tr!("replay-without-seed"), common);
+    }
+    let grader = create_grader(args, course, card.seed.unwrap_or_default(), common)?;
 
     // `??` returns if the run is interrupted or the grader fails. The `Result` that remains is an
     // error if the check never ran, and then says why.

@@ -48,9 +48,6 @@ pub struct ReportArgs {
     scorecard: Option<PathBuf>,
     #[command(flatten)]
     output: OutputArgs,
-    /// Replace the seed by 0, so that a student can be given the scorecard for `replay`
-    #[arg(long)]
-    hide_seed: bool,
 }
 
 /// The value of `--report` is not `FORMAT=FILE`.
@@ -256,14 +253,6 @@ impl Reports {
 /// Runs the command `report`, which renders a stored scorecard in the requested formats.
 pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> {
     let mut card = read_scorecard(args.scorecard.as_deref(), common)?;
-
-    // The seed determines the inputs of the hidden checks, so a copy for a student omits it.
-    if args.hide_seed {
-        card.seed = 0;
-        if let Some(before_due) = &mut card.before_due {
-            before_due.seed = 0;
-        }
-    }
 
     // `before_due` is a second scorecard, which students get while the results of hidden checks are
     // withheld. Once its date has passed, it is dropped, so that the full results are shown.

@@ -16,7 +16,9 @@ use moulinette_host::signals;
 use moulinette_model::rules::CourseRules;
 use moulinette_submission::load::Submission;
 
-const SEED_BITS: u32 = 53;
+/// The smallest seed that is too long to guess. A student who knows the inputs of one check can try
+/// seeds until one gives those inputs.
+pub const MIN_PRIVATE_SEED: u64 = 10_u64.pow(17);
 
 /// The uploads of one download, whose contents are stored in the class directory.
 #[derive(Debug, Clone, Default)]
@@ -27,11 +29,18 @@ pub struct Download {
     pub(crate) ignored: Vec<String>,
 }
 
-/// Returns a random seed. The seed has 53 bits, so that every JSON reader represents it exactly.
+/// Returns a random seed of 64 bits, which is at least [`MIN_PRIVATE_SEED`].
 pub fn random_seed() -> io::Result<u64> {
-    let mut bytes = [0; 8];
-    fs_err::File::open("/dev/urandom")?.read_exact(&mut bytes)?;
-    Ok(u64::from_le_bytes(bytes) >> (u64::BITS - SEED_BITS))
+    let mut source = fs_err::File::open("/dev/urandom")?;
+    loop {
+        let mut bytes = [0; 8];
+        source.read_exact(&mut bytes)?;
+
+        let seed = u64::from_le_bytes(bytes);
+        if seed >= MIN_PRIVATE_SEED {
+            return Ok(seed);
+        }
+    }
 }
 
 impl Class {

@@ -82,7 +82,7 @@ mod model_test;
 pub use attention::{Attention, Concern};
 pub use class::{Class, Record, state_numbers};
 pub use course_link::CourseLink;
-pub use download::{Download, random_seed};
+pub use download::{Download, MIN_PRIVATE_SEED, random_seed};
 pub use entry::Row;
 pub use found::{Author, Found, Platform};
 pub use input::Input;

@@ -49,10 +49,12 @@ mod parse;
 mod protocol;
 mod settings;
 mod shape;
+mod step_code;
 mod syntax;
 mod workload;
 
 pub use compiler_error::{CompilerError, Highlight};
+pub(crate) use step_code::step_code;
 
 /// Returns the path of an exercise's `checks.rs`, relative to the root of the course.
 pub fn path(id: &ExerciseId) -> String {
@@ -88,6 +90,11 @@ fn expand(course: &Course, id: &ExerciseId, text: &str) -> Result<Expansion, Dia
 pub(crate) fn read(course: &Course, id: &ExerciseId) -> Result<Option<Expansion>, Diagnostic> {
     let text = course.text(&path(id));
     text.map(|text| expand(course, id, &text)).transpose()
+}
+
+/// Returns whether the exercise's `checks.rs` declares a budget.
+pub(crate) fn has_budgets(course: &Course, id: &ExerciseId) -> bool {
+    matches!(read(course, id), Ok(Some(expansion)) if !expansion.budgets.is_empty())
 }
 
 /// Returns the name and the text of each file that is generated from the exercise's `checks.rs`.

@@ -25,6 +25,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 mod assignment_part;
+mod calls;
 pub mod cargo_config;
 pub mod cases;
 pub mod catalog;

@@ -30,6 +30,7 @@ mod skip;
 mod targets;
 mod undecided;
 
+pub use checks::COMPILES;
 pub use places::Places;
 
 /// The path of `spec.rs` in a crate.

@@ -30,8 +30,10 @@ pub(crate) mod reasons;
 mod repeat;
 pub mod replay;
 pub mod result_cache;
+mod seeds;
 pub mod self_test;
 pub mod streaming;
+pub mod working_code;
 
 use batches::FAIL_FAST_BATCH;
 use checks::record;
@@ -91,7 +93,10 @@ pub(crate) async fn run_checks(
     // although `cargo test` would not compile. In that case, fail one of them.
     public::charge_uncompiled(&context.package.suite, programs, &mut checks);
 
-    checks.extend(run_budgets(context, programs, budgets, options, hangs).await?);
+    let mut budgets = run_budgets(context, programs, budgets, options, hangs).await?;
+    working_code::require(&mut budgets, &checks, &context.package.checks);
+    checks.extend(budgets);
+
     Ok(RunResults::Graded {
         checks,
         findings: programs.findings.clone(),

@@ -1,5 +1,7 @@
 //! Static information about a check.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use super::ids::{CheckId, CheckKind};
@@ -26,6 +28,10 @@ pub struct CheckInfo {
     /// The cargo command that runs the check in the student's crate, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
+    /// The functions of the solution that the check calls, such as `Stack::push`. Empty if the
+    /// calls are unknown, or if the exercise has no budgets.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub calls: BTreeSet<String>,
 }
 
 impl CheckInfo {
@@ -39,6 +45,7 @@ impl CheckInfo {
             summary,
             is_secret: false,
             command: None,
+            calls: BTreeSet::new(),
         }
     }
 

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::diagram::Diagram;
 use super::ids::CheckId;
 use super::lint::LintFinding;
+use super::locale::msg;
 use super::message::Message;
 use super::reason::Reason;
 use super::repetition::Repetition;
@@ -72,6 +73,10 @@ pub struct CompileError {
     pub rendered: String,
 }
 
+/// The text that replaces the message of a secret test, because the message could quote the test's
+/// source.
+pub const SECRET_DETAIL: &str = "this test is secret, so its message is not shown";
+
 /// One check and its outcome.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckRecord {
@@ -112,6 +117,9 @@ pub struct CheckRecord {
     /// block.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measurement: Option<Measurement>,
+    /// The result of a budget that earns nothing, because the measured code fails other checks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub blocked: Option<Box<Blocked>>,
     /// The earlier runs, if the check was repeated. A scorecard keeps them in its timing block.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repetitions: Vec<Repetition>,
@@ -120,6 +128,55 @@ pub struct CheckRecord {
     /// The CPU time of the submission's process, in milliseconds. A scorecard keeps it in its
     /// timing block.
     pub cpu_ms: f64,
+}
+
+impl CheckRecord {
+    /// Takes the points of a budget away, because the checks `by` fail on the measured code. Does
+    /// nothing if there are no such checks.
+    pub fn block(&mut self, by: Vec<CheckId>) {
+        let Some(first) = by.first() else {
+            return;
+        };
+
+        let explanation = format!("only working code earns a budget: fix `{first}` first");
+        let actual = msg!("actual-measured-code-fails", check = first.to_string());
+        self.reason = Some(Box::new(Reason::new(msg!("expected-working-code"), actual)));
+        self.blocked = Some(Box::new(Blocked {
+            by,
+            verdict: std::mem::replace(&mut self.verdict, Verdict::NotRun),
+            detail: std::mem::replace(&mut self.detail, explanation),
+            measurement: self.measurement.take(),
+        }));
+    }
+
+    /// Lets only the checks that `count` block this budget. Restores the measured result if no such
+    /// check remains.
+    pub fn retain_blockers(&mut self, count: impl Fn(&CheckId) -> bool) {
+        let Some(mut blocked) = self.blocked.take() else {
+            return;
+        };
+        self.verdict = blocked.verdict;
+        self.detail = blocked.detail;
+        self.reason = None;
+        self.measurement = blocked.measurement;
+
+        blocked.by.retain(count);
+        self.block(blocked.by);
+    }
+}
+
+/// The measured result of a budget whose code fails other checks. Scoring restores this result if
+/// none of those checks counts, as when the rubric voids them.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Blocked {
+    /// The failed checks.
+    by: Vec<CheckId>,
+    /// The verdict of the measurement.
+    verdict: Verdict,
+    /// The explanation of that verdict.
+    detail: String,
+    /// The measured figures.
+    measurement: Option<Measurement>,
 }
 
 /// One run of a program, shortened for a report.

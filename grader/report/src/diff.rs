@@ -178,7 +178,7 @@ pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
     }
 
     // Another seed generates other scripts, which may explain different verdicts.
-    if old.seed != new.seed {
+    if old.seed.zip(new.seed).is_some_and(|(old, new)| old != new) {
         lines.push("The seeds differ.".to_owned());
     }
 

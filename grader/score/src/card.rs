@@ -77,7 +77,7 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
         toolchain: session.toolchain.clone(),
         tools: session.tools.clone(),
         grader: env!("CARGO_PKG_VERSION").to_owned(),
-        seed: session.seed,
+        seed: Some(session.seed),
         sandbox: session.sandbox.clone(),
         timing: timing::of_session(session, &sorted),
     }

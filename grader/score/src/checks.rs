@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::scorecard::{CheckScore, Trust, VoidedCheck};
+use crate::scorecard::{CheckScore, VoidedCheck};
 use crate::trust;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckId;
@@ -36,7 +36,7 @@ pub(crate) fn list(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
         ),
         RunResults::Graded {
             checks: records, ..
-        } => all_from_records(infos, records),
+        } => all_from_records(infos, records, result.rubric.voided()),
     };
 
     // The trust level says whether the verdict is decided inside the submission's process, where it
@@ -75,8 +75,12 @@ fn all_with_verdict(infos: &[CheckInfo], verdict: Verdict, detail: &str) -> Vec<
 
 /// Gives each check the verdict and the details of its run. `infos` describes the checks as the
 /// course declares them, and `records` has the results of the checks that ran. A check without a
-/// result gets the verdict `not_run`.
-fn all_from_records(infos: &[CheckInfo], records: &[CheckRecord]) -> Vec<CheckScore> {
+/// result gets the verdict `not_run`. A `voided` check blocks no budget.
+fn all_from_records(
+    infos: &[CheckInfo],
+    records: &[CheckRecord],
+    voided: &BTreeMap<CheckId, Text>,
+) -> Vec<CheckScore> {
     // If a check has several results, the worst counts.
     let records_by_check = index_worst(records);
 
@@ -91,12 +95,15 @@ fn all_from_records(infos: &[CheckInfo], records: &[CheckRecord]) -> Vec<CheckSc
             continue;
         };
 
+        let mut record = CheckRecord::clone(record);
+        record.retain_blockers(|id| !voided.contains_key(id));
+
         let mut check = with_verdict(info, record.verdict, &record.detail);
-        check.reason = record.reason.clone();
-        check.printed = record.printed.clone();
-        check.transcript = record.transcript.clone();
-        check.counterexample = record.counterexample.clone();
-        check.findings = record.findings.clone();
+        check.reason = record.reason;
+        check.printed = record.printed;
+        check.transcript = record.transcript;
+        check.counterexample = record.counterexample;
+        check.findings = record.findings;
         check.resource = record.resource;
 
         // `command` is the cargo command by which the student can reproduce the failure.
@@ -110,22 +117,10 @@ fn all_from_records(infos: &[CheckInfo], records: &[CheckRecord]) -> Vec<CheckSc
 
 fn with_verdict(info: &CheckInfo, verdict: Verdict, detail: &str) -> CheckScore {
     CheckScore {
-        id: info.id.clone(),
         requirements: info.requirements.clone(),
         summary: info.summary.clone(),
-        critical: false,
-        trust: Trust::default(),
-        verdict,
-        detail: detail.to_owned(),
-        command: None,
-        reason: None,
-        printed: String::new(),
-        transcript: None,
-        counterexample: None,
-        findings: Vec::new(),
-        resource: None,
-        criterion: None,
-        points: None,
+        secret: info.is_secret,
+        ..CheckScore::new(info.id.clone(), verdict, detail)
     }
 }
 

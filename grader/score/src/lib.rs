@@ -62,6 +62,8 @@ mod properties;
 #[cfg(test)]
 mod scaling_tests;
 #[cfg(test)]
+mod secret_tests;
+#[cfg(test)]
 mod tests;
 
 /// Counts `things` in the integer type of a scorecard.

@@ -27,6 +27,7 @@ use moulinette_model::scale::Scale;
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 
 mod redaction;
+mod secret;
 mod timing;
 mod translation;
 
@@ -110,8 +111,9 @@ pub struct Scorecard {
     pub tools: BTreeMap<Tool, String>,
     /// The version of the program that graded.
     pub grader: String,
-    /// The seed of generated scripts.
-    pub seed: u64,
+    /// The seed of generated scripts. A student's scorecard has only the public seed 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seed: Option<u64>,
     /// The sandbox layers that were in effect.
     pub sandbox: SandboxReport,
     /// Durations and measurements, which vary between runs.
@@ -120,8 +122,8 @@ pub struct Scorecard {
 
 /// The intended reader of a scorecard or report.
 ///
-/// Students see neither hidden criteria nor the points of hidden checks. They do see every verdict,
-/// counterexample, finding and penalty.
+/// Students see neither a private seed, nor hidden criteria, nor the points of hidden checks. Of a
+/// secret check they see only the verdict. They do see every counterexample, finding and penalty.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Audience {
@@ -322,6 +324,9 @@ pub struct CheckScore {
     /// Whether the exercise is capped unless this check passes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub critical: bool,
+    /// Whether the check is a secret test or a secret case.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub secret: bool,
     /// The process that decided the verdict.
     #[serde(default)]
     pub trust: Trust,
@@ -453,6 +458,31 @@ pub struct Lateness {
     pub kept_percent: f64,
     /// The points deducted.
     pub lost: Points,
+}
+
+impl CheckScore {
+    /// Creates the score of a check with nothing but its verdict.
+    pub(crate) fn new(id: CheckId, verdict: Verdict, detail: &str) -> Self {
+        Self {
+            id,
+            requirements: Vec::new(),
+            summary: String::new(),
+            critical: false,
+            secret: false,
+            trust: Trust::default(),
+            verdict,
+            detail: detail.to_owned(),
+            reason: None,
+            command: None,
+            printed: String::new(),
+            transcript: None,
+            counterexample: None,
+            findings: Vec::new(),
+            resource: None,
+            criterion: None,
+            points: None,
+        }
+    }
 }
 
 impl ConceptScore {

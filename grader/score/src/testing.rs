@@ -131,6 +131,7 @@ pub fn record(id: &CheckId, verdict: Verdict) -> CheckRecord {
         findings: Vec::new(),
         resource: None,
         was_refused_a_thread: false,
+        blocked: None,
         measurement: None,
         repetitions: Vec::new(),
         wall_ms: 1.0,

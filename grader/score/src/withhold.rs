@@ -7,7 +7,7 @@ use jiff::Timestamp;
 
 use crate::scorecard::{Audience, Scorecard};
 use moulinette_model::check::CheckInfo;
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::locale::msg;
 use moulinette_model::result::{ExerciseResult, Session};
 use moulinette_model::rubric::Rubric;
@@ -59,6 +59,12 @@ pub fn before_due(
     let mut card = crate::score(&visible, rules, session);
     card.withheld_until = Some(local_time.strftime("%FT%T%:z").to_string());
     card.letter = None;
+
+    // The scorecard no longer lists the secret checks, but its totals include their times.
+    let mut checks = results.iter().flat_map(|result| result.checks);
+    if checks.any(|check| check.is_secret) {
+        card.remove_durations();
+    }
     Some(card.for_audience(Audience::Student))
 }
 
@@ -70,7 +76,13 @@ fn restrict<'a>(result: &mut ExerciseResult<'a>, part: &'a PublicPart) {
         checks: records, ..
     } = &mut result.results
     {
-        records.retain(|record| part.checks.iter().any(|check| check.id == record.id));
+        let is_shown = |id: &CheckId| part.checks.iter().any(|check| check.id == *id);
+        records.retain(|record| is_shown(&record.id));
+
+        // A budget that a hidden check blocks would reveal the result of that check.
+        for record in records {
+            record.retain_blockers(is_shown);
+        }
     }
 
     match &part.rubric {

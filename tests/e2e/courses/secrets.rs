@@ -204,3 +204,52 @@ fn a_handout_of_only_secret_tests_checks_compilation() {
     graded.assert_verdicts("compiles=passed");
     assert!(graded.0["notes"].to_string().contains("secret tests"));
 }
+
+#[test]
+fn a_student_gets_neither_the_seed_nor_a_time() {
+    const SEED: &str = "9753186420975318642";
+    let program = "fn main() { println!(\"hello\") }";
+    let example = course(
+        "",
+        &[
+            ("src/main.rs", program),
+            ("src/lib.rs", "pub fn greet() {}"),
+            ("tests/greet.rs", "#[test] fn greets() { lists::greet() }"),
+        ],
+    );
+    let cases = [
+        ("greets.stdout", "hello\n"),
+        ("secret/named.stdin", "Ada\n"),
+    ];
+    example.write("course/exercises/lists/cases", &cases);
+
+    let library = "pub fn greet() { panic!(\"{:?}\", std::env::var(\"PROPTEST_RNG_SEED\")) }";
+    let program = "fn main() { eprintln!(\"{:?}\", std::env::var(\"MOULINETTE_SEED\")) }";
+    example.submit(&[("src/lib.rs", library), ("src/main.rs", program)]);
+    let instructor = example.card(&format!("student --seed {SEED} --audience instructor"));
+    assert_eq!(instructor.0["seed"].to_string(), SEED);
+    assert!(instructor.0["timing"]["wall_ms"].as_f64().unwrap() > 0.0);
+
+    example.write("", &[("card.json", &instructor.0.to_string())]);
+    let report = |format: &str| {
+        let arguments = format!("report card.json --format {format}");
+        crate::support::run(example.path(), &arguments).expect(0)
+    };
+    let card = report("json");
+    let student = Graded(card.json());
+    for check in ["spec/greets", "case/greets"] {
+        assert!(student.check(check).to_string().contains("Ok("));
+    }
+    assert!(!card.stdout.contains(SEED));
+
+    let timing = &card.json()["timing"];
+    assert_eq!(timing["wall_ms"], 0.0);
+    assert_eq!(timing["stages_ms"], serde_json::json!({}));
+    assert_eq!(timing["exercises"], serde_json::json!({}));
+
+    let junit = report("junit").stdout;
+    assert_eq!(
+        junit.matches("time=\"").count(),
+        junit.matches("time=\"0.000\"").count()
+    );
+}

@@ -19,7 +19,7 @@ static IS_SET: AtomicBool = AtomicBool::new(false);
 #[test] fn b_reads() { assert!(IS_SET.load(SeqCst)); }
 #[test] fn wrong() { assert_eq!(lab::double(2), 5); }
 #[test] fn x_exits() { std::process::exit(0) }
-#[test] fn seeded() { assert!(std::env::var("PROPTEST_RNG_SEED").unwrap().parse::<u64>().unwrap() % 2 == 0); }
+#[test] fn seeded() { assert!(std::env::var("PROPTEST_RNG_SEED").unwrap().parse::<u64>().unwrap() == 0); }
 "#;
 
 #[test]

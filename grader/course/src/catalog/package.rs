@@ -11,7 +11,7 @@ use crate::diagnostic::Diagnostic;
 use crate::exercise_key::exercise_key;
 use crate::listing::Listing;
 use crate::suite::{Suite, Test};
-use crate::{Course, checks, config, discovery, lints, skeleton};
+use crate::{Course, calls, checks, config, discovery, lints, skeleton};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::{Exercise, Program};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
@@ -165,7 +165,11 @@ impl Package {
                 retain_listed_budgets(&mut exercise, &published.checks);
                 published.checks.clone()
             }
-            None => list_checks(course, &exercise, public_checks)?,
+            None => {
+                let mut checks = list_checks(course, &exercise, public_checks)?;
+                calls::add(course, &exercise, &suite, &mut checks);
+                checks
+            }
         };
         let key = match published {
             Some(published) => published.key.clone(),

@@ -12,7 +12,7 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, CheckKind};
 
 /// The name of the placeholder check of an exercise that has no tests.
-const COMPILES: &str = "compiles";
+pub const COMPILES: &str = "compiles";
 
 /// For each test path, such as `tests::pops`, the test programs that have a test with that path.
 type ProgramsByTest<'a> = BTreeMap<&'a str, Vec<&'a Listed>>;

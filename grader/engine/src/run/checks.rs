@@ -107,6 +107,7 @@ pub fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord {
         findings: Vec::new(),
         resource: None,
         was_refused_a_thread: false,
+        blocked: None,
         measurement: None,
         repetitions: Vec::new(),
         wall_ms: 0.0,

@@ -30,7 +30,7 @@ use moulinette_host::advice;
 use moulinette_host::workdir::{self, Workdir};
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::repetition::RepetitionCause;
-use moulinette_model::run_results::CheckRecord;
+use moulinette_model::run_results::{CheckRecord, SECRET_DETAIL};
 use moulinette_model::verdict::Verdict;
 
 mod cargo;
@@ -48,10 +48,6 @@ pub use uncompiled::charge_uncompiled;
 /// The factor by which the sandbox's wall-clock limit exceeds the exercise's. The watchdog enforces
 /// the exercise's limits, so the sandbox's limit is only a backstop.
 const WALL_FACTOR: u32 = 12;
-
-/// The text that replaces the message of a secret test, because the message could quote the test's
-/// source.
-const WITHHELD: &str = "this test is secret, so its message is not shown";
 
 /// The text in the message of a failed test which says that the test was refused a thread.
 const THREAD_REFUSED: &str = "a thread could not be started";
@@ -188,7 +184,7 @@ impl Testing<'_> {
                 (execution, record)
             }
             Runnable::Case(case, program) => {
-                let execution = self.execute_case(case, program, limits)?;
+                let execution = self.execute_case(&test.id, case, program, limits)?;
                 let record = self.record_case(test, case, &execution);
                 (execution, record)
             }
@@ -242,7 +238,11 @@ impl Testing<'_> {
     /// which is withheld if the test is secret.
     fn settled(&self, test: &Test, verdict: Verdict, detail: &str) -> Lookup<'_> {
         let cleaned = units::clean(detail, &harness::alias(self.tests.admitted.sources()));
-        let shown = if test.is_secret { WITHHELD } else { &cleaned };
+        let shown = if test.is_secret {
+            SECRET_DETAIL
+        } else {
+            &cleaned
+        };
         Lookup::Settled(Box::new(CheckRun::settled(record(
             test.id.clone(),
             verdict,
@@ -336,7 +336,7 @@ impl Testing<'_> {
         let is_case_of_reference = record.id.kind() == CheckKind::Case
             && reference::is_reference(self.context, &self.tests.admitted);
         if !is_case_of_reference {
-            record.detail = WITHHELD.to_owned();
+            record.detail = SECRET_DETAIL.to_owned();
         }
     }
 
@@ -354,7 +354,7 @@ impl Testing<'_> {
             return Ok(None);
         }
         if let Some(case) = self.context.package.suite.cases.get(&test.id) {
-            return self.reference_cost_of_case(case, limits);
+            return self.reference_cost_of_case(&test.id, case, limits);
         }
         // The cost would lack the work of child processes.
         if self.context.package.exercise.starts_programs() {
@@ -444,6 +444,13 @@ impl Testing<'_> {
         job
     }
 
+    /// Returns the seed that the process of `check` gets, as the value of a variable.
+    fn seed_of(&self, check: &CheckId) -> OsString {
+        let exercise = &self.context.package.exercise.id;
+        let seed = super::seeds::for_check(self.options.seed, exercise, check);
+        seed.to_string().into()
+    }
+
     /// Returns the environment variables of `test`, which runs in `folder`: the variables that
     /// cargo would set, and the settings of the harness and of the testing crates proptest and
     /// insta. A later variable replaces an earlier variable of the same name.
@@ -451,8 +458,7 @@ impl Testing<'_> {
         let suite = &self.context.package.suite;
         let mut env = Vec::new();
 
-        let seed = self.options.seed.to_string();
-        env.push(("PROPTEST_RNG_SEED".into(), seed.into()));
+        env.push(("PROPTEST_RNG_SEED".into(), self.seed_of(&test.id)));
         // proptest would save a failing input and replay it in later tests. Turning that off also
         // stops proptest from reading saved inputs, so it stays on if the course provides some.
         let has_saved_cases = suite

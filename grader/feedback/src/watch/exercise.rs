@@ -166,7 +166,8 @@ impl<'a> Watched<'a> {
         };
 
         let results = build.run_checks(&budgets, &self.grader.options).await?;
-        if let RunResults::Graded { checks, .. } = results {
+        if let RunResults::Graded { mut checks, .. } = results {
+            run::working_code::require(&mut checks, &self.current.borrow(), &self.package.checks);
             for record in checks {
                 self.record(record);
             }

@@ -177,6 +177,7 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
         findings: Vec::new(),
         resource: None,
         was_refused_a_thread: false,
+        blocked: None,
         measurement: None,
         repetitions: Vec::new(),
         wall_ms: 12.3456,

@@ -1,8 +1,12 @@
 //! Removes from a scorecard the parts that only instructors may see.
 
+use super::secret::{SecretCheck, SecretTiming};
 use super::{Audience, ExerciseScore, Scorecard};
 use moulinette_model::ids::CheckKind;
 use moulinette_model::rubric::Visibility;
+
+/// The default seed, which everybody knows.
+const PUBLIC_SEED: u64 = 0;
 
 impl Scorecard {
     /// Redacts the scorecard for `audience`. Redaction cannot be undone.
@@ -10,7 +14,7 @@ impl Scorecard {
         if audience == Audience::Student
             && let Some(card) = self.before_due.take()
         {
-            return *card;
+            return card.for_platform(audience);
         }
         self.for_platform(audience)
     }
@@ -19,15 +23,49 @@ impl Scorecard {
     /// withheld until the due date. This is for a grading platform that itself hides these results
     /// from students.
     pub fn for_platform(mut self, audience: Audience) -> Self {
-        if audience == Audience::Student && self.audience == Audience::Instructor {
-            self.audience = Audience::Student;
-            self.exercises.iter_mut().for_each(ExerciseScore::redact);
+        if audience == Audience::Instructor {
+            return self;
+        }
+
+        // A student's scorecard of version 1.1 still has the seed, so it is redacted again.
+        self.audience = Audience::Student;
+        self.seed = self.seed.filter(|seed| *seed == PUBLIC_SEED);
+        self.before_due = self
+            .before_due
+            .map(|card| Box::new(card.for_platform(audience)));
+
+        let mut has_secret_checks = false;
+        for exercise in &mut self.exercises {
+            exercise.redact();
+            has_secret_checks |= exercise.redact_secret_checks();
+        }
+        if has_secret_checks {
+            self.remove_durations();
         }
         self
+    }
+
+    /// Reduces the timing to what a student may see of a grading with secret checks.
+    pub(crate) fn remove_durations(&mut self) {
+        self.timing = SecretTiming::of(&self.timing).into();
     }
 }
 
 impl ExerciseScore {
+    /// Reduces each secret check to what a student may see. Returns whether there is such a check.
+    fn redact_secret_checks(&mut self) -> bool {
+        let voided = self.voided.iter_mut().map(|voided| &mut voided.check);
+
+        let mut has_secret_checks = false;
+        for check in self.checks.iter_mut().chain(voided) {
+            if check.secret {
+                *check = SecretCheck::of(check).into();
+                has_secret_checks = true;
+            }
+        }
+        has_secret_checks
+    }
+
     /// Removes everything that would show a student the criteria that only instructors see, or the
     /// points of hidden checks.
     fn redact(&mut self) {

@@ -39,6 +39,7 @@ impl Testing<'_> {
     /// is not compared yet.
     pub(super) fn execute_case(
         &self,
+        id: &CheckId,
         case: &Case,
         program: &Path,
         limits: Timeouts,
@@ -62,11 +63,10 @@ impl Testing<'_> {
 
         // The program gets the exercise's variables from `[cargo]`, and the seed that fixes the
         // order of its hash maps.
-        let seed = self.options.seed.to_string();
         job.env.extend(suite.cargo.variables(&folder));
         job.env.push(("CARGO_MANIFEST_DIR".into(), folder.into()));
         job.env
-            .push((child_limits::SEED_VARIABLE.into(), seed.into()));
+            .push((child_limits::SEED_VARIABLE.into(), self.seed_of(id)));
         job.env.extend_from_slice(&self.options.env);
 
         // The last argument of `supervise` is a token that the harness sends back to prove a test's
@@ -133,6 +133,7 @@ impl Testing<'_> {
     /// that it takes. Returns `None` if that program is not available, or does not exit by itself.
     pub(super) fn reference_cost_of_case(
         &self,
+        id: &CheckId,
         case: &Case,
         limits: Timeouts,
     ) -> Result<Option<Cost>, RunError> {
@@ -140,7 +141,7 @@ impl Testing<'_> {
             return Ok(None);
         };
 
-        let outcome = self.execute_case(case, &program, limits)?.outcome;
+        let outcome = self.execute_case(id, case, &program, limits)?.outcome;
         let has_exited = matches!(outcome.termination, Termination::Exited(_));
         Ok(has_exited.then_some(Cost {
             cpu: outcome.cpu,

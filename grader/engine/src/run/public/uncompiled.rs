@@ -4,12 +4,11 @@
 //! still run. A disabled part may be code that no test runs, such as a compile-time assertion. No
 //! check would then fail, although `cargo test` does.
 
-use super::WITHHELD;
 use moulinette_compile::programs::Programs;
 use moulinette_compile::rustc::TestProgram;
 use moulinette_compile::{harness, units};
 use moulinette_course::suite::{Suite, Test};
-use moulinette_model::run_results::CheckRecord;
+use moulinette_model::run_results::{CheckRecord, SECRET_DETAIL};
 use moulinette_model::verdict::Verdict;
 
 /// If all public checks passed although a test program had compile errors, changes the verdict of
@@ -55,7 +54,7 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
             check.is_stand_in = true;
             check.detail = if suite.is_secret(&suite.listing.programs[index]) {
                 // The error could quote the source of a secret test.
-                WITHHELD.to_owned()
+                SECRET_DETAIL.to_owned()
             } else {
                 // Remove the generated name of the grader's test harness from the message.
                 let harness_name = harness::alias(tests.admitted.sources());

@@ -1,0 +1,161 @@
+//! Lists the functions of the solution, and finds those that a piece of code mentions.
+
+use std::collections::BTreeSet;
+
+use quote::ToTokens;
+use syn::{ImplItem, Item, Signature, TraitItem, Type};
+
+use super::definitions::is_test_code;
+use super::mentions::Mentions;
+use crate::module_tree::{Module, ParseFile};
+
+/// The functions of a library, without its tests.
+#[derive(Default)]
+pub(super) struct Library {
+    functions: Vec<Function>,
+    /// The names of the library's structs and enums.
+    types: BTreeSet<String>,
+    /// Each type alias, with the names in its definition.
+    aliases: Vec<(String, BTreeSet<String>)>,
+}
+
+struct Function {
+    /// The type or the trait of a method. `None` for a free function.
+    owner: Option<String>,
+    name: String,
+    /// The names in the return type.
+    results: BTreeSet<String>,
+}
+
+impl Library {
+    /// Reads the library whose root module is `root`.
+    pub(super) fn read(root: Option<Module>, parse_file: ParseFile<'_>) -> Self {
+        let mut library = Self::default();
+        let mut pending = Vec::from_iter(root);
+        while let Some(module) = pending.pop() {
+            for item in module.items.iter().filter(|item| !is_test_code(item)) {
+                match item {
+                    Item::Mod(declaration) => pending.extend(module.open(declaration, parse_file)),
+                    _ => library.add_item(item),
+                }
+            }
+        }
+        library
+    }
+
+    fn add_item(&mut self, item: &Item) {
+        match item {
+            Item::Fn(function) => self.add_function(None, &function.sig),
+            Item::Impl(block) => {
+                for member in &block.items {
+                    if let ImplItem::Fn(method) = member {
+                        self.add_function(Some(type_name(&block.self_ty)), &method.sig);
+                    }
+                }
+            }
+            Item::Trait(definition) => {
+                for member in &definition.items {
+                    if let TraitItem::Fn(method) = member
+                        && method.default.is_some()
+                    {
+                        self.add_function(Some(definition.ident.to_string()), &method.sig);
+                    }
+                }
+            }
+            Item::Type(alias) => {
+                let names = names_in(&alias.ty);
+                self.aliases.push((alias.ident.to_string(), names));
+            }
+            Item::Struct(definition) => self.types.extend([definition.ident.to_string()]),
+            Item::Enum(definition) => self.types.extend([definition.ident.to_string()]),
+            _ => {}
+        }
+    }
+
+    fn add_function(&mut self, owner: Option<String>, signature: &Signature) {
+        self.functions.push(Function {
+            owner,
+            name: signature.ident.to_string(),
+            results: names_in(&signature.output),
+        });
+    }
+
+    /// Returns the functions that code with these `mentions` calls, such as `Stack::push`.
+    pub(super) fn resolve(&self, mentions: &Mentions) -> BTreeSet<String> {
+        let mut reached_types = mentions.items.clone();
+        let mut called = BTreeSet::new();
+
+        // A call may return a type whose methods are then called too.
+        loop {
+            let known_types = reached_types.len();
+            for (alias, names) in &self.aliases {
+                if reached_types.contains(alias) {
+                    reached_types.extend(names.iter().cloned());
+                }
+            }
+            for function in &self.functions {
+                if self.is_called(function, mentions, &reached_types) {
+                    called.insert(function.path());
+                    reached_types.extend(function.results.iter().cloned());
+                }
+            }
+
+            if reached_types.len() == known_types {
+                return called;
+            }
+        }
+    }
+
+    fn is_called(
+        &self,
+        function: &Function,
+        mentions: &Mentions,
+        reached_types: &BTreeSet<String>,
+    ) -> bool {
+        let name = &function.name;
+        let Some(owner) = &function.owner else {
+            return mentions.items.contains(name);
+        };
+
+        // Code rarely names a trait, or a type such as `[u8]`, when it calls their methods.
+        let is_reached = reached_types.contains(owner) || !self.types.contains(owner);
+        let is_called_with_dot = is_reached && mentions.methods.contains(name);
+
+        let mut paths = mentions.associated.iter();
+        is_called_with_dot || paths.any(|(ty, last)| last == name && self.is_name_of(ty, owner))
+    }
+
+    /// Returns whether `name` is the type `owner`, or an alias of that type.
+    fn is_name_of(&self, name: &str, owner: &str) -> bool {
+        let mut aliases = self.aliases.iter();
+        name == owner || aliases.any(|(alias, names)| alias == name && names.contains(owner))
+    }
+}
+
+impl Function {
+    fn path(&self) -> String {
+        match &self.owner {
+            Some(owner) => format!("{owner}::{}", self.name),
+            None => self.name.clone(),
+        }
+    }
+}
+
+/// Returns the name of a type without its module and its arguments: `Stack` for `&list::Stack<T>`.
+fn type_name(ty: &Type) -> String {
+    if let Type::Reference(reference) = ty {
+        return type_name(&reference.elem);
+    }
+    if let Type::Path(path) = ty
+        && let Some(last) = path.path.segments.last()
+    {
+        return last.ident.to_string();
+    }
+    ty.to_token_stream().to_string()
+}
+
+fn names_in(code: &impl ToTokens) -> BTreeSet<String> {
+    let mut mentions = Mentions::default();
+    mentions.add(code.to_token_stream());
+    mentions.items
+}

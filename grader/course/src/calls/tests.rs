@@ -1,0 +1,75 @@
+use super::*;
+
+const LIBRARY: &str = "
+    pub fn unique(values: &[u32]) -> Vec<u32> { todo!() }
+    pub fn sum(values: &[u32]) -> u32 { todo!() }
+    pub fn parse(text: &str) -> Option<Stack> { todo!() }
+    pub struct Stack;
+    impl Stack {
+        pub fn new() -> Self { todo!() }
+        pub fn push(&mut self, value: u32) {}
+        pub fn len(&self) -> usize { 0 }
+    }
+    impl Display for Stack { fn fmt(&self) {} }
+    #[cfg(test)]
+    mod tests { fn sample() {} }";
+
+/// Returns the calls of the test at `path`, in a test program with the source `code`.
+fn calls(code: &str, path: &str) -> String {
+    let parse_file = |file: &str| {
+        let text = if file == "lib.rs" { LIBRARY } else { code };
+        Some(syn::parse_file(text).unwrap().items)
+    };
+    let library = Library::read(Module::root("lib.rs", &parse_file), &parse_file);
+
+    let root = Module::root("test.rs", &parse_file);
+    let definitions = Definitions::of_tests(root, &parse_file, true, BTreeSet::new());
+    let calls = library.resolve(&definitions.follow_function(path));
+    Vec::from_iter(calls).join(" ")
+}
+
+#[test]
+fn methods_of_other_types_and_variables_are_no_calls() {
+    let code = "fn t() { let sum = Vec::new(); sum.push(1); assert_eq!(unique(&sum).len(), 1); }";
+    assert_eq!(calls(code, "t"), "unique");
+}
+
+#[test]
+fn a_method_counts_if_its_type_is_named_or_returned() {
+    let named = "fn t() { lab::Stack::new().push(1) }";
+    assert_eq!(calls(named, "t"), "Stack::new Stack::push");
+
+    let returned = "fn t() { parse(\"\").unwrap().to_string(); }";
+    assert_eq!(calls(returned, "t"), "Stack::fmt parse");
+}
+
+#[test]
+fn helpers_macros_and_renamed_imports_are_followed() {
+    let code = "
+        use lab::sum as total;
+        macro_rules! check { ($x:expr) => { helper($x) } }
+        fn helper(x: u32) { apply(total, x) }
+        fn unused() { unique(&[]); }
+        fn t() { check!(1) }";
+    assert_eq!(calls(code, "t"), "sum");
+}
+
+#[test]
+fn tests_of_one_name_are_told_apart_by_their_module() {
+    let code = "mod a { fn empty() { sum(&[]); } } mod b { fn empty() { unique(&[]); } }";
+    assert_eq!(calls(code, "a::empty"), "sum");
+    assert_eq!(calls(code, "b::empty"), "unique");
+}
+
+#[test]
+fn generated_tests_lead_to_their_source() {
+    let code = "
+        proptest! { #[test] fn first(x in 0..9) { sum(x); } #[test] fn second() { unique(); } }
+        macro_rules! table { ($($name:ident),*) => { $(fn $name() { parse(\"\") })* } }
+        table!(third, fourth);
+        #[rstest] fn fifth() { unique(); }";
+    assert_eq!(calls(code, "first"), "sum");
+    assert_eq!(calls(code, "fourth"), "parse");
+    assert_eq!(calls(code, "fifth::case_1"), "unique");
+    assert_eq!(calls(code, "unknown"), "");
+}

@@ -1,0 +1,75 @@
+//! Tests that a student's scorecard does not depend on how a secret check ran.
+
+use jiff::Timestamp;
+
+use super::testing::{Subject, check_id, criterion, session, subject};
+use super::{score, withhold};
+use crate::scorecard::Audience;
+use moulinette_model::result::ExerciseResult;
+use moulinette_model::rules::CourseRules;
+use moulinette_model::run_results::{CheckRecord, RunResults};
+use moulinette_model::verdict::{Resource, Verdict};
+
+const CHECKS: [&str; 3] = ["spec/secret", "spec/public", "budget/quick"];
+
+fn with_secret_test() -> Subject {
+    let mut subject = subject("ex00", vec![criterion("all", 100.0, &CHECKS)]);
+    subject.checks[0].is_secret = true;
+    subject
+}
+
+/// Returns results in which the secret test has exhausted a resource, after an `edit` of the
+/// records.
+fn results(subject: &Subject, edit: impl Fn(&mut [CheckRecord])) -> ExerciseResult<'_> {
+    let mut result = subject.graded(Verdict::Passed, &[(CHECKS[0], Verdict::Exhausted)], vec![]);
+    if let RunResults::Graded { checks, .. } = &mut result.results {
+        edit(checks);
+    }
+    result
+}
+
+#[test]
+fn only_the_verdict_of_a_secret_check_reaches_the_student() {
+    let subject = with_secret_test();
+    let rules = CourseRules::default();
+    let cards = |signal: u8, resource| {
+        let mut result = results(&subject, |records| {
+            records[0].detail = signal.to_string();
+            records[0].printed = signal.to_string();
+            records[0].resource = Some(resource);
+            records[0].wall_ms = signal.into();
+            records[0].cpu_ms = signal.into();
+        });
+        result.wall_ms = signal.into();
+
+        let mut session = session();
+        session.wall_ms = signal.into();
+        session.seed = signal.into();
+
+        let results = [result];
+        let after_due = score(&results, &rules, &session).for_audience(Audience::Student);
+        let due = Some(Timestamp::UNIX_EPOCH);
+        (
+            after_due,
+            withhold::before_due(&results, &rules, &session, |_| due),
+        )
+    };
+
+    assert_eq!(cards(1, Resource::Memory), cards(2, Resource::Disk));
+}
+
+#[test]
+fn a_blocked_budget_does_not_reveal_a_withheld_result() {
+    let subject = with_secret_test();
+    let rules = CourseRules::default();
+    let blocked = [results(&subject, |records| {
+        records[2].block(vec![check_id(CHECKS[0])])
+    })];
+
+    let full = score(&blocked, &rules, &session());
+    assert_eq!(full.exercises[0].checks[2].verdict, Verdict::NotRun);
+
+    let due = Some(Timestamp::UNIX_EPOCH);
+    let early = withhold::before_due(&blocked, &rules, &session(), |_| due).unwrap();
+    assert_eq!(early.exercises[0].open().count(), 0);
+}

@@ -1,0 +1,120 @@
+//! Budgets are earned only by working code, and not by remembered answers.
+
+use super::{RUBRIC, course};
+use crate::support::assert_contains;
+
+const REQUIREMENTS: &str = "[[requirement]]\nid = 'R1'\ntext = 'It is quick.'\n";
+
+const FAST: &str = "values.iter().collect::<HashSet<_>>().len()";
+/// Takes quadratic time, and allocates for each value.
+const SLOW: &str = "(0..values.len())
+    .filter(|at| !values[..*at].to_vec().iter().any(|other| *other == values[*at])).count()";
+
+#[test]
+#[ignore = "builds a judge"]
+fn remembered_answers_neither_earn_nor_cost_a_budget() {
+    let reference = include_str!("budgets/reference.rs.in");
+    let example = course(REQUIREMENTS, &[("src/lib.rs", reference)]);
+    let checks = include_str!("budgets/checks.rs.in");
+    example.write("course/exercises/lists", &[("checks.rs", checks)]);
+
+    for (count, verdict) in [(SLOW, "failed"), (FAST, "passed")] {
+        let library = include_str!("budgets/remembering.rs.in").replace("COUNT", count);
+        let graded = example.submit(&[("src/lib.rs", &library)]);
+        graded.assert_verdicts(&format!(
+            "compiles=passed budget/content={verdict} budget/address={verdict}
+            budget/file={verdict} budget/length={verdict} budget/frequent={verdict}
+            budget/allocations={verdict}
+            budget/table_time=passed budget/table_allocations=passed budget/index=passed"
+        ));
+    }
+}
+
+const LIBRARY: &str = "
+pub fn sort(values: &mut [u32]) { values.sort() }
+pub fn unique(values: &[u32]) -> Vec<u32> { let mut all = values.to_vec(); all.dedup(); all }
+pub fn find(values: &[u32], is_less: &mut dyn FnMut(u32) -> bool) -> usize {
+    values.partition_point(|value| is_less(*value))
+}
+pub fn sum(values: &[u32]) -> u32 { values.iter().sum() }";
+
+const STUBS: &str = "
+pub fn sort(_: &mut [u32]) {}
+pub fn unique(values: &[u32]) -> Vec<u32> { values.to_vec() }
+pub fn find(_: &[u32], _: &mut dyn FnMut(u32) -> bool) -> usize { 0 }
+pub fn sum(values: &[u32]) -> u32 { values.iter().sum() }";
+
+const TESTS: &str = "
+fn sorted(mut values: Vec<u32>) -> Vec<u32> { lists::sort(&mut values); values }
+#[test] fn empty() { assert_eq!(sorted(vec![]), []) }
+#[test] fn reversed() { assert_eq!(sorted(vec![2, 1]), [1, 2]) }
+#[test] fn finds() { assert_eq!(lists::find(&[1, 2, 3], &mut |value| value < 3), 2) }
+#[test] fn sums() { assert_eq!(lists::sum(&[1, 2]), 3) }";
+
+const CHECKS: &str = "
+/// R1: repeated neighbours are removed.
+#[check(values = vec(0..3, 0..6))]
+fn repeats_are_removed(values: &[u32]) -> Vec<u32> { lists::unique(values) }";
+
+const WORKLOADS: &str = "
+runner::workloads! { sort, unique, find }
+fn distinct(size: usize) -> Vec<u32> { (0..size as u32).rev().collect() }
+fn sort(size: usize) -> runner::Work {
+    runner::work_on(move || distinct(size), |values| { lists::sort(values); values.len() as u64 })
+}
+fn unique(size: usize) -> runner::Work {
+    let values = distinct(size);
+    runner::work(move || lists::unique(&values).len() as u64)
+}
+fn find(size: usize) -> runner::Work {
+    runner::work(move || {
+        let mut comparisons = 0;
+        lists::find(&vec![0; size], &mut |_| { comparisons += 1; true });
+        comparisons
+    })
+}";
+
+#[test]
+#[ignore = "builds a judge"]
+fn stubs_earn_no_budget_and_unrelated_failures_cost_none() {
+    let mut settings = REQUIREMENTS.to_owned();
+    for (id, kind) in [
+        ("sort", "allocations"),
+        ("unique", "allocations"),
+        ("find", "count"),
+    ] {
+        settings += &format!(
+            "[[budget]]\nid = '{id}'\nrequirement = 'R1'\nworkload = '{id}'\nkind = '{kind}'\n\
+             size = 64\nlimit = 10\n"
+        );
+    }
+    settings += "unit = 'comparisons'\n";
+    let example = course(
+        &settings,
+        &[("src/lib.rs", LIBRARY), ("tests/all.rs", TESTS)],
+    );
+    let files = [("checks.rs", CHECKS), ("workload.rs", WORKLOADS)];
+    example.write("course/exercises/lists", &files);
+
+    let wrong_sum = LIBRARY.replace("values.iter().sum()", "values[0]");
+    example
+        .submit(&[("src/lib.rs", &wrong_sum)])
+        .assert_verdicts(
+        "empty=passed reversed=passed finds=passed sums=failed hidden/repeats_are_removed=passed
+        budget/sort=passed budget/unique=passed budget/find=passed",
+    );
+
+    let graded = example.submit(&[("src/lib.rs", STUBS)]);
+    graded.assert_verdicts(
+        "empty=passed reversed=failed finds=failed sums=passed hidden/repeats_are_removed=failed
+        budget/sort=not_run budget/unique=not_run budget/find=not_run",
+    );
+    example.write("", &[("card.json", &graded.0.to_string())]);
+    let report = example.run("explain --scorecard card.json").stdout;
+    assert_contains(&report, "the measured code fails `spec/reversed`");
+
+    // A voided test counts for nobody.
+    let rubric = format!("{RUBRIC}[void]\n'spec/reversed' = 'It is wrong.'\n");
+    example.write("course/rubrics", &[("lists.toml", &rubric)]);
+    assert_eq!(example.card("student").checks()["budget/sort"].0, "passed");
+}
