@@ -24,6 +24,7 @@ mod handouts;
 mod integration;
 mod interface;
 mod layouts;
+mod lazy;
 mod leaks;
 mod limits;
 mod lints;

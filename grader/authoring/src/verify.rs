@@ -15,6 +15,7 @@ use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{BuildStage, Grader};
 use moulinette_engine::run::RunError;
 use moulinette_model::rules::CourseRules;
+use moulinette_model::run_results::CheckRecord;
 
 mod api;
 mod batch;
@@ -24,6 +25,7 @@ pub mod concepts;
 mod core_api;
 pub mod files;
 pub mod generated;
+pub(crate) mod lazy;
 mod metamutant;
 pub mod mutants;
 mod never_failed;
@@ -78,6 +80,8 @@ pub struct Verification {
     pub problems: Vec<Problem>,
     /// The weaknesses found, which leave the exercise valid.
     pub warnings: Warnings,
+    /// A line that gives the highest mark of wholly lazy work, if lazy solutions were graded.
+    pub lazy_mark: Option<String>,
     /// The results of the mutants in mutants.toml, each of which must be caught.
     pub mutants: Tally,
     /// The results of the variants of the reference that test the cap, which limits the points of
@@ -182,12 +186,22 @@ pub async fn exercise(
     // 4. Report the cases that did not get their expected results.
     problems.extend(describe_wrong_outcomes(&plan.cases, &outcomes));
 
+    // 5. Grade lazy solutions, unless the reference that they are derived from is wrong.
+    let mut lazy = lazy::Summary::default();
+    if selection.has_lazy_solutions(id) && (is_reference_right || !plan.has_reference) {
+        let study = lazy::study(grader, package, rules).await?;
+        lazy = study.summarize(package, rules, plan.starter_checks(package, &outcomes));
+    }
+    problems.extend(lazy.problem);
+    warnings.extend(lazy.warnings);
+
     let has_all_warnings = is_reference_right && selection.is_everything();
 
     // `plan` has the range of indices that each kind of case occupies.
     Ok(Verification {
         problems,
         warnings: Warnings::new(&package.exercise, warnings, has_all_warnings),
+        lazy_mark: lazy.line,
         mutants: Tally::of(&outcomes[plan.mutants]),
         // These test the cap on the points of work that fails a critical check.
         cap_cases: Tally::of(&outcomes[plan.cap_cases]),
@@ -327,6 +341,16 @@ impl<'p> Plan<'p> {
             samples: sample_indices,
             cases,
             has_reference,
+        }
+    }
+
+    /// Returns the starter's results among the `outcomes` of the cases. They are empty if the
+    /// starter was not selected or does not compile.
+    fn starter_checks<'o>(&self, package: &Package, outcomes: &'o [Outcome]) -> &'o [CheckRecord] {
+        let location = reference_and_template::template_location(package);
+        match self.cases.iter().position(|case| case.location == location) {
+            Some(index) => &outcomes[index].checks,
+            None => &[],
         }
     }
 }

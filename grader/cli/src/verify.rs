@@ -32,7 +32,7 @@ pub struct VerifyArgs {
     #[arg(long, value_name = "K", default_value_t = 0, requires = "one_in")]
     share: u64,
     /// Run only the mutants and samples whose name contains TEXT, or the case `reference`,
-    /// `template` or `core`. Can be repeated
+    /// `template`, `core` or `lazy`. Can be repeated
     #[arg(long = "case", value_name = "TEXT", conflicts_with_all = ["mutants", "seeds"])]
     patterns: Vec<String>,
     /// Ignore cached results
@@ -160,6 +160,9 @@ fn verify_exercises(
 
         output::print(&summarize(package, &verification, selection))?;
         print_notes(&grader.env.course, package)?;
+        if let Some(line) = &verification.lazy_mark {
+            output::print(&format!("  {line}"))?;
+        }
         for problem in &verification.problems {
             output::print(&format!("  {problem}"))?;
         }

@@ -95,6 +95,19 @@ pub async fn lint(
     context.job(Stage::Build, lint).await
 }
 
+/// Type-checks the library and the programs of `admitted`, and returns the file and the line of
+/// every error.
+pub async fn locate_errors(
+    context: &Context,
+    admitted: Admitted,
+) -> Result<Vec<(String, u32)>, PrepareError> {
+    let check = move |context: &Context| {
+        let workdir = context.build_dir()?;
+        Ok(context.builder(&workdir).locate_errors(&admitted)?)
+    };
+    context.job(Stage::Build, check).await
+}
+
 /// Compiles the submission `admitted`, which has passed the policy, into the programs for the
 /// checks in `scope`, the checks selected for grading. The test programs and the runner come first.
 /// A separate bench follows if the runner cannot measure the budgets.

@@ -33,6 +33,7 @@ pub mod result_cache;
 mod seeds;
 pub mod self_test;
 pub mod streaming;
+pub mod trace;
 pub mod working_code;
 
 use batches::FAIL_FAST_BATCH;
@@ -52,6 +53,8 @@ pub struct RunOptions {
     pub is_reference: bool,
     /// Environment variables for the submission's runner and bench.
     pub env: Vec<(OsString, OsString)>,
+    /// The receiver of the markers that instrumented code leaves.
+    pub trace: Option<trace::Trace>,
 }
 
 /// Runs the checks selected by `scope` on a submission's compiled `programs`: public checks, then

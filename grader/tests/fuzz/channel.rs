@@ -46,6 +46,7 @@ fn hidden(stdout: Vec<u8>) -> Result<Vec<CheckRecord>, JudgeError> {
         env: &[],
         seed: 0,
         shrinks: true,
+        keeps_files: false,
     };
     let runs = checking.hidden(&["a", "b"], Hangs::default())?;
     Ok(runs.into_iter().map(|run| run.record).collect())

@@ -196,7 +196,7 @@ fn work_outside_the_code_is_private_and_graded_from_the_submission() {
 
     let summary = adopt(&example).expect(0).stdout;
     for line in [
-        "the starter passes 0\n",
+        "the starter passes 0;",
         "`spec/table` is skipped: it needs `table.txt`",
         "): `ANSWERS.md`, `query.sql`, `src/rule.txt`, `tasks/count.rs`, `tests/why.txt`\n",
         "of that name): `table.txt`\n",

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::leaks;
 use crate::unknown_items::UnknownItems;
+use crate::verify::lazy::Best;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::listing::TargetKind;
@@ -30,6 +31,8 @@ pub(super) struct Counts {
     pub(super) has_work_without_unit_tests: bool,
     /// The tests that need an item which students cannot know of.
     pub(super) unknown_items: UnknownItems,
+    /// The wholly lazy solution with the highest mark, if the exercise has any.
+    pub(super) lazy: Option<Best>,
     /// A warning that names the test functions in the sources that the compiler did not list.
     pub(super) unlisted_warning: Option<String>,
     /// The lines of the summary that say which files of the solution's folder students get.
@@ -99,6 +102,7 @@ impl Counts {
             passed_by_starter,
             has_work_without_unit_tests,
             unknown_items: UnknownItems::new(),
+            lazy: None,
             unlisted_warning: suite.describe_unlisted(course, &package.exercise.id),
             file_decisions: leaks::describe_files(course, package),
             groups,

@@ -6,6 +6,7 @@ use std::fmt;
 use super::counts::Counts;
 use super::differences::Differences;
 use super::new_exercise::{NewExercise, Notes};
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
 /// The text that separates the summary's lines about one crate: a line break and an indentation.
@@ -224,6 +225,10 @@ fn headline(exercise: &NewExercise, counts: &Counts) -> String {
         _ => line += "; the starter does not compile",
     }
 
+    if let Some(lazy) = &counts.lazy {
+        line += &format!("; lazy work gets {} %", lazy.mark);
+    }
+
     // Name the starter's folder or Cargo package if the exercise got another ID.
     if exercise.label != exercise.name.id.as_str() {
         line += &format!("; from `{}`", exercise.label);
@@ -234,6 +239,12 @@ fn headline(exercise: &NewExercise, counts: &Counts) -> String {
 /// Returns a line for each way in which the exercise may not be graded as its author expects.
 fn warnings(exercise: &NewExercise, counts: &Counts) -> Vec<String> {
     let mut warnings = exercise.failures.describe();
+    if counts.lazy.as_ref().is_some_and(|lazy| lazy.has_full_marks) {
+        warnings.push(format!(
+            "the exercise is not valid while lazy work gets full marks; `{}` shows that work",
+            advise!("verify {}", exercise.name.id)
+        ));
+    }
     if exercise.failures.skipped.len() > counts.tests {
         let warning = "most tests are skipped; make sure that this solution is the right one";
         warnings.push(warning.to_owned());

@@ -11,6 +11,7 @@ use super::error::{FullMarksCause, HostError, TrialError};
 use super::new_exercise::NewExercise;
 use super::{AdoptError, build_faults};
 use crate::unknown_items;
+use crate::verify::lazy;
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
@@ -102,7 +103,11 @@ async fn grade_solution_and_starter(
     exercise.names_in_tests.extend(in_tests);
     counts.unknown_items = unknown_items::find(grader, &course, package, &names).await?;
 
-    // 6. `finish_trials` makes the settings final. If the solution came close to the CPU limit, it
+    // 6. Find the highest mark for work that does nothing.
+    let rules = &catalog.rules;
+    counts.lazy = lazy::find_best(grader, package, rules, &counts.passed_by_starter).await?;
+
+    // 7. `finish_trials` makes the settings final. If the solution came close to the CPU limit, it
     //    also raises that limit, since students' code may be slower. It then returns the slowest
     //    test, and otherwise `None`.
     counts.slowest = exercise.settings.finish_trials(&solution_checks);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use tokio::sync::OnceCell;
 
-use super::metamutant::{Metamutant, VERSION};
+use super::metamutant::{self, Metamutant};
 use moulinette_compile::rustc::Executable;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
@@ -35,12 +35,8 @@ pub(super) struct Version {
 impl Version {
     /// Returns the environment variables that make the shared runner execute this crate's code.
     pub(super) fn environment(&self) -> Vec<(OsString, OsString)> {
-        select_version(self.number)
+        metamutant::select([self.number])
     }
-}
-
-fn select_version(number: usize) -> Vec<(OsString, OsString)> {
-    vec![(VERSION.into(), number.to_string().into())]
 }
 
 /// A crate to verify, such as a mutant, that may be compiled into one binary with similar crates.
@@ -79,7 +75,7 @@ impl<'a> Batches<'a> {
         loop {
             // `combine` merges the variants of `base` into one crate, and leaves out the other
             // members.
-            let variants = combine(base, package, &remaining);
+            let variants = combine(base, &remaining);
             let (alike, others): (Vec<_>, Vec<_>) = remaining
                 .iter()
                 .partition(|member| variants.has(member.number));
@@ -138,9 +134,9 @@ impl<'a> Batches<'a> {
 }
 
 /// Combines into one crate the `members` that differ from `base` only in function bodies.
-fn combine<'a>(base: &'a Sources, package: &'a Package, members: &[Member<'_>]) -> Metamutant<'a> {
+fn combine<'a>(base: &'a Sources, members: &[Member<'_>]) -> Metamutant<'a> {
     let versions = members.iter().map(|member| (member.number, member.sources));
-    Metamutant::of(base, &package.exercise.entry, versions)
+    Metamutant::of(base, versions)
 }
 
 /// A group of similar crates, such as mutants, that share one binary, which is built on first use.
@@ -188,7 +184,7 @@ impl<'a> Batch<'a> {
         // An environment variable makes the shared binary run the code of this member.
         let options = RunOptions {
             seed,
-            env: select_version(member.number),
+            env: metamutant::select([member.number]),
             ..self.grader.options.clone()
         };
         let results = binary.build.run_checks(scope, &options).await?;
@@ -215,7 +211,7 @@ impl<'a> Batch<'a> {
 
         // `versions` is a single crate with the function bodies of all members, among which an
         // environment variable selects.
-        let mut versions = combine(self.base, self.package, &self.members);
+        let mut versions = combine(self.base, &self.members);
 
         while versions.len() >= MIN_MEMBERS {
             // `?` returns the errors of the grader itself. The inner `Err` holds the results of
@@ -233,7 +229,8 @@ impl<'a> Batch<'a> {
                 }
                 Err(RunResults::BuildFailed { errors, .. }) => {
                     // Remove the members whose function bodies the errors point to, and try again.
-                    let has_removed_any = versions.leave_out(&errors);
+                    let places = errors.into_iter().map(|error| (error.file, error.line));
+                    let has_removed_any = versions.leave_out(&places.collect::<Vec<_>>());
                     if !has_removed_any {
                         break;
                     }

@@ -13,7 +13,7 @@ use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::Key;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::progress::Event;
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_submission::load::Sources;
 
@@ -50,6 +50,8 @@ pub struct Outcome {
     pub differences: Vec<String>,
     /// Whether the results came from the cache.
     pub(super) cached: bool,
+    /// The results of the checks, if the sources compiled.
+    pub(super) checks: Vec<CheckRecord>,
     /// Whether the sources failed to compile.
     pub(super) build_failed: bool,
     /// The runner program that this crate shares with similar crates, if `verify` compiled them
@@ -174,6 +176,10 @@ impl<'a> Job<'a> {
             cached: self.cached.is_some(),
             build_failed: matches!(results, RunResults::BuildFailed { .. }),
             version: batches.version(self.number),
+            checks: match results {
+                RunResults::Graded { checks, .. } => checks,
+                _ => Vec::new(),
+            },
         })
     }
 

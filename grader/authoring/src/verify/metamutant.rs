@@ -7,34 +7,45 @@
 //! outside function bodies, or does not compile among the others, is built separately.
 
 use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::ops::Range;
 
 use super::outline::{Body, Outline};
-use moulinette_model::run_results::CompileError;
 use moulinette_submission::load::Sources;
 
-/// The environment variable that selects, by number, which variant of the crate a combined program
-/// runs.
-pub(super) const VERSION: &str = "MOULINETTE_VERSION";
+mod assembly;
+
+use assembly::{Assembly, VersionChange};
+
+/// The environment variable that lists the numbers of the variants that a combined program runs.
+const VERSION: &str = "MOULINETTE_VERSION";
+
+/// Returns the environment that makes a combined program run the variants with these `numbers`. No
+/// two of the variants may change the same function.
+pub(super) fn select(numbers: impl IntoIterator<Item = usize>) -> Vec<(OsString, OsString)> {
+    let texts: Vec<String> = numbers.into_iter().map(|it| it.to_string()).collect();
+    vec![(VERSION.into(), texts.join(",").into())]
+}
 
 /// A function body in which one variant of a crate differs from the original crate.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Change {
-    file: String,
+pub(super) struct Change {
+    pub(super) file: String,
     /// The position of the body in the original file.
-    location: Body,
+    pub(super) location: Body,
     /// The source text of the body in the variant.
-    body: String,
+    pub(super) body: String,
 }
 
 /// A crate, `base`, with numbered variants that differ from `base` only in function bodies. They
-/// are compiled as one program, which selects a variant at run time.
+/// are compiled as one program, which selects variants at run time.
 #[derive(Debug)]
 pub(super) struct Metamutant<'r> {
     base: &'r Sources,
-    entry: &'r str,
     /// The function bodies that each variant changes, by the variant's number.
     changes: BTreeMap<usize, Vec<Change>>,
+    /// Whether each changed function leaves a marker when it is called.
+    is_traced: bool,
 }
 
 /// The lines of the combined sources that belong to the variant with the number `version`. A
@@ -45,16 +56,11 @@ struct Blame {
     lines: Range<u32>,
 }
 
-/// The number of a variant of the crate, and a [`Change`] that this variant makes.
-type VersionChange<'c> = (usize, &'c Change);
-
 impl<'r> Metamutant<'r> {
     /// Combines `base` with `versions`, which are numbered variants of that crate. A variant that
-    /// differs from `base` outside function bodies is left out. `entry` is the path of the crate's
-    /// root file.
+    /// differs from `base` outside function bodies is left out.
     pub(super) fn of<'m>(
         base: &'r Sources,
-        entry: &'r str,
         versions: impl IntoIterator<Item = (usize, &'m Sources)>,
     ) -> Self {
         let mut outlines = BTreeMap::new();
@@ -70,8 +76,19 @@ impl<'r> Metamutant<'r> {
         }
         Self {
             base,
-            entry,
             changes,
+            is_traced: false,
+        }
+    }
+
+    /// Combines `base` with the variants that `changes` describes by number. When a changed
+    /// function is called, it leaves a [marker](moulinette_engine::run::trace) with the number of
+    /// one of the variants that change it.
+    pub(super) fn traced(base: &'r Sources, changes: BTreeMap<usize, Vec<Change>>) -> Self {
+        Self {
+            base,
+            changes,
+            is_traced: true,
         }
     }
 
@@ -85,19 +102,26 @@ impl<'r> Metamutant<'r> {
         self.changes.contains_key(&number)
     }
 
-    /// Removes each variant in whose code the compiler reports one of the `errors`. Returns whether
-    /// any variant was removed.
-    pub(crate) fn leave_out(&mut self, errors: &[CompileError]) -> bool {
+    /// Removes the variants that are to blame for the compiler's `errors`, each of which is a file
+    /// and a line of the combined sources. Returns whether any variant was removed.
+    pub(super) fn leave_out(&mut self, errors: &[(String, u32)]) -> bool {
         let count_before = self.len();
         let (_, blames) = self.assemble();
 
         for blame in blames {
             let has_error = errors
                 .iter()
-                .any(|error| error.file == blame.file && blame.lines.contains(&error.line));
+                .any(|(file, line)| *file == blame.file && blame.lines.contains(line));
             if has_error {
                 self.changes.remove(&blame.version);
             }
+        }
+
+        // The code of the base can only break where an `impl Iterator` has got another type.
+        if self.len() == count_before {
+            let retypes = |change: &Change| change.location.returns_iterator();
+            self.changes
+                .retain(|_, changes| !changes.iter().any(retypes));
         }
         self.len() < count_before
     }
@@ -109,39 +133,28 @@ impl<'r> Metamutant<'r> {
         sources
     }
 
-    /// Returns one crate that contains the original code, `self.base`, and all its numbered
-    /// variants. An environment variable selects the variant at run time.
-    ///
-    /// Also returns the "blames": the line ranges that belong to each variant. A compiler error in
-    /// those lines is counted against that variant.
+    /// Returns the combined sources, and the lines that belong to each variant.
     fn assemble(&self) -> (Sources, Vec<Blame>) {
         let mut sources = self.base.clone();
         let mut blames = Vec::new();
 
-        for (file, text) in &mut sources.files {
-            // Each change is a variant's number with its replacement for one function body. Group
-            // the changes that replace the same body.
+        for (index, (file, text)) in sources.files.iter_mut().enumerate() {
             let changes = self.changes_in(file);
-            let changes_by_body =
-                changes.chunk_by(|(_, one), (_, other)| one.location == other.location);
-
-            // Copy the file, and replace each changed body with a `match` over its alternatives.
-            let mut combined = String::new();
-            let mut copied_until = 0;
-            for alternatives in changes_by_body {
-                let (_, first) = alternatives[0];
-                let base_body = first.location.bytes.clone();
-                combined += &text[copied_until..base_body.start];
-                copied_until = base_body.end;
-                blames.extend(append_match(&mut combined, &text[base_body], alternatives));
+            if changes.is_empty() {
+                continue;
             }
-            combined += &text[copied_until..];
 
-            // The crate's root file gets the function that reads the environment variable.
-            if file == self.entry {
-                combined += &version_function();
+            let module = format!("moulinette_{index}");
+            let assembly = Assembly::new(text, &changes, &module, self.is_traced);
+            *text = assembly.text;
+            for (version, lines) in assembly.arms {
+                let file = file.clone();
+                blames.push(Blame {
+                    version,
+                    file,
+                    lines,
+                });
             }
-            *text = combined;
         }
         (sources, blames)
     }
@@ -160,82 +173,6 @@ impl<'r> Metamutant<'r> {
         in_file.sort_by_key(|(_, change)| change.location.bytes.start);
         in_file
     }
-}
-
-/// Appends to `out` a function body that selects at run time one of the `alternatives`, or else the
-/// original body, `base_body`. Each alternative is the number of a variant ("version") of the
-/// crate, with that variant's body for the function. There must be at least one alternative.
-///
-/// Returns the line ranges of `out` in which a compiler error is counted against each variant.
-///
-/// ```text
-/// { match crate::moulinette_version() {
-/// 3 => { BODY OF VERSION 3 }
-/// _ => { BODY OF THE BASE } } }
-/// ```
-fn append_match(
-    out: &mut String,
-    base_body: &str,
-    alternatives: &[VersionChange<'_>],
-) -> Vec<Blame> {
-    // All alternatives replace the same body, so the first gives the file and location for all.
-    let (_, first) = alternatives[0];
-    let blame = |version, lines| Blame {
-        version,
-        file: first.file.clone(),
-        lines,
-    };
-    let mut blames = Vec::new();
-
-    *out += "{ match crate::moulinette_version() {\n";
-    for (version, change) in alternatives {
-        let arm = match_arm(&first.location, &version.to_string(), &change.body);
-        let arm_lines = append_lines(out, &arm);
-        blames.push(blame(*version, arm_lines));
-    }
-
-    // An error in the base's arm rules out every version that changes this function.
-    let base_arm = match_arm(&first.location, "_", base_body);
-    let base_lines = append_lines(out, &format!("{base_arm} }} }}"));
-    for (version, _) in alternatives {
-        blames.push(blame(*version, base_lines.clone()));
-    }
-    blames
-}
-
-/// Returns a `match` arm with this `pattern` that runs `body`, one variant of the function body at
-/// `location`. The arm boxes its value if the function returns `impl Trait`.
-fn match_arm(location: &Body, pattern: &str, body: &str) -> String {
-    match &location.bounds {
-        Some(bounds) => format!("{pattern} => Box::new({body}) as Box<dyn {bounds}>,"),
-        None => format!("{pattern} => {body}"),
-    }
-}
-
-/// Appends `text` and a newline to `out`. Returns the range of 1-based line numbers that `text`
-/// occupies in `out`.
-fn append_lines(out: &mut String, text: &str) -> Range<u32> {
-    let first_line = current_line(out);
-    out.push_str(text);
-    out.push('\n');
-    first_line..current_line(out)
-}
-
-/// Returns the number of the line on which `text` ends.
-fn current_line(text: &str) -> u32 {
-    u32::try_from(text.matches('\n').count() + 1).unwrap_or(u32::MAX)
-}
-
-/// Returns the source of a function that reads the number of the selected variant from the
-/// environment. That function returns `usize::MAX` if no variant is selected.
-fn version_function() -> String {
-    format!(
-        "\npub(crate) fn moulinette_version() -> usize {{\n    \
-             static VERSION: std::sync::LazyLock<usize> = std::sync::LazyLock::new(|| {{\n        \
-                 std::env::var({VERSION:?}).ok().and_then(|number| number.parse().ok()).unwrap_or(usize::MAX)\n    \
-             }});\n    \
-             *VERSION\n}}\n"
-    )
 }
 
 /// Compares `version`, a variant of a crate such as a mutant, with the original crate, `base`.
@@ -299,7 +236,7 @@ mod tests {
                 sources(&TEXT.replacen(find, replace, 1))
             })
             .collect();
-        let all = Metamutant::of(&reference, "src/lib.rs", mutants.iter().enumerate());
+        let all = Metamutant::of(&reference, mutants.iter().enumerate());
         (0..mutants.len())
             .filter(|number| all.has(*number))
             .collect()
@@ -340,7 +277,7 @@ mod tests {
             sources(&TEXT.replace("x * 2", "x * 3")),
             sources(&TEXT.replace("x * 2", "x\n")),
         ];
-        let mut all = Metamutant::of(&reference, "src/lib.rs", mutants.iter().enumerate());
+        let mut all = Metamutant::of(&reference, mutants.iter().enumerate());
 
         let text = all.sources().files.remove("src/lib.rs").unwrap();
         syn::parse_file(&text).unwrap();
@@ -349,13 +286,7 @@ mod tests {
             .position(|line| line.contains("x * 3"))
             .unwrap()
             + 1;
-        let error = |line| CompileError {
-            file: "src/lib.rs".to_owned(),
-            line,
-            code: String::new(),
-            message: String::new(),
-            rendered: String::new(),
-        };
+        let error = |line| ("src/lib.rs".to_owned(), line);
 
         assert!(!all.leave_out(&[error(1), error(u32::MAX)]));
         assert!(all.leave_out(&[error(u32::try_from(wrong).unwrap())]));

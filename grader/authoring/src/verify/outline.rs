@@ -4,26 +4,73 @@
 use std::ops::Range;
 
 use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
-use syn::spanned::Spanned as _;
+use syn::punctuated::Punctuated;
+use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
-use syn::{Block, ReturnType, Signature, Type, TypeImplTrait, TypeParamBound};
+use syn::{
+    Block, GenericArgument, PathArguments, ReturnType, Signature, Token, Type, TypeImplTrait,
+    TypeParamBound,
+};
+
+/// The traits for which the iterators of several bodies can be given one type.
+const ITERATORS: [&str; 3] = ["Iterator", "DoubleEndedIterator", "ExactSizeIterator"];
 
 /// The position of a function's body in a source file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Body {
     /// The byte range, braces included.
     pub(super) bytes: Range<usize>,
-    /// The source text of the bounds, if the function returns `impl Trait`. Each variant of the
-    /// body returns a different type, so the results are boxed with these bounds.
-    pub(super) bounds: Option<String>,
+    /// The number of inline modules around the function.
+    pub(super) depth: usize,
+    pub(super) output: Output,
+}
+
+/// The return type of a function.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Output {
+    /// A type without `impl Trait`, as source text.
+    Named(String),
+    /// An `impl Iterator`, with the source text of its item type.
+    Iterator { item: String },
+}
+
+impl Body {
+    /// Describes the `block` of a function that is inside `depth` inline modules. Returns `None` if
+    /// no variant of the body can be selected at run time. That is so for a `const fn`, and for any
+    /// `impl Trait` in the return type other than an iterator.
+    pub(super) fn new(signature: &Signature, block: &Block, depth: usize) -> Option<Self> {
+        if signature.constness.is_some() {
+            return None;
+        }
+
+        let output = match (&signature.output, count_impl_traits(signature)) {
+            (ReturnType::Default, _) => Output::Named("()".to_owned()),
+            (ReturnType::Type(_, result), 0) => Output::Named(source_text(result)),
+            (ReturnType::Type(_, result), 1) if let Type::ImplTrait(opaque) = &**result => {
+                let item = source_text(iterator_item(&opaque.bounds)?);
+                Output::Iterator { item }
+            }
+            _ => return None,
+        };
+        Some(Self {
+            bytes: byte_range(block),
+            depth,
+            output,
+        })
+    }
+
+    pub(super) fn returns_iterator(&self) -> bool {
+        matches!(self.output, Output::Iterator { .. })
+    }
 }
 
 /// A source file, and the positions of the function bodies for which a variant can be selected at
-/// run time. That is not possible for a `const fn`, or for a function with a nested `impl Trait` in
-/// its return type.
+/// run time. Nested functions count as part of the body around them.
 pub(super) struct Outline<'t> {
     pub(super) text: &'t str,
     pub(super) bodies: Vec<Body>,
+    /// The number of inline modules around the item that is being visited.
+    depth: usize,
 }
 
 impl<'t> Outline<'t> {
@@ -32,6 +79,7 @@ impl<'t> Outline<'t> {
         let mut outline = Self {
             text,
             bodies: Vec::new(),
+            depth: 0,
         };
         if let Ok(file) = syn::parse_file(text) {
             outline.visit_file(&file);
@@ -58,45 +106,18 @@ impl<'t> Outline<'t> {
         }
     }
 
-    /// Records the position of a function's body, so that `verify` can compile several variants of
-    /// the body and select one at run time. Does nothing if that is impossible, as for a `const
-    /// fn`. Nested functions count as part of the body.
-    fn add_body(&mut self, signature: &Signature, body: &Block) {
-        if signature.constness.is_some() {
-            return;
-        }
-
-        let bounds = match count_impl_traits(signature) {
-            0 => None,
-            1 if let ReturnType::Type(_, result) = &signature.output
-                && let Type::ImplTrait(impl_trait) = &**result =>
-            {
-                Some(self.bounds_for_box(impl_trait))
-            }
-            // No box can replace an `impl Trait` inside another type.
-            _ => return,
-        };
-        let bytes = byte_range(body);
-        self.bodies.push(Body { bytes, bounds });
-    }
-
-    /// Returns the bounds of a `Box<dyn ..>` that can stand for `impl_trait`: `Iterator + '_` for
-    /// `impl Iterator`.
-    fn bounds_for_box(&self, impl_trait: &TypeImplTrait) -> String {
-        let bounds = &self.text[impl_trait.bounds.span().byte_range()];
-        let mut each_bound = impl_trait.bounds.iter();
-        let has_only_traits = each_bound.all(|bound| matches!(bound, TypeParamBound::Trait(_)));
-
-        // The returned value may borrow from the arguments.
-        if has_only_traits {
-            format!("{bounds} + '_")
-        } else {
-            bounds.to_owned()
-        }
+    fn add_body(&mut self, signature: &Signature, block: &Block) {
+        self.bodies.extend(Body::new(signature, block, self.depth));
     }
 }
 
 impl Visit<'_> for Outline<'_> {
+    fn visit_item_mod(&mut self, module: &syn::ItemMod) {
+        self.depth += 1;
+        visit::visit_item_mod(self, module);
+        self.depth -= 1;
+    }
+
     fn visit_item_fn(&mut self, function: &syn::ItemFn) {
         self.add_body(&function.sig, &function.block);
     }
@@ -146,6 +167,34 @@ fn is_punctuation(token: &TokenTree, mark: char) -> bool {
 pub(super) fn byte_range(block: &Block) -> Range<usize> {
     let braces = block.brace_token.span;
     braces.open().byte_range().start..braces.close().byte_range().end
+}
+
+/// Returns the text of a syntax node as it stands in its file.
+pub(super) fn source_text(node: &impl Spanned) -> String {
+    node.span().source_text().unwrap_or_default()
+}
+
+/// The bounds of an `impl Trait` or a `dyn Trait`.
+pub(super) type Bounds = Punctuated<TypeParamBound, Token![+]>;
+
+/// Returns `T` if one of the `bounds` is an iterator with `Item = T`.
+pub(super) fn iterator_item(bounds: &Bounds) -> Option<&Type> {
+    associated_type(bounds, &ITERATORS)
+}
+
+/// Returns `T` if one of the `bounds` is one of the `traits`, with an argument such as `Item = T`.
+pub(super) fn associated_type<'b>(bounds: &'b Bounds, traits: &[&str]) -> Option<&'b Type> {
+    for bound in bounds {
+        if let TypeParamBound::Trait(bound) = bound
+            && let Some(last) = bound.path.segments.last()
+            && traits.iter().any(|name| last.ident == name)
+            && let PathArguments::AngleBracketed(arguments) = &last.arguments
+            && let Some(GenericArgument::AssocType(associated)) = arguments.args.last()
+        {
+            return Some(&associated.ty);
+        }
+    }
+    None
 }
 
 /// Returns whether the return type contains an `impl Trait`.

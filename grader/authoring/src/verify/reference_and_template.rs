@@ -3,6 +3,7 @@
 use super::case::VerifyCase;
 use super::mutants;
 use super::results::{self, Verdicts, score_results};
+use super::warnings::{self, FULL_MARKS};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
@@ -85,7 +86,7 @@ pub(super) fn template_case<'p>(
         Scope::Unmeasured
     };
     Some(VerifyCase {
-        location: format!("templates/{}/", package.exercise.id),
+        location: template_location(package),
         sources,
         scope,
         compiles: package.is_specified(),
@@ -93,10 +94,17 @@ pub(super) fn template_case<'p>(
     })
 }
 
+/// Returns the location of the case that [`template_case`] returns.
+pub(super) fn template_location(package: &Package) -> String {
+    format!("templates/{}/", package.exercise.id)
+}
+
 /// Returns a message for each way in which the template's `results` break the rules of
 /// [`template_case`].
 fn judge_template(package: &Package, must_fail: &[CheckId], results: &RunResults) -> Vec<String> {
+    let accepts_full_marks = package.exercise.accepted_warnings.contains_key(FULL_MARKS);
     match results {
+        RunResults::Graded { checks, .. } if accepts_full_marks && passes_all(checks) => Vec::new(),
         RunResults::Graded { checks, .. } => {
             let mut messages = judge_passes_of_template(package, checks);
             messages.extend(describe_untested(package, must_fail, checks));
@@ -158,18 +166,30 @@ fn judge_passes_of_template(package: &Package, checks: &[CheckRecord]) -> Vec<St
     // No starter passes a lint, so lints do not count.
     let ids = checks.iter().map(|check| &check.id);
     let total = ids.filter(|id| id.kind() != CheckKind::Lint).count();
-    let passes_all = total > 0 && passed.len() == total;
+
     let passes_over_a_tenth = passed.len() * 10 > total;
-    let passes_too_many = passes_all || (package.is_specified() && passes_over_a_tenth);
+    let passes_too_many = passes_all(checks) || (package.is_specified() && passes_over_a_tenth);
     if !passes_too_many {
         return Vec::new();
     }
 
-    vec![format!(
+    let mut message = format!(
         "the template passes {}: {}; leave the work to the student, or strengthen the checks",
         passed.len(),
         passed.join(", ")
-    )]
+    );
+    if passes_all(checks) {
+        let advice = warnings::describe_acceptance(FULL_MARKS, &package.exercise);
+        message += &format!(", or {advice}");
+    }
+    vec![message]
+}
+
+/// Returns whether the starter's `checks` have all passed, apart from the lints.
+pub(super) fn passes_all(checks: &[CheckRecord]) -> bool {
+    let mut others: Vec<&CheckRecord> = checks.iter().collect();
+    others.retain(|check| check.id.kind() != CheckKind::Lint);
+    !others.is_empty() && others.iter().all(|check| check.verdict.earns())
 }
 
 #[cfg(test)]

@@ -3,6 +3,9 @@
 
 use moulinette_model::ids::ExerciseId;
 
+/// The name by which a pattern selects the lazy solutions.
+const LAZY: &str = "lazy";
+
 /// The choice of the mutants, samples and other crates that the command `verify` grades.
 #[derive(Debug, Clone, Copy)]
 pub struct Selection<'a> {
@@ -27,6 +30,12 @@ impl Selection<'_> {
     pub(super) fn matches(&self, location: &str) -> bool {
         let mut patterns = self.patterns.iter();
         self.patterns.is_empty() || patterns.any(|pattern| location.contains(pattern))
+    }
+
+    /// Returns whether the lazy solutions of `exercise` are selected. They share one build and one
+    /// run of the reference, so they all belong to the same share.
+    pub(super) fn has_lazy_solutions(&self, exercise: &ExerciseId) -> bool {
+        self.matches(LAZY) && self.is_in_share(exercise, 1)
     }
 
     /// Returns whether the mutant or sample at `index` in the exercise's list belongs to the share

@@ -6,10 +6,16 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
+
 use moulinette_model::exercise::Exercise;
 
+/// The name that accepts full marks for wholly lazy work or for the starter. Unless it is accepted,
+/// this weakness makes the exercise invalid.
+pub(super) const FULL_MARKS: &str = "lazy-work/full-marks";
+
 /// A weakness of an exercise, which does not make the exercise invalid.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Warning {
     /// The key that accepts the warning, as `KIND/SUBJECT`. The name has no line numbers or
     /// figures, so that it survives edits.
@@ -24,6 +30,14 @@ impl Warning {
         Self {
             name: format!("{kind}/{subject}"),
             message: message.to_string(),
+        }
+    }
+
+    /// Returns the warning that the acceptance of [`FULL_MARKS`] matches.
+    pub(super) fn full_marks() -> Self {
+        Self {
+            name: FULL_MARKS.to_owned(),
+            message: "lazy work gets full marks".to_owned(),
         }
     }
 }
@@ -45,9 +59,8 @@ impl Warnings {
     /// `is_complete` says whether `verify` has looked for every warning. Only then can an
     /// acceptance be known to match nothing.
     pub(super) fn new(exercise: &Exercise, found: Vec<Warning>, is_complete: bool) -> Self {
-        let settings_path = format!("exercises/{}/exercise.toml", exercise.id);
         let accepted = &exercise.accepted_warnings;
-        Self::compare(accepted, found, is_complete, settings_path)
+        Self::compare(accepted, found, is_complete, settings_path(exercise))
     }
 
     fn compare(
@@ -81,7 +94,7 @@ impl Warnings {
             lines.push(format!("warning {name:?}: {message}"));
         }
         if let Some(first) = self.open.first() {
-            let advice = describe_acceptance(&first.name, path);
+            let advice = describe_line(&first.name, path);
             lines.push(format!("to accept a warning, {advice}"));
         }
 
@@ -94,8 +107,16 @@ impl Warnings {
     }
 }
 
-/// Returns the advice on how to accept the warning `name` in the exercise.toml at `settings_path`.
-fn describe_acceptance(name: &str, settings_path: &str) -> String {
+fn settings_path(exercise: &Exercise) -> String {
+    format!("exercises/{}/exercise.toml", exercise.id)
+}
+
+/// Returns the advice on how to accept the warning `name` of `exercise`.
+pub(super) fn describe_acceptance(name: &str, exercise: &Exercise) -> String {
+    describe_line(name, &settings_path(exercise))
+}
+
+fn describe_line(name: &str, settings_path: &str) -> String {
     format!("add `{name:?} = \"your reason\"` below `[accepted_warnings]` in {settings_path}")
 }
 

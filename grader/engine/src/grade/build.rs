@@ -90,6 +90,15 @@ impl<'a> BuildStage<'a> {
         }
     }
 
+    /// Type-checks `sources`, and returns the file and the line of every error. A failed build
+    /// reports only the first few. Sources that the policy refuses have no errors.
+    pub async fn locate_errors(&self, sources: Sources) -> Result<Vec<(String, u32)>, RunError> {
+        match self.admit(sources).await {
+            Ok(admitted) => Ok(programs::locate_errors(self.context().await?, admitted).await?),
+            Err(_) => Ok(Vec::new()),
+        }
+    }
+
     /// Applies the policy to `sources`, and checks that this host can run the exercise. The error
     /// is the final result of an exercise that is refused or cannot run here.
     pub async fn admit(&self, sources: Sources) -> Built<Admitted> {

@@ -44,6 +44,9 @@ pub struct Checking<'a> {
     pub seed: u64,
     /// Whether failing scripts are shrunk.
     pub shrinks: bool,
+    /// Whether the runner's files must outlast the judge. The judge then neither limits their total
+    /// size nor removes them.
+    pub keeps_files: bool,
 }
 
 impl Checking<'_> {

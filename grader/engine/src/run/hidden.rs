@@ -30,8 +30,15 @@ impl Checking<'_> {
 
         // The judge uses this command to start the submission in the sandbox.
         let launcher = self.script_launcher()?;
+
+        // The judge empties the folder that it meters, so let it meter its own instead.
+        let metered = if self.keeps_files {
+            self.judge_scratch
+        } else {
+            self.scratch
+        };
         let request = Request::Check {
-            launcher: judging::for_judge(&launcher, self.scratch, &self.limits)?,
+            launcher: judging::for_judge(&launcher, metered, &self.limits)?,
             checks: names.iter().map(|name| (*name).to_owned()).collect(),
             seed: self.seed,
             shrinks: self.shrinks,

@@ -138,8 +138,14 @@ impl CheckJob<'_> {
                 env: &options.env,
                 seed: options.seed,
                 shrinks: options.shrink,
+                keeps_files: options.trace.is_some(),
             };
-            run(&checking, ids)
+            let check_runs = run(&checking, ids);
+
+            if let Some(trace) = &options.trace {
+                trace.collect(checking.scratch);
+            }
+            check_runs
         })
     }
 }

@@ -525,6 +525,10 @@ impl Testing<'_> {
         job.limits.wall *= WALL_FACTOR;
 
         let outcome = self.context.sandbox().run(&job)?;
+        if let Some(trace) = &self.options.trace {
+            trace.collect(&job.dir);
+        }
+
         // Measure the files once more, since the test may have written some after the last poll.
         let mut meter = meter.lock().unwrap_or_else(PoisonError::into_inner);
         let execution = match meter.check() {

@@ -12,6 +12,8 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
 use fs_err as fs;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use tokio::sync::OnceCell;
 use walkdir::WalkDir;
 
@@ -61,6 +63,11 @@ impl ResultCache {
 
     /// Returns the results that are stored under `key`. A damaged file counts as missing.
     pub fn get(&self, key: Key) -> Option<RunResults> {
+        self.get_value(key)
+    }
+
+    /// Like [`Self::get`], for a value that [`Self::insert_value`] has stored.
+    pub fn get_value<T: DeserializeOwned>(&self, key: Key) -> Option<T> {
         if self.refresh {
             return None;
         }
@@ -98,7 +105,14 @@ impl ResultCache {
         let _ = fs::remove_file(&path);
     }
 
-    fn write(&self, path: &Path, results: &RunResults) -> io::Result<()> {
+    /// Stores any `value` under `key`. Errors are only logged, since the cache may be read-only.
+    pub fn insert_value(&self, key: Key, value: &impl Serialize) {
+        if let Err(error) = self.write(&self.path(key), value) {
+            tracing::debug!("cannot cache a value: {error}");
+        }
+    }
+
+    fn write(&self, path: &Path, results: &impl Serialize) -> io::Result<()> {
         let folder = path.parent().unwrap_or(&self.directory);
         DirBuilder::new()
             .recursive(true)

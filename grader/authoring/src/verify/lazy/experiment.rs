@@ -1,0 +1,241 @@
+//! Grades the lazy solutions of one exercise, in the combined program or in a build of their own.
+
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::functions::Function;
+use super::program::{Limit, Program, Run};
+use super::solution::{self, Solution};
+use crate::verify::results::score_results;
+use moulinette_course::catalog::Package;
+use moulinette_engine::grade::{BuildStage, Grader};
+use moulinette_engine::run::checks::record;
+use moulinette_engine::run::{JudgeError, RunError};
+use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::points::Points;
+use moulinette_model::rules::CourseRules;
+use moulinette_model::run_results::{CheckRecord, RunResults};
+use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Verdict;
+use moulinette_submission::load::Sources;
+
+/// The most bodies that are graded for a function whose bodies each need a build of their own.
+const MAX_SEPARATE_BODIES: usize = 4;
+
+/// The IDs of the checks that a solution passes.
+pub(super) type Passes = BTreeSet<CheckId>;
+
+/// An exercise, and the student's functions in its reference.
+pub(super) struct Subject<'a> {
+    pub(super) grader: &'a Grader,
+    pub(super) package: &'a Package,
+    pub(super) rules: &'a CourseRules,
+    pub(super) reference: Sources,
+    pub(super) functions: Vec<Function>,
+}
+
+impl Subject<'_> {
+    /// Returns the percentage of work that `passes` these checks and has no penalties.
+    pub(super) fn mark(&self, passes: &Passes) -> Points {
+        let results = RunResults::Graded {
+            checks: self.records(passes),
+            findings: Vec::new(),
+        };
+        score_results(self.package, self.rules, &results).percentage
+    }
+
+    /// Like [`Self::mark`], but the work also passes the lints, if the grader would count them.
+    pub(super) async fn mark_with_lints(&self, passes: &Passes) -> Result<Points, RunError> {
+        let (mut lints, others): (Vec<_>, Vec<_>) = self
+            .records(passes)
+            .into_iter()
+            .partition(|record| record.id.kind() == CheckKind::Lint);
+        for lint in &mut lints {
+            lint.verdict = Verdict::Passed;
+        }
+        self.grader
+            .require_progress(self.package, &mut lints, &others)
+            .await?;
+
+        let mut with_lints = passes.clone();
+        with_lints.extend(passes_among(&lints));
+        Ok(self.mark(&with_lints))
+    }
+
+    fn records(&self, passes: &Passes) -> Vec<CheckRecord> {
+        let mut records = Vec::new();
+        for check in &self.package.checks {
+            let verdict = if passes.contains(&check.id) {
+                Verdict::Passed
+            } else {
+                Verdict::Failed
+            };
+            records.push(record(check.id.clone(), verdict, ""));
+        }
+        records
+    }
+
+    /// Returns the checks whose failure costs points, except the lints.
+    fn counted_checks(&self) -> Vec<CheckId> {
+        let ids = self.package.checks.iter().map(|check| check.id.clone());
+        let mut passes: Passes = ids.clone().collect();
+        let full_marks = self.mark(&passes);
+
+        let mut counted = Vec::new();
+        for id in ids.filter(|id| id.kind() != CheckKind::Lint) {
+            passes.remove(&id);
+            if self.mark(&passes) < full_marks {
+                counted.push(id.clone());
+            }
+            passes.insert(id);
+        }
+        counted
+    }
+
+    fn paste(&self, solution: &Solution) -> Sources {
+        solution::paste(&self.reference, &self.functions, solution)
+    }
+}
+
+/// The compiled lazy solutions of an exercise.
+pub(super) struct Experiment<'a> {
+    pub(super) subject: &'a Subject<'a>,
+    program: Program,
+    /// The indices of the bodies that compile, for each function that the program cannot switch,
+    /// such as a `const fn`. Each of these bodies needs a build of its own.
+    pub(super) separate: BTreeMap<usize, Vec<usize>>,
+    /// The checks whose failure costs points, except the lints.
+    pub(super) counted: Vec<CheckId>,
+    /// The errors of judges, by the name of the check. Such an error leaves a student without a
+    /// mark.
+    pub(super) faults: RefCell<BTreeMap<String, String>>,
+    /// Whether a check was inconclusive, so that another run might find something else.
+    pub(super) is_undecided: Cell<bool>,
+}
+
+impl<'a> Experiment<'a> {
+    /// Compiles the lazy bodies of `subject`. Returns `None` if they do not compile together.
+    pub(super) async fn prepare(subject: &'a Subject<'a>) -> Result<Option<Self>, RunError> {
+        let stage = BuildStage::new(subject.grader, subject.package);
+        let built = Program::build(&stage, &subject.reference, &subject.functions).await?;
+        let Some(program) = built else {
+            return Ok(None);
+        };
+
+        let mut separate = BTreeMap::new();
+        for index in 0..subject.functions.len() {
+            if !program.bodies.contains_key(&index) {
+                separate.insert(index, compiling_bodies(subject, &stage, index).await?);
+            }
+        }
+        Ok(Some(Self {
+            subject,
+            program,
+            separate,
+            counted: subject.counted_checks(),
+            faults: RefCell::default(),
+            is_undecided: Cell::new(false),
+        }))
+    }
+
+    /// Returns the indices of the bodies in the combined program, by the index of their function.
+    pub(super) fn combined(&self) -> &BTreeMap<usize, Vec<usize>> {
+        &self.program.bodies
+    }
+
+    /// Returns the counted checks that the combined program can run, which are all but the budgets.
+    pub(super) fn runnable(&self) -> impl Iterator<Item = &CheckId> {
+        let counted = self.counted.iter();
+        counted.filter(|check| check.kind() != CheckKind::Budget)
+    }
+
+    /// Runs one check on `solution`, in the combined program.
+    pub(super) async fn run(
+        &self,
+        check: &CheckId,
+        solution: &Solution,
+        limit: Limit,
+    ) -> Result<Run, RunError> {
+        let options = &self.subject.grader.options;
+        let run = match self.program.run(check, solution, limit, options).await {
+            Ok(run) => run,
+            Err(error) => {
+                self.record_fault(error)?;
+                Run {
+                    verdict: Verdict::Failed,
+                    calls: solution.keys().copied().collect(),
+                    ample_limit: Limit::Full,
+                }
+            }
+        };
+
+        if run.verdict == Verdict::Inconclusive {
+            self.is_undecided.set(true);
+        }
+        Ok(run)
+    }
+
+    /// Builds `solution` like a submission, and returns the checks in `scope` that it passes.
+    pub(super) async fn grade(
+        &self,
+        solution: &Solution,
+        scope: &Scope,
+    ) -> Result<Passes, RunError> {
+        let Subject {
+            grader, package, ..
+        } = self.subject;
+        let sources = self.subject.paste(solution);
+
+        match grader.check(package, sources, scope).await {
+            Ok(results) => {
+                if !results.is_decided() {
+                    self.is_undecided.set(true);
+                }
+                match results {
+                    RunResults::Graded { checks, .. } => Ok(passes_among(&checks)),
+                    _ => Ok(Passes::new()),
+                }
+            }
+            Err(error) => {
+                self.record_fault(error)?;
+                Ok(Passes::new())
+            }
+        }
+    }
+
+    /// Remembers an `error` that is due to a mistake in a check. Returns any other error.
+    fn record_fault(&self, error: RunError) -> Result<(), RunError> {
+        match error {
+            RunError::Check { name, reason, .. }
+            | RunError::Judge(JudgeError::Faulty { name, reason }) => {
+                self.faults.borrow_mut().entry(name).or_insert(reason);
+                Ok(())
+            }
+            other => Err(other),
+        }
+    }
+}
+
+fn passes_among(records: &[CheckRecord]) -> Passes {
+    let passed = records.iter().filter(|record| record.verdict.earns());
+    passed.map(|record| record.id.clone()).collect()
+}
+
+/// Returns the indices of the first few bodies of the function `index` that compile on their own.
+async fn compiling_bodies(
+    subject: &Subject<'_>,
+    stage: &BuildStage<'_>,
+    index: usize,
+) -> Result<Vec<usize>, RunError> {
+    let mut bodies = Vec::new();
+    for body in 0..subject.functions[index].bodies.len() {
+        let sources = subject.paste(&Solution::from([(index, body)]));
+        if stage.locate_errors(sources).await?.is_empty() {
+            bodies.push(body);
+        }
+        if bodies.len() == MAX_SEPARATE_BODIES {
+            break;
+        }
+    }
+    Ok(bodies)
+}

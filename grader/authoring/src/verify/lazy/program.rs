@@ -1,0 +1,176 @@
+//! Compiles all lazy bodies into one program, a [metamutant](crate::verify::metamutant), and runs
+//! single checks on it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::bodies::MAX_BODIES;
+use super::functions::Function;
+use super::solution::Solution;
+use crate::verify::metamutant::{self, Change, Metamutant};
+use moulinette_compile::context::Context;
+use moulinette_engine::grade::{Build, BuildMode, BuildStage};
+use moulinette_engine::run::trace::Trace;
+use moulinette_engine::run::{RunError, RunOptions};
+use moulinette_model::ids::CheckId;
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Verdict;
+use moulinette_submission::load::Sources;
+
+/// The short limit on CPU time is the exercise's limit divided by this number.
+const SHORT_DIVISOR: u64 = 10;
+/// The least value of the short limit, in milliseconds.
+const MIN_SHORT_MS: u64 = 200;
+/// A check is quick if it could take this many times as long within the short limit.
+const QUICK_MARGIN: f64 = 20.0;
+
+/// The time that a check may take. Lazy bodies often make their caller loop for ever, and the
+/// exercise's limit would then be used up again and again.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Limit {
+    Full,
+    Short,
+}
+
+/// The result of one check on a lazy solution.
+#[derive(Debug, Clone)]
+pub(super) struct Run {
+    pub(super) verdict: Verdict,
+    /// The indices of the student's functions that were called.
+    pub(super) calls: BTreeSet<usize>,
+    /// The lowest limit that leaves this run a wide margin.
+    pub(super) ample_limit: Limit,
+}
+
+/// The reference, with all lazy bodies that compile.
+pub(super) struct Program {
+    build: Build,
+    /// The same programs, with the short limit.
+    hurried: Build,
+    /// The indices of the bodies that the program has, by the index of their function. A function
+    /// without such bodies has no entry.
+    pub(super) bodies: BTreeMap<usize, Vec<usize>>,
+}
+
+impl Program {
+    /// Compiles the bodies of `functions` into the `reference`. Returns `None` if that fails.
+    pub(super) async fn build(
+        stage: &BuildStage<'_>,
+        reference: &Sources,
+        functions: &[Function],
+    ) -> Result<Option<Self>, RunError> {
+        // Each round finds all errors of one of the compiler's passes.
+        let mut versions = Metamutant::traced(reference, changes(functions));
+        loop {
+            let errors = stage.locate_errors(versions.sources()).await?;
+            if errors.is_empty() {
+                break;
+            }
+            if !versions.leave_out(&errors) {
+                return Ok(None);
+            }
+        }
+
+        let mode = BuildMode::Clean(&Scope::Unmeasured);
+        let Ok(build) = stage.build(versions.sources(), mode).await? else {
+            return Ok(None);
+        };
+
+        let mut bodies: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        for (index, function) in functions.iter().enumerate() {
+            for body in 0..function.bodies.len() {
+                if versions.has(version(index, body)) {
+                    bodies.entry(index).or_default().push(body);
+                }
+            }
+        }
+        Ok(Some(Self {
+            hurried: with_short_limit(&build),
+            build,
+            bodies,
+        }))
+    }
+
+    /// Runs a test, a case or a hidden check on `solution`.
+    pub(super) async fn run(
+        &self,
+        check: &CheckId,
+        solution: &Solution,
+        limit: Limit,
+        options: &RunOptions,
+    ) -> Result<Run, RunError> {
+        let versions = solution.iter().map(|(&index, &body)| version(index, body));
+        let trace = Trace::default();
+        let options = RunOptions {
+            env: metamutant::select(versions),
+            trace: Some(trace.clone()),
+            // No later check needs the reference's time after a hang.
+            is_reference: true,
+            ..options.clone()
+        };
+        let build = match limit {
+            Limit::Full => &self.build,
+            Limit::Short => &self.hurried,
+        };
+        let scope = Scope::Only(vec![check.clone()]);
+        let results = build.run_checks(&scope, &options).await?;
+
+        let markers = trace.markers().into_iter();
+        let mut run = Run {
+            verdict: Verdict::NotRun,
+            calls: markers.map(|version| version / MAX_BODIES).collect(),
+            ample_limit: Limit::Full,
+        };
+        if let RunResults::Graded { checks, .. } = results
+            && let [record] = checks.as_slice()
+        {
+            run.verdict = record.verdict;
+
+            // The limit on elapsed time is a multiple of the limit on CPU time.
+            let short_ms = self.hurried.context.package.exercise.limits.cpu_ms as f64;
+            if record.cpu_ms * QUICK_MARGIN <= short_ms && record.wall_ms <= short_ms {
+                run.ample_limit = Limit::Short;
+            }
+        }
+        Ok(run)
+    }
+}
+
+/// Returns the number of the metamutant's version that gives a function one of its bodies.
+fn version(function: usize, body: usize) -> usize {
+    function * MAX_BODIES + body
+}
+
+/// Returns a version for each body that can be selected at run time.
+fn changes(functions: &[Function]) -> BTreeMap<usize, Vec<Change>> {
+    let mut changes = BTreeMap::new();
+    for (index, function) in functions.iter().enumerate() {
+        let Some(location) = &function.location else {
+            continue;
+        };
+        for (body, text) in function.bodies.iter().enumerate() {
+            let change = Change {
+                file: function.file.clone(),
+                location: location.clone(),
+                body: text.clone(),
+            };
+            changes.insert(version(index, body), vec![change]);
+        }
+    }
+    changes
+}
+
+fn with_short_limit(build: &Build) -> Build {
+    let mut package = (*build.context.package).clone();
+    let cpu_ms = &mut package.exercise.limits.cpu_ms;
+    *cpu_ms = (*cpu_ms / SHORT_DIVISOR).max(MIN_SHORT_MS).min(*cpu_ms);
+
+    Build {
+        context: Context {
+            package: Arc::new(package),
+            ..build.context.clone()
+        },
+        programs: build.programs.clone(),
+    }
+}
