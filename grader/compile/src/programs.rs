@@ -95,8 +95,7 @@ pub async fn lint(
     context.job(Stage::Build, lint).await
 }
 
-/// Type-checks the library and the programs of `admitted`, and returns the file and the line of
-/// every error.
+/// Type-checks the code of `admitted`, and returns the file and the line of every error.
 pub async fn locate_errors(
     context: &Context,
     admitted: Admitted,

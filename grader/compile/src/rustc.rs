@@ -25,6 +25,7 @@ use moulinette_submission::student_manifest::StudentManifest;
 mod causes;
 mod doctests;
 mod error;
+mod error_places;
 mod failed_call;
 pub(super) mod flags;
 mod integration_test;

@@ -128,35 +128,6 @@ impl Builder<'_> {
         admitted.scan_code(&Vec::from_iter(paths), &cfg)
     }
 
-    /// Type-checks the crates of `admitted`, and returns the file and the line of every error. An
-    /// error outside the submission's files has an empty path. The programs are checked only if the
-    /// library has no errors.
-    pub(crate) fn locate_errors(
-        &self,
-        admitted: &Admitted,
-    ) -> Result<Vec<(String, u32)>, BuildError> {
-        let root = self.directory.join("crate");
-        write_sources(&root, admitted.sources(), admitted.exercise())?;
-
-        let mut crates = Crates::default();
-        let mut places = Vec::new();
-        for unit in self.units(admitted, &root, Emit::Metadata) {
-            let job = self.unit_job(admitted, unit, &crates);
-            let output = self.output(unit);
-            let (_, messages) = self.run_lowering_lints(job, admitted.sources(), &output)?;
-
-            for error in messages.iter().filter(|message| message.is_error()) {
-                let (file, line, _) = diagnostics::own_location(error, &root).unwrap_or_default();
-                places.push((file, line));
-            }
-            if unit.program.is_none() && !places.is_empty() {
-                break;
-            }
-            self.add_output(unit, &mut crates)?;
-        }
-        Ok(places)
-    }
-
     /// Lists the crates of the submission `admitted` to compile: the library, and then the
     /// programs, which may import the library. `root` is the folder with the sources, and `emit`
     /// says whether to generate code or only to type-check.
@@ -199,7 +170,7 @@ impl Builder<'_> {
     }
 
     /// Adds the file that compiling `unit` has produced to `crates`.
-    fn add_output(&self, unit: Unit<'_>, crates: &mut Crates) -> Result<(), BuildError> {
+    pub(super) fn add_output(&self, unit: Unit<'_>, crates: &mut Crates) -> Result<(), BuildError> {
         match unit.program {
             None => crates.library = Some(self.output(unit)),
             // There is no executable to keep.

@@ -128,7 +128,29 @@ impl Builder<'_> {
             return Ok(Checked::default());
         }
 
+        let (job, output) = self.work_check_job(admitted, crates, target);
+        let mut checked = self.check_crate(job, &output, options)?;
+        checked.files.retain(|it| !of_course.contains(it.as_str()));
+
+        // Code that compiles only with the tests can earn them, so it must not escape the lints.
+        let has_errors = checked.messages.iter().any(Message::is_error);
+        if has_errors && !self.work_compiles(admitted, target)? {
+            return Ok(Checked::default());
+        }
+        Ok(checked)
+    }
+
+    /// Returns the job that type-checks the integration test `target` without its tests, and the
+    /// job's output file. The sources must have been written.
+    pub(super) fn work_check_job(
+        &self,
+        admitted: &Admitted,
+        crates: &Crates,
+        target: &Target,
+    ) -> (Job, PathBuf) {
+        let root = self.directory.join(CRATE);
         let output = self.out().join(format!("work-{}.rmeta", target.name));
+
         let mut job = self.job(&target.crate_name(), &root);
         self.add_cargo_variables(&mut job, admitted.manifest(), &root);
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
@@ -142,16 +164,7 @@ impl Builder<'_> {
             flag("--out-dir=", &self.out()),
             root.join(&target.path).into(),
         ]);
-
-        let mut checked = self.check_crate(job, &output, options)?;
-        checked.files.retain(|it| !of_course.contains(it.as_str()));
-
-        // Code that compiles only with the tests can earn them, so it must not escape the lints.
-        let has_errors = checked.messages.iter().any(Message::is_error);
-        if has_errors && !self.work_compiles(admitted, target)? {
-            return Ok(Checked::default());
-        }
-        Ok(checked)
+        (job, output)
     }
 
     /// Returns whether the integration test `target` compiles with the student's code, as it is
