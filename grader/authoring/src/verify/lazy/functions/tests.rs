@@ -1,3 +1,5 @@
+//! Tests of which functions are the student's work, and of the bodies that are proposed for them.
+
 use super::*;
 
 fn functions(reference: &str, starter: &str) -> Vec<Function> {
