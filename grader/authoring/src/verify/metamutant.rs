@@ -218,7 +218,7 @@ fn find_changes(base: &BTreeMap<&str, Outline<'_>>, version: &Sources) -> Option
 mod tests {
     use super::*;
 
-    const TEXT: &str = "//! é\nconst ONE: u32 = 1;\nconst fn early() -> u32 { 1 }\npub fn twice(x: u32) -> u32 {\n    x * 2\n}\nimpl A {\n    fn all(&self) -> impl Iterator { [1].iter() }\n    fn b(&self) { fn inner() {} }\n    fn c() -> Option<impl Clone> { Some(1) }\n}\n";
+    const TEXT: &str = "//! é\nconst ONE: u32 = 1;\nconst fn early() -> u32 { 1 }\npub fn twice(x: u32) -> u32 {\n    x * 2\n}\nimpl A {\n    fn all(&self) -> impl Iterator<Item = &u8> { [1].iter() }\n    fn b(&self) { fn inner() {} }\n    fn c() -> Option<impl Clone> { Some(1) }\n}\n";
 
     fn sources(text: &str) -> Sources {
         Sources {
@@ -251,8 +251,8 @@ mod tests {
             ("[1]", "[2]"),
             ("//! é", "// e"),
             (
-                "x * 2\n}\nimpl A {\n    fn all(&self) -> impl Iterator { [1]",
-                "x\n}\nimpl A {\n    fn all(&self) -> impl Iterator { [2]",
+                "x * 2\n}\nimpl A {\n    fn all(&self) -> impl Iterator<Item = &u8> { [1]",
+                "x\n}\nimpl A {\n    fn all(&self) -> impl Iterator<Item = &u8> { [2]",
             ),
         ];
         assert_eq!(members(&mutations), [0, 1, 2, 3, 4, 5]);

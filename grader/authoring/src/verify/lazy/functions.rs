@@ -6,13 +6,14 @@
 use std::ops::Range;
 
 use proc_macro2::TokenStream;
-use syn::{Attribute, Block, ImplItem, Item, ItemImpl, Signature, Stmt, TraitItem};
+use syn::{Attribute, Block, FnArg, ImplItem, Item, ItemImpl, Signature, Stmt, TraitItem};
 
 use super::bodies::Proposer;
 use super::types::{self, Types};
 use crate::verify::outline::{self, Body, source_text};
 use moulinette_course::module_tree::{Module, ParseFile};
 use moulinette_submission::load::Sources;
+use moulinette_submission::sources::words;
 
 /// A function of the reference that the starter leaves to the student.
 #[derive(Debug)]
@@ -32,15 +33,22 @@ pub(super) struct Function {
     solution: String,
     /// Whether the starter has the function too, so that it is no helper of the reference.
     pub(super) is_in_starter: bool,
-    /// Whether the function is a `new` or a `default` without arguments.
-    is_empty_constructor: bool,
+    /// The names of the arguments, if the function is a `new` or a `default`.
+    constructor_arguments: Option<Vec<String>>,
 }
 
 impl Function {
     /// Returns whether the body with this `index` is right, although it looks lazy: the body is the
-    /// reference's own, or the function only has to create an empty value.
+    /// reference's own, or a constructor that stores all its arguments in an empty value.
     pub(super) fn is_solved_by(&self, index: usize) -> bool {
-        self.is_empty_constructor || squeeze(&self.bodies[index]) == self.solution
+        let body = &self.bodies[index];
+        let is_stored = |argument: &String| {
+            let without_labels = body.replace(&format!(" {argument}: "), " ");
+            words(&without_labels).any(|word| word == argument)
+        };
+
+        let arguments = self.constructor_arguments.as_ref();
+        arguments.is_some_and(|all| all.iter().all(is_stored)) || squeeze(body) == self.solution
     }
 }
 
@@ -76,7 +84,7 @@ pub(super) fn find(
                 block: definition.owner,
                 may_exit: has_cases && definition.name == "main",
             };
-            let is_constructor = signature.ident == "new" || signature.ident == "default";
+
             functions.push(Function {
                 file: module.file.clone(),
                 line: signature.ident.span().start().line,
@@ -85,7 +93,7 @@ pub(super) fn find(
                 bodies: proposer.bodies(),
                 solution: squeeze(&source_text(definition.block)),
                 is_in_starter: given.has_name(&definition.name),
-                is_empty_constructor: is_constructor && signature.inputs.is_empty(),
+                constructor_arguments: constructor_arguments(signature),
                 name: definition.name,
             });
         }
@@ -94,6 +102,22 @@ pub(super) fn find(
     functions.sort_by(|one, other| (&one.file, one.line).cmp(&(&other.file, other.line)));
     make_names_unique(&mut functions);
     functions
+}
+
+/// Returns the names of the arguments of a `new` or a `default`, and `None` for other functions.
+fn constructor_arguments(signature: &Signature) -> Option<Vec<String>> {
+    if signature.ident != "new" && signature.ident != "default" {
+        return None;
+    }
+
+    let mut names = Vec::new();
+    for argument in &signature.inputs {
+        match argument {
+            FnArg::Typed(typed) => names.push(source_text(&typed.pat)),
+            FnArg::Receiver(_) => return None,
+        }
+    }
+    Some(names)
 }
 
 /// Puts the file before each name that several functions have, such as the `main` of each program.

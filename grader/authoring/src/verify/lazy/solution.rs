@@ -36,10 +36,8 @@ pub(super) fn describe(functions: &[Function], solution: &Solution) -> String {
     let mut parts = Vec::new();
     for (&index, &body) in bodies.into_iter().take(MAX_SHOWN) {
         let function = &functions[index];
-        parts.push(format!(
-            "`{}` as `{}`",
-            function.name, function.bodies[body]
-        ));
+        let shown = shorten(&function.bodies[body]);
+        parts.push(format!("`{}` as `{shown}`", function.name));
     }
 
     let mut text = parts.join(", ");
@@ -47,4 +45,14 @@ pub(super) fn describe(functions: &[Function], solution: &Solution) -> String {
         text += &format!(" and {} more", solution.len() - MAX_SHOWN);
     }
     text
+}
+
+/// Cuts off a long `body`, such as the literal of a nested struct.
+fn shorten(body: &str) -> String {
+    const MAX_CHARS: usize = 50;
+
+    match body.char_indices().nth(MAX_CHARS) {
+        Some((end, _)) => format!("{} ..", &body[..end]),
+        None => body.to_owned(),
+    }
 }

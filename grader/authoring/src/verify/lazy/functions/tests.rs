@@ -108,3 +108,16 @@ fn methods_get_their_receiver_and_associated_types_but_no_recursion() {
     assert!(found[1].bodies.contains(&"{ Some(true) }".to_owned()));
     assert_eq!(found[2].bodies, ["{ A }", "{ panic!() }"]);
 }
+
+#[test]
+fn a_constructor_is_lazy_only_if_it_drops_an_argument() {
+    let reference = "struct A<T> { inner: T, count: u8 } struct B { count: u8 }
+        impl<T> A<T> { fn new(inner: T) -> Self { work() } }
+        impl B { fn new(count: u8) -> Self { work() } }";
+
+    let found = functions(reference, "");
+
+    assert_eq!(found[0].bodies[0], "{ A { inner: inner, count: 0 } }");
+    assert!(found[0].is_solved_by(0));
+    assert!(!found[1].is_solved_by(0));
+}
