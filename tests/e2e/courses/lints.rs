@@ -392,7 +392,8 @@ fn names_of_nothing_are_errors_of_the_course() {
 
 #[test]
 fn verify_requires_the_reference_to_pass_its_lints() {
-    let Some(course) = with_lints(LINTS) else {
+    let accepted = "[accepted_warnings]\n'lazy-work/full-marks' = 'There is only one test.'";
+    let Some(course) = with_lints(&format!("{LINTS}\n{accepted}")) else {
         return;
     };
     course.run("verify").expect(0);

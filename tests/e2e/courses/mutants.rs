@@ -52,7 +52,7 @@ fn verify(course: &Example, lines: &[usize]) -> Outcome {
 fn generated_mutants_show_the_bugs_that_cargo_tests_miss() {
     let test = "#[test] fn one() { assert_eq!(lists::tested(), 1); }";
     let course = course(
-        "",
+        "accepted_warnings.'lazy-work/full-marks' = 'The functions are constants.'",
         &[("src/lib.rs", &LINES.concat()), ("tests/all.rs", test)],
     );
 
