@@ -13,6 +13,12 @@ use moulinette_model::reason::{Location, Reason};
 /// The most lines of a test's source that are quoted as one statement.
 const MAX_STATEMENT_LINES: usize = 8;
 
+/// The start of the code with which rustdoc wraps an example.
+const DOCTEST_START: &str = "#![allow(unused)]";
+
+/// The end of the code that rustdoc puts before an example.
+const DOCTEST_MAIN: &str = "fn main() {";
+
 impl Testing<'_> {
     /// Returns the reason why the test that `execution` ran has failed. `root` is the folder that
     /// the test was compiled in.
@@ -72,7 +78,11 @@ fn read_statement(root: &Path, location: &Location) -> String {
 /// Returns the code that starts in `line` of `source`, on one line. The following lines are added
 /// while a parenthesis is open.
 fn quote_statement(source: &str, line: u32) -> String {
-    let lines = source.lines().skip(line.saturating_sub(1) as usize);
+    // rustdoc puts its own code before the first line of an example.
+    let (prelude, example) = source.split_once(DOCTEST_MAIN).unwrap_or_default();
+    let is_wrapped = prelude.starts_with(DOCTEST_START) && !prelude.contains('\n');
+    let code = if is_wrapped { example } else { source };
+    let lines = code.lines().skip(line.saturating_sub(1) as usize);
 
     let mut statement = String::new();
     for text in lines.take(MAX_STATEMENT_LINES).map(str::trim) {
@@ -99,5 +109,8 @@ mod tests {
         assert_eq!(quote_statement(source, 2), "assert_eq!(f(1), 2);");
         assert_eq!(quote_statement(source, 6), "g();");
         assert_eq!(quote_statement(source, 60), "");
+
+        let example = "#![allow(unused)] fn main() { f();\n}";
+        assert_eq!(quote_statement(example, 1), "f();");
     }
 }
