@@ -24,10 +24,9 @@ pub struct Reason {
     /// The actual outcome, which may have several lines. Absent for a lint, which has findings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub actual: Option<Message>,
-    /// The left and the right value of a failed `assert_eq!` or `assert_ne!`. Rust does not say
-    /// which value is the expected one.
+    /// The values of a failed `assert_eq!` or `assert_ne!`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub compared: Option<[String; 2]>,
+    pub compared: Option<Compared>,
     /// Whether the submission, or code that the submission called, panicked.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_panic: bool,
@@ -43,6 +42,15 @@ pub struct Reason {
     /// One line for each turn that a thread took in a race.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub turns: Vec<String>,
+}
+
+/// The two values that an assertion compared. Rust does not say which value is the expected one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Compared {
+    /// The first argument, as `Debug` shows it.
+    pub left: String,
+    /// The second argument, as `Debug` shows it.
+    pub right: String,
 }
 
 /// A line of a file, which displays as `src/lib.rs:7`.
@@ -91,11 +99,12 @@ impl Reason {
 
 /// Splits the message of `assert_eq!` or `assert_ne!` into its heading and its two values. Any
 /// other message is returned whole.
-fn split_assertion(message: &str) -> (&str, Option<[String; 2]>) {
+fn split_assertion(message: &str) -> (&str, Option<Compared>) {
     if let Some((heading, values)) = message.split_once("\n  left: ")
         && let Some((left, right)) = values.split_once("\n right: ")
     {
-        return (heading, Some([left.to_owned(), right.to_owned()]));
+        let (left, right) = (left.to_owned(), right.to_owned());
+        return (heading, Some(Compared { left, right }));
     }
     (message, None)
 }

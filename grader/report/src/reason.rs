@@ -11,7 +11,7 @@
 use anstyle::Style;
 
 use moulinette_model::locale::{tr, translate_stored};
-use moulinette_model::reason::Reason;
+use moulinette_model::reason::{Compared, Reason};
 use moulinette_model::run_results::{CheckRecord, Measurement};
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::CheckScore;
@@ -199,7 +199,7 @@ fn add_reason(rows: &mut Vec<Row>, reason: &Reason) {
     if let Some(actual) = &reason.actual {
         add(rows, Label::Actual, &translate_stored(actual));
     }
-    if let Some([left, right]) = &reason.compared {
+    if let Some(Compared { left, right }) = &reason.compared {
         add(rows, Label::Left, left);
         add(rows, Label::Right, right);
     }
