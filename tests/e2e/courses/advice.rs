@@ -37,7 +37,15 @@ fn manifest_is_blamed_only_for_errors_that_it_causes() {
     let no_edition = manifest.replace("edition = '2024'", "");
     let unavailable = format!("{manifest}time = '0.3'");
     let not_toml = format!("{manifest}[oops");
+    let other_version = format!("{MANIFEST}[dependencies]\nsupport = '9'\n");
     for (manifest, code, files) in [
+        // Another version can cause an error that does not name the crate.
+        (
+            &other_version,
+            "use support::ONE;\npub fn one() -> u16 { ONE }",
+            "src/lib.rs Cargo.toml",
+        ),
+        (&other_version, "pub fn one() -> u8 { typo }", "src/lib.rs"),
         (
             &manifest,
             "pub fn one() -> u8 { support::TWO }",

@@ -37,6 +37,19 @@ fn warning(lint: &str, text: &str, file: &str) -> Message {
 }
 
 #[test]
+fn notes_about_temporary_files_are_dropped() {
+    let rendered = "error: no\n  \
+        = note: the full name for the type has been written to 'a.long-type-17.txt'\n  \
+        = note: consider using `--verbose` to print the full type name to the console\n  \
+        = note:  \"cc\" \"rustcAb12Cd/symbols.o\" \"-Wl,--as-needed\"\n  \
+        = note: undefined symbol\n";
+
+    let message = read_one(&line("error", "", "no", "src/lib.rs", rendered));
+
+    assert_eq!(message.rendered, "error: no\n  = note: undefined symbol\n");
+}
+
+#[test]
 fn a_message_is_read_with_its_location() {
     let printed = line("error", "E0599", "no method `x`", "src/lib.rs", "error\n");
 
