@@ -36,6 +36,7 @@ pub mod samples;
 pub mod seeds;
 mod selection;
 mod starter;
+mod study;
 mod translations;
 mod walk;
 mod warnings;
@@ -169,6 +170,11 @@ pub async fn exercise(
             }
             warnings.extend(walk::warn_of_unknown_items(grader, package).await?);
         }
+
+        // Run the checks of a `checks.rs` on the reference with many more inputs.
+        let (mistakes, weaknesses) = study::examine(grader, package).await?;
+        problems.extend(mistakes);
+        warnings.extend(weaknesses);
 
         // A report may offer students a test that reproduces a failure. Prove that the test for
         // each mutant fails on that mutant and passes on the reference. A `Subject` is a case with

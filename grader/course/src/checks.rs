@@ -45,6 +45,7 @@ mod function;
 mod helpers;
 mod judge;
 mod operations;
+mod outcome;
 mod parse;
 mod protocol;
 mod settings;
@@ -95,6 +96,15 @@ pub(crate) fn read(course: &Course, id: &ExerciseId) -> Result<Option<Expansion>
 /// Returns whether the exercise's `checks.rs` declares a budget.
 pub(crate) fn has_budgets(course: &Course, id: &ExerciseId) -> bool {
     matches!(read(course, id), Ok(Some(expansion)) if !expansion.budgets.is_empty())
+}
+
+/// Returns the names of the hidden checks that the exercise's `checks.rs` declares. Returns none if
+/// that file is missing or has a mistake.
+pub fn names(course: &Course, id: &ExerciseId) -> Vec<String> {
+    let Ok(Some(expansion)) = read(course, id) else {
+        return Vec::new();
+    };
+    expansion.checks.into_iter().map(|(name, _)| name).collect()
 }
 
 /// Returns the name and the text of each file that is generated from the exercise's `checks.rs`.

@@ -33,6 +33,7 @@ pub mod result_cache;
 mod seeds;
 pub mod self_test;
 pub mod streaming;
+pub mod study;
 pub mod trace;
 pub mod working_code;
 

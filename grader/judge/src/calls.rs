@@ -2,14 +2,41 @@
 //!
 //! Such a check makes one call, or calls a constructor and then random operations. See
 //! [`PropertyRunner::calls`](crate::PropertyRunner::calls).
+//!
+//! An author's `generator` is any proptest strategy, so nothing is known about its structure. Its
+//! `edges` are found among `samples` that chosen `seed`s steer to the ends of its ranges. Its
+//! `domain` can search for a given value, with which an argument `repeats` an earlier one. `scripts`
+//! puts the edges and the `boundaries` of the reference's answers before each random `script`.
 
 use std::any::type_name;
-use std::fmt::{Debug, Display};
+use std::fmt::Display;
 
-use proptest::strategy::{BoxedStrategy, Strategy};
 use runner::Protocol;
 
 use crate::violation::Violation;
+
+mod author_error;
+mod boundaries;
+mod domain;
+mod edges;
+mod generator;
+mod lists;
+mod repeats;
+mod samples;
+mod script;
+mod scripts;
+mod seed;
+mod value;
+
+pub use author_error::Place;
+pub(crate) use author_error::{AuthorError, record_panic};
+pub use generator::{Generator, Input};
+pub use lists::Lists;
+pub use script::Function;
+pub(crate) use script::{Call, Signatures};
+pub(crate) use scripts::Scripts;
+pub(crate) use seed::Dice;
+pub(crate) use value::Value;
 
 /// The generators that `checks.rs` can use without importing them.
 pub mod prelude {
@@ -17,31 +44,20 @@ pub mod prelude {
     pub use proptest::option;
     pub use proptest::prelude::*;
     pub use proptest::sample::{select, subsequence};
+
+    pub use super::lists::vec;
 }
 
 /// Describes how to generate the scripts of a check: either one call, or a call of a constructor
 /// followed by random operations.
-pub struct Calls<L: Protocol> {
-    /// Generates the first step of a script: the only call, or the call of the constructor.
-    pub first: BoxedStrategy<L::Step>,
-    /// One generator for each operation that may follow the constructor.
-    pub operations: Vec<BoxedStrategy<L::Step>>,
-    /// The maximum number of operations after the constructor.
-    pub length: usize,
-    /// Returns whether a response shows that the constructor made no object, such as an `Err`.
-    pub is_refusal: fn(&L::Response) -> bool,
+pub struct Calls {
+    /// The check's own function, followed by the operations of the object that it constructs.
+    pub functions: Vec<Function>,
     /// Whether calls on which the reference panics are left out of the scripts. If not, such a
     /// panic is an error of the course.
     pub skips_panics: bool,
-}
-
-/// Returns a proptest strategy that generates a value with `strategy`, and then applies `convert`
-/// to the value.
-pub fn generate<S: Strategy + 'static, T: Debug + 'static>(
-    strategy: S,
-    convert: impl Fn(S::Value) -> T + 'static,
-) -> BoxedStrategy<T> {
-    strategy.prop_map(convert).boxed()
+    /// Whether a script may run more than once, because a right answer may depend on chance.
+    pub may_repeat: bool,
 }
 
 /// Converts a generated integer to the type of the parameter that it is for, so that the ranges in
@@ -80,15 +96,29 @@ impl<E: Display> Acceptance for Result<(), E> {
     }
 }
 
-/// Turns the result of a check's `accept` function, which decides whether an answer is right, into
-/// the result of a property. `response` is the submission's answer to the script's only step, which
-/// the violation quotes.
-pub fn require_accepted<L: Protocol>(
-    acceptance: impl Acceptance,
+/// Calls `accept`, the author's function at `place` that decides whether an answer is right, and
+/// returns the result of a property. `response` is the submission's answer to `step`, the only step
+/// of the script.
+///
+/// If `accept` panics, the check ends with an error.
+pub fn require_accepted<L: Protocol, A: Acceptance>(
+    place: Place,
+    step: &L::Step,
     response: &L::Response,
+    accept: impl FnOnce() -> A,
 ) -> Result<(), Violation> {
-    match acceptance.objection() {
-        Some(expected) => Err(Violation::new(0, expected, L::show(response))),
-        None => Ok(()),
+    match place.catch(|| accept().objection()) {
+        Ok(None) => Ok(()),
+        Ok(Some(expected)) => Err(Violation::new(0, expected, L::show(response))),
+        Err(panic) => AuthorError::AcceptPanics {
+            line: panic.line,
+            message: panic.message,
+            call: step.to_string(),
+            answer: L::show(response),
+        }
+        .raise(),
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -69,7 +69,7 @@ impl<L: Protocol> Subject<L> for InProcess<L> {
 }
 
 /// Returns the CPU time that this process has used.
-fn process_cpu() -> Duration {
+pub(crate) fn process_cpu() -> Duration {
     clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID)
         .map(Duration::from)
         .unwrap_or_default()

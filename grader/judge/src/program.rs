@@ -7,15 +7,17 @@ use std::time::Instant;
 
 use runner::{Driver, Protocol};
 
+use crate::calls;
 use crate::in_process::InProcess;
 use crate::process::launcher::Launcher;
 use crate::process::remote::Remote;
 use crate::property::{PropertyRunner, Verdict};
 use crate::replay::StoredScript;
+use crate::sanitize::sanitize;
 use crate::subject::Subject;
 use crate::timeouts::{Hangs, Timeouts};
 use crate::timing::{Bench, InternalError};
-use crate::wire::{Budget, Event, Request, Status};
+use crate::wire::{Budget, Event, Request, Status, Study};
 
 mod check_result;
 mod error;
@@ -39,7 +41,10 @@ pub struct Check<L: Protocol> {
 /// results as events, one line of JSON each. `reference` creates a driver that calls the reference.
 pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode {
     // Panics in checks are caught and reported as errors.
-    panic::set_hook(Box::new(runner::os_error::report_panic));
+    panic::set_hook(Box::new(|info| {
+        runner::os_error::report_panic(info);
+        calls::record_panic(info);
+    }));
 
     match serve(checks, reference) {
         Ok(()) => ExitCode::SUCCESS,
@@ -74,8 +79,8 @@ fn serve<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> Result<(), J
 /// Reads the grader's request from standard input, carries it out, and prints the results as
 /// events. The last event is [`Event::Done`] only if nothing went wrong.
 ///
-/// The request is to run checks, to replay stored counterexamples, or to measure performance
-/// budgets.
+/// The request is to run checks, to replay stored counterexamples, to study the reference, or to
+/// measure performance budgets.
 fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeError> {
     let reference = judge.reference;
     match read_request()? {
@@ -109,6 +114,11 @@ fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeErro
             detailed,
         } => {
             judge.replay(launcher, reference_launcher, cases, timeouts, detailed)?;
+        }
+        Request::Study { checks: names } => {
+            for name in names {
+                judge.study(name)?;
+            }
         }
         Request::Measure {
             candidate,
@@ -171,6 +181,25 @@ impl<'a, L: Protocol> Judge<'a, L> {
     fn find(&self, name: &str) -> Result<&'a Check<L>, JudgeError> {
         let check = self.checks.iter().find(|check| check.name == name);
         check.ok_or_else(|| JudgeError::UnknownCheck(name.to_owned()))
+    }
+
+    /// Runs the check `name` on the reference alone, and sends the result to the grader.
+    fn study(&mut self, name: String) -> Result<(), JudgeError> {
+        let check = self.find(&name)?;
+        let mut subject = InProcess::new(self.reference);
+        let mut reference = InProcess::new(self.reference);
+        let mut runner = PropertyRunner::new(&mut subject, &mut reference, 0, &name);
+
+        let (verdict, answers) = runner.study(check.run);
+        let mistake = match verdict {
+            Verdict::Error(message) => Some(sanitize(&message)),
+            _ => None,
+        };
+        self.events.emit(&Event::Study(Study {
+            name,
+            mistake,
+            answers,
+        }))
     }
 
     /// Replays stored counterexamples, and sends the results to the grader. Each element of `cases`

@@ -30,6 +30,7 @@ use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use runner::Protocol;
 
 use crate::subject::Subject;
+use crate::wire::Answers;
 
 pub use crate::violation::Violation;
 pub use case::{Case, assuming, matches_reference};
@@ -73,6 +74,8 @@ pub struct PropertyRunner<'a, L: Protocol> {
     /// The faults for which a script is skipped.
     tolerance: tolerance::Tolerance,
     replaying: Option<replaying::Replaying>,
+    /// The reference's answers, if the check is to study the reference instead of the subject.
+    study: Option<Vec<Answers>>,
     /// The data for confirming later that a Rust test, derived from a counterexample, really fails:
     /// the script to run, and the wrong behaviour to expect. The key is the body of the test.
     confirmations: HashMap<String, Confirmation<L>>,
@@ -101,6 +104,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             has_skipped_race: false,
             tolerance: tolerance::Tolerance::Nothing,
             replaying: None,
+            study: None,
             confirmations: HashMap::new(),
         }
     }
@@ -124,6 +128,17 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             return Verdict::Inconclusive(reason);
         }
         verdict
+    }
+
+    /// Runs a check of a `checks.rs` on the reference alone, with many more scripts than usual.
+    /// Returns the check's verdict, and the answers of each of its functions.
+    pub(crate) fn study(
+        &mut self,
+        check: impl FnOnce(&mut Self) -> Verdict,
+    ) -> (Verdict, Vec<Answers>) {
+        self.study = Some(Vec::new());
+        let verdict = self.run_check(check);
+        (verdict, self.study.take().unwrap_or_default())
     }
 
     /// Sets the number of scripts that later calls of [`Self::forall`] generate. The default is

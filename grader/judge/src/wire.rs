@@ -46,6 +46,12 @@ pub enum Request {
         /// failure may depend on chance.
         detailed: bool,
     },
+    /// Run the hidden checks of a `checks.rs` on the reference alone, with many more scripts than a
+    /// grading has. Each check is answered by an [`Event::Study`].
+    Study {
+        /// The checks, by name.
+        checks: Vec<String>,
+    },
     /// Measure budgets.
     Measure {
         /// The command that starts the submission's bench.
@@ -158,6 +164,8 @@ pub enum Event {
     },
     /// The steps of a detailed replay, sent before its result.
     Calls(Vec<ReplayedCall>),
+    /// The result of running one check on the reference alone.
+    Study(Study),
     /// Marks the end of the output.
     Done,
     /// Ends the output instead of `Done` if a check or a budget has a bug. The judge then fails.
@@ -167,6 +175,36 @@ pub enum Event {
         /// A one-line explanation.
         reason: String,
     },
+}
+
+/// The result of running one check of a `checks.rs` on the reference alone.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Study {
+    /// The check's name.
+    pub name: String,
+    /// The author's mistake, such as an input on which the reference panics.
+    pub mistake: Option<String>,
+    /// The answers of the check's own function, and then those of each operation. Empty if there is
+    /// a mistake.
+    pub answers: Vec<Answers>,
+}
+
+/// Counts the reference's answers to the calls of one function.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Answers {
+    /// The name of the check or the operation.
+    pub function: String,
+    /// Whether the function has arguments other than `self`.
+    pub has_arguments: bool,
+    /// The number of calls.
+    pub calls: u32,
+    /// The number of calls that returned `Ok`, `Some` or `true`. `None` for a function that returns
+    /// no `Result`, `Option` or `bool`.
+    pub successes: Option<u32>,
+    /// The most frequent answer, as reports show it. Empty for `()`.
+    pub commonest: String,
+    /// The number of calls with that answer.
+    pub commonest_count: u32,
 }
 
 /// The measured value of a budget, with its confidence interval.

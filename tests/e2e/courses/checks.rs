@@ -15,7 +15,15 @@ const REQUIREMENTS: &str = "[[requirement]]\nid = 'R1'\ntext = 'It is right.'\n\
 const TEST: &str = "#[test]\nfn shares() { assert_eq!(lists::share(4, 2), 2); }\n";
 
 /// Edits of the reference that each fail one check.
-const MISTAKES: [(&str, &str); 6] = [
+const MISTAKES: [(&str, &str); 11] = [
+    (
+        "number.to_string()",
+        "number.to_string().trim_start_matches('0')",
+    ),
+    ("values.reverse();", "values.sort();"),
+    ("to.extend(last);", "to.extend(None::<char>);"),
+    ("values.sort_by_key(|value| value % 2);", ""),
+    ("own != name", "own != name || count == 1"),
     ("seen.insert(*value)", "seen.insert(Box::new(*value % 4))"),
     (
         "position(|value| value == largest)",
@@ -28,12 +36,17 @@ const MISTAKES: [(&str, &str); 6] = [
 ];
 
 /// The checks that all [`MISTAKES`] together fail, with an optimised judge and without.
-const FAILED_BY_MISTAKES: [&str; 7] = [
+const FAILED_BY_MISTAKES: [&str; 12] = [
     "budget/unique_seldom_allocates",
+    "hidden/digits_are_counted",
     "hidden/each_value_appears_once",
     "hidden/errors_name_their_cause",
+    "hidden/even_values_come_first",
     "hidden/largest_is_found",
+    "hidden/last_letter_is_moved",
+    "hidden/names_are_found_again",
     "hidden/shares_are_equal",
+    "hidden/values_are_reversed",
     "hidden/values_leave_in_order",
     "hidden/weights_are_added",
 ];
@@ -94,9 +107,10 @@ fn other_right_answers_pass_and_missing_items_cost_only_their_checks() {
             "f64::from(item.weight) * (1.0 / grams)",
         ),
         ("#[derive(Debug)]", ""),
+        ("|value| value % 2)", "|value| (value % 2, *value))"),
     ];
     let graded = example.submit(&[("src/lib.rs", &edit(REFERENCE, &other_design))]);
-    assert_eq!(graded.checks().len(), 9);
+    assert_eq!(graded.checks().len(), 14);
     assert_eq!(lost(&graded), [""; 0]);
 
     let missing = [("fn peek", "fn look"), ("fn weigh", "fn add_up")];
@@ -125,12 +139,21 @@ fn failure_is_shrunk_replayed_and_written_as_a_test() {
         "expected: Err(Empty)",
     );
 
+    let moved = replay("last_letter_is_moved").expect(1).stdout;
+    assert_contains(&moved, "lists::move_last(&mut from, &mut to)");
+    assert_contains(&moved, r#"true, with from = "" and to = ['a']"#);
+    assert_contains(
+        &replay("names_are_found_again").expect(1).stdout,
+        r#"names.remove("aaaa")"#,
+    );
+
+    replay("last_letter_is_moved --write-test").expect(0);
     replay("weights_are_added --write-test").expect(0);
     replay("values_leave_in_order --write-test").expect(0);
     let folder = example.path().join("student/lists");
     assert_contains(
         &cargo_test(&folder).stdout,
-        "values_leave_in_order ... FAILED",
+        "last_letter_is_moved ... FAILED",
     );
     assert_eq!(search(&example, "student/lists/tests", "private_"), "");
 
@@ -238,6 +261,58 @@ fn mistake_of_the_author_gives_no_mark() {
         assert_contains(&printed, "course/exercises/lists/checks.rs: `");
         assert_contains(&printed, reason);
     }
+}
+
+#[test]
+#[ignore = "builds a judge"]
+fn verify_finds_weak_generators_and_rare_panics() {
+    let checks = "/// R1: digits are counted.
+        #[check(number = 1_000_000..9_000_000)]
+        fn constant(number: u32) -> usize { lists::digit_count(number) }
+
+        /// R1: names are removed.
+        #[check]
+        fn names() -> lists::Names { Default::default() }
+
+        #[operations]
+        impl lists::Names {
+            #[inputs(name = \"[a-z]\")] fn add(&mut self, name: &str);
+            #[inputs(name = \"[A-Z]\")] fn remove(&mut self, name: &str) -> bool;
+        }
+
+        /// R1: shares are equal.
+        #[check(seed = 0..9_000_000, cases = 4)]
+        fn rare(seed: u64) -> u64 { lists::share(5000, (seed + 77) % 1009) }
+
+        /// R1: a largest value is found.
+        #[check(values = vec(0..3, 1..6), accept = is_largest)]
+        fn largest(values: &[u8]) -> Option<usize> { lists::index_of_largest(values) }
+
+        fn is_largest(values: &[u8], index: Option<usize>) -> bool {
+            values.get(index.unwrap()) == values.iter().max()
+        }";
+    let example = with_hidden_checks();
+    write_checks(&example, checks);
+
+    let verified = example.run("verify");
+    let printed = verified.stdout + &verified.stderr;
+    assert_contains(
+        &printed,
+        "\"same-answer/constant\": the reference answers `7`",
+    );
+    assert_contains(&printed, "\"rare-success/names/remove\"");
+    assert_contains(&printed, "`rare` has a mistake: the reference panics");
+
+    // The reference never gives the answer on which `accept` panics.
+    let gives_up = [("values.iter().max()?", "values.get(9)?")];
+    let library = edit(REFERENCE, &gives_up);
+    example.write(
+        "student/lists",
+        &[("Cargo.toml", MANIFEST), ("src/lib.rs", &library)],
+    );
+    let printed = example.run("grade student --seed 1").expect(3).stderr;
+    assert_contains(&printed, "`largest` has a mistake, so no mark is given");
+    assert_contains(&printed, "`accept` panics in line 24");
 }
 
 #[test]

@@ -20,10 +20,18 @@ pub(super) fn of(check: &Check, step: &Step) -> String {
     // name by which the report refers to that object. Empty if there is no object.
     let variable = check.object.as_ref().map(variable_for).unwrap_or_default();
 
-    // A shape describes the type of an argument.
+    // A report shows the final value of a `&mut` argument under the argument's name, so the call
+    // declares a variable of that name. A shape describes the type of an argument.
+    let mut declarations = String::new();
     let mut placeholders = Vec::new();
     for (index, shape) in step.shapes.iter().enumerate() {
-        placeholders.push(placeholder(index, shape));
+        if step.changed.contains(&index) && shape.is_mutable_reference() {
+            let name = &step.arguments[index].name;
+            declarations += &format!("let mut {name} = {{argument_{index}:?}}; ");
+            placeholders.push(format!("&mut {name}"));
+        } else {
+            placeholders.push(placeholder(index, shape));
+        }
     }
 
     // A step with a body in `checks.rs` is shown as that body. `bindings` has `let` statements for
@@ -49,7 +57,7 @@ pub(super) fn of(check: &Check, step: &Step) -> String {
         _ if step.output.is_none() => format!("{};", expression.trim_end_matches(';')),
         _ => expression,
     };
-    bindings + &statement
+    declarations + &bindings + &statement
 }
 
 /// The format string that shows a step as Rust code, in two parts: `let` statements, and the
@@ -81,7 +89,10 @@ impl Call {
         let mut bindings = String::new();
         for (argument, value) in step.arguments.iter().zip(placeholders) {
             let name = argument.name.to_string();
-            if argument.is_mutable {
+            let is_declared = *value == format!("&mut {name}");
+            if is_declared {
+                substitute(&mut words, &name, value);
+            } else if argument.is_mutable {
                 bindings += &format!("let mut {name} = {value}; ");
             } else if !substitute(&mut words, &name, value) {
                 bindings += &format!("let {name} = {value}; ");

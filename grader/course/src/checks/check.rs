@@ -8,14 +8,17 @@ use super::Mistake;
 use super::declarations::Declarations;
 use super::function::Function;
 use super::operations::Operations;
+use super::outcome::find_changed_arguments;
 use super::settings::{Pair, Settings};
 use super::shape::{Errors, Shape};
 use super::syntax::find_attribute;
 use crate::discovery::Header;
 use moulinette_model::ids::CheckId;
 
-/// The number of scripts that a check generates, unless it sets `cases`.
-const DEFAULT_CASES: u32 = 256;
+/// The number of inputs of a single call, unless the check sets `cases`.
+const DEFAULT_INPUTS: u32 = 1000;
+/// The number of sequences of operations, unless the check sets `cases`.
+const DEFAULT_SEQUENCES: u32 = 256;
 
 /// The values of the option `errors`. The first value is the default.
 const ERRORS: [(&str, Errors); 3] = [
@@ -61,6 +64,8 @@ pub(super) struct Step {
     pub(super) shapes: Vec<Shape>,
     /// The structure of the return type.
     pub(super) result: Shape,
+    /// The indices of the arguments whose final values are compared too.
+    pub(super) changed: Vec<usize>,
     /// The generators of the arguments. An [enumerable](Shape::is_enumerable) argument may have
     /// none.
     pub(super) inputs: Vec<Pair>,
@@ -136,8 +141,11 @@ impl Check {
         let first = reader.read(id, function, inputs)?;
 
         // Without arguments and operations, every generated script would be the same.
-        let has_one_script = first.arguments.is_empty() && operations.is_empty();
-        let default_cases = if has_one_script { 1 } else { DEFAULT_CASES };
+        let default_cases = match (first.arguments.len(), operations.len()) {
+            (0, 0) => 1,
+            (_, 0) => DEFAULT_INPUTS,
+            _ => DEFAULT_SEQUENCES,
+        };
 
         Ok(Self {
             header,
@@ -213,6 +221,7 @@ impl StepReader<'_> {
         // type that the check calls methods on, whose values stay in the runner.
         let result = Shape::of(&output, self.declarations, self.errors, self.object)?;
         Ok(Step {
+            changed: find_changed_arguments(&function, &shapes, self.object.is_some())?,
             id,
             function,
             shapes,

@@ -58,6 +58,13 @@ fn declare_types_of(step: &Step, types: &mut BTreeMap<String, String>) {
             types.insert(CONVERTER.wire_type(shape), declaration);
         }
     }
+
+    if !step.changed.is_empty() {
+        types.insert(
+            step.response_type(CONVERTER),
+            step.declare_outcome(CONVERTER),
+        );
+    }
 }
 
 /// Returns the signature of a step, with the types in which its values are sent between the judge
@@ -72,7 +79,7 @@ pub(super) fn signature(step: &Step, receiver: &str, converter: Converter<'_>) -
         inputs.push(format!("argument_{index}: {}", converter.wire_type(shape)));
     }
 
-    let output = converter.wire_type(&step.result);
+    let output = step.response_type(converter);
     format!("fn {}({}) -> {output}", step.id, inputs.join(", "))
 }
 

@@ -109,6 +109,10 @@ impl Shape {
         }
     }
 
+    pub(super) fn is_mutable_reference(&self) -> bool {
+        matches!(self, Self::Reference { is_mutable, .. } if *is_mutable)
+    }
+
     /// Returns whether the type is a `bool` or an enum without fields. An argument of such a type
     /// needs no generator, because the grader can list all its values.
     pub(super) fn is_enumerable(&self) -> bool {

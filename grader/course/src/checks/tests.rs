@@ -72,7 +72,12 @@ fn mistake_is_reported_at_its_place() {
     let stack = "#[operations] impl Opaque { fn pop(&mut self); }";
     let with_stack = |check: &str| format!("{check} {stack}");
 
-    let mistakes: [(&str, &str, &str); 14] = [
+    let mistakes: [(&str, &str, &str); 15] = [
+        (
+            "#[check(n = option::of(0..9))] fn f(n: Option<&mut u8>) {}",
+            "Option<&mut u8>",
+            "cannot be compared",
+        ),
         ("#[check] fn f(n: u8) {}", "n", "has no generator"),
         (
             "#[check(case = 3)] fn f() {}",

@@ -1,10 +1,8 @@
 //! Checks a property on a generated call, or on a constructor followed by random operations.
 //!
-//! Unlike `forall`, this module keeps the value tree of each step. Shrinking therefore gives only
-//! arguments that the generators could have given, such as lists that are still sorted.
+//! Unlike `forall`, this module knows the generator of each argument. Shrinking therefore gives
+//! only arguments that the generators could have given, such as lists that are still sorted.
 
-use proptest::strategy::{BoxedStrategy, Strategy, ValueTree};
-use proptest::test_runner::TestRunner;
 use runner::Protocol;
 use runner::panics::Panic;
 use runner::wire::Answer;
@@ -12,9 +10,11 @@ use runner::wire::Answer;
 use super::failure::Failure;
 use super::replaying::{Part, stale_verdict};
 use super::search::{BATCH, BatchOutcome, NOTHING_RAN};
-use super::shrinker::{self, StepTree};
+use super::shrinker;
 use super::{Case, Property, PropertyRunner, Verdict, Violation};
-use crate::calls::Calls;
+use crate::calls::{AuthorError, Call, Calls, Dice, Scripts, Signatures, Value};
+
+mod study;
 
 /// The number of scripts in a row that may be skipped because the reference panics.
 const MAX_SKIPPED: usize = 1000;
@@ -24,26 +24,13 @@ const MAX_SKIPPED: usize = 1000;
 /// pass by chance.
 const CONFIRMATIONS: usize = 16;
 
-/// The possible weights of an operation in a generated script. Each script gives every operation
-/// one of these weights at random. Uneven weights let state build up, in scripts that seldom or
-/// never call the operations that remove state.
-const WEIGHTS: [usize; 4] = [0, 1, 1, 4];
-
-/// A mistake of the check's author, for which there is no verdict.
-#[derive(Debug, thiserror::Error)]
-enum AuthorError {
-    #[error(
-        "the reference panics in `{call}`: {message}; correct it, narrow the generators, or write `reference_panics = skip`"
-    )]
-    Panics { call: String, message: String },
-    #[error("the reference panics on nearly all inputs; narrow the generators")]
-    AlwaysPanics,
-    #[error("the reference's own answer to `{0}` is not accepted; correct it, or the check")]
-    NotAccepted(String),
-    #[error(
-        "the reference's answer to `{0}` varies between runs; sort it if its order is free, or judge it with `accept`"
-    )]
-    Varies(String),
+/// The scripts of a check on which the reference does not panic.
+struct ValidScripts<'a> {
+    signatures: &'a Signatures<'a>,
+    scripts: Scripts<'a>,
+    skips_panics: bool,
+    /// Whether any script has been valid so far.
+    has_any: bool,
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
@@ -53,108 +40,130 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// A script counts against the submission only if the reference passes it.
     pub fn calls(
         &mut self,
-        calls: &Calls<L>,
+        calls: &Calls,
         property: &dyn Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
         match self.begin_part() {
-            Part::Search => match self.search_calls(calls, property) {
-                Ok(verdict) => verdict,
-                Err(error) => Verdict::Error(error.to_string()),
-            },
+            Part::Search => self.search_calls(calls, property),
             Part::Replay(script) => self.replay(&script, property),
             Part::Skip => Verdict::Passed,
             Part::Stale => stale_verdict(),
         }
     }
 
-    /// Runs `self.cases` random scripts, made of the calls that `calls` describes, until a script
-    /// violates `property`. Returns the verdict, or an error if the check itself is at fault.
-    fn search_calls(
-        &mut self,
-        calls: &Calls<L>,
-        property: Property<'_, L>,
-    ) -> Result<Verdict, AuthorError> {
-        let mut random = self.random();
-        let cases = self.cases as usize;
+    /// Runs scripts, made of the calls that `calls` describes, until one violates `property`.
+    fn search_calls(&mut self, calls: &Calls, property: Property<'_, L>) -> Verdict {
+        let signatures = &Signatures::new(&calls.functions);
+        let mut valid = self.plan_scripts(calls, signatures);
+        if self.study.is_some() {
+            self.study = Some(self.study_reference(&mut valid, property));
+            return Verdict::Passed;
+        }
 
         // Scripts are sent to the runner in batches, which saves round trips.
+        let cases = valid.scripts.minimum.max(self.cases as usize);
         for passed in (0..cases).step_by(BATCH) {
-            // Each element of `trees` is one script, as the proptest value tree of each step. A
-            // value tree holds the generated step, and can later simplify it for shrinking.
-            // `draw_valid` generates a script on which the reference does not panic.
-            let mut trees = Vec::new();
-            for _ in 0..BATCH.min(cases - passed) {
-                trees.push(self.draw_valid(calls, &mut random)?);
-            }
+            let wanted = BATCH.min(cases - passed);
+            let draw = || self.draw_valid(&mut valid);
+            let mut scripts: Vec<_> = std::iter::from_fn(draw).take(wanted).collect();
 
-            let batch: Vec<_> = trees.iter().map(|steps| script_of(steps)).collect();
+            let to_steps = |script: &Vec<Call>| signatures.to_steps(script);
+            let batch: Vec<_> = scripts.iter().map(to_steps).collect();
             match self.run_batch(&batch, property) {
+                BatchOutcome::Passed if batch.len() < wanted => break,
                 BatchOutcome::Passed => {}
                 BatchOutcome::Failed { index, failure } => {
                     let found_after = (passed + index + 1) as u32;
-                    let steps = trees.swap_remove(index);
-                    return self.conclude_calls(failure, steps, found_after, property);
+                    let script = scripts.swap_remove(index);
+                    return self.conclude_calls(failure, signatures, script, found_after, property);
                 }
-                BatchOutcome::NothingRan => return Ok(Verdict::Error(NOTHING_RAN.to_owned())),
+                BatchOutcome::NothingRan => return Verdict::Error(NOTHING_RAN.to_owned()),
             }
         }
-        Ok(Verdict::Passed)
+        Verdict::Passed
     }
 
-    /// Generates a script on which the reference does not panic, and returns the proptest value
-    /// trees of its steps.
-    fn draw_valid(
+    fn plan_scripts<'s>(
         &mut self,
-        calls: &Calls<L>,
-        random: &mut TestRunner,
-    ) -> Result<Vec<StepTree<L::Step>>, AuthorError> {
+        calls: &Calls,
+        signatures: &'s Signatures<'s>,
+    ) -> ValidScripts<'s> {
+        let cases = self.cases as usize;
+        let dice = Dice::new(&self.seed);
+        let mut reference = |script: &[Call]| self.list_results(signatures, script);
+        ValidScripts {
+            signatures,
+            scripts: Scripts::new(signatures, cases, calls.may_repeat, dice, &mut reference),
+            skips_panics: calls.skips_panics,
+            has_any: false,
+        }
+    }
+
+    /// Runs `script` on the reference, and returns the results of the calls before the first panic.
+    fn list_results(&mut self, signatures: &Signatures<'_>, script: &[Call]) -> Vec<Value> {
+        let answers = self.reference.run(&signatures.to_steps(script)).answers;
+
+        let mut results = Vec::new();
+        for (call, answer) in script.iter().zip(answers) {
+            if let Answer::Returned(response) = answer {
+                results.push(signatures.to_result(call, &Value::of(&response)));
+            }
+        }
+        results
+    }
+
+    /// Returns the next script on which the reference does not panic, or `None` if the generators
+    /// have no further scripts.
+    fn draw_valid(&mut self, valid: &mut ValidScripts<'_>) -> Option<Vec<Call>> {
+        let signatures = valid.signatures;
         for _ in 0..MAX_SKIPPED {
-            let mut steps = draw(calls, random);
-            let valid_steps = self.count_valid_steps(calls, &script_of(&steps))?;
-            if valid_steps > 0 {
-                steps.truncate(valid_steps);
-                return Ok(steps);
+            let mut reference = |script: &[Call]| self.list_results(signatures, script);
+            let mut script = match valid.scripts.draw(&mut reference) {
+                Some(script) => script,
+                None if valid.has_any => return None,
+                None => break,
+            };
+
+            let steps = signatures.to_steps(&script);
+            script.truncate(self.count_valid_steps(&steps, valid.skips_panics));
+            if !script.is_empty() {
+                valid.has_any = true;
+                return Some(script);
             }
         }
-        Err(AuthorError::AlwaysPanics)
+        AuthorError::AlwaysPanics.raise()
     }
 
-    /// Returns the number of leading steps of `script` that the reference completes. If the
-    /// constructor makes no object, only the constructor's step counts.
-    fn count_valid_steps(
-        &mut self,
-        calls: &Calls<L>,
-        script: &[L::Step],
-    ) -> Result<usize, AuthorError> {
+    /// Returns the number of leading steps of `script` that the reference completes. Unless
+    /// `skips_panics` is set, a panic of the reference ends the check.
+    fn count_valid_steps(&mut self, script: &[L::Step], skips_panics: bool) -> usize {
         let answers = self.reference.run(script).answers;
         for (index, answer) in answers.into_iter().enumerate() {
             match answer {
-                Answer::Returned(response) if (calls.is_refusal)(&response) => return Ok(1),
                 Answer::Returned(_) => {}
-                _ if calls.skips_panics => return Ok(index),
+                _ if skips_panics => return index,
                 Answer::Panicked(Panic { message, .. }) | Answer::Unavailable(message) => {
                     let call = script[index].to_string();
-                    return Err(AuthorError::Panics { call, message });
+                    AuthorError::ReferencePanics { call, message }.raise();
                 }
             }
         }
-        Ok(script.len())
+        script.len()
     }
 
-    /// Shrinks a failing script and returns its verdict. `steps` holds the proptest value tree of
-    /// each step, which can simplify the step's arguments. `found_after` is the number of scripts
+    /// Shrinks the failing `script` and returns its verdict. `found_after` is the number of scripts
     /// that were run up to the failure.
-    ///
-    /// Fails if the reference violates `property` on the same script, since the check is then at
-    /// fault.
     fn conclude_calls(
         &mut self,
         mut failure: Failure<L>,
-        steps: Vec<StepTree<L::Step>>,
+        signatures: &Signatures<'_>,
+        script: Vec<Call>,
         found_after: u32,
         property: Property<'_, L>,
-    ) -> Result<Verdict, AuthorError> {
-        self.confirm_with_reference(&failure.script, property)?;
+    ) -> Verdict {
+        for _ in 0..CONFIRMATIONS {
+            self.require_reference_passes(&failure.script, property);
+        }
 
         // Some faults, such as a step that does not compile, are reported without a script.
         let is_shrunk = self.shrinks && failure.fault.has_script();
@@ -172,71 +181,24 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 }
                 self.run_until_failure(script, property)
             };
-            failure = shrinker::shrink_trees(&mut run_if_valid, failure, steps, cases);
+            failure = shrinker::shrink_calls(&mut run_if_valid, failure, signatures, script, cases);
         }
-        Ok(self.report(&failure, is_shrunk, found_after, property))
+        self.report(&failure, is_shrunk, found_after, property)
     }
 
-    /// Runs `script` on the reference several times. If the reference ever violates the property,
-    /// the check is at fault, and the error says why.
-    fn confirm_with_reference(
-        &mut self,
-        script: &[L::Step],
-        property: Property<'_, L>,
-    ) -> Result<(), AuthorError> {
-        for _ in 0..CONFIRMATIONS {
-            let transcript = self.reference.run(script);
-            let Some(failure) = self.find_failure(script, transcript, property) else {
-                continue;
-            };
+    /// Runs `script` on the reference. If the reference violates the property, the check is at
+    /// fault, and ends with an error that says why.
+    fn require_reference_passes(&mut self, script: &[L::Step], property: Property<'_, L>) {
+        let transcript = self.reference.run(script);
+        let Some(failure) = self.find_failure(script, transcript, property) else {
+            return;
+        };
 
-            let blamed = failure.fault.step().and_then(|step| script.get(step));
-            let call = blamed.unwrap_or(&script[0]).to_string();
-            if failure.compared {
-                return Err(AuthorError::Varies(call));
-            }
-            return Err(AuthorError::NotAccepted(call));
+        let blamed = failure.fault.step().and_then(|step| script.get(step));
+        let call = blamed.unwrap_or(&script[0]).to_string();
+        if failure.compared {
+            AuthorError::Varies(call).raise();
         }
-        Ok(())
+        AuthorError::NotAccepted(call).raise();
     }
-}
-
-/// Generates a script: a step from `calls.first`, followed by a random number of steps from
-/// `calls.operations`.
-fn draw<L: Protocol>(calls: &Calls<L>, random: &mut TestRunner) -> Vec<StepTree<L::Step>> {
-    let mut steps = vec![draw_step(&calls.first, random)];
-    if calls.operations.is_empty() {
-        return steps;
-    }
-
-    // Each operation is listed as often as its weight. All weights may be 0, so this may repeat.
-    let mut weighted = Vec::new();
-    while weighted.is_empty() {
-        for operation in &calls.operations {
-            let weight = WEIGHTS[draw_below(WEIGHTS.len(), random)];
-            weighted.extend(std::iter::repeat_n(operation, weight));
-        }
-    }
-
-    for _ in 0..=draw_below(calls.length, random) {
-        let operation = weighted[draw_below(weighted.len(), random)];
-        steps.push(draw_step(operation, random));
-    }
-    steps
-}
-
-fn draw_step<S: std::fmt::Debug>(steps: &BoxedStrategy<S>, random: &mut TestRunner) -> StepTree<S> {
-    match steps.new_tree(random) {
-        Ok(tree) => tree,
-        Err(reason) => panic!("a generator's filter rejects too many values: {reason}"),
-    }
-}
-
-fn draw_below(end: usize, random: &mut TestRunner) -> usize {
-    let tree = (0..end).new_tree(random).expect("a range has no filter");
-    tree.current()
-}
-
-fn script_of<S: std::fmt::Debug>(steps: &[StepTree<S>]) -> Vec<S> {
-    steps.iter().map(ValueTree::current).collect()
 }

@@ -1,13 +1,14 @@
 //! Decides whether a run of a script has failed, and why.
 
 use std::any::Any;
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 use runner::Protocol;
 use runner::wire::Answer;
 
 use super::failure::{Failure, Fault};
 use super::{Case, Property, PropertyRunner, Violation};
+use crate::calls::AuthorError;
 use crate::subject::Transcript;
 
 /// The result of calling a property once.
@@ -111,6 +112,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let outcome = match catch_unwind(AssertUnwindSafe(|| property(&case))) {
             Ok(Ok(())) => Outcome::Holds,
             Ok(Err(violation)) => Outcome::Violated(violation),
+            Err(payload) if payload.is::<AuthorError>() => resume_unwind(payload),
             Err(payload) => Outcome::Panicked(panic_message(&*payload)),
         };
         Evaluation {
@@ -180,6 +182,8 @@ pub(super) fn panic_message(payload: &(dyn Any + Send)) -> String {
         text.clone()
     } else if let Some(text) = payload.downcast_ref::<&str>() {
         (*text).to_owned()
+    } else if let Some(error) = payload.downcast_ref::<AuthorError>() {
+        error.to_string()
     } else {
         "it panicked".to_owned()
     }

@@ -3,8 +3,8 @@
 //! Every subsequence of a script is valid, so the generating strategy is not needed. Effort is
 //! counted in runs rather than time, which keeps the result deterministic.
 
+mod calls;
 mod domain;
-mod trees;
 mod values;
 
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -16,8 +16,8 @@ use serde_json::Value;
 use super::failure::Failure;
 use crate::subject::Termination;
 use crate::timeouts::Hang;
+pub(super) use calls::shrink_calls;
 use domain::ArgumentDomain;
-pub(super) use trees::{StepTree, shrink_trees};
 
 /// The most runs that shrinking may spend on one counterexample.
 const MAX_RUNS: u32 = 400;
