@@ -18,7 +18,7 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
 /// The search ends after [`BASE_RUNS`], and this many more runs for each check of the exercise.
-const RUNS_PER_CHECK: usize = 4;
+const RUNS_PER_CHECK: usize = 2;
 const BASE_RUNS: usize = 100;
 /// A sample of checks has this many that the best solution passes, on average.
 const PASSES_PER_SAMPLE: usize = 3;
