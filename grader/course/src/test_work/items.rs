@@ -84,8 +84,10 @@ pub(super) struct Program {
 /// The starter's version of a file.
 #[derive(Clone, Default)]
 struct Shown {
-    /// The code and the comments, in the form that [`flatten`] gives to items.
+    /// The code, as [`flatten`] returns it. Empty if the file has a lexical error.
     code: String,
+    /// The code and the comments, as [`squeeze`] returns them.
+    text: String,
     /// The words of the code and the comments.
     words: BTreeSet<String>,
 }
@@ -144,7 +146,8 @@ impl Reader<'_> {
         let tokens = text.parse().unwrap_or_default();
         let words = text.split(|it: char| !it.is_alphanumeric() && it != '_');
         Some(Shown {
-            code: format!("{} {}", flatten(tokens), squeeze(&text)),
+            code: flatten(tokens),
+            text: squeeze(&text),
             words: words.map(str::to_owned).collect(),
         })
     }
@@ -218,8 +221,8 @@ impl Reader<'_> {
         } else if is_asked_for && !(self.is_published)(&module.file) {
             // Students create this file, so the starter gives none of its code.
             shown.map(|shown| Shown {
-                code: String::new(),
-                ..shown.clone()
+                words: shown.words.clone(),
+                ..Shown::default()
             })
         } else {
             None
@@ -257,6 +260,15 @@ impl Reader<'_> {
 }
 
 impl Shown {
+    /// Returns whether the starter has an item with this flattened `code`, even in a comment.
+    fn has_item(&self, code: &str) -> bool {
+        // Squeezing also hides a change inside a string, so it serves only to search the comments.
+        let squeezed = squeeze(code);
+        let is_commented_out =
+            self.text.contains(&squeezed) && !squeeze(&self.code).contains(&squeezed);
+        self.code.contains(code) || is_commented_out
+    }
+
     /// Returns whether the starter asks students for the reference's `module`, called `name`. It
     /// does if it mentions an item of the module other than a test, or the name of a module without
     /// tests.
@@ -282,7 +294,7 @@ impl Entry {
         // Courses also write `#[cfg(test)]` on the student's code, to silence warnings.
         let is_given = shown.is_none_or(|shown| {
             let is_helper = code.starts_with("#[cfg(test)]") && !shown.words.contains(&name);
-            is_helper || shown.code.contains(&code)
+            is_helper || shown.has_item(&code)
         });
 
         Self {

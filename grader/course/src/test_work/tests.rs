@@ -53,6 +53,13 @@ fn every_kind_of_added_item_is_private() {
 }
 
 #[test]
+fn a_change_of_white_space_in_a_string_is_work() {
+    let (_, items) = divide("const S: &str = \"a,b\";", "const S: &str = \"a, b\";");
+
+    assert_eq!(items, ["const S"]);
+}
+
+#[test]
 fn added_tests_and_their_helpers_are_no_work() {
     for added in [
         "#[tokio::test] async fn more() {}",

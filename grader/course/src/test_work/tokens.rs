@@ -22,7 +22,9 @@ pub(super) fn flatten(code: TokenStream) -> String {
     let mut text = String::new();
     for token in code {
         let TokenTree::Group(group) = token else {
-            text += &squeeze(&token.to_string());
+            if !matches!(&token, TokenTree::Punct(punct) if punct.as_char() == ',') {
+                text += &token.to_string();
+            }
             continue;
         };
 
@@ -44,8 +46,8 @@ pub(super) fn flatten(code: TokenStream) -> String {
     text
 }
 
-/// Returns `text` without white space, commas and `//`. Code that is commented out then looks like
-/// the result of [`flatten`].
+/// Returns `text` without white space, commas and `//`, so that code can be compared with code that
+/// is commented out.
 pub(super) fn squeeze(text: &str) -> String {
     let mut squeezed = text.replace("//", "");
     squeezed.retain(|character| !character.is_whitespace() && character != ',');
