@@ -101,15 +101,22 @@ fn the_students_code_is_graded_with_the_courses_tests() {
     );
     assert!(!partial.0.to_string().contains(SENTINEL));
 
-    // The starter completes an upload of one file.
+    // The starter completes an upload of loose files. A compiler error costs only its own program.
     let unfinished = format!("\n\nfn vowels(_: &str) -> usize {{ todo!() }}\n{VOWEL_TESTS}");
-    example.write("upload", &[("vowels.rs", &unfinished)]);
+    let broken = format!("{SQUARE}fn wrong() -> u8 {{ true }}");
+    example.write(
+        "upload",
+        &[("vowels.rs", &unfinished), ("area.rs", &broken)],
+    );
     let card = example.card("upload");
     assert_eq!(card.checks()["tests::counts"].0, "failed");
     let location = &card.check("spec/tests::counts")["reason"]["location"];
     assert_eq!(location["file"], "tests/vowels.rs");
     assert_eq!(location["line"], 3);
     assert_eq!(card.checks()["squares"].0, "not_compiled");
+    let location = &card.check("spec/squares")["reason"]["location"];
+    assert_eq!(location["file"], "tests/shapes/area.rs");
+    assert_eq!(location["line"], 2);
 }
 
 #[test]

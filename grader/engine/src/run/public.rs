@@ -226,7 +226,15 @@ impl Testing<'_> {
 
         let program = match &self.tests.programs[&index] {
             Ok(program) => program,
-            Err(error) => return self.settled(test, Verdict::NotCompiled, &error.to_string()),
+            Err(error) => {
+                let mut lookup = self.settled(test, Verdict::NotCompiled, &error.to_string());
+                if let Lookup::Settled(run) = &mut lookup
+                    && !test.is_secret
+                {
+                    run.record.reason = self.explain_error_in_work(error).map(Box::new);
+                }
+                return lookup;
+            }
         };
         match program.missing(&test.name) {
             Some(reason) => self.settled(test, Verdict::NotCompiled, &reason),

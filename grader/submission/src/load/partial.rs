@@ -437,7 +437,11 @@ fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place], exerc
         let is_loaded = file.has_full_path && sources.uploaded_as.contains_key(name);
         let is_other_target =
             is_outside_build(&file.path, exercise) || file.path.starts_with("src/bin/");
-        if is_loaded || is_other_target {
+
+        // An upload of the folder `tests` has the course's other tests beside the student's work.
+        let is_beside_work = !exercise.tests.work_files.is_empty()
+            && file.surroundings.iter().any(|folder| folder == "tests");
+        if is_loaded || is_other_target || is_beside_work {
             continue;
         }
 

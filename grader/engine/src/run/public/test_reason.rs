@@ -6,6 +6,7 @@ use super::Testing;
 use super::execution::{Execution, Fault};
 use super::printed::clip;
 use crate::run::reasons;
+use moulinette_compile::rustc::NotCompiled;
 use moulinette_compile::{harness, units};
 use moulinette_model::locale::msg;
 use moulinette_model::reason::{Location, Reason};
@@ -20,6 +21,30 @@ const DOCTEST_START: &str = "#![allow(unused)]";
 const DOCTEST_MAIN: &str = "fn main() {";
 
 impl Testing<'_> {
+    /// Returns the reason why a test program does not compile, if the `error` is in the code that
+    /// the student has written in a test file.
+    pub(super) fn explain_error_in_work(&self, error: &NotCompiled) -> Option<Reason> {
+        let alias = harness::alias(self.tests.admitted.sources());
+        let NotCompiled::FirstError(error) = error else {
+            return None;
+        };
+
+        let is_course_file = self.context.package.suite.files.contains_key(&error.file);
+        let is_own_module = self.own_files.contains(&error.file) && !is_course_file;
+        if !is_own_module && !units::is_submitted_work(&error.file, &alias) {
+            return None;
+        }
+
+        let message = units::clean(&error.message, &alias);
+        Some(Reason {
+            location: Some(Location {
+                file: units::clean(&error.file, &alias),
+                line: error.line,
+            }),
+            ..Reason::new(msg!("expected-compiles"), message.into())
+        })
+    }
+
     /// Returns the reason why the test that `execution` ran has failed. `root` is the folder that
     /// the test was compiled in.
     pub(super) fn explain_test(&self, execution: &Execution, root: &Path) -> Option<Reason> {
