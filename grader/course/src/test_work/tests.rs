@@ -98,7 +98,7 @@ fn given_code_is_the_courses_only_if_the_work_does_not_build_on_it() {
 #[test]
 fn tests_keep_their_lines_and_the_imports_that_they_need() {
     let starter = format!("fn double(n: ???) {{\n// {CHECK}\n// {TEST}");
-    let reference = format!("use lab::{{a, b}};\r\nfn double() {{ a }}\n\n{CHECK}\n{TEST}");
+    let reference = format!("use lab::{{b, c}};\r\nfn double() {{ c }}\n\n{CHECK}\n{TEST}");
 
     let (tests, items) = divide(&starter, &reference.replace("(1)", "(b)"));
 
