@@ -8,6 +8,7 @@ use crate::verify::lazy::Best;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::listing::TargetKind;
+use moulinette_course::suite::Test;
 use moulinette_model::ids::CheckId;
 
 /// The numbers of an exercise's tests, and the other results of its trial that the summary shows.
@@ -21,7 +22,7 @@ pub(super) struct Counts {
     pub(super) secret_cases: usize,
     /// The number of tests that are not graded because they have `#[ignore]`.
     pub(super) ignored: usize,
-    /// The number of graded tests in `src/`.
+    /// The number of graded tests in `src/` that are not secret.
     pub(super) unit_tests: usize,
     /// The number of checks that the starter passes, or `None` if the starter does not compile.
     pub(super) starter_passes: Option<usize>,
@@ -29,6 +30,9 @@ pub(super) struct Counts {
     pub(super) passed_by_starter: BTreeSet<CheckId>,
     /// Whether the starter fails a test or a case that is no unit test.
     pub(super) has_work_without_unit_tests: bool,
+    /// Whether students write code in test files, and the starter also fails a test of another test
+    /// program.
+    pub(super) has_work_in_and_outside_tests: bool,
     /// The tests that need an item which students cannot know of.
     pub(super) unknown_items: UnknownItems,
     /// The wholly lazy solution with the highest mark, if the exercise has any.
@@ -72,7 +76,7 @@ impl Counts {
             };
             cargo_tests += 1;
             if matches!(programs[program].kind, TargetKind::Lib | TargetKind::Bin) {
-                unit_tests += 1;
+                unit_tests += usize::from(!test.is_secret);
             } else {
                 has_work_without_unit_tests |= is_work(&test.id);
             }
@@ -85,6 +89,14 @@ impl Counts {
         let ignored = listed - cargo_tests - skipped.count();
 
         let cases = suite.graded_cases().count();
+
+        let is_beside_work = |test: &&Test| {
+            let target = test.program.and_then(|it| suite.target(&programs[it]));
+            target.is_some_and(|target| suite.work_roots.contains(&target.path))
+        };
+        let mut other_tests = suite.tests.iter().filter(|test| !is_beside_work(test));
+        let has_work_in_and_outside_tests =
+            !suite.work_roots.is_empty() && other_tests.any(|test| is_work(&test.id));
 
         let places = suite.places();
         let mut groups = Vec::from_iter(suite.groups());
@@ -101,6 +113,7 @@ impl Counts {
             starter_passes: passed.map(BTreeSet::len),
             passed_by_starter,
             has_work_without_unit_tests,
+            has_work_in_and_outside_tests,
             unknown_items: UnknownItems::new(),
             lazy: None,
             unlisted_warning: suite.describe_unlisted(course, &package.exercise.id),

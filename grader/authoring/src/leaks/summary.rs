@@ -208,8 +208,7 @@ fn describe_work(suite: &Suite) -> Vec<String> {
 
     if !lines.is_empty() {
         let heading = "private, since it is the students' work; they get these files with the \
-                       starter's code and the graded tests (if it is a helper of the tests, move \
-                       it into a test module, or add its file to `data` under `[tests]`):";
+                       starter's code and the graded tests:";
         lines.insert(0, heading.to_owned());
     }
     lines

@@ -33,6 +33,7 @@ pub(super) fn add(starter: &mut Texts, suite: &Suite) {
         let tests = ProgramTests {
             listed,
             is_withheld: find_withheld(suite, listed),
+            has_secret_tests: records_of(suite, listed).any(|(_, it)| suite.is_secret(it)),
             cfg: crate_code::cfg(suite),
         };
         tests.add_items(starter, &target.path);
@@ -44,11 +45,7 @@ pub(super) fn add(starter: &mut Texts, suite: &Suite) {
 /// secret or skipped. A skipped test may not compile, or may be an exercise in repairing a test.
 fn find_withheld<'s>(suite: &'s Suite, listed: &Listed) -> BTreeMap<&'s str, bool> {
     let mut is_withheld = BTreeMap::new();
-    for (index, other) in suite.listing.programs.iter().enumerate() {
-        if suite.target(other) != suite.target(listed) || other.kind != listed.kind {
-            continue;
-        }
-
+    for (index, other) in records_of(suite, listed) {
         for name in &other.tests {
             let mut tests = suite.tests.iter();
             let is_graded = tests.any(|test| test.program == Some(index) && test.name == *name);
@@ -59,11 +56,20 @@ fn find_withheld<'s>(suite: &'s Suite, listed: &Listed) -> BTreeMap<&'s str, boo
     is_withheld
 }
 
+/// Returns the records of the listing that have the target of `listed`, with their indices. A
+/// target has two records if only some of its tests are secret.
+fn records_of<'s>(suite: &'s Suite, listed: &Listed) -> impl Iterator<Item = (usize, &'s Listed)> {
+    let records = suite.listing.programs.iter().enumerate();
+    records.filter(|(_, other)| other.kind == listed.kind && other.target == listed.target)
+}
+
 /// The unit tests of one library or program.
 struct ProgramTests<'a> {
     listed: &'a Listed,
     /// For the path of each test, whether the test is left out.
     is_withheld: BTreeMap<&'a str, bool>,
+    /// Whether the target also has secret tests, whose names a handout lacks.
+    has_secret_tests: bool,
     cfg: Cfg,
 }
 
@@ -146,12 +152,17 @@ impl ProgramTests<'_> {
         restored
     }
 
-    /// Returns whether all tests whose path ends with `tail` are withheld, and there is such a test.
+    /// Returns whether students get none of the tests of the function whose path ends with `tail`.
     fn is_withheld(&self, tail: &str) -> bool {
-        let ending = format!("::{tail}");
+        // A parameterized function becomes a module of tests.
+        let segments = format!("::{tail}::");
         let mut tests = self.is_withheld.clone();
-        tests.retain(|test, _| *test == tail || test.ends_with(&ending));
-        !tests.is_empty() && tests.into_values().all(|is_withheld| is_withheld)
+        tests.retain(|test, _| format!("::{test}::").contains(&segments));
+
+        if tests.is_empty() {
+            return self.has_secret_tests;
+        }
+        tests.into_values().all(|is_withheld| is_withheld)
     }
 }
 
