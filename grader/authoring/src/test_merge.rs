@@ -89,6 +89,12 @@ impl Versions<'_> {
         own_tests.retain(|item| is_test_code || is_test_item(item));
 
         let mut patches = Vec::new();
+        let mut taken_names = self.bound_names(own);
+        if self.rules.is_starter {
+            let outdated = self.remove_outdated_imports(&own_tests, given, &mut patches);
+            taken_names.retain(|name| !outdated.contains(name));
+        }
+
         let mut at_start = Vec::new();
         let mut at_end = Vec::new();
         for item in &given.items {
@@ -107,7 +113,7 @@ impl Versions<'_> {
 
             let code = self.given.code(item);
             if item.keyword == "use" {
-                let new_imports = imports::missing(code, &self.bound_names(own));
+                let new_imports = imports::missing(code, &taken_names);
                 let place = if is_test_code {
                     &mut at_start
                 } else {
@@ -131,6 +137,31 @@ impl Versions<'_> {
         self.insert_at_start(own, &at_start, &mut patches);
         patches.extend(self.insert_at_end(own, &at_end));
         patches
+    }
+
+    /// Removes each import in `own_tests` whose name the module `given` imports from another path,
+    /// as when the solution's tests use tokio's `mpsc` in place of the standard one. Returns the
+    /// names of the removed imports.
+    fn remove_outdated_imports(
+        &self,
+        own_tests: &[&Item],
+        given: &Module,
+        patches: &mut Vec<Patch>,
+    ) -> BTreeSet<String> {
+        let given_uses = given.items.iter().filter(|item| item.keyword == "use");
+        let given_uses: Vec<&str> = given_uses.map(|item| self.given.code(item)).collect();
+
+        let mut removed = BTreeSet::new();
+        for item in own_tests.iter().filter(|item| item.keyword == "use") {
+            let code = self.own.code(item);
+            let outdated = imports::conflicting_names(code, &given_uses);
+            if !outdated.is_empty() {
+                let remaining = imports::missing(code, &outdated);
+                patches.push((item.bytes.clone(), remaining.join(" ")));
+                removed.extend(outdated);
+            }
+        }
+        removed
     }
 
     /// Returns the item of the module `own` that corresponds to `item` of the module `given`.

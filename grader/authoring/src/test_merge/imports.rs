@@ -16,11 +16,24 @@ struct Import {
 
 /// Returns the names that the `use` item `code` binds.
 pub(super) fn bound_names(code: &str) -> Vec<String> {
-    let Ok(item) = syn::parse_str::<ItemUse>(code) else {
-        return Vec::new();
-    };
-    let imports = flatten("", &item.tree);
-    imports.into_iter().map(|import| import.name).collect()
+    let imports = read(code).into_iter();
+    imports.map(|import| import.name).collect()
+}
+
+/// Returns the names that the `use` item `code` binds, and that the `use` items in `others` import
+/// only from another path.
+pub(super) fn conflicting_names(code: &str, others: &[&str]) -> BTreeSet<String> {
+    let others: Vec<Import> = others.iter().flat_map(|other| read(other)).collect();
+
+    let mut names = BTreeSet::new();
+    for import in read(code) {
+        let has_same_name = others.iter().any(|other| other.name == import.name);
+        let has_same_path = others.iter().any(|other| other.path == import.path);
+        if has_same_name && !has_same_path {
+            names.insert(import.name);
+        }
+    }
+    names
 }
 
 /// Returns `use` items for the imports in the `use` item `code` whose names are not `taken`.
@@ -40,6 +53,14 @@ pub(super) fn missing(code: &str, taken: &BTreeSet<String>) -> Vec<String> {
     let start = &code[..bytes(&item.tree).start];
     let write = |import: Import| format!("{start}{};", import.path);
     imports.into_iter().map(write).collect()
+}
+
+/// Lists the imports of the `use` item `code`. Invalid code has none.
+fn read(code: &str) -> Vec<Import> {
+    match syn::parse_str::<ItemUse>(code) {
+        Ok(item) => flatten("", &item.tree),
+        Err(_) => Vec::new(),
+    }
 }
 
 /// Lists the imports of `tree`. `prefix` is the path before `tree`, which is empty or ends with

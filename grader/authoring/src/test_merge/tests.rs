@@ -53,6 +53,16 @@ fn outdated_tests_of_a_starter_are_replaced() {
 }
 
 #[test]
+fn outdated_imports_of_a_starter_are_replaced() {
+    let own = "#[cfg(test)] mod tests { use std::sync::{Arc, mpsc}; }";
+    let given = "#[cfg(test)] mod tests { use tokio::sync::mpsc; }";
+
+    let expected = "#[cfg(test)] mod tests { use tokio::sync::mpsc;\n    use std::sync::Arc; }";
+    assert_eq!(merge(own, given, true), expected);
+    assert_eq!(merge(own, given, false), own);
+}
+
+#[test]
 fn a_syntax_error_in_a_test_is_left_to_the_student() {
     let broken = "#[test] fn t() { let = 1; }";
 
