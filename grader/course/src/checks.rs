@@ -45,7 +45,6 @@ mod function;
 mod helpers;
 mod judge;
 mod operations;
-mod outcome;
 mod parse;
 mod protocol;
 mod settings;

@@ -8,12 +8,14 @@ use super::Mistake;
 use super::declarations::Declarations;
 use super::function::Function;
 use super::operations::Operations;
-use super::outcome::find_changed_arguments;
 use super::settings::{Pair, Settings};
 use super::shape::{Errors, Shape};
 use super::syntax::find_attribute;
 use crate::discovery::Header;
 use moulinette_model::ids::CheckId;
+use outcome::find_changed_arguments;
+
+mod outcome;
 
 /// The number of inputs of a single call, unless the check sets `cases`.
 const DEFAULT_INPUTS: u32 = 1000;

@@ -5,11 +5,11 @@
 
 use syn::Type;
 
-use super::Mistake;
-use super::check::Step;
-use super::convert::Converter;
-use super::function::Function;
-use super::shape::Shape;
+use super::Step;
+use crate::checks::Mistake;
+use crate::checks::convert::Converter;
+use crate::checks::function::Function;
+use crate::checks::shape::Shape;
 
 /// Returns the indices of the arguments of `function` whose final values are compared. `shapes`
 /// describes the types of the arguments. `has_object` says whether the function is a constructor or
@@ -54,7 +54,7 @@ pub(super) fn find_changed_arguments(
 
 impl Step {
     /// Returns the type in which the step's response is sent.
-    pub(super) fn response_type(&self, converter: Converter<'_>) -> String {
+    pub(in crate::checks) fn response_type(&self, converter: Converter<'_>) -> String {
         if self.changed.is_empty() {
             return converter.wire_type(&self.result);
         }
@@ -62,7 +62,7 @@ impl Step {
     }
 
     /// Returns the name of the outcome's field for the returned value.
-    pub(super) fn result_field(&self) -> String {
+    pub(in crate::checks) fn result_field(&self) -> String {
         let mut name = "returned".to_owned();
         while self.arguments.iter().any(|argument| argument.name == name) {
             name.push('_');
@@ -71,7 +71,7 @@ impl Step {
     }
 
     /// Returns whether the step returns `()`, or only the object that stays in the runner.
-    pub(super) fn returns_nothing(&self) -> bool {
+    pub(in crate::checks) fn returns_nothing(&self) -> bool {
         match self.result.referent() {
             Shape::Tuple(elements) => elements.is_empty(),
             other => matches!(other, Shape::Object),
@@ -80,7 +80,7 @@ impl Step {
 
     /// Returns the protocol's declaration of the outcome. Reports show an outcome as
     /// `values = [1, 2]`, or with a result as `true, with values = [1, 2]`.
-    pub(super) fn declare_outcome(&self, converter: Converter<'_>) -> String {
+    pub(in crate::checks) fn declare_outcome(&self, converter: Converter<'_>) -> String {
         let result_field = self.result_field();
         let result_type = converter.wire_type(&self.result);
         let mut fields = format!("    pub {result_field}: {result_type},\n");
