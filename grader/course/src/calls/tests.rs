@@ -1,12 +1,14 @@
+//! Tests of finding the functions that a check calls.
+
 use super::*;
 
 const LIBRARY: &str = "
-    pub fn unique(values: &[u32]) -> Vec<u32> { todo!() }
-    pub fn sum(values: &[u32]) -> u32 { todo!() }
-    pub fn parse(text: &str) -> Option<Stack> { todo!() }
+    pub fn unique(values: &[u32]) -> Vec<u32> {}
+    pub fn sum(values: &[u32]) -> u32 {}
+    pub fn parse(text: &str) -> Option<Stack> {}
     pub struct Stack;
     impl Stack {
-        pub fn new() -> Self { todo!() }
+        pub fn new() -> Self {}
         pub fn push(&mut self, value: u32) {}
         pub fn len(&self) -> usize { 0 }
     }
