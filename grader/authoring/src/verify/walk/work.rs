@@ -115,8 +115,8 @@ fn with_tests_of(code: &str, given: &str, package: &Package) -> String {
     merge.apply(&code, given)
 }
 
-/// Adds to the student's manifest the crates, features and targets that only the solution declares.
-/// The crates for tests are not added, since `init` must provide those.
+/// Adds to the student's manifest the crates, features, targets and profiles that only the solution
+/// declares. The crates for tests are not added, since `init` must provide those crates.
 fn complete_manifest(files: &mut Files, course: &Course, package: &Package) {
     let id = &package.exercise.id;
     let path = format!("{id}/{}", manifest::FILE);
@@ -138,6 +138,8 @@ fn complete_manifest(files: &mut Files, course: &Course, package: &Package) {
         });
         matches!(needed.kind, DependencyKind::Normal | DependencyKind::Build) && !is_declared
     });
+
+    let profiles = solution.contents.excerpt(&["profile"]);
 
     // The path crates that `init` wrote stay as they are.
     let locate = |crate_folder: &str| match crate_folder.strip_prefix(&folder) {
@@ -161,5 +163,21 @@ fn complete_manifest(files: &mut Files, course: &Course, package: &Package) {
     if own.targets(TargetList::Programs).is_empty() {
         own.copy_targets(TargetList::Programs, &added);
     }
+
+    // Cargo reads profiles only from the root of a workspace.
+    if own.is_workspace() {
+        copy_profiles(&profiles, &mut own);
+    } else if let Some(bytes) = files.get_mut(manifest::FILE) {
+        let mut root = Manifest::parse_or_empty(bytes);
+        copy_profiles(&profiles, &mut root);
+        *bytes = root.into_text().into_bytes();
+    }
     files.insert(path, own.into_text().into_bytes());
+}
+
+/// Gives `root` the profiles of the `solution`. A task may be to turn off `overflow-checks`.
+fn copy_profiles(solution: &Manifest, root: &mut Manifest) {
+    for (name, profile) in solution.copy_table(&["profile"]).unwrap_or_default() {
+        root.section("profile").insert(name, profile);
+    }
 }
