@@ -99,3 +99,16 @@ fn full_marks_for_an_empty_main_must_be_accepted() {
     assert_has(&report, &["accepts \"lazy/gone\", but there is no such"]);
     assert!(!report.contains("accepts \"lazy-work"), "{report}");
 }
+
+#[test]
+fn full_marks_without_any_call_must_be_accepted() {
+    let library = "pub fn double(n: u8) -> u8 { n * 2 }";
+    let test = "#[test] fn exists() { let _: fn(u8) -> u8 = lists::double; }";
+    let example = course("", &[("src/lib.rs", library), ("tests/all.rs", test)]);
+    example.write("course/templates/lists", &[("src/lib.rs", "")]);
+
+    let report = example.run("verify --case lazy").expect(1).stdout;
+
+    assert_eq!(warnings(&report), ["lazy/double"]);
+    assert_has(&report, &["lazy work gets full marks"]);
+}

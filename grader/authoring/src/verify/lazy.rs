@@ -175,12 +175,9 @@ async fn describe_best(
     let criteria = subject.package.rubric.criteria();
     let has_hand_marks = criteria.iter().any(|it| it.manual && !it.bonus);
 
-    // If no check calls a lazy body, the points are for work that a lazy solution only has because
-    // it is derived from the reference, such as types, macros and signatures.
-    let is_due_to_bodies = !together.bodies.is_empty();
     Ok(Best {
         mark,
-        has_full_marks: mark.number() >= 100.0 && is_due_to_bodies && !has_hand_marks,
+        has_full_marks: mark.number() >= 100.0 && !has_hand_marks,
         bodies: solution::describe(&subject.functions, &together.bodies),
     })
 }
