@@ -54,7 +54,7 @@ pub struct RunOptions {
     pub is_reference: bool,
     /// Environment variables for the submission's runner and bench.
     pub env: Vec<(OsString, OsString)>,
-    /// The receiver of the markers that instrumented code leaves.
+    /// The receiver of the stamps that instrumented code leaves.
     pub trace: Option<trace::Trace>,
 }
 

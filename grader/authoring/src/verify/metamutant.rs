@@ -44,7 +44,7 @@ pub(super) struct Metamutant<'r> {
     base: &'r Sources,
     /// The function bodies that each variant changes, by the variant's number.
     changes: BTreeMap<usize, Vec<Change>>,
-    /// Whether each changed function leaves a marker when it is called.
+    /// Whether each changed function leaves a stamp when it is called.
     is_traced: bool,
 }
 
@@ -82,7 +82,7 @@ impl<'r> Metamutant<'r> {
     }
 
     /// Combines `base` with the variants that `changes` describes by number. When a changed
-    /// function is called, it leaves a [marker](moulinette_engine::run::trace) with the number of
+    /// function is called, it leaves a [stamp](moulinette_engine::run::trace) with the number of
     /// one of the variants that change it.
     pub(super) fn traced(base: &'r Sources, changes: BTreeMap<usize, Vec<Change>>) -> Self {
         Self {

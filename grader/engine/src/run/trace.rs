@@ -1,8 +1,8 @@
-//! Collects the markers by which instrumented code shows which of its parts have run.
+//! Collects the stamps by which instrumented code shows which of its parts have run.
 //!
 //! A check can write only to its own folder, and its output is part of its result. So the code
-//! creates an empty file in that folder, whose name is [`MARKER_PREFIX`] followed by a number.
-//! Only `verify` instruments code in this way, and no mark depends on a marker.
+//! creates an empty file in that folder, whose name is [`STAMP_PREFIX`] followed by a number.
+//! Only `verify` instruments code in this way, and no mark depends on a stamp.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -10,28 +10,28 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use fs_err as fs;
 
-/// The start of the name of a marker file.
-pub const MARKER_PREFIX: &str = ".moulinette-marker-";
+/// The start of the name of a stamp file.
+pub const STAMP_PREFIX: &str = ".moulinette-stamp-";
 
-/// The numbers of the markers that tests, cases and hidden checks have left. Clones share the
+/// The numbers of the stamps that tests, cases and hidden checks have left. Clones share the
 /// numbers.
 #[derive(Debug, Clone, Default)]
 pub struct Trace(Arc<Mutex<BTreeSet<usize>>>);
 
 impl Trace {
-    /// Adds the markers in the `folder` of a finished check.
+    /// Adds the stamps in the `folder` of a finished check.
     pub(super) fn collect(&self, folder: &Path) {
         let mut numbers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
             let name = entry.file_name();
-            if let Some(digits) = name.to_string_lossy().strip_prefix(MARKER_PREFIX) {
+            if let Some(digits) = name.to_string_lossy().strip_prefix(STAMP_PREFIX) {
                 numbers.extend(digits.parse::<usize>());
             }
         }
     }
 
     /// Returns the numbers that were collected so far.
-    pub fn markers(&self) -> BTreeSet<usize> {
+    pub fn stamps(&self) -> BTreeSet<usize> {
         let numbers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         numbers.clone()
     }

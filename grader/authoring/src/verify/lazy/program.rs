@@ -116,10 +116,10 @@ impl Program {
         let scope = Scope::Only(vec![check.clone()]);
         let results = build.run_checks(&scope, &options).await?;
 
-        let markers = trace.markers().into_iter();
+        let stamps = trace.stamps().into_iter();
         let mut run = Run {
             verdict: Verdict::NotRun,
-            calls: markers.map(|version| version / MAX_BODIES).collect(),
+            calls: stamps.map(|version| version / MAX_BODIES).collect(),
             ample_limit: Limit::Full,
         };
         if let RunResults::Graded { checks, .. } = results

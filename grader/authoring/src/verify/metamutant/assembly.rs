@@ -16,7 +16,7 @@ use std::ops::Range;
 
 use super::{Change, VERSION};
 use crate::verify::outline::{Body, Output};
-use moulinette_engine::run::trace::MARKER_PREFIX;
+use moulinette_engine::run::trace::STAMP_PREFIX;
 
 const SELECTOR: &str = include_str!("selector.rs.in");
 const TRACE: &str = include_str!("trace.rs.in");
@@ -39,7 +39,7 @@ pub(super) struct Assembly {
 impl Assembly {
     /// Adds the `changes`, which are sorted by position, to the text `base`. `module` is the name
     /// for the code that selects among them. With `is_traced`, each changed function leaves a
-    /// marker when it is called.
+    /// stamp when it is called.
     pub(super) fn new(
         base: &str,
         changes: &[VersionChange<'_>],
@@ -158,5 +158,5 @@ fn selector(functions: &[Alternatives<'_>], module: &str, is_traced: bool) -> St
         .replace("$COUNT", &functions.len().to_string())
         .replace("$VERSIONS", &versions)
         .replace("$VARIABLE", VERSION)
-        .replace("$MARKER", MARKER_PREFIX)
+        .replace("$STAMP", STAMP_PREFIX)
 }
