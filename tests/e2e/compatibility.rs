@@ -123,6 +123,22 @@ fn a_recorded_scorecard_is_read_without_loss() {
 }
 
 #[test]
+fn a_recorded_class_is_not_scored_with_a_renamed_check() {
+    for (_, site) in versions_with("class/marks") {
+        let path = site.path().join("course/exercises/example/checks.rs");
+        let checks = fs::read_to_string(&path).unwrap();
+        fs::write(path, checks.replacen("\nfn ", "\nfn renamed_", 1)).unwrap();
+
+        let mut command = command();
+        command.args(["rescore", "class", "--course", "course"]);
+        command.current_dir(&site);
+
+        let error = finish(command).expect(2).stderr;
+        assert!(error.contains("graded with other checks"), "{error}");
+    }
+}
+
+#[test]
 fn a_recorded_class_is_scored_again_with_the_same_grades() {
     for (version, site) in versions_with("class/marks") {
         let grades = site.path().join("class/grades.csv");

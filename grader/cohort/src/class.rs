@@ -23,6 +23,7 @@ use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
 mod error;
+mod same_checks;
 mod upgrade;
 
 pub(super) use error::{ClassError, ResultsError};

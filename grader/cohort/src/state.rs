@@ -14,6 +14,7 @@ use super::rubrics::Rubrics;
 use super::storage::Format;
 use super::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
+use moulinette_course::checks;
 use moulinette_engine::grade::Grader;
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
@@ -153,6 +154,14 @@ pub struct Settings {
     pub grader: String,
     /// The version of the compiler.
     pub toolchain: String,
+    /// The [version](checks::EXPANSION_VERSION) of the code that was generated from `checks.rs`.
+    /// It is 0 in a class of 1.1, and then left out, since the names of results depend on it.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub(crate) expansion: u32,
+}
+
+fn is_zero(number: &u32) -> bool {
+    *number == 0
 }
 
 impl ClassState {
@@ -210,6 +219,7 @@ impl Settings {
             exercises,
             grader: format!("{:.16}-{}", grader.env.engine_digest, grader.env.kit.key()),
             toolchain: toolchain.unwrap_or_default().to_owned(),
+            expansion: checks::EXPANSION_VERSION,
         }
     }
 

@@ -56,6 +56,10 @@ mod workload;
 pub use compiler_error::{CompilerError, Highlight};
 pub(crate) use step_code::step_code;
 
+/// The version of the generated code. Raise it in a release that generates other code from the
+/// same `checks.rs`, so that the classes of earlier releases can still be scored again.
+pub const EXPANSION_VERSION: u32 = 2;
+
 /// Returns the path of an exercise's `checks.rs`, relative to the root of the course.
 pub fn path(id: &ExerciseId) -> String {
     format!("exercises/{id}/checks.rs")

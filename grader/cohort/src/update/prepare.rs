@@ -36,7 +36,7 @@ impl Update {
             renumbering::check(saved, &self.class.state, self.confirmed)
                 .map_err(UpdateError::from)?;
         }
-        self.require_same_checks(catalog)?;
+        self.require_same_checks(course, catalog)?;
 
         // Remove the exercises that are no longer assigned. Then fail if an exercise is in several
         // assignments with different due dates, and no assignment is selected.
@@ -66,20 +66,20 @@ impl Update {
 
     /// Fails if `catalog` has an exercise that the class has not graded, or has graded with other
     /// checks.
-    fn require_same_checks(&self, catalog: &Catalog) -> Result<(), UpdateError> {
-        let graded_keys = &self.class.state.settings.exercises;
+    fn require_same_checks(&self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
         for (id, package) in &catalog.packages {
-            let graded_key = graded_keys.get(id);
-            if graded_key == Some(&package.key) {
+            if self.class.has_checks_of(course, package)? {
                 continue;
             }
 
             let dir = self.class.dir.clone();
             let exercise = id.clone();
-            return Err(match graded_key {
-                None => UpdateError::AddedExercise { dir, exercise },
-                Some(_) => UpdateError::OtherChecks { dir, exercise },
-            });
+            let error = if self.class.state.settings.exercises.contains_key(id) {
+                UpdateError::OtherChecks { dir, exercise }
+            } else {
+                UpdateError::AddedExercise { dir, exercise }
+            };
+            return Err(error.into());
         }
         Ok(())
     }

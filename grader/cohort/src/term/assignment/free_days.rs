@@ -32,14 +32,14 @@ impl Graded {
                 self.catalog = is_needed.then_some(catalog);
                 Ok(None)
             }
-            Err(error) if is_needed => Err(error.into()),
+            Err(error) if is_needed => Err(error),
             Err(error) => Ok(Some(self.note(Concern::Pending, &error.to_string()))),
         }
     }
 
     /// Loads the exercises of the class. Fails if their checks have changed since the class was
     /// graded.
-    fn read_unchanged_exercises(&self, read: &ReadCatalog<'_>) -> Result<Catalog, TermError> {
+    fn read_unchanged_exercises(&self, read: &ReadCatalog<'_>) -> Result<Catalog, CohortError> {
         let dir = &self.class.dir;
         let state = &self.class.state;
         let mut catalog = read(&self.course, &self.class.exercises())
@@ -50,13 +50,15 @@ impl Graded {
                 .map_err(|error| wrong_course(dir, error))?;
         }
 
-        for (id, graded_key) in &state.settings.exercises {
-            let current_key = catalog.packages.get(id).map(|package| &package.key);
-            if current_key != Some(graded_key) {
-                return Err(TermError::OtherChecks {
-                    dir: dir.clone(),
-                    exercise: id.clone(),
-                });
+        for id in state.settings.exercises.keys() {
+            let is_unchanged = match catalog.packages.get(id) {
+                Some(package) => self.class.has_checks_of(&self.course, package)?,
+                None => false,
+            };
+            if !is_unchanged {
+                let dir = dir.clone();
+                let exercise = id.clone();
+                return Err(TermError::OtherChecks { dir, exercise }.into());
             }
         }
         Ok(catalog)
