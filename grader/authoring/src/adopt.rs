@@ -174,7 +174,7 @@ impl Adoption {
         while let Some((exercise, outcome)) = finished.next().await {
             match outcome {
                 Ok(TrialOutcome::Repeat) => self.pending.push(exercise),
-                Ok(TrialOutcome::Passed(counts)) => self.passed.push((exercise, counts)),
+                Ok(TrialOutcome::Passed(counts)) => self.passed.push((exercise, *counts)),
                 Err(error) if error.is_input_fault() => {
                     let mut reason = exercise.explain(&error);
                     reason += &self.existing.explain_failure(&exercise)?;

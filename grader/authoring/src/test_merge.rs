@@ -107,7 +107,9 @@ impl Versions<'_> {
                 patches.extend(self.merge_module(&inner_path, is_test));
                 continue;
             }
-            if !is_test && !(is_inline_module && self.rules.is_starter) {
+
+            let is_module_for_starter = is_inline_module && self.rules.is_starter;
+            if !is_test && !is_module_for_starter {
                 continue;
             }
 

@@ -25,7 +25,7 @@ use moulinette_model::scope::Scope;
 /// The result of a trial that gave no reason to leave the exercise out.
 pub(super) enum TrialOutcome {
     /// The exercise can be adopted.
-    Passed(Counts),
+    Passed(Box<Counts>),
     /// The trial has changed the exercise's settings, files or skipped tests, and must be repeated.
     Repeat,
 }
@@ -111,7 +111,7 @@ async fn grade_solution_and_starter(
     //    also raises that limit, since students' code may be slower. It then returns the slowest
     //    test, and otherwise `None`.
     counts.slowest = exercise.settings.finish_trials(&solution_checks);
-    Ok(TrialOutcome::Passed(counts))
+    Ok(TrialOutcome::Passed(Box::new(counts)))
 }
 
 /// Lists the tests of `exercise`, and adds the listing to the exercise's files. Returns a copy of
