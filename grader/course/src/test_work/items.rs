@@ -63,7 +63,7 @@ pub(super) struct Entry {
     pub(super) strings: BTreeSet<String>,
     /// Whether students may be meant to write in the item's file.
     pub(super) is_editable: bool,
-    /// Whether the starter has the same code, or the item is a helper under `#[cfg(test)]`.
+    /// Whether the starter has the same code, or students do not write in the item's file.
     pub(super) is_given: bool,
     /// Whether later items may need the macros that this item defines or imports.
     pub(super) has_macros: bool,
@@ -207,7 +207,8 @@ impl Reader<'_> {
             let is_marked = is_named_tests || has_cfg_test(&declaration.attrs);
             let is_added = shown.is_some_and(|shown| !shown.words.contains(&entry.name));
             let has_tests = has_test_attribute(declaration.to_token_stream());
-            is_named_tests || (has_tests && (is_marked || (is_added && !is_asked_for)))
+            let is_only_for_tests = is_added && !is_asked_for && !is_used_in(outer, &entry.name);
+            is_named_tests || (has_tests && (is_marked || is_only_for_tests))
         } else {
             is_named_tests
         };
@@ -291,11 +292,9 @@ impl Entry {
         let code = flatten(item.to_token_stream());
         let (words, strings) = words_and_strings(item.to_token_stream());
 
-        // Courses also write `#[cfg(test)]` on the student's code, to silence warnings.
-        let is_given = shown.is_none_or(|shown| {
-            let is_helper = code.starts_with("#[cfg(test)]") && !shown.words.contains(&name);
-            is_helper || shown.has_item(&code)
-        });
+        // `#[cfg(test)]` says nothing about an item, since courses also write that attribute on the
+        // student's code, to silence warnings.
+        let is_given = shown.is_none_or(|shown| shown.has_item(&code));
 
         Self {
             file: file.to_owned(),
@@ -313,6 +312,15 @@ impl Entry {
             strings,
         }
     }
+}
+
+/// Returns whether code of `outer` other than tests names its submodule `name`.
+fn is_used_in(outer: &Module, name: &str) -> bool {
+    outer.items.iter().any(|item| {
+        let tokens = item.to_token_stream();
+        let (words, _) = words_and_strings(tokens.clone());
+        words.contains(name) && !has_test_attribute(tokens)
+    })
 }
 
 /// Returns the kind, the name and the label of `item`. A module counts as one definition.

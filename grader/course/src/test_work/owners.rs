@@ -47,30 +47,18 @@ fn is_inside(entries: &[Entry], index: usize, module: usize) -> bool {
     parents.any(|parent| parent == module)
 }
 
-/// Treats as work the code of each module file that the solution adds and that its work uses.
+/// Treats as work the code of each module file that the solution adds for its work.
 fn add_modules_of_work(entries: &mut [Entry]) {
-    // A module comes before its submodules, so one pass finds those too.
-    for module in 0..entries.len() {
-        let declaration = &entries[module];
-        let is_added = matches!(declaration.kind, Kind::FileModule { .. }) && !declaration.is_given;
-        if !is_added {
-            continue;
-        }
+    let mut undecided = Vec::from_iter(0..entries.len());
+    undecided.retain(|index| {
+        let declaration = &entries[*index];
+        matches!(declaration.kind, Kind::FileModule { .. }) && !declaration.is_given
+    });
 
-        let mut inner = Vec::from_iter(0..entries.len());
-        inner.retain(|index| is_inside(entries, *index, module));
-        inner.retain(|index| !matches!(entries[*index].kind, Kind::Test));
-
-        let used = words_of(entries, |entry| entry.owner == Owner::Work);
-        let is_used = |index: &usize| {
-            let entry = &entries[*index];
-            matches!(entry.kind, Kind::Definition) && used.contains(&entry.name)
-        };
-        if !inner.iter().any(is_used) {
-            continue;
-        }
-
-        for index in inner {
+    // The code of a module that becomes work may use any of the other modules.
+    while let Some(position) = undecided.iter().position(|it| serves_work(entries, *it)) {
+        let module = undecided.remove(position);
+        for index in items_inside(entries, module) {
             let entry = &mut entries[index];
             if entry.owner == Owner::Course {
                 entry.is_editable = true;
@@ -84,6 +72,33 @@ fn add_modules_of_work(entries: &mut [Entry]) {
             }
         }
     }
+}
+
+/// Returns the indices of the items inside the module at `module`, other than tests.
+fn items_inside(entries: &[Entry], module: usize) -> Vec<usize> {
+    let mut inner = Vec::from_iter(0..entries.len());
+    inner.retain(|index| is_inside(entries, *index, module));
+    inner.retain(|index| !matches!(entries[*index].kind, Kind::Test));
+    inner
+}
+
+/// Returns whether the module at `module` defines an item that the work uses, or has an `impl` for
+/// a type in a file that students edit.
+fn serves_work(entries: &[Entry], module: usize) -> bool {
+    let used_by_work = words_of(entries, |entry| entry.owner == Owner::Work);
+    let is_students_type = |name: &str| {
+        let mut editable = entries.iter().filter(|entry| entry.is_editable);
+        editable.any(|entry| matches!(entry.kind, Kind::Definition) && entry.name == name)
+    };
+
+    items_inside(entries, module).into_iter().any(|index| {
+        let entry = &entries[index];
+        match entry.kind {
+            Kind::Definition => used_by_work.contains(&entry.name),
+            Kind::Impl => is_students_type(&entry.name),
+            _ => false,
+        }
+    })
 }
 
 /// Gives the course the unchanged code that the tests use, unless the work builds on that code.
@@ -101,7 +116,8 @@ fn add_helpers(entries: &mut [Entry]) {
 
         let is_helper = |entry: &Entry| match entry.kind {
             Kind::Definition => {
-                let asserts = entry.words.iter().any(|word| word.starts_with("assert"));
+                let can_fail = |word: &String| word.starts_with("assert") || word == "panic";
+                let asserts = entry.words.iter().any(can_fail);
                 let is_only_for_tests = asserts || !used_by_work.contains(&entry.name);
                 used_by_tests.contains(&entry.name) && is_only_for_tests
             }

@@ -29,6 +29,7 @@ fn every_kind_of_added_item_is_private() {
     for (code, label) in [
         ("fn double(n: u8) -> u8 { answer }", "fn double"),
         ("#[cfg(test)] fn double() { answer }", "fn double"),
+        ("#[cfg(test)] fn unnamed() { answer }", "fn unnamed"),
         ("/// The answer.\nconst N: u8 = 1;", "const N"),
         (
             "impl Shape for Dot { fn answer() {} }",
@@ -65,7 +66,7 @@ fn added_tests_and_their_helpers_are_no_work() {
         "#[tokio::test] async fn more() {}",
         "#[cfg(test)] mod more { fn helper() {} #[test] fn more() {} }",
         "mod more { fn helper() {} #[test] fn more() {} }",
-        "#[cfg(test)] fn helper() {}",
+        "#[cfg(test)] mod tests { fn helper() {} }",
         "use std::fmt::Write; proptest! { #[test] fn more(n in 0..9) {} }",
         "macro_rules! row { ($n:ident) => { #[test] fn $n() {} } } row!(more);",
         "mod common;",
@@ -126,6 +127,54 @@ fn files_that_the_solution_adds_for_its_work_are_private() {
     assert_eq!(work.files[ROOT].tests, Some(tests));
     assert_eq!(work.files["tests/inner/mod.rs"].tests, None);
     assert!(work.contains("tests/inner/table.txt"));
+}
+
+#[test]
+fn a_module_with_its_own_test_is_private_if_the_work_uses_it() {
+    let inner = "mod inner { pub fn count() { answer } #[test] fn own() {} }";
+
+    let (tests, items) = divide(
+        TEST,
+        &format!("fn double() {{ inner::count() }} {inner} {TEST}"),
+    );
+
+    assert_eq!(items, ["fn double", "fn count"]);
+    assert!(!tests.contains("answer"), "{tests}");
+}
+
+#[test]
+fn modules_that_the_work_uses_indirectly_are_private() {
+    let root = format!("mod first; mod second; fn double() {{ second::outer() }} {TEST}");
+    let reference = [
+        (ROOT, root.as_str()),
+        ("tests/first/mod.rs", "pub fn inner() {}"),
+        ("tests/second/mod.rs", "pub fn outer() { first::inner() }"),
+    ];
+
+    let work = find(&[(ROOT, TEST)], &reference);
+
+    assert_eq!(work.files["tests/first/mod.rs"].tests, None);
+}
+
+#[test]
+fn a_module_that_only_implements_a_given_type_is_private() {
+    let starter = format!("struct Dot; trait Shape {{}} {TEST}");
+    let root = format!("mod inner; {starter}");
+    let inner = ("tests/inner/mod.rs", "impl Shape for Dot {}");
+
+    let work = find(&[(ROOT, &starter)], &[(ROOT, &root), inner]);
+
+    assert_eq!(work.files[inner.0].tests, None);
+}
+
+#[test]
+fn a_given_function_that_panics_is_the_courses() {
+    let check = "fn check(a: u8, b: u8) { if a != b { panic!() } }";
+    let given = format!("{check} {TEST}");
+
+    let (tests, _) = divide(&given, &format!("fn double() {{ let check = 1; }} {given}"));
+
+    assert!(tests.contains(check), "{tests}");
 }
 
 #[test]
