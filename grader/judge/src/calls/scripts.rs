@@ -58,8 +58,11 @@ impl<'a> Scripts<'a> {
             planner.add_combinations(function);
             planner.add_related_calls(function);
         }
+
+        // If several answers are right, the reference's answer may vary between runs. Inputs that
+        // follow that answer would then vary too.
         let has_room = planner.calls.len() < cases / 2;
-        if has_room && !signatures.has_operations() {
+        if has_room && !signatures.has_operations() && !may_repeat {
             let found = boundaries::find(signatures, &planner.calls, reference);
             planner.calls.extend(found);
         }

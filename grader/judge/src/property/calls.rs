@@ -16,6 +16,10 @@ use crate::calls::{AuthorError, Call, Calls, Dice, Scripts, Signatures, Value};
 
 mod study;
 
+/// The time limit of a whole check starts anew after this many scripts, so that more inputs do not
+/// demand quicker calls. It is a multiple of [`BATCH`].
+const SCRIPTS_PER_TIME_LIMIT: usize = 256;
+
 /// The number of scripts in a row that may be skipped because the reference panics.
 const MAX_SKIPPED: usize = 1000;
 
@@ -63,6 +67,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // Scripts are sent to the runner in batches, which saves round trips.
         let cases = valid.scripts.minimum.max(self.cases as usize);
         for passed in (0..cases).step_by(BATCH) {
+            if passed % SCRIPTS_PER_TIME_LIMIT == 0 {
+                self.subject.begin();
+            }
+
             let wanted = BATCH.min(cases - passed);
             let draw = || self.draw_valid(&mut valid);
             let mut scripts: Vec<_> = std::iter::from_fn(draw).take(wanted).collect();
