@@ -17,10 +17,10 @@ use moulinette_model::points::Points;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// The search ends after [`BASE_RUNS`], and this many more runs for each check of the exercise.
+/// The search may run `BASE_RUNS + RUNS_PER_CHECK * checks` checks in all.
 const RUNS_PER_CHECK: usize = 2;
 const BASE_RUNS: usize = 100;
-/// A sample of checks has this many that the best solution passes, on average.
+/// A sample of checks is sized to include about this many checks that the best solution passes.
 const PASSES_PER_SAMPLE: usize = 3;
 
 /// The best wholly lazy solution that was found.

@@ -42,13 +42,23 @@ impl Function {
     /// reference's own, or a constructor that stores all its arguments in an empty value.
     pub(super) fn is_solved_by(&self, index: usize) -> bool {
         let body = &self.bodies[index];
+        if squeeze(body) == self.solution {
+            return true;
+        }
+        let Some(arguments) = &self.constructor_arguments else {
+            return false;
+        };
+
+        // A constructor that starts with three lives does not make an empty value.
+        let is_nonzero = |word: &str| word.starts_with(|it| matches!(it, '1'..='9'));
+        let sets_a_value = words(&self.solution).any(|word| is_nonzero(word) || word == "true");
+        let panics = words(body).any(|word| word == "panic");
+
         let is_stored = |argument: &String| {
             let without_labels = body.replace(&format!(" {argument}: "), " ");
             words(&without_labels).any(|word| word == argument)
         };
-
-        let arguments = self.constructor_arguments.as_ref();
-        arguments.is_some_and(|all| all.iter().all(is_stored)) || squeeze(body) == self.solution
+        !sets_a_value && !panics && arguments.iter().all(is_stored)
     }
 }
 

@@ -17,7 +17,8 @@ use moulinette_engine::run::RunError;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::scope::Scope;
 
-/// A function that more hidden checks call is mostly a means by which they test something else.
+/// If more hidden checks than this call a function, the function is probably only their set-up, and
+/// gets no `unnoticed` warning.
 const MAX_FOCUSED_CHECKS: usize = 3;
 
 /// The functions that are weakly checked.
@@ -136,8 +137,8 @@ impl<'e> Trial<'e> {
         }
     }
 
-    /// Runs the emptiest body on the hidden checks and cases alone, which the tests would otherwise
-    /// shield. Returns them if the body passes them all.
+    /// Runs the emptiest body on only the hidden checks and cases, because a failed test would end
+    /// the search before they run. Returns these checks if the body passes them all.
     async fn try_without_tests(&mut self) -> Result<Option<Unnoticed>, RunError> {
         let mut checks = self.checks.clone();
         checks.retain(|(check, _)| check.kind() != CheckKind::Spec);

@@ -121,3 +121,15 @@ fn a_constructor_is_lazy_only_if_it_drops_an_argument() {
     assert!(found[0].is_solved_by(0));
     assert!(!found[1].is_solved_by(0));
 }
+
+#[test]
+fn a_constructor_is_lazy_if_it_drops_a_starting_value() {
+    let reference = "struct Game { lives: u8 } struct Log { lines: Vec<u8> }
+        impl Game { fn new() -> Self { Self { lives: 3 } } }
+        impl Log { fn new() -> Self { Self { lines: Vec::new() } } }";
+
+    let found = functions(reference, "");
+
+    assert!(!found[0].is_solved_by(0));
+    assert!(found[1].is_solved_by(0));
+}
