@@ -23,6 +23,10 @@ fn failpoint_off(size: usize) -> Work {
         registry
             .set("point::off", FailpointAction::Return("error".to_owned()))
             .await;
+
+        // A registry that ignores its failpoints would be quick too.
+        let enabled_hit = registry.maybe_fail("point::off").await;
+        assert!(enabled_hit.is_err(), "an enabled failpoint must return its error");
         registry.disable("point::off").await;
     });
     runner::work(move || {
@@ -45,8 +49,18 @@ fn plain_send(size: usize) -> Work {
         base_drop_rate: 0.0,
         bandwidth: None,
     };
-    let network = NetworkSimulator::new(config, Some(1));
     let (from, to) = ("a".to_owned(), "b".to_owned());
+
+    // A network that ignores its configuration would be quick too.
+    let lossy_config = NetworkConfig {
+        base_drop_rate: 1.0,
+        ..config.clone()
+    };
+    let lossy_network = NetworkSimulator::new(lossy_config, Some(1));
+    let lossy_send = runtime.block_on(lossy_network.send(&from, &to, ()));
+    assert!(lossy_send.is_err(), "a drop rate of 1 must lose the message");
+
+    let network = NetworkSimulator::new(config, Some(1));
     let message = std::sync::Arc::new(vec![1_u8; size]);
     runner::work(move || {
         runtime.block_on(async {
