@@ -228,6 +228,8 @@ impl Suite {
         let kept = &used.of_tests() & &suite.undecided;
         suite.files = crates.select_files(&suite.targets, &kept)?;
 
+        // A file is secret if only secret tests use it, if it is in a secret folder, or if it is
+        // the root of a test program that needs such a folder.
         let mut secret = &used.secret | &suite.guarded;
         secret.extend(crates.secret_roots(&suite));
         suite.secret = crates.select_secrets(&suite.files, &secret)?;
@@ -334,6 +336,7 @@ impl Suite {
                 .retain(|example| self.grades_example(example));
         }
 
+        // The names of the work files that only the solution has would reveal its layout.
         reduced
             .work
             .retain(|path| self.work_files.contains(path) || !self.test_work.contains(path));

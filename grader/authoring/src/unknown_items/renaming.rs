@@ -103,6 +103,9 @@ impl Renaming {
             for name in words(&error.message).filter_map(|word| word.strip_suffix(SUFFIX)) {
                 let is_suspect =
                     |it: &Occurrence| is_on_line(it) && it.name == name && !it.is_definition;
+
+                // If the line has the name both after `.` or `::` and alone, only the first kind
+                // can belong to another crate. So only that kind gets its old name back.
                 let has_member = self
                     .occurrences
                     .iter()
@@ -139,6 +142,7 @@ fn find_names(code: &str, names: &BTreeSet<String>) -> Vec<(String, usize)> {
                 found.push((text.to_owned(), bytes.start));
             }
 
+            // A format string names a variable without a token of its own.
             let is_string =
                 matches!(tokens.kind(at), Some(Kind::Literal(_))) && text.ends_with('"');
             for (brace, _) in text.match_indices('{').filter(|_| is_string) {

@@ -55,6 +55,7 @@ pub(super) fn lint_warning(course: &Course, package: &Package) -> Option<String>
     let path = format!("rubrics/{id}.toml");
     let left_over = config::left_to_star(&course.text(&path)?, &package.checks);
 
+    // A lint that a criterion names has the share that the author chose, so it does not count.
     let is_left_over_lint =
         |check: &CheckId| check.kind() == CheckKind::Lint && left_over.contains(check);
     let points = points_of(&package.rubric, is_left_over_lint);
@@ -74,9 +75,10 @@ pub(super) fn lint_warning(course: &Course, package: &Package) -> Option<String>
 fn points_of(rubric: &Rubric, selected: impl Fn(&CheckId) -> bool) -> Exact {
     let mut total = Exact::ZERO;
     for criterion in counted_criteria(rubric).filter(|criterion| !criterion.manual) {
-        let share = criterion
-            .weight(&selected)
-            .over(&criterion.weight(|_| true));
+        // A criterion divides its points among its checks by their weights.
+        let selected_weight = criterion.weight(&selected);
+        let whole_weight = criterion.weight(|_| true);
+        let share = selected_weight.over(&whole_weight);
         total = total.plus(&criterion.value().times(&share));
     }
     total

@@ -95,12 +95,14 @@ fn is_cleared(
     failure: &Evidence<'_>,
     passed: &[&Evidence<'_>],
 ) -> bool {
+    // The other suspects are the functions that the failed check calls, and the budget does not.
     let unmeasured = &failure.check.calls - &budget.calls;
     let lacks_item = failure.verdict == Verdict::NotCompiled;
 
     passed.iter().any(|pass| {
         let calls = &pass.check.calls;
-        calls.contains(function) && (lacks_item || !unmeasured.is_subset(calls))
+        let omits_a_suspect = !unmeasured.is_subset(calls);
+        calls.contains(function) && (lacks_item || omits_a_suspect)
     })
 }
 

@@ -133,8 +133,8 @@ pub fn hint(
     lines
 }
 
-/// Returns the rows that tell the outcome of `check`: the author's sentence, what was expected,
-/// what happened, and where.
+/// Returns the rows that tell the outcome of `check`: the author's sentence, the expected outcome,
+/// the actual outcome and the line.
 pub(crate) fn rows(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Vec<Row> {
     Facts::of_score(check, measurement(card, exercise, check)).rows()
 }
