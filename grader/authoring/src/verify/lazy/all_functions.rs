@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures_util::future::try_join_all;
 
 use super::experiment::{Experiment, Passes};
-use super::program::Limit;
 use super::solution::Solution;
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::{CheckId, CheckKind};
@@ -135,7 +134,7 @@ struct Attempt {
     suspects: BTreeSet<usize>,
     /// The number of functions called, summed over the checks.
     calls: usize,
-    /// Whether no verdict may be due to the short limit or to the combined program.
+    /// Whether no verdict may be due to a shortened limit or to the combined program.
     is_exact: bool,
 }
 
@@ -247,9 +246,7 @@ impl<'e> Search<'e> {
         let experiment = self.experiment;
         self.runs_left = self.runs_left.saturating_sub(checks.len());
 
-        let runs = checks
-            .iter()
-            .map(|check| experiment.run(check, solution, Limit::Short));
+        let runs = checks.iter().map(|check| experiment.run(check, solution));
         for (check, run) in checks.iter().zip(try_join_all(runs).await?) {
             let mut called = solution.clone();
             called.retain(|function, _| run.calls.contains(function));

@@ -3,6 +3,8 @@
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
+use futures_util::future::try_join_all;
+
 use super::functions::Function;
 use super::program::{Limit, Program, Run};
 use super::solution::{self, Solution};
@@ -106,6 +108,9 @@ pub(super) struct Experiment<'a> {
     pub(super) separate: BTreeMap<usize, Vec<usize>>,
     /// The checks whose failure costs points, except the lints.
     pub(super) counted: Vec<CheckId>,
+    /// The run of each counted check on the reference's bodies in the combined program. Budgets are
+    /// not run.
+    pub(super) baseline: BTreeMap<CheckId, Run>,
     /// The errors of judges, by the name of the check. Such an error leaves a student without a
     /// mark.
     pub(super) faults: RefCell<BTreeMap<String, String>>,
@@ -128,14 +133,25 @@ impl<'a> Experiment<'a> {
                 separate.insert(index, compiling_bodies(subject, &stage, index).await?);
             }
         }
-        Ok(Some(Self {
+
+        let mut experiment = Self {
             subject,
             program,
             separate,
             counted: subject.counted_checks(),
+            baseline: BTreeMap::new(),
             faults: RefCell::default(),
             is_undecided: Cell::new(false),
-        }))
+        };
+        experiment.baseline = experiment.run_reference().await?;
+        Ok(Some(experiment))
+    }
+
+    async fn run_reference(&self) -> Result<BTreeMap<CheckId, Run>, RunError> {
+        let no_bodies = Solution::new();
+        let runs = self.runnable().map(|check| self.run(check, &no_bodies));
+        let runs = try_join_all(runs).await?;
+        Ok(self.runnable().cloned().zip(runs).collect())
     }
 
     /// Returns the indices of the bodies in the combined program, by the index of their function.
@@ -149,13 +165,14 @@ impl<'a> Experiment<'a> {
         counted.filter(|check| check.kind() != CheckKind::Budget)
     }
 
-    /// Runs one check on `solution`, in the combined program.
-    pub(super) async fn run(
-        &self,
-        check: &CheckId,
-        solution: &Solution,
-        limit: Limit,
-    ) -> Result<Run, RunError> {
+    /// Runs one check on `solution`, in the combined program. The time limit follows from the
+    /// reference's time for that check.
+    pub(super) async fn run(&self, check: &CheckId, solution: &Solution) -> Result<Run, RunError> {
+        let limit = match self.baseline.get(check) {
+            Some(baseline) if baseline.verdict.earns() => baseline.ample_limit,
+            _ => Limit::FULL,
+        };
+
         let options = &self.subject.grader.options;
         let run = match self.program.run(check, solution, limit, options).await {
             Ok(run) => run,
@@ -164,7 +181,7 @@ impl<'a> Experiment<'a> {
                 Run {
                     verdict: Verdict::Failed,
                     calls: solution.keys().copied().collect(),
-                    ample_limit: Limit::Full,
+                    ample_limit: Limit::FULL,
                 }
             }
         };

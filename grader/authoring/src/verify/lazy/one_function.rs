@@ -6,12 +6,9 @@
 //! A body that passes them all is a *survivor*. It is reported only after it has also passed every
 //! check, including the budgets, in an ordinary build.
 
-use std::collections::BTreeMap;
-
 use futures_util::future::try_join_all;
 
 use super::experiment::Experiment;
-use super::program::{Limit, Run};
 use super::solution::Solution;
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::{CheckId, CheckKind};
@@ -39,11 +36,9 @@ pub(super) struct Unnoticed {
 
 /// Grades each lazy body on its own.
 pub(super) async fn find(experiment: &Experiment<'_>) -> Result<Findings, RunError> {
-    let baseline = run_reference(experiment).await?;
-
     let mut trials = Vec::new();
     for (&function, bodies) in experiment.combined() {
-        trials.push(Trial::new(experiment, &baseline, function, bodies));
+        trials.push(Trial::new(experiment, function, bodies));
     }
     let probes = trials.iter_mut().map(Trial::try_without_tests);
     let unnoticed = try_join_all(probes).await?;
@@ -77,23 +72,6 @@ pub(super) async fn find(experiment: &Experiment<'_>) -> Result<Findings, RunErr
     Ok(findings)
 }
 
-/// The run of each check on the reference's bodies in the combined program.
-type Baseline<'e> = BTreeMap<&'e CheckId, Run>;
-
-/// Runs each check without lazy bodies. A check that does not pass is left out: the combined
-/// program disturbs that check, so only an ordinary build can decide it.
-async fn run_reference<'e>(experiment: &'e Experiment<'_>) -> Result<Baseline<'e>, RunError> {
-    let no_bodies = Solution::new();
-    let runs = experiment
-        .runnable()
-        .map(|check| experiment.run(check, &no_bodies, Limit::Full));
-    let runs = try_join_all(runs).await?;
-
-    let mut baseline: Baseline<'e> = experiment.runnable().zip(runs).collect();
-    baseline.retain(|_, run| run.verdict.earns());
-    Ok(baseline)
-}
-
 /// The search for a survivor among the bodies of one function.
 struct Trial<'e> {
     experiment: &'e Experiment<'e>,
@@ -101,34 +79,29 @@ struct Trial<'e> {
     /// The bodies that are still to be tried, with the next body last.
     bodies: Vec<usize>,
     /// The checks that call the function, with the likeliest to fail first.
-    checks: Vec<(&'e CheckId, Limit)>,
+    checks: Vec<&'e CheckId>,
 }
 
 impl<'e> Trial<'e> {
-    fn new(
-        experiment: &'e Experiment<'e>,
-        baseline: &Baseline<'e>,
-        function: usize,
-        bodies: &[usize],
-    ) -> Self {
+    fn new(experiment: &'e Experiment<'e>, function: usize, bodies: &[usize]) -> Self {
         let details = &experiment.subject.functions[function];
         let mut bodies: Vec<usize> = bodies.iter().rev().copied().collect();
         bodies.retain(|body| !details.is_solved_by(*body));
 
+        // If the combined program disturbs a check, only an ordinary build can decide that check.
+        let mut callers: Vec<_> = experiment.baseline.iter().collect();
+        callers.retain(|(_, run)| run.verdict.earns() && run.calls.contains(&function));
+
         // Hidden checks are slow. Of the others, a check is likely to be about the function if it
         // is named after the function, or calls little else.
         let short_name = details.name.rsplit(':').next().unwrap_or_default();
-        let mut callers: Vec<_> = baseline.iter().collect();
-        callers.retain(|(_, run)| run.calls.contains(&function));
         callers.sort_by_key(|(check, run)| {
             let is_hidden = check.kind() == CheckKind::Hidden;
             let is_namesake = check.name().contains(short_name);
             (is_hidden, !is_namesake, run.calls.len())
         });
 
-        let checks = callers
-            .iter()
-            .map(|(check, run)| (**check, run.ample_limit));
+        let checks = callers.into_iter().map(|(check, _)| check);
         Self {
             experiment,
             function,
@@ -141,8 +114,8 @@ impl<'e> Trial<'e> {
     /// the search before they run. Returns these checks if the body passes them all.
     async fn try_without_tests(&mut self) -> Result<Option<Unnoticed>, RunError> {
         let mut checks = self.checks.clone();
-        checks.retain(|(check, _)| check.kind() != CheckKind::Spec);
-        let hidden = checks.iter().filter(|it| it.0.kind() == CheckKind::Hidden);
+        checks.retain(|check| check.kind() != CheckKind::Spec);
+        let hidden = checks.iter().filter(|it| it.kind() == CheckKind::Hidden);
 
         let is_in_starter = self.experiment.subject.functions[self.function].is_in_starter;
         let is_focus = is_in_starter && !checks.is_empty() && hidden.count() <= MAX_FOCUSED_CHECKS;
@@ -157,7 +130,7 @@ impl<'e> Trial<'e> {
         Ok(Some(Unnoticed {
             function: self.function,
             body,
-            checks: checks.iter().map(|(check, _)| (*check).clone()).collect(),
+            checks: checks.into_iter().cloned().collect(),
         }))
     }
 
@@ -178,11 +151,11 @@ impl<'e> Trial<'e> {
     async fn find_failure(
         &self,
         body: usize,
-        checks: &[(&CheckId, Limit)],
+        checks: &[&CheckId],
     ) -> Result<Option<usize>, RunError> {
         let solution = Solution::from([(self.function, body)]);
-        for (position, (check, limit)) in checks.iter().enumerate() {
-            let run = self.experiment.run(check, &solution, *limit).await?;
+        for (position, check) in checks.iter().enumerate() {
+            let run = self.experiment.run(check, &solution).await?;
             if !run.verdict.earns() {
                 return Ok(Some(position));
             }

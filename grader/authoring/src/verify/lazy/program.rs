@@ -18,19 +18,21 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
 
-/// The short limit on CPU time is the exercise's limit divided by this number.
-const SHORT_DIVISOR: u64 = 10;
-/// The least value of the short limit, in milliseconds.
-const MIN_SHORT_MS: u64 = 200;
-/// A check is quick if it could take this many times as long within the short limit.
-const QUICK_MARGIN: f64 = 20.0;
+/// The shortest limit on CPU time, in milliseconds.
+const SHORTEST_MS: u64 = 100;
+/// Each limit is this many times as long as the next shorter limit.
+const LIMIT_FACTOR: u64 = 4;
+/// A limit is ample for a run that could use this many times as much CPU time within the limit.
+const CPU_MARGIN: f64 = 10.0;
 
-/// The time that a check may take. Lazy bodies often make their caller loop for ever, and the
-/// exercise's limit would then be used up again and again.
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Limit {
-    Full,
-    Short,
+/// The CPU time that a check may use, in milliseconds. Lazy bodies often make their caller loop for
+/// ever, and would use up the exercise's own limit again and again.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Limit(u64);
+
+impl Limit {
+    /// The exercise's own limit.
+    pub(super) const FULL: Self = Self(u64::MAX);
 }
 
 /// The result of one check on a lazy solution.
@@ -45,9 +47,8 @@ pub(super) struct Run {
 
 /// The reference, with all lazy bodies that compile.
 pub(super) struct Program {
-    build: Build,
-    /// The same programs, with the short limit.
-    hurried: Build,
+    /// The same programs, once for each limit.
+    builds: BTreeMap<Limit, Build>,
     /// The indices of the bodies that the program has, by the index of their function. A function
     /// without such bodies has no entry.
     pub(super) bodies: BTreeMap<usize, Vec<usize>>,
@@ -86,8 +87,7 @@ impl Program {
             }
         }
         Ok(Some(Self {
-            hurried: with_short_limit(&build),
-            build,
+            builds: with_each_limit(build),
             bodies,
         }))
     }
@@ -109,18 +109,14 @@ impl Program {
             is_reference: true,
             ..options.clone()
         };
-        let build = match limit {
-            Limit::Full => &self.build,
-            Limit::Short => &self.hurried,
-        };
         let scope = Scope::Only(vec![check.clone()]);
-        let results = build.run_checks(&scope, &options).await?;
+        let results = self.builds[&limit].run_checks(&scope, &options).await?;
 
         let stamps = trace.stamps().into_iter();
         let mut run = Run {
             verdict: Verdict::NotRun,
             calls: stamps.map(|version| version / MAX_BODIES).collect(),
-            ample_limit: Limit::Full,
+            ample_limit: Limit::FULL,
         };
         if let RunResults::Graded { checks, .. } = results
             && let [record] = checks.as_slice()
@@ -128,10 +124,10 @@ impl Program {
             run.verdict = record.verdict;
 
             // The limit on elapsed time is a multiple of the limit on CPU time.
-            let short_ms = self.hurried.context.package.exercise.limits.cpu_ms as f64;
-            if record.cpu_ms * QUICK_MARGIN <= short_ms && record.wall_ms <= short_ms {
-                run.ample_limit = Limit::Short;
-            }
+            let needed_ms = record.wall_ms.max(record.cpu_ms * CPU_MARGIN);
+            let mut limits = self.builds.keys().copied();
+            let ample = limits.find(|limit| limit.0 as f64 >= needed_ms);
+            run.ample_limit = ample.unwrap_or(Limit::FULL);
         }
         Ok(run)
     }
@@ -161,16 +157,26 @@ fn changes(functions: &[Function]) -> BTreeMap<usize, Vec<Change>> {
     changes
 }
 
-fn with_short_limit(build: &Build) -> Build {
-    let mut package = (*build.context.package).clone();
-    let cpu_ms = &mut package.exercise.limits.cpu_ms;
-    *cpu_ms = (*cpu_ms / SHORT_DIVISOR).max(MIN_SHORT_MS).min(*cpu_ms);
+/// Returns `build` with its full limit, and a copy of `build` for each shorter limit.
+fn with_each_limit(build: Build) -> BTreeMap<Limit, Build> {
+    let mut builds = BTreeMap::new();
 
-    Build {
-        context: Context {
-            package: Arc::new(package),
-            ..build.context.clone()
-        },
-        programs: build.programs.clone(),
+    let mut cpu_ms = SHORTEST_MS;
+    while cpu_ms < build.context.package.exercise.limits.cpu_ms {
+        let mut package = (*build.context.package).clone();
+        package.exercise.limits.cpu_ms = cpu_ms;
+        let limited = Build {
+            context: Context {
+                package: Arc::new(package),
+                ..build.context.clone()
+            },
+            programs: build.programs.clone(),
+        };
+
+        builds.insert(Limit(cpu_ms), limited);
+        cpu_ms *= LIMIT_FACTOR;
     }
+
+    builds.insert(Limit::FULL, build);
+    builds
 }
