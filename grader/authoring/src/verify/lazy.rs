@@ -18,6 +18,7 @@ use moulinette_engine::run::result_cache::Key;
 use moulinette_model::ids::CheckKind;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
+use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 
 mod all_functions;
@@ -72,12 +73,9 @@ pub(super) async fn study(
     }
 
     // 2. Compile the bodies that have the right type.
-    let Some(experiment) = Experiment::prepare(&subject).await? else {
-        let message = "no lazy solutions were graded, because the reference does not compile with their bodies added";
-        return Ok(Study {
-            best: None,
-            warnings: vec![Warning::new("lazy-work", "not-graded", message)],
-        });
+    let experiment = match Experiment::prepare(&subject).await? {
+        Ok(experiment) => experiment,
+        Err(failure) => return Ok(describe_failed_build(&failure)),
     };
 
     // 3. Try the bodies all together, and one at a time.
@@ -119,7 +117,7 @@ pub(crate) async fn find_best(
 ) -> Result<Option<Best>, RunError> {
     let subject = read_subject(grader, package, rules);
     if !subject.functions.is_empty()
-        && let Some(experiment) = Experiment::prepare(&subject).await?
+        && let Ok(experiment) = Experiment::prepare(&subject).await?
         && let Some(together) = all_functions::find(&experiment).await?
     {
         let mut best = describe_best(&subject, &together).await?;
@@ -165,6 +163,22 @@ fn cache_key(subject: &Subject<'_>) -> Key {
         reference.digest(),
         &["lazy", env!("CARGO_PKG_VERSION"), &inputs],
     )
+}
+
+/// Returns the study of an exercise whose reference does not compile with the lazy bodies added.
+fn describe_failed_build(failure: &RunResults) -> Study {
+    let mut lines = reference::describe_rejection(failure);
+    // The first line names the kind of failure, and each further line is an error.
+    lines.truncate(2);
+    let message = format!(
+        "no lazy solutions were graded, because their bodies cannot be added to the reference: {}",
+        lines.join(": ")
+    );
+
+    Study {
+        best: None,
+        warnings: vec![Warning::new("lazy-work", "not-graded", message)],
+    }
 }
 
 async fn describe_best(

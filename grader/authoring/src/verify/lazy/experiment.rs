@@ -9,6 +9,7 @@ use super::functions::Function;
 use super::program::{Limit, Program, Run};
 use super::solution::{self, Solution};
 use crate::verify::results::score_results;
+use moulinette_compile::programs::Built;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{BuildStage, Grader};
 use moulinette_engine::run::checks::record;
@@ -119,12 +120,14 @@ pub(super) struct Experiment<'a> {
 }
 
 impl<'a> Experiment<'a> {
-    /// Compiles the lazy bodies of `subject`. Returns `None` if they do not compile together.
-    pub(super) async fn prepare(subject: &'a Subject<'a>) -> Result<Option<Self>, RunError> {
+    /// Compiles the lazy bodies of `subject`. If they do not compile together, the inner error has
+    /// the results of the failed build.
+    pub(super) async fn prepare(subject: &'a Subject<'a>) -> Result<Built<Self>, RunError> {
         let stage = BuildStage::new(subject.grader, subject.package);
         let built = Program::build(&stage, &subject.reference, &subject.functions).await?;
-        let Some(program) = built else {
-            return Ok(None);
+        let program = match built {
+            Ok(program) => program,
+            Err(failure) => return Ok(Err(failure)),
         };
 
         let mut separate = BTreeMap::new();
@@ -144,7 +147,7 @@ impl<'a> Experiment<'a> {
             is_undecided: Cell::new(false),
         };
         experiment.baseline = experiment.run_reference().await?;
-        Ok(Some(experiment))
+        Ok(Ok(experiment))
     }
 
     async fn run_reference(&self) -> Result<BTreeMap<CheckId, Run>, RunError> {

@@ -9,6 +9,7 @@ use super::functions::Function;
 use super::solution::Solution;
 use crate::verify::metamutant::{self, Change, Metamutant};
 use moulinette_compile::context::Context;
+use moulinette_compile::programs::Built;
 use moulinette_engine::grade::{Build, BuildMode, BuildStage};
 use moulinette_engine::run::trace::Trace;
 use moulinette_engine::run::{RunError, RunOptions};
@@ -55,27 +56,26 @@ pub(super) struct Program {
 }
 
 impl Program {
-    /// Compiles the bodies of `functions` into the `reference`. Returns `None` if that fails.
+    /// Compiles the bodies of `functions` into the `reference`. If that fails, the inner error has
+    /// the results of the failed build.
     pub(super) async fn build(
         stage: &BuildStage<'_>,
         reference: &Sources,
         functions: &[Function],
-    ) -> Result<Option<Self>, RunError> {
+    ) -> Result<Built<Self>, RunError> {
         // Each round finds all errors of one of the compiler's passes.
         let mut versions = Metamutant::traced(reference, changes(functions));
         loop {
             let errors = stage.locate_errors(versions.sources()).await?;
-            if errors.is_empty() {
+            if errors.is_empty() || !versions.leave_out(&errors) {
                 break;
-            }
-            if !versions.leave_out(&errors) {
-                return Ok(None);
             }
         }
 
         let mode = BuildMode::Clean(&Scope::Unmeasured);
-        let Ok(build) = stage.build(versions.sources(), mode).await? else {
-            return Ok(None);
+        let build = match stage.build(versions.sources(), mode).await? {
+            Ok(build) => build,
+            Err(failure) => return Ok(Err(failure)),
         };
 
         let mut bodies: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
@@ -86,7 +86,7 @@ impl Program {
                 }
             }
         }
-        Ok(Some(Self {
+        Ok(Ok(Self {
             builds: with_each_limit(build),
             bodies,
         }))
