@@ -275,6 +275,10 @@ impl Tracing for Driver {
         self.recorder.names()
     }
 
+    fn span_name(&mut self, s: Slot) -> Option<String> {
+        self.ended.get(&s).map(|span| span.name.clone())
+    }
+
     fn kind(&mut self, s: Slot) -> Option<Kind> {
         spans::kind(self, s)
     }

@@ -399,6 +399,8 @@ runner::protocol! {
 
         /// Flushes; the names of all spans that were ever exported, in alphabetical order.
         fn flush() -> Vec<String> => "tracer.flush(); exported.names()";
+        /// The name of a span whose data was kept.
+        fn span_name(s: Slot) -> Option<String> => "data{s}.name";
         /// The kind of a span whose data was kept or, after a flush, exported.
         fn kind(s: Slot) -> Option<Kind> => "data{s}.kind // or that of the exported span";
         /// Its attributes.

@@ -421,7 +421,7 @@ runner::protocol! {
         fn shutdown(method: Method) -> Shutdown => "server.serve_with_shutdown(..) // 20 s before the last of 4 items of {method:?}";
         /// Exceeds the connection limit, closes a connection, and exceeds it again.
         fn limit_connections(limit: u8) -> Vec<Admitted> => "connect until refused, close one connection, repeat // max_concurrent_connections: {limit}";
-        /// Returns the kind of error for an address in use.
+        /// Returns the kind of error for an address in use, if a free address can be bound.
         fn taken() -> String => "GrpcServerBuilder::new(/* an address in use */).build()";
     }
 }

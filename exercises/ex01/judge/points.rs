@@ -9,7 +9,9 @@ use proptest::prelude::*;
 use crate::judge::{
     FEW_CASES, ONE_COPY, RING, TWO_COPIES,
     model::{Circle, Ring, Rings},
-    nodes, ring, scenarios, some_of, virtual_nodes,
+    nodes,
+    progress::{MANY_POINTS, require_result},
+    ring, scenarios, some_of, virtual_nodes,
 };
 
 /// R2: the ring has `virtual_nodes` times `weight` points for each current member.
@@ -59,10 +61,14 @@ fn point_count_matches(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn points_are_sorted(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (virtual_nodes(), nodes())
         .prop_map(|(virtual_nodes, nodes)| [ring(RING, virtual_nodes, ONE_COPY, &nodes), vec![points(RING)]].concat());
-    property
+    let verdict = property
         .cases(FEW_CASES)
         .forall(script, is_sorted)
-        .and_then(|| property.every(scenarios::small(ONE_COPY, &[points(RING)]), is_sorted))
+        .and_then(|| property.every(scenarios::small(ONE_COPY, &[points(RING)]), is_sorted));
+
+    // A single point is always sorted.
+    let listed = [ring(RING, MANY_POINTS, ONE_COPY, &[0, 1]), vec![points(RING)]].concat();
+    require_result(property, verdict, &listed, "`ring_debug` lists fewer than two points")
 }
 
 fn is_sorted(case: &Case<'_, Script>) -> Result<(), Violation> {

@@ -10,7 +10,7 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::progress::non_empty_after;
+use crate::judge::progress::value_changes_after;
 use crate::judge::{A, B, BURST, MANY, OWN_ID, PAST_8_BITS, SECOND_ID, critical_histories};
 
 const GCOUNTER: Replicas<Script> = Replicas {
@@ -188,7 +188,7 @@ pub fn gcounter_merge_is_commutative_associative_idempotent(property: &mut Prope
         &GCOUNTER,
         some(GCOUNTER.among(REPLICAS, updates(REPLICAS, min))),
     );
-    property.require_progress(verdict, non_empty_after(&GCOUNTER, &COUNTED))
+    property.require_progress(verdict, value_changes_after(&GCOUNTER, &COUNTED))
 }
 
 /// R11: `GCounter` replicas that have observed each other's increments have the same value.
@@ -197,7 +197,7 @@ pub fn gcounters_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::converges(property.cases(32), &GCOUNTER, |count| {
         some(GCOUNTER.among(0..count, updates(0..count, min)))
     });
-    property.require_progress(verdict, non_empty_after(&GCOUNTER, &COUNTED))
+    property.require_progress(verdict, value_changes_after(&GCOUNTER, &COUNTED))
 }
 
 fn signed_update(replicas: Range<Slot>, min: u64) -> impl Strategy<Value = Step> {
@@ -287,6 +287,7 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
 pub fn pncounter_accepts_zero_and_the_empty_id(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = |c| {
         vec![
+            pncounter_value(c),
             pncounter_increment(c, OWN_ID),
             pncounter_increment_by(c, OWN_ID, 0),
             pncounter_decrement_by(c, OWN_ID, 0),
@@ -304,7 +305,7 @@ pub fn pncounter_merge_is_commutative_associative_idempotent(property: &mut Prop
         &PNCOUNTER,
         some(PNCOUNTER.among(REPLICAS, signed_update(REPLICAS, min))),
     );
-    property.require_progress(verdict, non_empty_after(&PNCOUNTER, &MOVED))
+    property.require_progress(verdict, value_changes_after(&PNCOUNTER, &MOVED))
 }
 
 /// R11: `PNCounter` replicas that have observed each other's changes have the same value.
@@ -313,7 +314,7 @@ pub fn pncounters_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::converges(property.cases(32), &PNCOUNTER, |count| {
         some(PNCOUNTER.among(0..count, signed_update(0..count, min)))
     });
-    property.require_progress(verdict, non_empty_after(&PNCOUNTER, &MOVED))
+    property.require_progress(verdict, value_changes_after(&PNCOUNTER, &MOVED))
 }
 
 /// Compares `script` with the reference for each boundary value of `amounts`.

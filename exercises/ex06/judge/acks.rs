@@ -5,6 +5,7 @@ use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::consumer_model::{delivers_in_order, matches_logs};
+use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{compare, fill, one_topic, two_topics, unusual_contents, with};
 use crate::judge::{
     ALICE, BOB, CASES, Case, GROUP, GROUP_B, PAST_A_BATCH, TOPIC, TOPIC_B, after, joining, poll_size, publishing_to,
@@ -23,7 +24,7 @@ pub fn acknowledged_messages_are_not_redelivered(property: &mut PropertyRunner<S
         1 => Just(leave(GROUP, ALICE)),
         2 => Just(joining(GROUP, ALICE, &[TOPIC])),
     ];
-    property
+    let verdict = property
         .cases(CASES)
         .forall(
             after(vec![create(TOPIC, 1), joining(GROUP, ALICE, &[TOPIC])], steps, 24),
@@ -63,7 +64,8 @@ pub fn acknowledged_messages_are_not_redelivered(property: &mut PropertyRunner<S
                 ),
             ];
             property.every(scripts, delivers_in_order)
-        })
+        });
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// R8: a message rejected by `nack` is redelivered before later messages.
@@ -168,7 +170,7 @@ pub fn at_most_once_ignores_max_unacked_messages(property: &mut PropertyRunner<S
     let steps = prop_oneof![3 => publishing_to(0..1_u8), 1 => poll_size().prop_map(|max| poll(GROUP, ALICE, max))];
     let member = join(GROUP, ALICE, vec![TOPIC], Semantics::AtMostOnce);
     let beginning = vec![limit_unacked(2), create(TOPIC, 2), member];
-    property
+    let verdict = property
         .cases(64)
         .forall(after(beginning, steps, 20), matches_logs)
         .and_then(|| {
@@ -181,7 +183,8 @@ pub fn at_most_once_ignores_max_unacked_messages(property: &mut PropertyRunner<S
                 ]]),
                 matches_logs,
             )
-        })
+        });
+    require_delivery(property, Semantics::AtMostOnce, verdict)
 }
 
 fn within_the_limit(case: &Case<'_>) -> Result<(), Violation> {

@@ -9,6 +9,7 @@ use judge::{PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{prelude::*, sample::subsequence};
 
 use crate::judge::group_model::{each_message_once, nothing_lost};
+use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{compare, fill, one_topic};
 use crate::judge::{
     ALICE, ALL, BOB, CAROL, CASES, Case, GROUP, GROUP_B, PARTITION, TOPIC, TOPIC_B, TOPIC_C, after, consumer, joining,
@@ -29,9 +30,10 @@ pub fn each_message_goes_to_one_group_member(property: &mut PropertyRunner<Scrip
     });
     let script =
         (beginning, proptest::collection::vec(steps, 1..20)).prop_map(|(beginning, steps)| [beginning, steps].concat());
-    property
+    let verdict = property
         .cases(CASES)
-        .forall(with_suffix(script, &everybody_polls()), each_message_once)
+        .forall(with_suffix(script, &everybody_polls()), each_message_once);
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// R5: a consumer receives only its subscribed topics, and its group receives each message once.
@@ -104,7 +106,7 @@ pub fn partitions_are_split_evenly(property: &mut PropertyRunner<Script>) -> Ver
         ]
         .concat()
     });
-    property
+    let verdict = property
         .cases(48)
         .forall(with_suffix(script, &[owners(GROUP, TOPIC)]), is_balanced)
         .and_then(|| {
@@ -135,7 +137,8 @@ pub fn partitions_are_split_evenly(property: &mut PropertyRunner<Script>) -> Ver
                 ]);
             }
             property.every(scripts, is_balanced)
-        })
+        });
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 fn is_balanced(case: &Case<'_>) -> Result<(), Violation> {

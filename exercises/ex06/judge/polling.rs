@@ -9,6 +9,7 @@ use proptest::{
 };
 
 use crate::judge::consumer_model::{delivers_in_order, matches_logs};
+use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{compare, fill, one_topic, unusual_contents};
 use crate::judge::{
     ALICE, CASES, GROUP, GROUP_B, PAST_A_BATCH, TOPIC, TOPIC_B, after, joining, poll_size, publishing_to,
@@ -64,7 +65,7 @@ pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdi
         3 => (g(), poll_size()).prop_map(|(g, max)| poll(g, ALICE, max)),
     ];
     let beginning: Vec<Step> = vec![create(TOPIC, 2), joining(GROUP, ALICE, &[TOPIC])];
-    property
+    let verdict = property
         .cases(CASES)
         .forall(after(beginning, steps, 24), delivers_in_order)
         .and_then(|| {
@@ -83,7 +84,8 @@ pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdi
                 )
             };
             property.every([2, PAST_A_BATCH].map(script), delivers_in_order)
-        })
+        });
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// R4: `poll` returns as many messages as there are to read, up to `max_messages`.
@@ -112,8 +114,9 @@ pub fn poll_returns_available_messages_up_to_max_messages(property: &mut Propert
         ],
         one_topic(600, &[poll(GROUP, ALICE, 599), poll(GROUP, ALICE, 2)]),
     ];
-    property
+    let verdict = property
         .cases(64)
         .forall(after(beginning, steps, 24), matches_logs)
-        .and_then(|| property.every(scripts, matches_logs))
+        .and_then(|| property.every(scripts, matches_logs));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }

@@ -1,6 +1,6 @@
 //! Guards against vacuous passes by brokers that store and deliver nothing.
 
-use ex06_protocol::{Response, Script, Semantics, Step, steps::*};
+use ex06_protocol::{Response, Script, Semantics, Step, steps::*, topic};
 use judge::{Progress, PropertyRunner, Verdict};
 
 use crate::judge::{ALICE, GROUP, TOPIC};
@@ -27,9 +27,18 @@ pub fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict) 
     property.require_progress(verdict, progress)
 }
 
+/// Fails a vacuous pass: some message must expire.
+pub fn require_expiry(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let script = [create_with(TOPIC, 1, Some(1), None), publish(TOPIC, None), cleanup()];
+    let text = "the expired message is not removed";
+    let progress = Progress::new(&script, text, is_progress);
+    property.require_progress(verdict, progress)
+}
+
 fn is_progress(seen: &Response) -> bool {
     match seen {
-        Response::poll(Ok(records)) => !records.is_empty(),
+        Response::poll(Ok(records)) => records.iter().any(|record| record.topic == topic(TOPIC)),
+        Response::cleanup(removed) => *removed > 0,
         Response::publish(Ok(record)) => (record.partition, record.offset) != (0, 0),
         _ => false,
     }

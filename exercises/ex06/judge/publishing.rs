@@ -176,7 +176,7 @@ pub fn keys_reach_every_partition(property: &mut PropertyRunner<Script>) -> Verd
         let mut partitions = 0;
         for (at, step, seen) in case.steps() {
             match (step, seen) {
-                (Step::create { partitions: count, .. }, Response::create(Ok(()))) => partitions = (*count).max(1),
+                (Step::create { partitions: count, .. }, _) => partitions = (*count).max(1),
                 // A shrunk script may have too few keys to prove anything.
                 (Step::spread { keys, pattern, .. }, Response::spread(reached))
                     if pattern.contains('#')

@@ -6,6 +6,7 @@ use ex06_protocol::{AfterCleanup, Refusal, Response, Script, Slot, Step, steps::
 use judge::{PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
+use crate::judge::progress::require_expiry;
 use crate::judge::scenarios::{compare, fill};
 use crate::judge::{ALICE, ALL, Case, DAY_MS, GROUP, PAST_A_BATCH, TOPIC, TOPIC_B, TOPIC_C, after, joining};
 
@@ -103,7 +104,7 @@ impl Retained {
 
 /// R13: `cleanup_expired` deletes and counts exactly the messages that are past their retention.
 pub fn expired_messages_are_removed_and_counted(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
+    let verdict = property
         .cases(12)
         .forall(aging(vec![cleanup()]), counts_match_retention)
         .and_then(|| {
@@ -134,7 +135,8 @@ pub fn expired_messages_are_removed_and_counted(property: &mut PropertyRunner<Sc
                 ]
             }));
             property.every(scripts, counts_match_retention)
-        })
+        });
+    require_expiry(property, verdict)
 }
 
 /// R14, R13: the statistics count a message until `cleanup_expired` deletes it.

@@ -1,11 +1,12 @@
 //! Checks of the creation, configuration, statistics and deletion of topics.
 
-use ex06_protocol::{DEAD_LETTERS, Response, Script, Step, steps::*};
+use ex06_protocol::{DEAD_LETTERS, Response, Script, Semantics, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*};
 use runner::Protocol;
 
 use crate::judge::consumer_model::{delivers_in_order, matches_logs};
+use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{compare, fill, one_topic, two_topics};
 use crate::judge::{
     ALICE, BOB, CASES, Case, GROUP, GROUP_B, GROUP_C, TOPIC, TOPIC_B, after, joining, poll_size, publishing_to,
@@ -95,7 +96,7 @@ pub fn a_recreated_topic_is_read_from_its_beginning(property: &mut PropertyRunne
         1 => Just(recreate_topic(GROUP, ALICE, TOPIC)),
     ];
     let beginning = vec![create(TOPIC, 1), joining(GROUP, ALICE, &[TOPIC])];
-    property
+    let verdict = property
         .cases(CASES)
         .forall(after(beginning, steps, 20), delivers_in_order)
         .and_then(|| {
@@ -125,7 +126,8 @@ pub fn a_recreated_topic_is_read_from_its_beginning(property: &mut PropertyRunne
                 scripts.push([before, after].concat());
             }
             property.every(shrink::never(scripts), delivers_in_order)
-        })
+        });
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
 /// R1: deleting a topic does not disturb the reading of other topics.

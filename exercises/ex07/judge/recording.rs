@@ -271,6 +271,7 @@ pub fn span_without_a_tracer_is_recorded_but_not_exported(property: &mut Propert
                 start(S),
                 add_event(S, "paid".into()),
                 end(S),
+                span_name(S),
                 events(S),
             ];
             property.every(shrink::never([&script]), matches_reference)

@@ -172,6 +172,10 @@ pub(super) async fn limit_connections(limit: u8) -> Vec<Admitted> {
 
 /// Builds a server on an address in use.
 pub(super) async fn taken() -> String {
+    if GrpcServerBuilder::new(config()).build().await.is_err() {
+        return "an error even for a free address".to_owned();
+    }
+
     let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("the loopback");
     let mut config = config();
     config.listen_addr = listener.local_addr().expect("an address").to_string();

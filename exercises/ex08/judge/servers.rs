@@ -223,7 +223,7 @@ pub fn connections_are_limited(property: &mut PropertyRunner<Script>) -> Verdict
     )
 }
 
-/// R15: `build` gives `BindError` for an address in use.
+/// R15: `build` binds a free address, and gives `BindError` for an address in use.
 pub fn build_returns_bind_error_for_an_address_in_use(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every([vec![taken()]], matches_reference)
 }

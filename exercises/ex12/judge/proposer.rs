@@ -102,9 +102,10 @@ pub fn promises_are_counted_by_acceptor(property: &mut PropertyRunner<Script>) -
 /// R5: there is a quorum as soon as more than half of the acceptors have promised the current
 /// proposal, and none before the first `prepare`.
 pub fn majority_of_promises_is_a_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
-    count_promises(property, Aspect::Quorum)
+    let verdict = count_promises(property, Aspect::Quorum)
         .and_then(|| mix_proposals(property, Aspect::Quorum))
-        .and_then(|| property.every([vec![quorum(0, 1)]], |case| matches_model(case, Aspect::Quorum)))
+        .and_then(|| property.every([vec![quorum(0, 1)]], |case| matches_model(case, Aspect::Quorum)));
+    property.require_progress(verdict, About::Quorums.progress())
 }
 
 /// Checks `aspect` on promises for one proposal, some of which are repeated.
@@ -139,7 +140,8 @@ pub fn nack_does_not_count_as_a_promise(property: &mut PropertyRunner<Script>) -
 /// R5: a `Prepare` is ignored, and a `Nack` does not cancel the promises of other acceptors or for
 /// other proposals.
 pub fn nack_cancels_no_other_promise(property: &mut PropertyRunner<Script>) -> Verdict {
-    among_refusals(property, Aspect::Quorum)
+    let verdict = among_refusals(property, Aspect::Quorum);
+    property.require_progress(verdict, About::Quorums.progress())
 }
 
 fn among_refusals(property: &mut PropertyRunner<Script>, aspect: Aspect) -> Verdict {
@@ -237,9 +239,10 @@ pub fn accept_adopts_the_highest_numbered_value(property: &mut PropertyRunner<Sc
 /// R7: with a quorum, `accept` returns the highest-numbered value among all promises received for
 /// the current proposal. Before the first `prepare`, it returns `None`.
 pub fn accept_considers_every_promise(property: &mut PropertyRunner<Script>) -> Verdict {
-    report_values(property, Aspect::Offer)
+    let verdict = report_values(property, Aspect::Offer)
         .and_then(|| propose_again(property, Aspect::Offer))
-        .and_then(|| property.every([vec![accept(0, OWN, 1)]], |case| matches_model(case, Aspect::Offer)))
+        .and_then(|| property.every([vec![accept(0, OWN, 1)]], |case| matches_model(case, Aspect::Offer)));
+    property.require_progress(verdict, About::Offers.progress())
 }
 
 /// Checks `aspect` on an offer that follows promises with accepted values.
@@ -259,7 +262,7 @@ pub fn accept_uses_own_value_if_none_is_reported(property: &mut PropertyRunner<S
         promised(p, total, Just(None).boxed())
             .prop_map(move |steps| [vec![prepare(p)], steps, vec![accept(p, own, total)]].concat())
     });
-    property
+    let verdict = property
         .cases(64)
         .forall(script, |case| matches_model(case, Aspect::Offer))
         .and_then(|| {
@@ -284,7 +287,8 @@ pub fn accept_uses_own_value_if_none_is_reported(property: &mut PropertyRunner<S
                 })
                 .to_vec();
             property.every(scripts, |case| matches_model(case, Aspect::Offer))
-        })
+        });
+    property.require_progress(verdict, About::Offers.progress())
 }
 
 /// R7: repeated calls to `accept` under one number never return different values.

@@ -1,9 +1,16 @@
 //! Guards against vacuous passes by roles that never promise, propose or learn.
 
-use ex12_protocol::{Decision, Event, Number, Reply, Response, Script, Step, Vote, steps::*};
+use ex12_protocol::{Decision, Event, Number, Reply, Response, Script, Step, ValueId, Vote, steps::*};
 use judge::Progress;
 
 use crate::judge::cluster::events;
+
+/// The proposal number that acceptors and learners are told.
+const NUMBER: Number = Number { round: 1, proposer: 0 };
+/// The value that is learned, or appended first.
+const VALUE: ValueId = 1;
+/// The value that is appended second.
+const NEXT_VALUE: ValueId = 2;
 
 /// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
@@ -24,7 +31,7 @@ pub enum About {
     Decisions,
     /// A log has an entry.
     Entries,
-    /// An entry is appended to a log, or phase 1 is run.
+    /// A leader has a value chosen.
     Leaders,
 }
 
@@ -38,16 +45,15 @@ impl About {
     /// Returns a fault-free script and the message for a lack of progress. Where possible, the
     /// script uses only one role.
     fn script(self) -> (Vec<Step>, &'static str) {
-        let number = Number { round: 1, proposer: 0 };
-        let request = receive_prepare(0, number);
+        let request = receive_prepare(0, NUMBER);
         let promised = |from| promise(0, from, 0, None);
-        let acceptance = |from| learn(0, number, 1, from);
+        let acceptance = |from| learn(0, NUMBER, VALUE, from);
         match self {
             Self::Acceptances => (
-                vec![request, receive_accept(0, number)],
-                "a new acceptor neither promises nor accepts",
+                vec![request, receive_accept(0, NUMBER)],
+                "a new acceptor neither promises nor accepts this number",
             ),
-            Self::Promises => (vec![request], "a new acceptor does not promise"),
+            Self::Promises => (vec![request], "a new acceptor does not promise this number"),
             Self::Quorums => (
                 vec![prepare(0), promised(0), promised(1), promised(2), quorum(0, 3)],
                 "all acceptors have promised, and there is no quorum",
@@ -69,12 +75,17 @@ impl About {
                 "all acceptors run, and nothing is chosen",
             ),
             Self::Entries => (
-                vec![new_log(0, 3), append_value(0, 1, 1), append_value(0, 1, 2), log(0)],
-                "the log stays empty",
+                vec![
+                    new_log(0, 3),
+                    append_value(0, 1, VALUE),
+                    append_value(0, 1, NEXT_VALUE),
+                    log(0),
+                ],
+                "the log has none of the appended values",
             ),
             Self::Leaders => (
-                vec![new_log(0, 3), append(0, 1), prepares(0)],
-                "nothing is appended, and phase 1 is never run",
+                vec![new_log(0, 3), append(0, 1)],
+                "all acceptors run, and nothing is appended",
             ),
         }
     }
@@ -82,14 +93,13 @@ impl About {
 
 fn shows_progress(seen: &Response) -> bool {
     match seen {
-        Response::receive_prepare(reply) => matches!(reply, Reply::Promise { .. }),
-        Response::receive_accept(vote) => matches!(vote, Vote::Accepted(_)),
+        Response::receive_prepare(reply) => matches!(reply, Reply::Promise { number, .. } if *number == NUMBER),
+        Response::receive_accept(vote) => *vote == Vote::Accepted(NUMBER),
         Response::quorum(has_quorum) => *has_quorum,
         Response::accept(offer) => offer.is_some(),
-        Response::learned(value_id) => value_id.is_some(),
+        Response::learned(value_id) => *value_id == Some(VALUE),
         Response::decide(decision) | Response::append(decision) => matches!(decision, Decision::Chosen(_)),
-        Response::log(entries) => !entries.is_empty(),
-        Response::prepares(count) => *count > 0,
+        Response::log(entries) => entries.contains(&VALUE) || entries.contains(&NEXT_VALUE),
         _ => events(seen)
             .iter()
             .any(|event| matches!(event, Event::Voted(_, _, _, Vote::Accepted(_)))),
