@@ -119,6 +119,10 @@ impl Node for Driver {
         log::try_get_log_entries(self, from, to)
     }
 
+    fn clone_entry(&mut self, term: u64, index: u64, op: Op) -> Record {
+        log::clone_entry(term, index, op)
+    }
+
     fn append(&mut self, term: u64, node: u64, ops: Vec<Op>) -> bool {
         log::append(self, term, node, ops)
     }
@@ -220,6 +224,10 @@ impl Node for Driver {
         single::uninitialized(self, id)
     }
 
+    fn configure(&mut self) -> bool {
+        single::configure(self)
+    }
+
     fn misconfigure(&mut self, how: InvalidConfig) -> bool {
         single::misconfigure(self, how)
     }
@@ -315,7 +323,7 @@ impl Node for Driver {
         self.runtime.block_on(cluster::change_to_nobody(&mut self.cluster))
     }
 
-    fn initialize_again(&mut self) -> bool {
+    fn initialize_again(&mut self) -> Reply {
         self.runtime.block_on(cluster::initialize_again(&mut self.cluster))
     }
 

@@ -296,6 +296,8 @@ runner::protocol! {
         fn get_log_state() -> LogEnds => "storage.get_log_state().await";
         /// Reads entries by the course's method.
         fn try_get_log_entries(from: u64, to: u64) -> Vec<Record> => "storage.try_get_log_entries({from}..{to}).await";
+        /// Returns the clone of an entry.
+        fn clone_entry(term: u64, index: u64, op: Op) -> Record => "Entry {{ log_id: LogId {{ term: {term}, index: {index} }}, payload: /* {op:?} */ }}.clone()";
         /// Appends entries by the library's trait.
         fn append(term: u64, node: u64, ops: Vec<Op>) -> bool => "RaftLogStorageExt::blocking_append(&mut storage, entries(/* term */ {term}, /* node */ {node}, {ops:?})).await";
         /// Removes the last `count` entries by the library's trait.
@@ -352,6 +354,8 @@ runner::protocol! {
         /// Starts a node outside any cluster. Returns its metrics and its answers to a write and a
         /// read.
         fn uninitialized(id: u64) -> (Metrics, [Reply; 2]) => "let node = RaftNode::start({id}, ..).await?; sleep(3 s); (node.metrics(), node.client_write(..), node.client_read(..))";
+        /// Whether the default configuration is accepted.
+        fn configure() -> bool => "RaftNode::new(1, Config::default()).await.is_ok()";
         /// Whether a configuration that cannot work is accepted.
         fn misconfigure(how: InvalidConfig) -> bool => "RaftNode::new(1, {how:?}).await.is_ok()";
         /// Returns the answers of a stopped node to a write and a read.
@@ -390,7 +394,7 @@ runner::protocol! {
         /// Asks for no voters at all.
         fn change_to_nobody() -> bool => "leader.change_membership(vec![]).await.is_ok()";
         /// Initializes the cluster once more.
-        fn initialize_again() -> bool => "leader.initialize(members).await.is_ok()";
+        fn initialize_again() -> Reply => "leader.initialize(members).await";
         /// Whether each node's log was purged.
         fn purged() -> Vec<bool> => "for storage in cluster {{ storage.get_log_state().await?.last_purged_log_id.is_some() }}";
         /// Whether each node's storage holds a vote of the term in its metrics.

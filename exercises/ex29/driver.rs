@@ -311,6 +311,10 @@ impl Discovery for Driver {
         remote::merged(parts, &service)
     }
 
+    fn simulated(&mut self) -> Vec<String> {
+        remote::simulated()
+    }
+
     fn etcd_http(&mut self, call: EtcdCall, answer: Answer) -> (Vec<HttpRequest>, Outcome) {
         remote::etcd(call, answer)
     }

@@ -443,6 +443,8 @@ runner::protocol! {
         fn unified(parts: Backends, service: String) -> (Vec<String>, Vec<System>) => "UnifiedDiscovery::new()/* {parts:?} */.discover_all({service:?}).await";
         /// Returns the sorted addresses of a service.
         fn merged(parts: Backends, service: String) -> Vec<String> => "UnifiedDiscovery::new()/* {parts:?} */.discover({service:?}).await";
+        /// Returns the addresses of a service in simulated DNS, after two empty backends were added.
+        fn simulated() -> Vec<String> => "UnifiedDiscovery::new().with_dns(\"test\").with_etcd(..).with_consul(..).discover(\"web\").await";
 
         /// Calls a stand-in etcd. Returns its requests and the result.
         fn etcd_http(call: EtcdCall, answer: Answer) -> (Vec<HttpRequest>, Outcome) => "etcd.{call}.await // the server responds {answer}";

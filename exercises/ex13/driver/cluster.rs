@@ -485,12 +485,12 @@ pub(super) async fn change_to_nobody(slot: &mut Option<Cluster>) -> bool {
     }
 }
 
-pub(super) async fn initialize_again(slot: &mut Option<Cluster>) -> bool {
+pub(super) async fn initialize_again(slot: &mut Option<Cluster>) -> Reply {
     let cluster = of(slot).await;
     let members: Vec<u64> = cluster.members.iter().copied().collect();
     match cluster.settle().await {
-        Some((id, leader)) => outcome(leader.initialize(members), Some(id), done).await == Reply::Ok,
-        None => false,
+        Some((id, leader)) => outcome(leader.initialize(members), Some(id), done).await,
+        None => Reply::NoSuchNode,
     }
 }
 

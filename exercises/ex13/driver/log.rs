@@ -110,6 +110,11 @@ fn record(entry: openraft::Entry<TypeConfig>) -> Record {
     (place(entry.log_id), op)
 }
 
+pub(super) fn clone_entry(term: u64, index: u64, op: Op) -> Record {
+    let entry = local_entry(EntryId { term, node: 0, index }, op);
+    local_record(Entry::clone(&entry))
+}
+
 pub(super) fn append_to_log(driver: &mut Driver, term: u64, ops: Vec<Op>) -> bool {
     let places = driver.positions.append(term, 0, ops.len());
     let entries = places.into_iter().zip(ops).map(|(place, op)| local_entry(place, op));

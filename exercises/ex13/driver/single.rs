@@ -67,6 +67,13 @@ pub(super) fn start_misconfigured(driver: &mut Driver, how: InvalidConfig) -> bo
     })
 }
 
+pub(super) fn configure(driver: &mut Driver) -> bool {
+    let made = driver
+        .runtime
+        .block_on(async { timeout(TIMEOUT, RaftNode::new(1, Config::default())).await });
+    matches!(made, Ok(Ok(_)))
+}
+
 pub(super) fn misconfigure(driver: &mut Driver, how: InvalidConfig) -> bool {
     let config = invalid_config(how);
     let made = driver

@@ -86,9 +86,12 @@ pub fn start_creates_a_follower_without_a_leader(property: &mut PropertyRunner<S
         })
 }
 
-/// R1: a configuration that the library's own validation refuses is an error.
+/// R1: a configuration that the library's own validation refuses is an error, and the default
+/// configuration is not.
 pub fn invalid_config_is_rejected(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(INVALID.map(|how| vec![misconfigure(how)]).to_vec(), matches_reference)
+    property
+        .every(INVALID.map(|how| vec![misconfigure(how)]).to_vec(), matches_reference)
+        .and_then(|| property.every([vec![configure()]], matches_reference))
 }
 
 /// R13: a node that was shut down answers with errors, and without delay.
@@ -214,7 +217,8 @@ fn redirects_like_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
     })
 }
 
-/// R1, R14: initializing an existing cluster again is an error and has no effect.
+/// R1, R14: initializing an existing cluster again has no effect, and its leader returns a
+/// `Storage` or `Network` error.
 pub fn initializing_a_cluster_twice_fails(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![1 => Just(initialize_again()), 2 => operation()];
     property

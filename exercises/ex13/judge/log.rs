@@ -60,6 +60,12 @@ fn library_reads() -> impl Strategy<Value = Step> {
     ]
 }
 
+/// R4: the clone of an `Entry` has the same log ID and payload.
+pub fn entry_clone_keeps_its_id_and_payload(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = each_kind().into_iter().map(|op| vec![clone_entry(3, 7, op)]);
+    property.every(scripts, matches_reference)
+}
+
 /// R4: the course's methods return the entries that were appended and not deleted.
 pub fn storage_methods_return_the_appended_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![1 => course_writes(), 1 => course_reads()];

@@ -1,7 +1,7 @@
 //! Checks of `parse_proto` and `compile_protos`.
 
-use ex16_protocol::{Definitions, Omission, Script, Step, Style, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use ex16_protocol::{Definitions, Omission, Response, Script, Step, Style, steps::*};
+use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Returns one script per text, each with the usual header.
@@ -89,6 +89,15 @@ pub fn parse_proto_ignores_whitespace_and_comments(property: &mut PropertyRunner
         .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
+/// Returns the requirement that a valid text is accepted, since an error for every text takes no
+/// work.
+fn accepts_a_valid_text() -> Progress<'static, Script> {
+    let valid = texts(&["message A { string id = 1; } service S { rpc G (A) returns (A); }"]);
+    Progress::new(&valid[0], "a valid text is rejected", |seen| {
+        matches!(seen, Response::parse_text(Some(_)))
+    })
+}
+
 /// R14: a method that uses an undefined message is an error.
 pub fn parse_proto_rejects_undefined_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (with_a_method(), any::<bool>()).prop_map(|(mut text, takes)| {
@@ -109,10 +118,11 @@ pub fn parse_proto_rejects_undefined_messages(property: &mut PropertyRunner<Scri
         "message A {} // message B {}\nservice S { rpc G (A) returns (B); }",
         "message A {} service S { rpc G (B) returns (A); rpc H (A) returns (A); } service T {}",
     ]);
-    property
+    let verdict = property
         .cases(16)
         .forall(script, matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference));
+    property.require_progress(verdict, accepts_a_valid_text())
 }
 
 /// R14: a missing `returns` or an unclosed brace is an error.
@@ -132,10 +142,11 @@ pub fn parse_proto_rejects_incomplete_definitions(property: &mut PropertyRunner<
         "message A {} service S { rpc G (A) returns (A); rpc H (A); }",
         "message A {} service S { rpc G (A) return (A); }",
     ]);
-    property
+    let verdict = property
         .cases(16)
         .forall(script, matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+        .and_then(|| property.every(shrink::if_short(examples), matches_reference));
+    property.require_progress(verdict, accepts_a_valid_text())
 }
 
 /// R15: `compile_protos` accepts a file if and only if its contents are valid.
@@ -168,10 +179,22 @@ pub fn compile_protos_accepts_only_valid_files(property: &mut PropertyRunner<Scr
         .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
-/// R15: a file that does not exist cannot be compiled.
+/// R15: a file that does not exist cannot be compiled, but a valid file can.
 pub fn compile_protos_fails_on_a_missing_file(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(
+    let verdict = property.every(
         shrink::by_steps([vec![compile_missing("proto/missing.proto".to_owned())]]),
         matches_reference,
-    )
+    );
+
+    let valid = Definitions {
+        messages: 1,
+        messages_last: false,
+        services: vec![vec![(0, 0)]],
+        style: Style::Plain,
+        omits: Omission::Nothing,
+    };
+    let progress = Progress::new(&[compile(valid)], "a valid file is rejected", |seen| {
+        *seen == Response::compile(true)
+    });
+    property.require_progress(verdict, progress)
 }

@@ -314,13 +314,15 @@ pub fn recording_nan_does_not_panic(property: &mut PropertyRunner<Script>) -> Ve
         with_suffix(vec(step, 1..10), &[percentile(0, "a".into(), 50.0)]),
         |_| Ok(()),
     );
-    // An implementation that always returns `None` must not pass.
-    let plain = [record(0, "a".into(), 1.0), record(0, "a".into(), 3.0)].into_iter();
+    // An implementation that ignores the values must not pass.
+    let plain = [record(0, "a".into(), 10.0), record(0, "a".into(), 30.0)].into_iter();
     let plain: Vec<Step> = plain
         .chain([0, 50, 100].map(|p| percentile(0, "a".into(), f64::from(p))))
         .collect();
-    let text = "`percentile` returns None although two values were recorded";
-    let progress = Progress::new(&plain, text, |seen| matches!(seen, Response::percentile(Some(_))));
+    let text = "no percentile is between the two recorded values";
+    let progress = Progress::new(&plain, text, |seen| {
+        matches!(seen, Response::percentile(Some(10.0..=30.0)))
+    });
     property.require_progress(verdict, progress).and_then(|| {
         // `sort_by` detects an inconsistent order only on longer inputs.
         let step = |n: i32| {

@@ -3,7 +3,7 @@
 
 use ex20_protocol::{Response, Script, Step, steps::*};
 use judge::generators::boundary_values;
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 /// A threshold that becomes 1 in 8 bits.
@@ -211,10 +211,14 @@ pub fn extreme_times_do_not_overflow(property: &mut PropertyRunner<Script>) -> V
     let huge = boundary_values(1 << 58..=u64::MAX)
         .into_iter()
         .map(|timeout| alive_ms(timeout, 1000));
-    property.every(
+    let verdict = property.every(
         shrink::by_steps([huge.chain([alive_ahead(1000)]).collect()]),
         matches_reference,
-    )
+    );
+
+    let text = "the node is alive long after the timeout";
+    let progress = Progress::new(&[alive(1, 0, LONG_AFTER)], text, |seen| *seen == Response::alive(false));
+    property.require_progress(verdict, progress)
 }
 
 /// Runs `scripts` without shrinking, which would lead to margins too small to reproduce.

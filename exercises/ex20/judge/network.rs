@@ -343,13 +343,21 @@ pub fn latencies_are_uniform(property: &mut PropertyRunner<Script>) -> Verdict {
         vec![network(0.5, 0.0, 10, 2000), latencies(700)],
         vec![network(0.0, 0.5, 10, 2000), latencies(700)],
     ];
-    property.every(scripts, is_uniform)
+    let verdict = property.every(scripts, is_uniform);
+
+    let progress = Progress::new(
+        &[lossless(10, 11), latencies(20)],
+        "no message arrives",
+        |response| matches!(response, Response::latencies(all) if !all.is_empty()),
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R4: a message of any type arrives unchanged.
 pub fn send_message_delivers_the_message_unchanged(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = "[a-z]{0,12}".prop_map(carry);
-    property.cases(16).forall(vec(step, 1..4), matches_reference)
+    let verdict = property.cases(16).forall(vec(step, 1..4), matches_reference);
+    property.require_progress(verdict, affects_a_message())
 }
 
 /// Returns the requirement that at least one of loss, partitions and delay affects a message.

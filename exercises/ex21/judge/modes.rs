@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex21_protocol::{Mode, Response, Script, Step, WriteResult, name};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
+use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
@@ -68,6 +68,15 @@ pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script
         .and_then(|| require_writes(property))
 }
 
+/// Returns the requirement that a write is stored, since a `write` that does nothing never waits.
+fn stores_a_write(mode: Mode) -> Progress<'static, Script> {
+    Progress::new(
+        &[single_leader(mode, vec![FAST]), put(KEY), copies(KEY)],
+        "no node has the write",
+        |seen| matches!(seen, Response::copies(copies) if !copies.is_empty()),
+    )
+}
+
 /// R5: an asynchronous write returns before any follower has it.
 pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = vec![vec![
@@ -77,10 +86,11 @@ pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) ->
         put_timed(KEY),
     ]];
     let script = on_cluster(Just(Mode::Asynchronous), some_lags(1..4), Just(put_timed(KEY)), 4);
-    property
+    let verdict = property
         .cases(16)
         .forall(numbered(script), waits_only_for_required_acks)
-        .and_then(|| property.every(numbered_list(fixed), waits_only_for_required_acks))
+        .and_then(|| property.every(numbered_list(fixed), waits_only_for_required_acks));
+    property.require_progress(verdict, stores_a_write(Mode::Asynchronous))
 }
 
 /// R6, R22: a semi-synchronous write returns when `min_acks` followers have it, not when all have.
@@ -96,10 +106,11 @@ pub fn semi_synchronous_write_waits_only_for_min_acks(property: &mut PropertyRun
     let lags = Just(vec![FAST, SLOW, 1525, VERY_SLOW]).prop_shuffle();
     let mode = (0..4_u16).prop_map(Mode::SemiSynchronous);
     let script = on_cluster(mode, lags, Just(put_timed(KEY)), 3);
-    property
+    let verdict = property
         .cases(32)
         .forall(numbered(script), waits_only_for_required_acks)
-        .and_then(|| property.every(numbered_list(fixed.into()), waits_only_for_required_acks))
+        .and_then(|| property.every(numbered_list(fixed.into()), waits_only_for_required_acks));
+    property.require_progress(verdict, stores_a_write(Mode::SemiSynchronous(1)))
 }
 
 /// Checks that a write returns before the lag of the first follower that it does not need.
@@ -224,10 +235,18 @@ pub fn followers_receive_writes_only_after_their_lag(property: &mut PropertyRunn
         3 => Just(copies(KEY)),
     ];
     let script = on_cluster(Just(Mode::Asynchronous), some_lags(1..4), steps, 14);
-    property
+    let verdict = property
         .cases(64)
         .forall(numbered(script), respects_lags)
-        .and_then(|| property.every(numbered_list(fixed), respects_lags))
+        .and_then(|| property.every(numbered_list(fixed), respects_lags));
+
+    let cluster = single_leader(Mode::Synchronous, vec![FAST]);
+    let progress = Progress::new(
+        &[cluster, put(KEY), wait(LONG), copies(KEY)],
+        "the write never reaches the follower",
+        |seen| matches!(seen, Response::copies(copies) if copies.len() > 1),
+    );
+    property.require_progress(verdict, progress)
 }
 
 fn respects_lags(case: &Case<'_>) -> Result<(), Violation> {

@@ -7,7 +7,7 @@ use judge::{PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::scripts::*;
-use crate::judge::versions::versions_increase;
+use crate::judge::versions::{stores_a_version, versions_increase};
 use crate::judge::{Case, after};
 
 /// Generates valid `(n, r, w)` that tolerate one unavailable node.
@@ -165,10 +165,13 @@ pub fn leaderless_write_increases_the_version(property: &mut PropertyRunner<Scri
     ]);
     let steps = prop_oneof![2 => Just(store(KEY)), 1 => Just(held_version(KEY))];
     let script = with_outages((3, 2, 2), 2, steps);
-    property
+    let verdict = property
         .cases(64)
         .forall(with_suffix(numbered(script), &[held_version(KEY)]), versions_increase)
-        .and_then(|| property.every(numbered_list(fixed), versions_increase))
+        .and_then(|| property.every(numbered_list(fixed), versions_increase));
+
+    let script = [ring(N(3), R(2), W(2), Present(3)), store(KEY), held_version(KEY)];
+    property.require_progress(verdict, stores_a_version(&script))
 }
 
 /// Returns reads of unusual values, and reads that share only one node with the write.

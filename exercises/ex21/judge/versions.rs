@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex21_protocol::{Mode, Response, Script, Step, WriteResult};
-use judge::{PropertyRunner, Verdict, Violation, with_suffix};
+use judge::{Progress, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::modes::{any_mode, some_lags};
@@ -36,6 +36,13 @@ pub fn versions_increase(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
+/// Returns the requirement that the write in `script` leaves a version on some node.
+pub fn stores_a_version(script: &[Step]) -> Progress<'static, Script> {
+    Progress::new(script, "no node has a version of the key", |seen| {
+        matches!(seen, Response::version(Some(_)) | Response::held_version(Some(_)))
+    })
+}
+
 /// R3: each write of a key has a larger version than the one before.
 pub fn leader_write_increases_the_version(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = unusual_writes(
@@ -47,10 +54,13 @@ pub fn leader_write_increases_the_version(property: &mut PropertyRunner<Script>)
     let key = || 0..2_u16;
     let steps = prop_oneof![1 => key().prop_map(put), 1 => key().prop_map(version)];
     let beginning = vec![single_leader(Mode::Synchronous, vec![FAST])];
-    property
+    let verdict = property
         .cases(48)
         .forall(numbered(after(beginning, steps, 12)), versions_increase)
-        .and_then(|| property.every(numbered_list(fixed), versions_increase))
+        .and_then(|| property.every(numbered_list(fixed), versions_increase));
+
+    let script = [single_leader(Mode::Synchronous, vec![FAST]), put(KEY), version(KEY)];
+    property.require_progress(verdict, stores_a_version(&script))
 }
 
 /// R3: a delayed write does not replace a newer one.

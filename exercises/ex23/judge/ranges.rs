@@ -5,7 +5,7 @@
 
 use crate::judge::Mismatch;
 use ex23_protocol::{RangePartition, Response, Script, Step, THRESHOLDS, named, steps::*, thresholds};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Keys at the ends and in the middle of the key space.
@@ -125,9 +125,20 @@ fn check(property: &mut PropertyRunner<Script>, fixed: Vec<Vec<Step>>, probe: &[
         [start()].into_iter().chain(rounds).collect()
     });
     let predicate = |case: &Case<'_, Script>| check_changes(case, rule);
-    property
+    let verdict = property
         .every(fixed, predicate)
-        .and_then(|| property.cases(32).forall(scripts, predicate))
+        .and_then(|| property.cases(32).forall(scripts, predicate));
+    property.require_progress(verdict, splits_an_oversized_partition())
+}
+
+/// Returns the requirement that an oversized partition splits. Most rules hold trivially for a
+/// single partition.
+fn splits_an_oversized_partition() -> Progress<'static, Script> {
+    Progress::new(
+        &[start(), resize(0, 2 * THRESHOLDS.0), split(0)],
+        "an oversized partition does not split",
+        |response| matches!(response, Response::split((_, ranges)) if ranges.all.len() > 1),
+    )
 }
 
 /// Like [`check`], for a critical check. A panic is only a slip on a merge without a neighbour, a

@@ -205,7 +205,14 @@ pub fn a_server_that_is_behind_has_a_negative_offset(property: &mut PropertyRunn
 pub fn accurate_clock_is_not_corrected(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (0..2 * SECOND, 0..SECOND, moment())
         .prop_map(|(transit, work, local)| vec![apply(vec![exchange(YEAR, 0, [transit, work, transit])], local)]);
-    property.cases(64).forall(script, follows_formulas)
+    let verdict = property.cases(64).forall(script, follows_formulas);
+
+    let progress = Progress::new(
+        &[apply(vec![exchange(YEAR, HOUR, [0; 3])], YEAR)],
+        "a clock that is an hour behind is not corrected either",
+        |response| matches!(response, Response::apply((offset, _)) if offset.abs() > MINUTE),
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// R4: the delay is (t4 - t1) - (t3 - t2), which excludes the time spent in the server.

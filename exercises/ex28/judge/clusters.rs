@@ -2,7 +2,7 @@
 
 use crate::judge::similar_names;
 use ex28_protocol::{Cluster, Container, Defect, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, shrink};
+use judge::{Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -275,13 +275,20 @@ pub fn validate_accepts_valid_clusters(property: &mut PropertyRunner<Script>) ->
         }
     }
     fixed.push(numbered(260));
-    property
+    let verdict = property
         .cases(32)
         .forall(
             valid_cluster().prop_map(|cluster| vec![validate(cluster)]),
             reports_a_defect,
         )
-        .and_then(|| check_steps(property, fixed.into_iter().map(validation), reports_a_defect))
+        .and_then(|| check_steps(property, fixed.into_iter().map(validation), reports_a_defect));
+
+    let progress = Progress::new(
+        &[validation(Vec::new()), validation(vec![node(&[0], &[])])],
+        "a cluster without nodes and a node with port 0 are accepted too",
+        |seen| matches!(seen, Response::validate(Err(_))),
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// The property that `validate` reports one of the defects, if there is any.

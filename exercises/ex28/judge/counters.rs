@@ -138,8 +138,8 @@ pub fn merge_is_commutative_associative_and_idempotent(property: &mut PropertyRu
     };
     let growth = vec((0..3_u8, 0..NODES).prop_map(|(c, node)| count(c, node)), 1..12);
     let verdict = replicas::laws(property.cases(16), &replicas, growth);
-    let counts_something = |seen: &Response| matches!(seen, Response::value(1..));
-    let text = "the value is still 0 after an increment";
-    let progress = Progress::new(&[count(0, 1), value(0)], text, counts_something);
+    let counts_both = |seen: &Response| matches!(seen, Response::value(2..));
+    let text = "the value is below 2 after two increments";
+    let progress = Progress::new(&[count(0, 1), count(0, 1), value(0)], text, counts_both);
     property.require_progress(verdict, progress)
 }

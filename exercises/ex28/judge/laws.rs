@@ -142,11 +142,13 @@ pub fn broken_laws_compares_whole_states(property: &mut PropertyRunner<Script>) 
         .and_then(|| check(property, &[Merge::IgnoredNote], 20, finds_no_other))
 }
 
-/// R4: `broken_laws` reports a law once, however many cases break it.
+/// R4: `broken_laws` reports a law once, however many cases break it, and none for a correct merge.
 pub fn broken_laws_reports_each_law_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check(property, &[Merge::Difference, Merge::Step], CASES, |found, _| {
         found.is_sorted_by(|a, b| a < b)
     });
+    // A constant list must not pass.
+    let verdict = verdict.and_then(|| check(property, &[Merge::Maximum], 20, finds_no_other));
     property.require_progress(verdict, reports_some_law())
 }
 

@@ -252,6 +252,16 @@ pub(super) fn unified(parts: Backends, service: &str) -> (Vec<String>, Vec<Syste
 }
 
 /// Calls `discover`.
+pub(super) fn simulated() -> Vec<String> {
+    block_on(async {
+        let discovery = UnifiedDiscovery::new()
+            .with_dns("test")
+            .with_etcd(vec!["localhost:2379".to_owned()])
+            .with_consul("localhost:8500");
+        UnifiedDiscovery::discover(&discovery, "web").await
+    })
+}
+
 pub(super) fn merged(parts: Backends, service: &str) -> Vec<String> {
     block_on(async {
         let discovery = discovery(parts).await;

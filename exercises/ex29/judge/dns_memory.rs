@@ -166,12 +166,19 @@ pub fn unknown_names_are_not_found(property: &mut PropertyRunner<Script>) -> Ver
             srv(Vec::new(), "web".to_owned()),
         ]
     });
-    property.cases(16).forall(script, matches_reference).and_then(|| {
+    let verdict = property.cases(16).forall(script, matches_reference).and_then(|| {
         property.every(
             vec![vec![srv(zone.clone(), "web".into()), addresses(zone, "db".into())]],
             matches_reference,
         )
-    })
+    });
+
+    let progress = Progress::new(
+        &[addresses(vec![host("web.test", 1)], "web".into())],
+        "a name that has an address is not found either",
+        |seen| matches!(seen, Response::addresses(Ok(_))),
+    );
+    property.require_progress(verdict, progress)
 }
 
 /// Generates priorities and weights, with ties and values at the limits of narrower types.

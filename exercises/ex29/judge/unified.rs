@@ -64,7 +64,7 @@ pub fn discover_merges_all_backends(property: &mut PropertyRunner<Script>) -> Ve
         };
         vec![merged(parts, service)]
     });
-    property.cases(64).forall(script, |case| {
+    let verdict = property.cases(64).forall(script, |case| {
         // `discover_removes_duplicate_addresses` checks duplicates.
         let once = |found: &Vec<String>| {
             let mut found = found.clone();
@@ -84,7 +84,8 @@ pub fn discover_merges_all_backends(property: &mut PropertyRunner<Script>) -> Ve
             }
         }
         Ok(())
-    })
+    });
+    verdict.and_then(|| property.every([vec![simulated()]], matches_reference))
 }
 
 /// R9, R14: `discover` returns each distinct address exactly once.

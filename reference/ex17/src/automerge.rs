@@ -82,15 +82,14 @@ impl Automerge {
     }
 }
 
-/// A document that belongs to an actor and commits each write automatically.
+/// A document that commits each write automatically.
 #[derive(Clone, Debug, Default)]
 pub struct AutoCommit {
     document: Automerge,
-    actor: String,
 }
 
 impl AutoCommit {
-    /// Creates an empty document with an empty actor name.
+    /// Creates an empty document.
     ///
     /// ```
     /// assert_eq!(ex17::automerge::AutoCommit::new().keys().count(), 0);
@@ -99,25 +98,14 @@ impl AutoCommit {
         Self::default()
     }
 
-    /// Creates an empty document for `actor`.
+    /// Creates an empty document for an actor. The name is unused, because an `AutoCommit` is never
+    /// merged.
     ///
     /// ```
-    /// assert_eq!(ex17::automerge::AutoCommit::with_actor("paris").actor(), "paris");
+    /// assert_eq!(ex17::automerge::AutoCommit::with_actor("paris").keys().count(), 0);
     /// ```
-    pub fn with_actor(actor: &str) -> Self {
-        Self {
-            document: Automerge::new(),
-            actor: actor.to_owned(),
-        }
-    }
-
-    /// Returns the actor name.
-    ///
-    /// ```
-    /// assert_eq!(ex17::automerge::AutoCommit::new().actor(), "");
-    /// ```
-    pub fn actor(&self) -> &str {
-        &self.actor
+    pub fn with_actor(_actor: &str) -> Self {
+        Self::new()
     }
 
     /// Writes and commits a value. Never fails, because the document is in memory.
