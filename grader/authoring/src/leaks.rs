@@ -55,6 +55,9 @@ enum Cause {
         member: Option<String>,
         source: String,
     },
+    /// The file is a test file that the starter lacks, and defines its own version of the function
+    /// with this name, which students write in another test file.
+    SecondAnswer(String),
     /// The file is an archive that cannot be searched completely.
     Unsearchable(Unsearchable),
 }
@@ -73,6 +76,9 @@ impl Leak {
                 source,
             } => format!("its member `{member}` has a passage of the private `{source}`"),
             Cause::Passage { source, .. } => format!("it has a passage of the private `{source}`"),
+            Cause::SecondAnswer(function) => {
+                format!("it defines `{function}`, which students write in another test file")
+            }
             Cause::Unsearchable(reason) => {
                 format!("it cannot be searched for the solution, because {reason}")
             }
@@ -151,7 +157,9 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
             continue;
         }
 
-        if let Some(cause) = searches.iter().find_map(|search| search.examine(file)) {
+        let namesake = package.suite.test_work.namesakes.get(&file.name);
+        let passage = searches.iter().find_map(|search| search.examine(file));
+        if let Some(cause) = passage.or_else(|| namesake.cloned().map(Cause::SecondAnswer)) {
             leaks.push(Leak {
                 location: file.location.clone(),
                 name: file.name.clone(),

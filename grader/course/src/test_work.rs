@@ -20,15 +20,23 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::file_path::{folder_of, join};
 
+mod added_modules;
+mod entry;
+mod import_owners;
 mod imports;
 mod items;
 mod owners;
+mod starter_file;
+mod test_macros;
 #[cfg(test)]
 mod tests;
 mod tests_only;
 mod tokens;
+mod usage;
+mod uses;
 
-use items::{Entry, Kind, Owner};
+use entry::{Entry, Kind, Owner};
+use test_macros::TestMacros;
 
 /// The macro call that marks where the student's code goes in a module of a work file.
 pub const PLACEHOLDER: &str = "students_code!();";
@@ -46,6 +54,9 @@ pub struct TestWork {
     /// The root file and the module files of each test program that has a work file, by the path of
     /// the root file.
     pub programs: BTreeMap<String, BTreeSet<String>>,
+    /// The other files of test programs that define a function with the name of a function of the
+    /// work, each with that name. Such a file may hold a second answer.
+    pub namesakes: BTreeMap<String, String>,
     /// The module files of all test programs.
     modules: BTreeSet<String>,
 }
@@ -90,19 +101,29 @@ impl TestWork {
             return work;
         }
 
+        let macros = TestMacros::read(reference);
         let mut programs = Vec::new();
+        let mut needed_files = BTreeSet::new();
         for root in roots {
-            let mut program = items::read(root, reference, starter, is_published);
-            owners::assign(&mut program.entries);
+            let program = items::read(root, reference, starter, is_published, &macros);
+            needed_files.extend(added_modules::find_needed(&program.entries));
             work.modules.extend(program.files.iter().cloned());
             programs.push((root, program));
+        }
+
+        let files = added_modules::Files {
+            needed: &needed_files,
+            is_published,
+        };
+        for (_, program) in &mut programs {
+            owners::assign(&mut program.entries, &files);
         }
 
         let entries: Vec<&Entry> = programs
             .iter()
             .flat_map(|(_, program)| &program.entries)
             .collect();
-        for entry in entries.iter().filter(|entry| entry.owner == Owner::Work) {
+        for entry in entries.iter().filter(|entry| entry.owner == Owner::Task) {
             if !work.files.contains_key(&entry.file) {
                 let is_root = roots.contains(&entry.file.as_str());
                 let file = WorkFile::new(&entry.file, is_root, &entries, reference);
@@ -116,6 +137,10 @@ impl TestWork {
                 work.programs.insert((**root).to_owned(), files);
             }
         }
+
+        work.namesakes = find_namesakes(&entries);
+        work.namesakes
+            .retain(|path, _| !work.files.contains_key(path) && !is_published(path));
 
         work.included = find_included(&entries, reference, starter);
         work.included.retain(|path| !is_published(path));
@@ -158,11 +183,16 @@ impl WorkFile {
         let mut code = String::new();
         let mut items = Vec::new();
         for entry in &own_entries {
-            if entry.owner != Owner::Course && !matches!(entry.kind, Kind::InlineModule { .. }) {
+            // Another entry has the text of a method, and of the items of a module.
+            let is_repeated = matches!(
+                entry.kind,
+                Kind::InlineModule { .. } | Kind::AssertingMethod
+            );
+            if entry.owner != Owner::Course && !is_repeated {
                 code += &text[entry.bytes.clone()];
                 code += "\n";
             }
-            if entry.owner == Owner::Work && !items.contains(&entry.label) {
+            if entry.owner == Owner::Task && !items.contains(&entry.label) {
                 items.push(entry.label.clone());
             }
         }
@@ -179,6 +209,27 @@ impl WorkFile {
     }
 }
 
+/// Returns each file in which the course defines a function with the name of a task, outside test
+/// modules, with that name.
+fn find_namesakes(entries: &[&Entry]) -> BTreeMap<String, String> {
+    let mut functions = entries.to_vec();
+    functions.retain(|entry| entry.label.starts_with("fn ") && entry.name != "main");
+
+    let tasks = functions.iter().filter(|entry| entry.owner == Owner::Task);
+    let task_names: BTreeSet<&String> = tasks.map(|entry| &entry.name).collect();
+
+    let mut namesakes = BTreeMap::new();
+    for entry in functions
+        .iter()
+        .filter(|entry| entry.owner == Owner::Course)
+    {
+        if task_names.contains(&entry.name) {
+            namesakes.insert(entry.file.clone(), entry.name.clone());
+        }
+    }
+    namesakes
+}
+
 /// Returns the files of the `reference` that the work among `entries` includes, and that neither
 /// the `starter` has nor the course's code names.
 fn find_included(
@@ -192,11 +243,11 @@ fn find_included(
         let paths = entry.strings.iter();
         let paths = paths.map(|string| join(folder_of(&entry.file), string));
         match entry.owner {
-            Owner::Work if entry.words.iter().any(|it| it.starts_with("include")) => {
+            Owner::Task if entry.words.iter().any(|it| it.starts_with("include")) => {
                 of_work.extend(paths);
             }
             Owner::Course => of_course.extend(paths),
-            Owner::Work | Owner::Student => {}
+            Owner::Task | Owner::Student => {}
         }
     }
 

@@ -7,6 +7,7 @@
 //! - files that no test uses, which students would otherwise not get;
 //! - data files that the solution changes, which may be the student's work;
 //! - the files of a test program in which students write code;
+//! - files with a function that is named like such code, which would otherwise count as a leak;
 //! - files in a folder such as `hidden`, which would be secret if the starter lacked them.
 
 use super::Files;
@@ -38,7 +39,8 @@ impl StarterTests {
                 graded_bytes != starter_bytes && solution.get(path) == Some(graded_bytes);
 
             let is_beside_work = work.programs.values().any(|files| files.contains(path));
-            let may_be_work = (is_data && is_changed_by_solution) || is_beside_work;
+            let is_namesake = work.namesakes.contains_key(path);
+            let may_be_work = (is_data && is_changed_by_solution) || is_beside_work || is_namesake;
             path.starts_with("tests/") && !may_be_work && !is_in_secret_folder(path)
         };
         Self(template.extract_if(.., is_taken).collect())

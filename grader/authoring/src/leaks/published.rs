@@ -144,7 +144,8 @@ impl<'a> Published<'a> {
             // it. `is_test_code` rejects a file that is a copy of the solution.
             let is_root = suite.targets.iter().any(|target| target.path == path);
             let is_compiled = is_root || suite.listing.files.included.contains(path);
-            let has_work = !work.find(&normalize(bytes)).is_empty();
+            let has_namesake = suite.test_work.namesakes.contains_key(path);
+            let has_work = has_namesake || !work.find(&normalize(bytes)).is_empty();
             if is_compiled && !has_work && is_test_code(path, bytes, solution) {
                 self.for_students.push(bytes.into());
             } else {

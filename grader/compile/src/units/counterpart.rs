@@ -1,8 +1,12 @@
 //! Matches the items of two versions of a test file, such as the course's and a student's.
 
+use std::collections::BTreeMap;
+use std::ops::Range;
+
 use moulinette_course::item_path::join;
 use moulinette_course::test_work::PLACEHOLDER;
-use moulinette_submission::modules::{Item, Module};
+use moulinette_submission::cfg::Cfg;
+use moulinette_submission::modules::{self, Item, Module};
 use moulinette_submission::tokens::{Tokens, with_lexer};
 
 /// Returns whether `item` marks the place of the student's code.
@@ -40,6 +44,61 @@ pub(super) fn identity(item: &Item, text: &str) -> String {
         keyword => return format!("{keyword} {}", item.name),
     };
     compared.replace(|it: char| it.is_whitespace() || it == ',', "")
+}
+
+/// A function or constant in an `impl` without a trait. A type can have many such blocks, so their
+/// members are matched in place of the blocks.
+pub(super) struct Member {
+    /// The names of the type and the member, as in `Stack::push`.
+    pub(super) path: String,
+    /// The byte range in the file.
+    pub(super) bytes: Range<usize>,
+}
+
+/// Returns the members of `item`, which is in the file `text`, under the conditions `cfg`. Returns
+/// `None` unless the item is an `impl` without a trait.
+pub(super) fn members(item: &Item, text: &str, cfg: &Cfg) -> Option<Vec<Member>> {
+    if item.keyword != "impl" {
+        return None;
+    }
+    let code = &text[item.bytes.clone()];
+    let (type_name, body) = with_lexer(|| read_inherent_impl(&Tokens::read(code)))?;
+
+    // The body of an `impl` has the syntax of a module.
+    const ROOT: &str = "lib.rs";
+    let files = BTreeMap::from([(ROOT.to_owned(), code[body.clone()].to_owned())]);
+    let module = modules::read(&files, ROOT, cfg).into_iter().next()?;
+
+    let offset = item.bytes.start + body.start;
+    let to_member = |inner: Item| Member {
+        path: join(&type_name, &inner.name),
+        bytes: offset + inner.bytes.start..offset + inner.bytes.end,
+    };
+    Some(module.items.into_iter().map(to_member).collect())
+}
+
+/// Returns the name of the type of an `impl` without a trait, and the byte range between its
+/// braces.
+fn read_inherent_impl(tokens: &Tokens) -> Option<(String, Range<usize>)> {
+    let open = tokens.siblings(0).last()?;
+    let (_, close) = tokens.group(open)?;
+    let body = tokens.span(open).byte_range().start + 1..tokens.span(close).byte_range().end - 1;
+
+    // The type's name is the last word outside angle brackets.
+    let mut type_name = None;
+    let mut depth = 0;
+    for at in tokens.siblings(0) {
+        let is_arrow = at > 0 && tokens.punct(at - 1, '-');
+        match tokens.word(at) {
+            Some("for") if depth == 0 => return None,
+            Some("where") => break,
+            Some(word) if depth == 0 => type_name = Some(word),
+            _ if tokens.punct(at, '<') => depth += 1,
+            _ if tokens.punct(at, '>') && !is_arrow => depth -= 1,
+            _ => {}
+        }
+    }
+    Some((type_name?.to_owned(), body))
 }
 
 /// Returns the `code` of an item from its `keyword` on, without the attributes before it.

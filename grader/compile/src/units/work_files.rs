@@ -12,14 +12,16 @@
 //! The compiler does not let included code replace a macro such as `assert_eq!`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::path::Path;
 
-use super::counterpart::{holds_tests, identity, is_placeholder};
+use super::counterpart::{holds_tests, identity, is_placeholder, members};
 use super::item_layout::{anonymize_names, bound_names};
 use moulinette_course::item_path::join;
 use moulinette_course::source_edit::{Patch, blank, patch};
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules::{self, Item, Module};
+use moulinette_submission::sources::words;
 use moulinette_submission::tokens::{Tokens, with_lexer};
 
 /// Source texts by path.
@@ -173,19 +175,32 @@ impl WorkMerge<'_> {
             let mut of_course = BTreeSet::new();
             for module in course_modules.iter().filter(|it| it.path == own.path) {
                 let text = &self.course[&module.file];
-                of_course.extend(module.items.iter().map(|item| identity(item, text)));
+                for item in &module.items {
+                    of_course.extend(self.parts(item, text).into_iter().map(|(key, _)| key));
+                }
             }
 
             let text = &self.submitted[&own.file];
             let patches = removals.entry(&own.file).or_default();
             for item in &own.items {
-                let is_replaced = of_course.contains(&identity(item, text));
-                if is_replaced || holds_tests(item, own, own_modules) {
-                    patches.push((item.bytes.clone(), blank(&text[item.bytes.clone()])));
+                let is_test = holds_tests(item, own, own_modules);
+                for (key, bytes) in self.parts(item, text) {
+                    if is_test || of_course.contains(&key) {
+                        patches.push((bytes.clone(), blank(&text[bytes])));
+                    }
                 }
             }
         }
         removals
+    }
+
+    /// Returns the parts of an `item` of the file `text` that the course can replace. Each part has
+    /// a key that is the same in both versions of the file, and a byte range.
+    fn parts(&self, item: &Item, text: &str) -> Vec<(String, Range<usize>)> {
+        match members(item, text, self.cfg) {
+            Some(members) => members.into_iter().map(|it| (it.path, it.bytes)).collect(),
+            None => vec![(identity(item, text), item.bytes.clone())],
+        }
     }
 
     /// Returns the items of the student's `module` on their lines, without the `removed` items.
@@ -223,8 +238,9 @@ impl WorkMerge<'_> {
     }
 
     /// Returns code that keeps the imports which the student has added to the test modules in
-    /// `outer`, after moving code into a module or into the library. The imported names become
-    /// visible in `outer`, where the course's tests expect them.
+    /// `outer`, after moving code into a module or into the library, or because importing a name is
+    /// the task. The imported names become visible in `outer`, where the course's tests expect
+    /// them.
     fn own_imports(
         &self,
         outer: &Module,
@@ -246,19 +262,30 @@ impl WorkMerge<'_> {
                 continue;
             };
 
-            // An origin that the course imports from too is no place that the student has chosen.
+            // Skip a module from which the course's tests import too: the student did not add that
+            // import.
             let graded_text = &self.course[&graded.file];
             let is_known = |origin: &str| {
                 let mut items = graded.items.iter();
                 items.any(|item| identity(item, graded_text).starts_with(origin))
             };
 
+            let mut unbound = BTreeSet::from_iter(words(&graded_text[graded.body.clone()]));
+            let bound = bound_names(&Vec::from_iter(&graded.items), graded_text);
+            unbound.retain(|name| !bound.contains(*name));
+
             let text = &self.submitted[&own.file];
             for import in &own.items {
                 let code = &text[import.bytes.clone()];
                 let compact = identity(import, text);
                 let is_added = |it: &String| compact.starts_with(it) && !is_known(it);
-                if code.starts_with("use") && origins.iter().any(is_added) {
+
+                let imported = bound_names(&[import], text);
+                let is_missing = imported
+                    .iter()
+                    .any(|name| !name.is_empty() && unbound.contains(name.as_str()));
+                let is_needed_from_std = compact.starts_with("usestd::") && is_missing;
+                if code.starts_with("use") && (origins.iter().any(is_added) || is_needed_from_std) {
                     imports += &format!("pub(crate) {code}\n");
                 }
             }
@@ -337,8 +364,8 @@ impl WorkMerge<'_> {
         Some(aligned + &original[copied..])
     }
 
-    /// Returns a path beside `file` that no submitted file can have. Messages show the path without
-    /// the alias and the `number`, but with the `mark`.
+    /// Returns a path for a generated file beside `file`. The alias makes the path unique. Messages
+    /// drop the alias and `number`, and keep `mark`.
     fn renamed(&self, file: &str, number: usize, mark: &str) -> String {
         let stem = file.trim_end_matches(".rs");
         format!("{stem}.{}_{number}{mark}.rs", self.alias)

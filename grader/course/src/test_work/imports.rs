@@ -1,16 +1,40 @@
 //! Splits a `use` item into the names that it imports.
 
+use proc_macro2::{TokenStream, TokenTree};
 use syn::{ItemUse, UseTree};
 
 /// One name or glob that a `use` item imports.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Import {
-    /// The imported name, or `*`.
+    /// The name that the import binds, or `*`.
     pub(super) name: String,
-    /// The segments of the path before the name.
-    pub(super) parents: Vec<String>,
-    /// A `use` item that imports only this name.
-    pub(super) text: String,
+    /// The segments of the imported path. The last segment of a glob is `*`.
+    pub(super) path: Vec<String>,
+}
+
+impl Import {
+    pub(super) fn is_glob(&self) -> bool {
+        self.name == "*"
+    }
+
+    pub(super) fn is_renamed(&self) -> bool {
+        self.path.last() != Some(&self.name)
+    }
+
+    /// Returns the segments of the path before the last.
+    pub(super) fn parents(&self) -> &[String] {
+        self.path.split_last().map_or(&[], |(_, parents)| parents)
+    }
+
+    /// Returns a `use` item that has only this import.
+    pub(super) fn to_code(&self) -> String {
+        let path = self.path.join("::");
+        if self.is_renamed() {
+            format!("use {path} as {};", self.name)
+        } else {
+            format!("use {path};")
+        }
+    }
 }
 
 /// Returns the imports of `item`: `a::B` and `a::C` for `use a::{B, C};`.
@@ -20,9 +44,31 @@ pub(super) fn split(item: &ItemUse) -> Vec<Import> {
     imports
 }
 
+/// Returns the imports of the valid `use` items in `code`, at any depth. The rest of the code need
+/// not be valid.
+pub(super) fn find_all(code: TokenStream) -> Vec<Import> {
+    let tokens = Vec::from_iter(code);
+    let is_semicolon = |it: &TokenTree| matches!(it, TokenTree::Punct(it) if it.as_char() == ';');
+
+    let mut imports = Vec::new();
+    for (start, token) in tokens.iter().enumerate() {
+        match token {
+            TokenTree::Group(group) => imports.extend(find_all(group.stream())),
+            TokenTree::Ident(word) if word == "use" => {
+                let statement = tokens[start..].split_inclusive(is_semicolon).take(1);
+                if let Ok(item) = syn::parse2(statement.flatten().cloned().collect()) {
+                    imports.extend(split(&item));
+                }
+            }
+            _ => {}
+        }
+    }
+    imports
+}
+
 /// Adds the imports of `tree`, which follows the path `parents`, to `imports`.
 fn collect(tree: &UseTree, parents: &[String], imports: &mut Vec<Import>) {
-    let (name, end) = match tree {
+    let (last, new_name) = match tree {
         UseTree::Path(path) => {
             let longer = [parents, &[path.ident.to_string()]].concat();
             return collect(&path.tree, &longer, imports);
@@ -33,22 +79,20 @@ fn collect(tree: &UseTree, parents: &[String], imports: &mut Vec<Import>) {
             }
             return;
         }
-        UseTree::Name(last) if last.ident == "self" => {
-            let name = parents.last().cloned().unwrap_or_default();
-            (name, "{self}".to_owned())
-        }
-        UseTree::Name(last) => (last.ident.to_string(), last.ident.to_string()),
-        UseTree::Rename(last) => {
-            let end = format!("{{{} as {}}}", last.ident, last.rename);
-            (last.rename.to_string(), end)
-        }
-        UseTree::Glob(_) => ("*".to_owned(), "*".to_owned()),
+        UseTree::Name(last) => (last.ident.to_string(), None),
+        UseTree::Rename(last) => (last.ident.to_string(), Some(last.rename.to_string())),
+        UseTree::Glob(_) => ("*".to_owned(), None),
     };
 
-    let path = [parents, &[end]].concat().join("::");
+    // `use std::io::{self};` imports `std::io`.
+    let mut path = parents.to_vec();
+    if last != "self" || path.is_empty() {
+        path.push(last);
+    }
+
+    let name = new_name.or_else(|| path.last().cloned());
     imports.push(Import {
-        name,
-        parents: parents.to_vec(),
-        text: format!("use {path};"),
+        name: name.unwrap_or_default(),
+        path,
     });
 }

@@ -40,6 +40,12 @@ fn every_kind_of_added_item_is_private() {
         ("mod inner { pub fn answer() {} }", "fn answer"),
         ("use answer::Map; fn double(_: Map) {}", "fn double"),
         ("// The answer.\nstruct Dot;", "struct Dot"),
+        ("checked_ops! { answer }", "checked_ops!"),
+        ("lab::inspect_cases! { answer }", "lab::inspect_cases!"),
+        ("use answer::max as double;", "use double"),
+        ("use answer::double;", "use double"),
+        ("use answer::Write;", "use Write"),
+        ("use answer::*;", "use *"),
         (
             "mod inner { fn double() { answer } #[test] fn own() {} }",
             "fn double",
@@ -69,9 +75,14 @@ fn added_tests_and_their_helpers_are_no_work() {
         "#[cfg(test)] mod tests { fn helper() {} }",
         "use std::fmt::Write; proptest! { #[test] fn more(n in 0..9) {} }",
         "macro_rules! row { ($n:ident) => { #[test] fn $n() {} } } row!(more);",
-        "mod common;",
+        "mod common; #[test] fn more() { common::helper() }",
+        "quickcheck! { fn more(n: u8) -> bool { true } }",
+        "parameterized_test::create! { more, n, {} }",
+        "macro_rules! one { ($n:ident) => { #[test] fn $n() {} } }
+        macro_rules! all { ($n:ident) => { one!($n); } } all!(more);",
+        "use lab::double; #[test] fn more() { lab::double(1); }",
     ] {
-        let starter = format!("{CHECK} {TEST}");
+        let starter = format!("use lab::*; {CHECK} {TEST}");
         let formatted = CHECK.replace("b)", "b,\n)");
         let reference = format!("/// Compares.\n{formatted} {TEST} {added}");
         let common = ("tests/common/mod.rs", "pub fn helper() {}");
@@ -175,6 +186,115 @@ fn a_given_function_that_panics_is_the_courses() {
     let (tests, _) = divide(&given, &format!("fn double() {{ let check = 1; }} {given}"));
 
     assert!(tests.contains(check), "{tests}");
+}
+
+#[test]
+fn an_import_that_solves_a_task_is_private_beside_other_changes() {
+    let starter = "mod tests { #[test] fn old() { super::larger(Map::new()); } }";
+    let reference = "use std::{answer as larger, Map, Set}; fn double(_: Map) {}
+        mod tests { #[test] fn old() { super::larger(Map::new()); } #[test] fn new() { Set; } }";
+
+    let (tests, items) = divide(starter, reference);
+
+    assert_eq!(items, ["use larger", "fn double"]);
+    assert!(tests.starts_with("use std::Map; use std::Set;"), "{tests}");
+}
+
+#[test]
+fn a_macro_of_the_solution_is_a_test_only_if_it_generates_one() {
+    let root = format!("lab::hit_test!(answer); lab::rows!(row); {TEST}");
+    let library = "macro_rules! hit_test { () => {} } macro_rules! rows { () => { #[test] } }";
+
+    let work = find(&[(ROOT, TEST)], &[(ROOT, &root), ("src/lib.rs", library)]);
+
+    assert_eq!(work.files[ROOT].items, ["lab::hit_test!"]);
+}
+
+#[test]
+fn an_added_module_is_public_only_if_tests_need_it_and_the_work_does_not() {
+    let starter = format!("trait Shape {{}} {TEST}");
+    let path = "tests/common/mod.rs";
+    let parse = "pub fn parse() {}";
+    let test = "#[test] fn more() { common::parse() }";
+
+    for (added, module, is_private) in [
+        (format!("fn f() {{ text.parse() }} {test}"), parse, false),
+        (format!("fn f(parse: u8) {{ parse }} {test}"), parse, false),
+        (format!("fn parse() {{ parse() }} {test}"), parse, false),
+        (
+            format!("use common::*; fn f() {{ u8::parse() }} {test}"),
+            parse,
+            false,
+        ),
+        (
+            format!("use common::*; fn f() {{ parse() }} {test}"),
+            parse,
+            true,
+        ),
+        (
+            format!("use common::parse as p; fn f() {{ p() }} {test}"),
+            parse,
+            true,
+        ),
+        (
+            format!("fn f() {{ common::made() }} {test}"),
+            "make!();",
+            true,
+        ),
+        (test.to_owned(), "impl<T> Shape for Vec<T> {}", true),
+        (String::new(), parse, true),
+    ] {
+        let root = format!("mod common; {starter} {added}");
+
+        let work = find(&[(ROOT, &starter)], &[(ROOT, &root), (path, module)]);
+
+        assert_eq!(work.contains(path), is_private, "{added}");
+    }
+}
+
+#[test]
+fn a_secret_module_with_tests_is_not_divided() {
+    let root = format!("mod hidden; {TEST}");
+    let module = format!("{CHECK} #[test] fn more() {{}}");
+
+    let work = find(
+        &[(ROOT, TEST)],
+        &[(ROOT, &root), ("tests/hidden/mod.rs", &module)],
+    );
+
+    assert_eq!(work.files, BTreeMap::new());
+}
+
+#[test]
+fn a_variable_of_the_work_does_not_make_a_helper_the_students() {
+    let given = "fn expected() -> u8 { 2 } #[test] fn works() { expected(); }";
+
+    let (tests, _) = divide(
+        given,
+        &format!("fn double() {{ let expected = 1; expected }} {given}"),
+    );
+
+    assert!(tests.contains("fn expected"), "{tests}");
+}
+
+#[test]
+fn given_methods_that_only_assert_are_the_courses() {
+    let starter = "struct Heap<T>(T);
+        impl<T: Ord> Heap<T> {
+            fn new(size: u8) -> Self { assert!(size > 0); Self(0) }
+            fn push(&mut self) { todo!() }
+            fn verify(&self) { assert!(self.is_sorted()) }
+        }
+        impl Valid for Heap<u8> { fn validate(&self) { panic!() } }
+        #[test] fn works() { let heap = Heap::new(1); heap.push(); heap.verify(); heap.validate() }";
+
+    let (tests, items) = divide(starter, &starter.replace("todo!()", "answer()"));
+
+    assert_eq!(items, ["impl Heap"]);
+    let parts = ["fn new", "answer", "fn verify", "fn validate"];
+    let is_kept = parts.map(|part| tests.contains(part));
+    assert_eq!(is_kept, [false, false, true, true], "{tests}");
+    assert!(syn::parse_file(&tests).is_ok(), "{tests}");
 }
 
 #[test]

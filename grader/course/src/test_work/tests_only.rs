@@ -5,7 +5,7 @@ use std::ops::Range;
 use quote::ToTokens;
 
 use super::PLACEHOLDER;
-use super::items::{Entry, Kind, Owner};
+use super::entry::{Entry, Kind, Owner};
 
 /// The course's code of one file, as far as it is written.
 struct Writer<'a> {
@@ -50,10 +50,11 @@ impl<'a> Writer<'a> {
         self.text += code;
     }
 
-    /// Returns the outermost items that lie in these `bytes`.
+    /// Returns the outermost of the course's items that lie in these `bytes`. That may be a method
+    /// in an `impl` of the student's.
     fn items_in(&self, bytes: &Range<usize>) -> Vec<&'a Entry> {
         let mut items: Vec<&Entry> = Vec::new();
-        for &entry in self.entries {
+        for &entry in self.entries.iter().filter(|it| it.is_in_course()) {
             let start = entry.bytes.start;
             let is_nested = items.last().is_some_and(|last| last.bytes.contains(&start));
             if bytes.contains(&start) && !is_nested {
@@ -68,13 +69,9 @@ impl<'a> Writer<'a> {
     fn add_module(&mut self, bytes: Range<usize>, has_work: bool) {
         let mut needs_placeholder = has_work;
         for entry in self.items_in(&bytes) {
-            if entry.owner != Owner::Course {
-                continue;
-            }
-
             // A macro is visible only after its definition. So the student's code goes after the
             // course's macros, and before the tests.
-            let comes_first = entry.has_macros || matches!(entry.kind, Kind::Import(_));
+            let comes_first = entry.has_macros || matches!(entry.kind, Kind::Import { .. });
             if needs_placeholder && !comes_first {
                 self.add(entry.bytes.start, PLACEHOLDER);
                 needs_placeholder = false;
