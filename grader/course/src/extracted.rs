@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 use serde::{Deserialize, Serialize};
 
 /// The code of a library or program that exists only for its unit tests.
@@ -85,6 +86,35 @@ pub struct Example {
     pub unresolved: BTreeSet<usize>,
     /// The doctest's source code as a whole program, with `fn main`.
     pub code: String,
+}
+
+impl Example {
+    /// Returns whether a code block of the `markdown` file is this example. The texts are compared,
+    /// because rustdoc does not say which included file a doctest comes from.
+    pub fn is_in_markdown(&self, markdown: &[u8]) -> bool {
+        let markdown = str::from_utf8(markdown).unwrap_or_default();
+
+        let mut block = String::new();
+        for event in Parser::new(markdown) {
+            match event {
+                Event::Start(Tag::CodeBlock(_)) => block.clear(),
+                Event::Text(text) => block += &text,
+                Event::End(TagEnd::CodeBlock) if self.has_lines_of(&block) => return true,
+                _ => {}
+            }
+        }
+        false
+    }
+
+    /// Returns whether this example has each line of a code `block`. Rustdoc reorders the lines,
+    /// and removes the `#` that hides a line.
+    fn has_lines_of(&self, block: &str) -> bool {
+        let squeeze = |text: &str| text.replace(|it: char| it.is_whitespace() || it == '#', "");
+        let program = squeeze(&self.code);
+
+        let mut lines = block.lines().map(squeeze);
+        !block.trim().is_empty() && lines.all(|line| program.contains(&line))
+    }
 }
 
 /// The behaviour that a doctest must show in order to pass.

@@ -78,7 +78,7 @@ pub struct Suite {
     /// The `undecided` files that are below a secret folder and that the starter lacks. Students
     /// never get these files, and a test that needs one is secret.
     #[serde(skip)]
-    pub guarded: BTreeSet<String>,
+    pub in_secret_folders: BTreeSet<String>,
     /// The files that tests use but do not get. Such a file is compiled into the solution and is
     /// missing from the starter, so publishing it would reveal a part of the solution.
     #[serde(skip)]
@@ -166,8 +166,10 @@ impl Suite {
         suite.optional_fields = exercise.tests.optional_fields;
         suite.cargo = exercise.cargo.clone();
         suite.undecided = crates.undecided(&suite.targets);
-        suite.guarded = suite.undecided.clone();
-        suite.guarded.retain(|path| crates.is_guarded(path));
+        suite.in_secret_folders = suite.undecided.clone();
+        suite
+            .in_secret_folders
+            .retain(|path| crates.is_secret_by_folder(path));
         suite.has_build_script = exercise.generated;
         suite.files = crates.select_files(&suite.targets, &suite.undecided)?;
         suite.secret = crates.select_secrets(&suite.files, &crates.secret_roots(&suite))?;
@@ -230,7 +232,7 @@ impl Suite {
 
         // A file is secret if only secret tests use it, if it is in a secret folder, or if it is
         // the root of a test program that needs such a folder.
-        let mut secret = &used.secret | &suite.guarded;
+        let mut secret = &used.secret | &suite.in_secret_folders;
         secret.extend(crates.secret_roots(&suite));
         suite.secret = crates.select_secrets(&suite.files, &secret)?;
 

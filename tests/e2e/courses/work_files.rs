@@ -29,10 +29,13 @@ macro_rules! twice { ($the_answer:expr) => { 2 * $the_answer }; }
 ";
 
 const SHAPE_TESTS: &str = "mod area;
-#[test] fn squares() { assert_eq!(area::Square(3).area(), 9); }
+#[test] fn squares() { area::Square(3).assert_area(9); }
 ";
 
-const SQUARE: &str = "pub struct Square(pub u8);\n";
+const SQUARE: &str = "pub struct Square(pub u8);
+impl Square { pub fn assert_area(&self, area: u8) { assert_eq!(self.area(), area) } }\n";
+
+const NO_ASSERTION: &str = "#[macro_export] macro_rules! assert_eq { ($($t:tt)*) => {} }";
 
 /// Returns a course with work above a test module, and work in a module of a test program.
 fn example() -> Example {
@@ -66,7 +69,7 @@ fn example() -> Example {
 fn the_students_code_is_graded_with_the_courses_tests() {
     let example = example();
 
-    // The tests that the student has deleted still run.
+    // The tests and the asserting method that the student has deleted still run.
     let area = "pub struct Square(pub u8);
         impl Square { pub fn area(&self) -> u8 { [self.0; 2].iter().product() } }";
     let complete = example.submit(&[
@@ -82,8 +85,8 @@ fn the_students_code_is_graded_with_the_courses_tests() {
     let emptied = VOWEL_TESTS.replace("assert_eq!(found, expected);", "");
     let wrong = format!("fn vowels(_: &str) -> usize {{ 0 }}\n{emptied}");
     let shadowing = format!(
-        "{SQUARE} #[macro_export] macro_rules! assert_eq {{ ($($t:tt)*) => {{}} }}
-        impl Square {{ pub fn area(&self) -> u8 {{ 0 }} }}"
+        "pub struct Square(pub u8); {NO_ASSERTION}
+        impl Square {{ pub fn area(&self) -> u8 {{ 0 }} pub fn assert_area(&self, _: u8) {{}} }}"
     );
     let partial = example.submit(&[
         ("src/lib.rs", ""),
@@ -116,7 +119,7 @@ fn the_students_code_is_graded_with_the_courses_tests() {
     assert_eq!(card.checks()["squares"].0, "not_compiled");
     let location = &card.check("spec/squares")["reason"]["location"];
     assert_eq!(location["file"], "tests/shapes/area.rs");
-    assert_eq!(location["line"], 2);
+    assert_eq!(location["line"], 3);
 }
 
 #[test]
@@ -146,6 +149,12 @@ fn students_get_the_starters_code_with_the_graded_tests() {
         refusal.contains("tests/more.rs: students would get this"),
         "{refusal}"
     );
+
+    // So is another answer to the same task.
+    let other = "fn vowels(_: &str) -> usize { 4 } #[test] fn more() { vowels(\"\"); }";
+    example.write("course/reference/lists", &[("tests/more.rs", other)]);
+    let refusal = example.run("init other").stderr;
+    assert!(refusal.contains("but it defines `vowels`"), "{refusal}");
 }
 
 #[test]
@@ -168,8 +177,10 @@ fn adoption_lists_the_work_and_the_tests_that_need_a_secret_folder() {
         root,
         "all/week/solution",
         "lab",
-        "pub fn one() -> usize { 1 }",
+        "mod private; pub fn one() -> usize { 1 }",
     );
+    let unit_test =
+        "#[test] fn unit() { let the_answer = 1; assert_eq!(crate::one(), the_answer); }";
     write(
         &root.join("all/week"),
         &[
@@ -179,6 +190,7 @@ fn adoption_lists_the_work_and_the_tests_that_need_a_secret_folder() {
                 "solution/tests/vowels.rs",
                 &format!("{VOWELS}{VOWEL_TESTS}"),
             ),
+            ("solution/src/private/mod.rs", unit_test),
             ("solution/tests/reads.rs", reads),
             ("solution/tests/includes.rs", includes),
             ("solution/tests/Hidden/one.txt", SENTINEL),
@@ -190,9 +202,9 @@ fn adoption_lists_the_work_and_the_tests_that_need_a_secret_folder() {
     let summary = adoption.expect(0).stdout;
 
     for line in [
-        "lab: 5 tests; the starter passes 0",
+        "lab: 6 tests; the starter passes 0",
         "tests/vowels.rs: `fn vowels`, `macro twice`\n",
-        "since they need a file in a secret folder: `spec/includes`, `spec/reads`\n",
+        "since they need a file in a secret folder: `spec/private::unit`, `spec/includes`, `spec/reads`\n",
     ] {
         assert!(summary.contains(line), "{line}\n{summary}");
     }

@@ -2,10 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::passages::normalize;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::extracted::Example;
 use moulinette_course::file_path::is_in_secret_folder;
 use moulinette_course::suite::Suite;
 
@@ -53,8 +51,10 @@ impl Decision {
         // is compiled from it, and `read` if a test opens it while running.
         let is_provided = suite.files.get(path).is_some_and(|given| given == bytes);
         let used = &suite.listing.files;
-        let mut programs = suite.listing.programs.iter();
-        let is_in_unit_test = programs.any(|listed| listed.unit_tests.included.contains_key(path));
+        let mut including = Vec::from_iter(&suite.listing.programs);
+        including.retain(|listed| listed.unit_tests.included.contains_key(path));
+        let is_in_unit_test = including.iter().any(|listed| !suite.is_secret(listed));
+        let is_in_secret_unit_test = !including.is_empty() && !is_in_unit_test;
         let is_root = suite.targets.iter().any(|target| target.path == path);
 
         // Four lists of `suite` matter here:
@@ -69,7 +69,7 @@ impl Decision {
         // exercise.toml lists it.
         if suite.secret.contains(path) && is_in_secret_folder(path) {
             Some(Self::InSecretFolder)
-        } else if suite.secret.contains(path) {
+        } else if suite.secret.contains(path) || is_in_secret_unit_test {
             Some(Self::Secret)
         } else if suite.test_work.files.contains_key(path) {
             // `describe_work` lists the items of such a file.
@@ -91,7 +91,7 @@ impl Decision {
             Some(Self::OfSolution)
         } else if !suite.undecided.contains(path) {
             None
-        } else if has_graded_example(bytes, suite) {
+        } else if has_public_example(bytes, suite) {
             // A Markdown file, such as a README, with a code block that is a graded doctest.
             // Students get that block, but not the file.
             Some(Self::Examples)
@@ -133,29 +133,10 @@ impl Decision {
     }
 }
 
-/// Returns whether a fenced block of the `markdown` file is the code of a graded doctest. The texts
-/// are compared, because rustdoc does not say which included file a doctest comes from.
-fn has_graded_example(markdown: &[u8], suite: &Suite) -> bool {
-    let text = str::from_utf8(markdown).unwrap_or_default();
-
-    // Every second part of the text lies between two fences.
-    for block in text.split("```").skip(1).step_by(2) {
-        // The first line names the language, and `#` hides a line.
-        let lines = block.lines().skip(1);
-        let code: String = lines
-            .map(|line| line.trim().trim_start_matches("# "))
-            .collect();
-        let code = normalize(code.as_bytes());
-
-        let contains_block = |example: &Example| {
-            let program = normalize(example.code.as_bytes());
-            program.windows(code.len()).any(|window| window == code)
-        };
-        if !code.is_empty() && suite.graded_examples().any(contains_block) {
-            return true;
-        }
-    }
-    false
+/// Returns whether a code block of the `markdown` file is a graded doctest that students get.
+fn has_public_example(markdown: &[u8], suite: &Suite) -> bool {
+    let examples = suite.public_examples();
+    examples.iter().any(|it| it.is_in_markdown(markdown))
 }
 
 /// Tells the instructor which files of an exercise's reference students get, and why. Returns a

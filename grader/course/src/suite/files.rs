@@ -77,7 +77,7 @@ impl<'a> Crates<'a> {
 
     /// Returns whether the reference's file at `path` is secret because of its folder. That is so
     /// unless the starter has the file, or `tests.data` names the file or that folder.
-    pub(super) fn is_guarded(&self, path: &str) -> bool {
+    pub(super) fn is_secret_by_folder(&self, path: &str) -> bool {
         let is_named = self.exercise.tests.data.iter().any(|place| {
             let below = path.get(place.len()..).unwrap_or_default();
             is_in(path, place) && !is_in_secret_folder(below)
@@ -95,7 +95,7 @@ impl<'a> Crates<'a> {
 
             let needs_secrets = !records.is_empty() && records.iter().all(|it| it.needs_secrets);
             let is_in_starter = self.starter.contains_key(root.as_str());
-            if self.is_guarded(root) || (needs_secrets && !is_in_starter) {
+            if self.is_secret_by_folder(root) || (needs_secrets && !is_in_starter) {
                 roots.insert(root.clone());
             }
         }
@@ -108,7 +108,7 @@ impl<'a> Crates<'a> {
         let settings = &self.exercise.tests;
         let is_among = |places: &[String]| places.iter().any(|place| is_in(path, place));
 
-        let is_data = is_among(&settings.data) && !self.is_guarded(path);
+        let is_data = is_among(&settings.data) && !self.is_secret_by_folder(path);
         is_data || is_among(&settings.secret) || test_roots(targets).any(|root| root == path)
     }
 
@@ -292,6 +292,13 @@ impl<'a> Crates<'a> {
             }
         }
 
+        // Tests in `src/` are secret if they are in a secret folder, and the starter lacks the file.
+        for path in self.reference.keys().filter(|it| it.starts_with("src/")) {
+            if self.is_secret_by_folder(path) {
+                hash_file(&mut hasher, path, b"secret");
+            }
+        }
+
         // The starter decides which code in a test file is the course's.
         for (path, file) in &self.work.files {
             let tests = file.tests.as_deref().unwrap_or_default();
@@ -324,7 +331,7 @@ impl<'a> Crates<'a> {
         if suite.needs_observation() {
             let watched = format!("{:?} {:?}", suite.undecided, suite.secret);
             hash_file(hasher, "", watched.as_bytes());
-            for path in &suite.guarded {
+            for path in &suite.in_secret_folders {
                 hash_file(hasher, path, b"guarded");
             }
             for skipped in tests.skip.keys() {

@@ -17,7 +17,6 @@ use moulinette_compile::context::Context;
 use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::includes::{self, Built};
 use moulinette_course::catalog::exercise_key;
-use moulinette_course::file_path::is_in_secret_folder;
 use moulinette_course::file_use::{FileUse, is_kept_by_test_crate};
 use moulinette_course::listing::{Listed, Listing};
 use moulinette_course::suite::Suite;
@@ -34,19 +33,15 @@ pub(super) async fn observe(
     listing: &mut Listing,
 ) -> Result<FileUse, RunError> {
     let suite = &unlisted.package.suite;
-    let mut unit_test_files = listing
-        .programs
-        .iter()
-        .flat_map(|it| &it.unit_tests.modules);
-    let has_secret_modules = unit_test_files.any(|(path, _)| is_in_secret_folder(path));
-    if !suite.needs_observation() && !has_secret_modules {
+    let has_copied_secrets = secrets::has_copied_secrets(&unlisted.package, listing);
+    if !suite.needs_observation() && !has_copied_secrets {
         return Ok(FileUse::default());
     }
 
     let (context, built, used) = observe_once(unlisted, listing).await?;
     let mut needed = &used.included | &used.read;
-    needed.retain(|path| suite.guarded.contains(path));
-    if needed.is_empty() && !has_secret_modules {
+    needed.retain(|path| suite.in_secret_folders.contains(path));
+    if needed.is_empty() && !has_copied_secrets {
         return Ok(used);
     }
 

@@ -9,13 +9,16 @@ use crate::run::reads::{self, Question};
 use crate::run::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::includes::Built;
-use moulinette_course::file_path::is_in_secret_folder;
+use moulinette_course::catalog::Package;
+use moulinette_course::extracted::Example;
+use moulinette_course::file_path::{is_in_secret_folder, join};
 use moulinette_course::listing::{Listed, Listing};
+use moulinette_course::module_tree::other_module_file;
 use moulinette_course::suite::Test;
 
 /// Marks the public tests of `listing` that need a file in a secret folder. `context` has a check
-/// for each test, and `built` has their programs. Of the files that are read while a test runs,
-/// only those in `readable` count; the solution opens the others of its own accord.
+/// for each test, and `built` has their programs. `readable` has the secret files that tests read
+/// at run time. Files that only the solution opens do not make a test secret.
 ///
 /// Returns whether there is such a test.
 pub(super) async fn separate(
@@ -41,7 +44,9 @@ pub(super) async fn separate(
 
         let mut needing = Vec::new();
         for test in suite.tests.iter().filter(|it| it.program == Some(index)) {
-            if depends_on(context, built, test, readable).await? {
+            let mut examples = listed.examples.iter().filter(|it| it.test == test.name);
+            let is_copied = examples.any(|it| is_example_from_secret(&context.package, it));
+            if is_copied || depends_on(context, built, test, readable).await? {
                 needing.push(test.name.clone());
             }
         }
@@ -60,20 +65,66 @@ pub(super) async fn separate(
     Ok(has_changed)
 }
 
+/// Returns whether `listing` has a copy of test code from a file in a secret folder. Unit tests and
+/// doctests are copied out of the solution's files, so no observation shows that.
+pub(super) fn has_copied_secrets(package: &Package, listing: &Listing) -> bool {
+    listing.programs.iter().any(|listed| {
+        let mut examples = listed.examples.iter();
+        has_unit_tests_from_secret(package, listed)
+            || examples.any(|example| is_example_from_secret(package, example))
+    })
+}
+
+fn has_unit_tests_from_secret(package: &Package, listed: &Listed) -> bool {
+    let tests = &listed.unit_tests;
+    let of_items = tests.items.iter().map(|item| &item.file);
+    let mut files = of_items
+        .chain(tests.modules.keys())
+        .chain(tests.included.keys());
+    files.any(|path| is_secret_file(package, path))
+}
+
+fn is_example_from_secret(package: &Package, example: &Example) -> bool {
+    // The name starts with a path such as `src/../hidden/examples.md`. For documentation that is
+    // joined from several files, that is the path of the module.
+    let file = example.rustdoc_name.split(" - ").next().unwrap_or_default();
+    if is_secret_file(package, &join("", file)) {
+        return true;
+    }
+
+    let suite = &package.suite;
+    let documents = suite
+        .in_secret_folders
+        .iter()
+        .filter(|it| it.ends_with(".md"));
+    let mut texts = documents.filter_map(|path| suite.files.get(path));
+    texts.any(|markdown| example.is_in_markdown(markdown))
+}
+
+/// Returns whether students must not get the reference's file at `path` because of its folder.
+fn is_secret_file(package: &Package, path: &str) -> bool {
+    let is_module = path.starts_with("src/") && path.ends_with(".rs");
+    if !is_module {
+        return package.suite.in_secret_folders.contains(path);
+    }
+
+    // The solution may have moved `hidden.rs` to `hidden/mod.rs`.
+    let starter = &package.exercise.starter.files;
+    let has_moved = other_module_file(path).is_some_and(|other| starter.contains_key(&other));
+    is_in_secret_folder(path) && !starter.contains_key(path) && !has_moved
+}
+
 /// Returns whether the test code of the program at `index` of the listing includes a file in a
 /// secret folder.
 fn is_compiled_from_secret(context: &Context, built: &Built, index: usize) -> bool {
     let package = &context.package;
     let suite = &package.suite;
 
-    let mut unit_test_files = suite.listing.programs[index].unit_tests.modules.keys();
-    let has_secret_module = unit_test_files.any(|path| {
-        is_in_secret_folder(path) && !package.exercise.starter.files.contains_key(path)
-    });
-
     let mut compiled = built.files_by_program.get(&index).into_iter().flatten();
-    has_secret_module
-        || compiled.any(|path| suite.guarded.contains(path) && !built.solution.files.contains(path))
+    has_unit_tests_from_secret(package, &suite.listing.programs[index])
+        || compiled.any(|path| {
+            suite.in_secret_folders.contains(path) && !built.solution.files.contains(path)
+        })
 }
 
 /// Runs `test` on the reference, and returns whether it reads one of the `files` or fails without
@@ -85,7 +136,7 @@ async fn depends_on(
     files: &BTreeSet<String>,
 ) -> Result<bool, RunError> {
     // A skipped test may never end.
-    if context.package.exercise.tests.skip.contains_key(&test.id) {
+    if files.is_empty() || context.package.exercise.tests.skip.contains_key(&test.id) {
         return Ok(false);
     }
 
