@@ -21,12 +21,19 @@ impl Control for Context {
             control: None,
             ..self.builder(&workdir)
         };
-        match build_known_code(self, &builder, &workdir) {
-            Err(BuildError::Checks { text, .. }) => {
-                Err(failure(self, &format!("does not compile: {text}")))
-            }
-            built => built,
+        let built = build_known_code(self, &builder, &workdir);
+        let Err(BuildError::Checks { text, .. }) = &built else {
+            return built;
+        };
+
+        let mut error = failure(self, &format!("does not compile: {text}"));
+        if let BuildError::Control { of_reference, .. } = &mut error
+            && !advice::is_full(&self.env.scratch)
+            && build_empty_program(&builder).is_ok()
+        {
+            *of_reference = built.err().map(Box::new);
         }
+        Err(error)
     }
 
     fn record(&self, repetition: Repetition) {
@@ -67,8 +74,12 @@ fn build_known_code(
         return Err(error);
     }
 
-    // Some starters are meant not to compile, so their failure says nothing about the host. Build
-    // an empty program without dependencies instead.
+    // Some starters are meant not to compile, so their failure says nothing about the host.
+    build_empty_program(builder)
+}
+
+/// Builds a program that has no code and no dependencies.
+fn build_empty_program(builder: &Builder<'_>) -> Result<(), BuildError> {
     let empty = scaffold::control(&[], "fn main() {}");
     builder.program(&empty, &Crates::default())?;
     Ok(())
@@ -108,5 +119,6 @@ pub fn failure(context: &Context, how: &str) -> BuildError {
     BuildError::Control {
         exercise: context.package.exercise.id.clone(),
         reason,
+        of_reference: None,
     }
 }

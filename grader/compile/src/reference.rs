@@ -129,7 +129,11 @@ pub fn describe_rejection(rejected: &RunResults) -> Vec<String> {
         RunResults::BuildFailed { errors, .. } => {
             lines.push("it does not compile".to_owned());
             for error in errors {
-                lines.push(format!("{}:{}: {}", error.file, error.line, error.message));
+                // An error about the whole crate has no place.
+                lines.push(match error.file.as_str() {
+                    "" => error.message.clone(),
+                    file => format!("{file}:{}: {}", error.line, error.message),
+                });
             }
         }
         RunResults::Refused { findings } => {

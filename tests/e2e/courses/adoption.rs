@@ -102,6 +102,11 @@ fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
         ("given", SOLVED, SOLVED),
         ("wrong", UNSOLVED, UNSOLVED),
         ("broken", UNSOLVED, "pub fn double() -> u8 { missing }"),
+        (
+            "kernel",
+            UNSOLVED,
+            "#[link(name = \"absent\")] extern \"C\" {} pub fn double(n: u8) -> u8 { n * 2 }",
+        ),
     ];
     for (folder, starter, solution) in exercises {
         write_crate(&root.join("start"), folder, "lab", starter);
@@ -114,6 +119,11 @@ fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
         &[
             ("start/week-1/lab/README.md", "Program R2 D2.\n{{n}}\n"),
             ("done/odd/Cargo.toml", "[package]"),
+            (
+                "done/kernel/.cargo/config.toml",
+                "build.target = 'thumbv7em-none-eabi'",
+            ),
+            ("start/week-1/lab/rustfmt.toml", "max_width = 80"),
         ],
     );
     let summary = adopt(root, "").expect(0).stdout;
@@ -125,6 +135,8 @@ fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
         "alone: no solution",
         "broken: the solution or its tests cannot be built",
         "given: the starter would get full marks: it passes all the tests",
+        "kernel: its cargo configuration builds it for `thumbv7em-none-eabi`",
+        "-labsent",
         "odd: cargo cannot read it",
         "wrong: the starter would get full marks: it passes all the tests that the solution passes\n    `spec/two` is skipped",
     ];

@@ -32,6 +32,20 @@ const CRATE_FAULTS: [&str; 6] = [
     "requires rustc",
 ];
 
+/// Returns the solution's own error in place of a failed control.
+///
+/// A compiler call that fails without evidence, as when the linker misses a symbol, is compared
+/// with a build of the reference. During a trial, the reference is not yet known to be good.
+pub(super) fn without_control(error: AdoptError) -> AdoptError {
+    match error {
+        AdoptError::Run(RunError::Prepare(PrepareError::Build(BuildError::Control {
+            of_reference: Some(cause),
+            ..
+        }))) => RunError::from(*cause).into(),
+        other => other,
+    }
+}
+
 /// Turns an error of the grader into [`TrialError::NotBuilt`] if the exercise's own files caused
 /// the error. Returns any other error unchanged.
 pub(super) fn blame(error: AdoptError) -> AdoptError {

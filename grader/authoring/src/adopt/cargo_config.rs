@@ -3,8 +3,8 @@
 //! The rules are those of the chapter "Configuration" of the Cargo Book.
 
 use std::collections::BTreeSet;
-use std::env;
 use std::path::{Component, Path, PathBuf};
+use std::{env, slice};
 
 use fs_err as fs;
 use toml::{Table, Value};
@@ -57,6 +57,8 @@ pub(super) struct AdoptedConfig {
     /// A line for the summary about each setting that is not applied, or that is revealed to
     /// students.
     pub(super) warnings: BTreeSet<String>,
+    /// The value of `build.target`, unless that is this host.
+    pub(super) other_target: Option<String>,
 }
 
 /// One configuration file.
@@ -136,11 +138,28 @@ fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<AdoptedConfig, AdoptError
         for (name, entry) in entries(file.table.get("env")) {
             adopted.add_variable(name, entry, &file.base, dir);
         }
+        if let Some(targets) = file.table.get("build").and_then(|it| it.get("target")) {
+            adopted.other_target = find_other_target(targets);
+        }
         for key in unread_keys(&file.table) {
             adopted.warn_not_applied(&format!("`{key}`"));
         }
     }
     Ok(adopted)
+}
+
+/// Returns the first of the `targets`, a string or a list, unless one of them is this host.
+fn find_other_target(targets: &Value) -> Option<String> {
+    let listed = targets
+        .as_array()
+        .map_or(slice::from_ref(targets), Vec::as_slice);
+    let names = Vec::from_iter(listed.iter().filter_map(Value::as_str));
+
+    let is_host = |name: &&str| *name == host_triple() || *name == "host-tuple";
+    if names.iter().any(is_host) {
+        return None;
+    }
+    names.first().map(|name| (*name).to_owned())
 }
 
 /// Reads cargo's configuration files for `dir` and for each folder above `dir`, and returns the
@@ -281,6 +300,7 @@ impl AdoptedConfig {
             self.add_option(option);
         }
         self.warnings.extend(other.warnings);
+        self.other_target = other.other_target.or(self.other_target.take());
 
         let file = cargo_config::FILE;
         for (name, value) in other.config.env {

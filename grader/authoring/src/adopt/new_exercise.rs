@@ -154,6 +154,7 @@ impl NewExercise {
             readme_remark,
             drops_doctests: tests.drops_doctests,
             config_warnings: cargo.warnings,
+            other_target: cargo.other_target,
             unsolved_helpers: copier.unsolved_helpers,
             withheld_dependencies,
         };
@@ -246,6 +247,11 @@ impl NewExercise {
         }
         if let AdoptError::Trial(TrialError::StarterPassesAll { .. }) = error {
             reason += self.notes.explain_equal_code();
+        } else if let Some(target) = &self.notes.other_target {
+            reason = format!(
+                "its cargo configuration builds it for `{target}`, but only code for this host can \
+                 be graded\non this host, {reason}"
+            );
         }
         self.notes.add_likely_causes(reason)
     }

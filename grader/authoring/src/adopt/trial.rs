@@ -41,7 +41,7 @@ pub(super) async fn run(
     let tried_settings = exercise.settings.clone();
     let error = match grade_solution_and_starter(grader, exercise).await {
         Ok(outcome) => return Ok(outcome),
-        Err(error) => error,
+        Err(error) => build_faults::without_control(error),
     };
 
     // If the policy refused the solution for unsafe code, allow unsafe code in the next trial.

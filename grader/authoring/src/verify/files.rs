@@ -28,11 +28,13 @@ const REQUIRED_FOR_JUDGE: &[&str] = &[
 const OPTIONAL: &[&str] = &[
     "cases",
     "checks.rs",
+    "clippy.toml",
     "driver",
     "judge",
     "mutants.toml",
     "notes.md",
     "protocol",
+    "rustfmt.toml",
     "shims.rs",
     "spec.rs",
     "tests.lock",

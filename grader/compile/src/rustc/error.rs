@@ -47,6 +47,9 @@ pub enum BuildError {
         exercise: ExerciseId,
         /// The description of how the control program failed.
         reason: String,
+        /// The error of the reference, if that was the control and an empty program does compile.
+        /// The reference is then the likelier cause, unless it is known to be good.
+        of_reference: Option<Box<BuildError>>,
     },
     /// The checks do not compile, even in part. This is the submission's fault only if the checks
     /// compile with the reference.

@@ -22,6 +22,8 @@ pub(in crate::adopt) struct Notes {
     pub(crate) drops_doctests: bool,
     /// The warnings about `.cargo/config.toml`, such as the settings that are not applied.
     pub(crate) config_warnings: BTreeSet<String>,
+    /// The platform that `.cargo/config.toml` builds for, unless that is this host.
+    pub(super) other_target: Option<String>,
     /// The path crates of which the solution has another version than the students.
     pub(super) unsolved_helpers: Vec<UnsolvedHelper>,
     /// The names of the solution's dependencies that were removed, because students must not get
