@@ -148,10 +148,8 @@ impl Grader {
             checks.extend(lints);
 
             // Like shrinking, the search for the line of a panic only serves the report.
-            if self.options.shrink
-                && let Err(error) = panic_lines::add(stage, admitted, checks, &self.options).await
-            {
-                tracing::debug!(%error, "the line of a panic was not found");
+            if self.options.shrink {
+                panic_lines::add(stage, admitted, checks, &self.options).await?;
             }
         }
         Ok(results)

@@ -12,6 +12,7 @@ pub fn total(values: &[u8]) -> u32 { values.iter().map(|v| u32::from(*v)).sum() 
 pub fn middle(values: &[u8]) -> u8 { values[values.len() / 2] }
 pub fn length(values: &[u8]) -> usize { values.len() }
 pub fn place() -> String { String::new() }
+pub extern \"C\" fn zero() -> u8 { 0 }
 ";
 
 const SUBMISSION: &str = "\
@@ -21,6 +22,7 @@ pub fn total(values: &[u8]) -> u32 { values.iter().sum::<u8>().into() }
 pub fn middle(values: &[u8]) -> u8 { values[values.len()] }
 pub fn length(values: &[u8]) -> usize { values.to_vec().len() }
 pub fn place() -> String { env!(\"CARGO_MANIFEST_DIR\").to_owned() + \"/src\" }
+pub extern \"C\" fn zero() -> u8 { todo!() }
 ";
 
 const THREADS: &str = "\
@@ -38,6 +40,8 @@ fn no_place() { assert_eq!(lists::place(), \"\"); }
 fn no_last() { assert_eq!(lists::last(&[]), None); }
 #[test]
 fn large_total() { assert_eq!(lists::total(&[200, 200]), 400); }
+#[test]
+fn from_c() { assert_eq!(lists::zero(), 0); }
 ";
 
 const CHECKS: &str = "\
@@ -78,6 +82,7 @@ fn failures_have_a_sentence_two_outcomes_and_a_line() {
         ("no_last", "`None` value\n    at:       src/threads.rs:2"),
         ("any_total", "overflow\n    at:       src/lib.rs:3"),
         ("large_total", "overflow\n    at:       src/lib.rs:3"),
+        ("from_c", "at:       src/lib.rs:7"),
         ("cheap_middle", "at:       src/lib.rs:4"),
         (
             "cheap_length",

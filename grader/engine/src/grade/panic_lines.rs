@@ -1,32 +1,55 @@
-//! Finds the line of the student's code behind a panic inside the standard library.
+//! Finds the line of the student's code behind a panic inside the standard library, or behind a
+//! panic that has aborted a test.
 //!
 //! Most functions of the standard library report the line of their caller, but some report their
 //! own, as after an overflow in `sum` or `pow`. Only a backtrace has the student's line then.
 //! Backtraces make every build and every panic slower, so only a submission with such a panic is
 //! built again with line numbers. No verdict depends on that build.
+//!
+//! A panic in an `extern "C"` function aborts the process before the harness can report it, and so
+//! does a second panic in `Drop`. Such a test is run again in the same way, with its panics printed.
 
-use super::build::{BuildMode, BuildStage};
+use futures_util::future::try_join_all;
+
+use super::build::{Build, BuildMode, BuildStage};
 use crate::run::reasons::{self, OwnFiles};
 use crate::run::{RunError, RunOptions, replay};
 use moulinette_model::ids::CheckKind;
-use moulinette_model::reason::Location;
+use moulinette_model::reason::{Location, Reason};
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Verdict;
 use moulinette_submission::policy::Admitted;
 
-/// The most checks of an exercise that are run again.
-const MAX_CHECKS: usize = 6;
+/// The line that the standard library prints before it aborts for a panic.
+const ABORT_NOTICE: &str = "thread caused non-unwinding panic";
 
-/// Adds the student's line to the first few `checks` that panicked inside the standard library.
-/// `stage` has built the submission `admitted`, on which the checks ran with `options`.
+/// Adds the student's line to the `checks` whose panic lacks it. `stage` has built the submission
+/// `admitted`, on which the checks ran with `options`.
+///
+/// # Errors
+///
+/// Fails on a fault of the host, so that results without their lines are not cached.
 pub(super) async fn add(
     stage: &BuildStage<'_>,
     admitted: Admitted,
     checks: &mut [CheckRecord],
     options: &RunOptions,
 ) -> Result<(), RunError> {
-    let lacking = checks.iter_mut().filter(|check| needs_backtrace(check));
-    let lacking: Vec<&mut CheckRecord> = lacking.take(MAX_CHECKS).collect();
+    let mut sources = admitted.sources().files.values();
+    let can_abort = sources.any(|text| text.contains("extern") || text.contains("Drop"));
+
+    let suite = &stage.context().await?.package.suite;
+    let may_have_aborted = |check: &CheckRecord| {
+        let is_public = suite.test(&check.id).is_some_and(|test| !test.is_secret);
+        let is_cargo_test = check.id.kind() == CheckKind::Spec;
+        can_abort && is_public && is_cargo_test && check.verdict == Verdict::Crashed
+    };
+
+    let lacking = checks
+        .iter_mut()
+        .filter(|it| needs_backtrace(it) || may_have_aborted(it));
+    let lacking: Vec<&mut CheckRecord> = lacking.collect();
     if lacking.is_empty() {
         return Ok(());
     }
@@ -36,20 +59,49 @@ pub(super) async fn add(
         return Ok(());
     };
 
-    for check in lacking {
-        let id = check.id.clone();
-        let example = check.counterexample.as_ref();
-        let script = example.and_then(|example| example.script.clone());
-        let replayed =
-            replay::with_output(&build.context, &build.programs, id, script, options).await?;
+    let replays = lacking.into_iter().map(|it| add_line(&build, it, options));
+    try_join_all(replays).await?;
+    Ok(())
+}
 
-        let mut outputs = replayed.calls.iter().rev().map(|call| &call.output);
-        let location = outputs.find_map(|output| find_caller(output, &build.programs.own_files));
-        if let Some(reason) = &mut check.reason {
-            reason.location = location;
+/// Runs `check` again with a `build` that has line numbers, and records the student's line.
+async fn add_line(
+    build: &Build,
+    check: &mut CheckRecord,
+    options: &RunOptions,
+) -> Result<(), RunError> {
+    let id = check.id.clone();
+    let example = check.counterexample.as_ref();
+    let script = example.and_then(|example| example.script.clone());
+    let replayed =
+        replay::with_output(&build.context, &build.programs, id, script, options).await?;
+
+    let mut outputs = replayed.calls.iter().rev().map(|call| &call.output);
+    let own_files = &build.programs.own_files;
+    match &mut check.reason {
+        Some(reason) => reason.location = outputs.find_map(|it| find_caller(it, own_files)),
+        None => {
+            check.reason = outputs
+                .find_map(|it| explain_abort(it, own_files))
+                .map(Box::new)
         }
     }
     Ok(())
+}
+
+/// Returns the first panic of the student's code in `output`, if a panic has aborted the process.
+fn explain_abort(output: &str, own_files: &OwnFiles) -> Option<Reason> {
+    if !output.contains(ABORT_NOTICE) {
+        return None;
+    }
+
+    output.split(" panicked at ").skip(1).find_map(|panic| {
+        // A panic reads `src/lib.rs:12:5:`, and has its message on the next line.
+        let mut lines = panic.lines();
+        let (place, _column) = lines.next()?.trim_end_matches(':').rsplit_once(':')?;
+        let reason = reasons::of_panic(lines.next()?, place, own_files);
+        reason.location.is_some().then_some(reason)
+    })
 }
 
 /// Returns whether `check` panicked inside the standard library, and can be run with backtraces.

@@ -32,7 +32,7 @@ pub(crate) fn is_in_std(place: &str) -> bool {
 }
 
 /// Returns the reason for a panic with `message` at `place`, such as `src/lib.rs:7`.
-pub(super) fn of_panic(message: &str, place: &str, own_files: &OwnFiles) -> Reason {
+pub(crate) fn of_panic(message: &str, place: &str, own_files: &OwnFiles) -> Reason {
     let location = own_location(place, own_files);
     Reason {
         is_in_std: location.is_none() && is_in_std(place),

@@ -19,6 +19,8 @@ pub(super) fn for_check(seed: u64, exercise: &ExerciseId, check: &CheckId) -> u6
             .expect("a digest has 32 bytes");
         u64::from_le_bytes(*first_bytes)
     };
+
+    // The XOR with `hash(0)` maps seed 0 to 0 without a special case.
     hash(seed) ^ hash(0)
 }
 
