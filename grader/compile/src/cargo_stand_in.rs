@@ -131,6 +131,8 @@ mod tests {
             ("clippy", None, Some("clippy")),
             ("build --example a", None, Some("build --example")),
             ("build -p other", None, Some("build --package other")),
+            ("run -p other", None, Some("run --package other")),
+            ("run -p lab@0.1.0 a", Some("a\n"), None),
             (
                 "build --manifest-path other/Cargo.toml",
                 None,
