@@ -405,7 +405,10 @@ fn choose_seed(
         return crate::seed::given_or_random(args.seed, common);
     }
     if let Some(class) = earlier {
-        return Ok(class.state.settings.seed);
+        let seed = class.state.settings.seed;
+        let remedy = "if students can still hand in work, grade it in a new class directory";
+        crate::seed::warn_if_short(seed, remedy, common);
+        return Ok(seed);
     }
     if args.partition.is_some() {
         return Err(CliError::usage(

@@ -19,7 +19,7 @@ use moulinette_host::signals;
 use moulinette_model::command_line;
 use moulinette_model::ids::ExerciseId;
 use moulinette_report::{Format, Options, render, unmet_gates};
-use moulinette_score::scorecard::{Scorecard, State};
+use moulinette_score::scorecard::{Audience, Scorecard, State};
 
 /// The arguments of `moulinette grade`.
 #[derive(Debug, Args)]
@@ -182,6 +182,11 @@ fn grade(
             "`--submitted-at` has no effect, because `rubrics/course.toml` sets no due date",
             common,
         );
+    }
+
+    // Students may try any seed, and the default seed is not meant to be private.
+    if args.seed != 0 && args.output.audience() == Audience::Instructor {
+        crate::seed::warn_if_short(args.seed, "give 19 random digits", common);
     }
 
     let options = RunOptions {

@@ -131,7 +131,7 @@ impl OutputArgs {
         card.for_audience(self.audience())
     }
 
-    fn audience(&self) -> Audience {
+    pub(super) fn audience(&self) -> Audience {
         match self.audience {
             AudienceArg::Student => Audience::Student,
             AudienceArg::Instructor => Audience::Instructor,
@@ -269,6 +269,10 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
             "this scorecard has no instructor data; grade again with `--audience instructor`",
             common,
         );
+    }
+
+    if args.output.audience == AudienceArg::Student {
+        card.remove_stored_durations();
     }
 
     let mut reports = args.output.open(None, common)?;

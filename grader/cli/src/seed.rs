@@ -10,10 +10,15 @@ pub(crate) fn given_or_random(given: Option<u64>, common: &Common) -> Result<u64
         return Ok(cohort::random_seed().map_err(CohortError::Host)?);
     };
 
-    if seed < cohort::MIN_PRIVATE_SEED {
-        let warning = "the seed is short enough to guess, which reveals the inputs of hidden \
-                       checks; leave `--seed` out, or give 19 random digits";
-        output::warn(warning, common);
-    }
+    warn_if_short(seed, "leave `--seed` out, or give 19 random digits", common);
     Ok(seed)
+}
+
+/// Prints a warning that ends with the `remedy`, if `seed` is short enough to guess.
+pub(crate) fn warn_if_short(seed: u64, remedy: &str, common: &Common) {
+    if seed < cohort::MIN_PRIVATE_SEED {
+        let problem =
+            "the seed is short enough to guess, which reveals the inputs of hidden checks";
+        output::warn(&format!("{problem}; {remedy}"), common);
+    }
 }

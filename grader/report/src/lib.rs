@@ -20,7 +20,7 @@ use moulinette_model::gate::GateOutcome;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale;
 use moulinette_model::points::Points;
-use moulinette_score::scorecard::Scorecard;
+use moulinette_score::scorecard::{Audience, Scorecard};
 
 pub mod class;
 pub mod classroom50;
@@ -135,11 +135,13 @@ impl Default for Options {
 /// Renders `card` in the current language; JSON is the same in all languages. The result is safe to
 /// print to a terminal or a CI log.
 pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
-    // The other formats, and the reports of a class, are sent to their readers, who may have
-    // neither the scorecard nor the course.
-    let is_read_here =
-        matches!(format, Format::Terminal | Format::Html) && options.heading.is_none();
-    if is_read_here {
+    // Any other report is sent to its reader, who may have neither the scorecard nor the course.
+    let is_read_here = match format {
+        Format::Terminal => true,
+        Format::Html => card.audience == Audience::Instructor,
+        _ => false,
+    };
+    if is_read_here && options.heading.is_none() {
         return render_format(card, format, options);
     }
 

@@ -133,7 +133,7 @@ impl<'c> Facts<'c> {
         let mut rows = Vec::new();
         let own_rule = self.reason.and_then(|reason| reason.rule.as_deref());
 
-        // The summary of a lint is its expected outcome in English.
+        // A lint's summary repeats the row `expected`, so it is left out.
         let is_summary_expected = self.findings > 0 && self.reason.is_some();
         if !is_summary_expected {
             add(&mut rows, Label::Rule, own_rule.unwrap_or(self.summary));

@@ -68,7 +68,7 @@ pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedR
     }
     let mutant_count = cases.len();
 
-    // The correct samples run only the hidden checks, because no other check uses the seed.
+    // The correct samples run only the hidden checks, whose inputs all come from the seed.
     cases.extend(samples::correct_cases(course, package, |id| {
         id.kind() == CheckKind::Hidden
     }));

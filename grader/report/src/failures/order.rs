@@ -24,6 +24,8 @@ pub struct Section<'c> {
 struct Rank {
     is_inconclusive: bool,
     is_not_run: bool,
+    /// Whether the check is secret, so that the report can say nothing about the failure.
+    is_secret: bool,
     /// Whether the check is a budget. Wrong results should be fixed before performance.
     is_budget: bool,
     is_minor_lint: bool,
@@ -92,6 +94,7 @@ impl<'c> Ranking<'c> {
         Rank {
             is_inconclusive: failure.is_inconclusive(),
             is_not_run: check.verdict == Verdict::NotRun,
+            is_secret: check.secret,
             is_budget: check.id.kind() == CheckKind::Budget,
             is_minor_lint: check.id.kind() == CheckKind::Lint && !is_critical,
             is_one_of_many_hangs: hangs(check)

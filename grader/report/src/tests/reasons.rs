@@ -2,6 +2,7 @@
 
 use moulinette_model::locale::{self, Language};
 use moulinette_model::reason::{Location, Reason};
+use moulinette_score::scorecard::Audience;
 
 use super::{render, student};
 use crate::{Format, Heading, Options, explain};
@@ -85,9 +86,13 @@ fn a_report_that_is_sent_to_a_student_advises_no_command_of_the_grader() {
         ..Options::default()
     };
 
+    let of_student = render(&card, Format::Html);
+    card.audience = Audience::Instructor;
     let local = render(&card, Format::Html);
-    let sent = crate::render(&card, Format::Html, &options);
+    let of_class = crate::render(&card, Format::Html, &options);
+
     for command in ["replay", "show"].map(|name| format!("moulinette {name}")) {
-        assert!(local.contains(&command) && !sent.contains(&command));
+        assert!(local.contains(&command));
+        assert!(!of_student.contains(&command) && !of_class.contains(&command));
     }
 }

@@ -45,6 +45,19 @@ impl Scorecard {
         self
     }
 
+    /// Removes the durations from a stored scorecard that is to be shown to a student, unless it
+    /// was redacted in full before it was stored. Version 1.1 did not mark secret checks, so such a
+    /// scorecard may have the times of any number of them.
+    pub fn remove_stored_durations(&mut self) {
+        let has_private_seed = self.seed.is_some_and(|seed| seed != PUBLIC_SEED);
+        if self.audience == Audience::Instructor || has_private_seed {
+            self.remove_durations();
+        }
+        if let Some(card) = &mut self.before_due {
+            card.remove_stored_durations();
+        }
+    }
+
     /// Reduces the timing to what a student may see of a grading with secret checks.
     pub(crate) fn remove_durations(&mut self) {
         self.timing = SecretTiming::of(&self.timing).into();
