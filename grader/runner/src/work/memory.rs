@@ -5,11 +5,11 @@ use std::any::Any;
 use std::cell::RefCell;
 use std::panic::Location;
 
-/// The size of the blocks in which the heap is touched. The allocator maps much larger blocks
-/// separately, and returns them to the system when they are freed.
-const BLOCK_BYTES: u64 = 64 << 10;
-/// The most memory that is touched.
-const MAX_TOUCHED_BYTES: u64 = 16 << 20;
+/// The memory that is touched besides the requested bytes, for the allocator's own records.
+const SPARE_BYTES: u64 = 64 << 10;
+/// The most memory that is touched. glibc maps a block of 32 MiB anew for every call, so that all
+/// calls pay for the same page faults.
+const MAX_TOUCHED_BYTES: u64 = 31 << 20;
 
 /// An input that [`shared_input`] has made.
 struct SharedInput {
@@ -50,9 +50,18 @@ pub fn shared_input<T: Any>(size: usize, make: impl FnOnce() -> T) -> &'static T
 
 /// Writes to `bytes` of heap and frees them, so that the next call does not pay for page faults.
 pub(super) fn touch_heap(bytes: u64) {
-    let count = bytes.min(MAX_TOUCHED_BYTES).div_ceil(BLOCK_BYTES);
-    let blocks = vec![vec![1_u8; BLOCK_BYTES as usize]; count as usize];
-    std::hint::black_box(blocks);
+    let length = bytes.saturating_add(SPARE_BYTES).min(MAX_TOUCHED_BYTES) as usize;
+
+    // glibc maps the first large block separately, and returns that block to the system. From then
+    // on, blocks up to that size come from the heap and stay there (mallopt(3), M_MMAP_THRESHOLD).
+    for _ in 0..2 {
+        // The memory limit may leave no room for the block.
+        let mut block = Vec::new();
+        if block.try_reserve_exact(length).is_ok() {
+            block.resize(length, 1_u8);
+        }
+        std::hint::black_box(block);
+    }
 }
 
 #[cfg(test)]
