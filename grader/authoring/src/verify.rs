@@ -19,6 +19,7 @@ use moulinette_model::run_results::CheckRecord;
 
 mod api;
 mod batch;
+mod budgets;
 mod cap;
 pub mod case;
 pub mod concepts;
@@ -175,6 +176,7 @@ pub async fn exercise(
         let (mistakes, weaknesses) = study::examine(grader, package).await?;
         problems.extend(mistakes);
         warnings.extend(weaknesses);
+        warnings.extend(budgets::warn_of_unclear_blame(&package.checks));
 
         // A report may offer students a test that reproduces a failure. Prove that the test for
         // each mutant fails on that mutant and passes on the reference. A `Subject` is a case with

@@ -3,12 +3,16 @@
 //!
 //! The calls are read from the course's own code, never from a submission. Names are resolved
 //! without the compiler: a method counts if the code also names the method's type, or calls a
-//! function that returns that type.
+//! function that returns that type. A function that the starter provides is no student's fault, so
+//! it stands for the functions that it calls.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use proc_macro2::{Group, TokenStream, TokenTree};
 use syn::Item;
 
+use crate::checks::CheckCode;
+use crate::extracted::Expectation;
 use crate::listing::{Listed, TargetKind};
 use crate::module_tree::Module;
 use crate::suite::Suite;
@@ -20,15 +24,15 @@ use moulinette_model::ids::{CheckId, CheckKind};
 mod definitions;
 mod library;
 mod mentions;
+mod operators;
+mod reduced;
 
 use definitions::Definitions;
 use library::Library;
 use mentions::Mentions;
 
-/// Sets the field `calls` of the `checks` of an exercise with budgets.
-///
-/// The calls of a hand-written judge cannot be read. The tests alone would give a false picture of
-/// such an exercise, so all of its checks stay without calls.
+/// Sets the calls and the reduced checks of the `checks` of an exercise with budgets. The calls of
+/// a case and of a hand-written judge stay unknown.
 pub(crate) fn add(course: &Course, exercise: &Exercise, suite: &Suite, checks: &mut [CheckInfo]) {
     if exercise.budgets.is_empty() {
         return;
@@ -39,19 +43,41 @@ pub(crate) fn add(course: &Course, exercise: &Exercise, suite: &Suite, checks: &
         exercise,
         suite,
     };
-    let mut mentions = reader.read_hidden_checks();
-    let has_hand_written_judge = course.has_judge(&exercise.id) && mentions.is_empty();
-    if has_hand_written_judge {
-        return;
-    }
-    mentions.extend(reader.read_budgets());
-    mentions.extend(reader.read_tests());
-
     let library = reader.read_library();
-    for check in checks {
+
+    let mut mentions = reader.read_budgets();
+    mentions.extend(reader.read_tests());
+    for check in checks.iter_mut() {
         if let Some(mentions) = mentions.get(&check.id) {
             check.calls = library.resolve(mentions);
+            check.asserts_nothing = check.id.kind() == CheckKind::Spec && !mentions.has_assertion();
         }
+    }
+
+    let is_budget = |check: &&CheckInfo| check.id.kind() == CheckKind::Budget;
+    let budgets = Vec::from_iter(checks.iter().filter(is_budget).cloned());
+    let helpers =
+        Definitions::of_items(&reader.parse_exercise_file("checks.rs").unwrap_or_default());
+    let resolve = |code| library.resolve(&helpers.follow("", code));
+
+    for code in checks::step_code(course, &exercise.id) {
+        let id = CheckId::new(CheckKind::Hidden, &code.name);
+        if let Some(check) = checks.iter_mut().find(|check| check.id == id) {
+            add_to_hidden_check(check, &code, &budgets, &resolve);
+        }
+    }
+}
+
+fn add_to_hidden_check(
+    check: &mut CheckInfo,
+    code: &CheckCode,
+    budgets: &[CheckInfo],
+    resolve: reduced::Resolve<'_>,
+) {
+    check.calls = reduced::list_calls(code, &code.operations, resolve);
+    for budget in budgets {
+        let reduced_checks = reduced::derive(code, budget, resolve);
+        check.reduced_checks.extend(reduced_checks);
     }
 }
 
@@ -65,22 +91,15 @@ struct Reader<'a> {
 impl Reader<'_> {
     /// Returns the functions of the reference's library.
     fn read_library(&self) -> Library {
-        let parse_file = |path: &str| self.parse_crate_file(path);
-        let root = Module::root(&self.exercise.entry, &parse_file);
-        Library::read(root, &parse_file)
-    }
+        let read = |parse_file: &dyn Fn(&str) -> Option<Vec<Item>>| {
+            Library::read(Module::root(&self.exercise.entry, parse_file), parse_file)
+        };
+        let parse_starter_file =
+            |path: &str| self.parse_file(&format!("templates/{}/{path}", self.exercise.id));
 
-    /// Returns the names that each hidden check of `checks.rs` mentions.
-    fn read_hidden_checks(&self) -> BTreeMap<CheckId, Mentions> {
-        let items = self.parse_exercise_file("checks.rs").unwrap_or_default();
-        let definitions = Definitions::of_items(&items);
-
-        let mut mentions = BTreeMap::new();
-        for (name, code) in checks::step_code(self.course, &self.exercise.id) {
-            let id = CheckId::new(CheckKind::Hidden, name);
-            mentions.insert(id, definitions.follow("", code));
-        }
-        mentions
+        let mut library = read(&|path| self.parse_crate_file(path));
+        library.mark_provided(&read(&parse_starter_file));
+        library
     }
 
     /// Returns the names that each budget mentions, in its set-up or in its measured code.
@@ -107,7 +126,7 @@ impl Reader<'_> {
         mentions
     }
 
-    /// Returns the names that each test mentions. A doctest mentions the item that it documents.
+    /// Returns the names that each test mentions.
     fn read_tests(&self) -> BTreeMap<CheckId, Mentions> {
         let mut mentions = BTreeMap::new();
         for (index, listed) in self.suite.listing.programs.iter().enumerate() {
@@ -118,7 +137,7 @@ impl Reader<'_> {
                 }
 
                 let mentioned = match listed.kind {
-                    TargetKind::Doc => Mentions::of_path(test.id.name()),
+                    TargetKind::Doc => read_doctest(listed, test.id.name()),
                     _ => definitions.follow_function(&test.name),
                 };
                 mentions.insert(test.id.clone(), mentioned);
@@ -151,10 +170,48 @@ impl Reader<'_> {
     }
 
     fn parse_exercise_file(&self, name: &str) -> Option<Vec<Item>> {
-        let path = format!("exercises/{}/{name}", self.exercise.id);
-        let text = self.course.text(&path)?;
+        self.parse_file(&format!("exercises/{}/{name}", self.exercise.id))
+    }
+
+    /// Parses the file at `path` in the course.
+    fn parse_file(&self, path: &str) -> Option<Vec<Item>> {
+        let text = self.course.text(path)?;
         Some(syn::parse_file(&text).ok()?.items)
     }
+}
+
+/// Returns the names that the doctest `name` of the program `listed` mentions.
+fn read_doctest(listed: &Listed, name: &str) -> Mentions {
+    // An example that is only compiled calls nothing.
+    let mut examples = listed.examples.iter();
+    let is_run = |expects| matches!(expects, Expectation::Success | Expectation::ShouldPanic);
+    let example = examples.find(|example| example.name == name && is_run(example.expects));
+
+    let mut mentions = Mentions::default();
+    if let Some(code) = example.and_then(|example| example.code.parse().ok()) {
+        mentions.add(without_imports(code));
+    }
+    mentions
+}
+
+/// Removes each `use ...;` from `code`, since an import is no call.
+fn without_imports(code: TokenStream) -> TokenStream {
+    let mut kept = TokenStream::new();
+    let mut is_import = false;
+    for token in code {
+        let text = operators::text_of(&token);
+        is_import |= text == "use";
+
+        match token {
+            _ if is_import => is_import = text != ";",
+            TokenTree::Group(group) => {
+                let inner = Group::new(group.delimiter(), without_imports(group.stream()));
+                kept.extend([TokenTree::Group(inner)]);
+            }
+            other => kept.extend([other]),
+        }
+    }
+    kept
 }
 
 #[cfg(test)]

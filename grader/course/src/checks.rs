@@ -54,7 +54,7 @@ mod syntax;
 mod workload;
 
 pub use compiler_error::{CompilerError, Highlight};
-pub(crate) use step_code::step_code;
+pub(crate) use step_code::{CheckCode, OperationCode, Shows, step_code};
 
 /// The version of the generated code. Raise it in a release that generates other code from the
 /// same `checks.rs`, so that the classes of earlier releases can still be scored again.

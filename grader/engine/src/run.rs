@@ -98,7 +98,7 @@ pub(crate) async fn run_checks(
     public::charge_uncompiled(&context.package.suite, programs, &mut checks);
 
     let mut budgets = run_budgets(context, programs, budgets, options, hangs).await?;
-    working_code::require(&mut budgets, &checks, &context.package.checks);
+    working_code::require(context, programs, options, &checks, &mut budgets).await?;
     checks.extend(budgets);
 
     Ok(RunResults::Graded {

@@ -3,10 +3,14 @@
 //! Such a check makes one call, or calls a constructor and then random operations. See
 //! [`PropertyRunner::calls`](crate::PropertyRunner::calls).
 //!
-//! An author's `generator` is any proptest strategy, so nothing is known about its structure. Its
-//! `edges` are found among `samples` that chosen `seed`s steer to the ends of its ranges. Its
-//! `domain` can search for a given value, with which an argument `repeats` an earlier one. `scripts`
-//! puts the edges and the `boundaries` of the reference's answers before each random `script`.
+//! An author's generator is any proptest strategy, so nothing is known about its structure. The
+//! modules work as follows:
+//!
+//! - `generator` wraps a strategy, which `seed` and `samples` steer to its extremes.
+//! - `edges` picks the edge values from those samples.
+//! - `domain` searches a generator for a given value, so that `repeats` can reuse earlier values.
+//! - `boundaries` finds the inputs at which the reference's answer changes.
+//! - `script` draws one script, and `scripts` orders them: edges, boundaries, then random scripts.
 
 use std::any::type_name;
 use std::fmt::Display;

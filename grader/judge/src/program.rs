@@ -87,6 +87,7 @@ fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeErro
         Request::Check {
             launcher,
             checks: names,
+            operations,
             seed,
             shrinks,
             timeouts,
@@ -101,7 +102,11 @@ fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeErro
             let mut submission = Remote::new(launcher, timeouts, hangs, calibration);
 
             for name in &names {
-                let task = Task::Search { seed, shrinks };
+                let task = Task::Search {
+                    seed,
+                    shrinks,
+                    operations: operations.clone(),
+                };
                 judge.run_check(name, task, &mut submission, &mut InProcess::new(reference))?;
             }
             judge.emit_results(&mut submission)?;
@@ -161,7 +166,12 @@ fn measure_budgets(
 /// The source of a check's scripts.
 enum Task {
     /// Generate scripts from a seed.
-    Search { seed: u64, shrinks: bool },
+    Search {
+        seed: u64,
+        shrinks: bool,
+        /// The only operations that scripts may call. `None` allows all.
+        operations: Option<Vec<String>>,
+    },
     /// Run one stored script.
     Replay {
         script: StoredScript,
@@ -190,7 +200,7 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let mut reference = InProcess::new(self.reference);
         let mut runner = PropertyRunner::new(&mut subject, &mut reference, 0, &name);
 
-        let (verdict, answers) = runner.study(check.run);
+        let (verdict, findings) = runner.study(check.run);
         let mistake = match verdict {
             Verdict::Error(message) => Some(sanitize(&message)),
             _ => None,
@@ -198,7 +208,8 @@ impl<'a, L: Protocol> Judge<'a, L> {
         self.events.emit(&Event::Study(Study {
             name,
             mistake,
-            answers,
+            answers: findings.answers,
+            is_cut_short: findings.is_cut_short,
         }))
     }
 
@@ -345,9 +356,14 @@ impl Task {
         reference: &'a mut dyn Subject<L>,
     ) -> PropertyRunner<'a, L> {
         match self {
-            Self::Search { seed, shrinks } => {
+            Self::Search {
+                seed,
+                shrinks,
+                operations,
+            } => {
                 let mut runner = PropertyRunner::new(submission, reference, seed, name);
                 runner.shrinks(shrinks);
+                runner.restrict_operations(operations);
                 runner
             }
             Self::Replay { script, detailed } => {

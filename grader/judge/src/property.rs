@@ -49,6 +49,15 @@ const DEFAULT_CASES: u32 = 256;
 /// A predicate over a script and its responses.
 type Property<'l, L> = &'l dyn Fn(&Case<'_, L>) -> Result<(), Violation>;
 
+/// The result of running a check on the reference alone.
+#[derive(Default)]
+pub(crate) struct StudyFindings {
+    /// The answers of each function of the check.
+    pub(crate) answers: Vec<Answers>,
+    /// Whether the time ran out before there were enough scripts to find a rare panic.
+    pub(crate) is_cut_short: bool,
+}
+
 /// Runs the scripts of one check on a subject and on the reference.
 ///
 /// Use [`Self::forall`] for generated scripts and [`Self::every`] for listed scripts.
@@ -74,8 +83,10 @@ pub struct PropertyRunner<'a, L: Protocol> {
     /// The faults for which a script is skipped.
     tolerance: tolerance::Tolerance,
     replaying: Option<replaying::Replaying>,
-    /// The reference's answers, if the check is to study the reference instead of the subject.
-    study: Option<Vec<Answers>>,
+    /// The only operations that [`Self::calls`] may call. `None` allows all.
+    operations: Option<Vec<String>>,
+    /// The findings, if the check is to study the reference instead of the subject.
+    study: Option<StudyFindings>,
     /// The data for confirming later that a Rust test, derived from a counterexample, really fails:
     /// the script to run, and the wrong behaviour to expect. The key is the body of the test.
     confirmations: HashMap<String, Confirmation<L>>,
@@ -104,6 +115,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             has_skipped_race: false,
             tolerance: tolerance::Tolerance::Nothing,
             replaying: None,
+            operations: None,
             study: None,
             confirmations: HashMap::new(),
         }
@@ -112,6 +124,11 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     /// Sets whether failing scripts are shrunk.
     pub(crate) fn shrinks(&mut self, shrinks: bool) {
         self.shrinks = shrinks;
+    }
+
+    /// Lets the scripts of a `checks.rs` call only these `operations`. `None` allows all.
+    pub(crate) fn restrict_operations(&mut self, operations: Option<Vec<String>>) {
+        self.operations = operations;
     }
 
     /// Runs a hidden check and returns its verdict. A panic of the check gives [`Verdict::Error`].
@@ -135,8 +152,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
     pub(crate) fn study(
         &mut self,
         check: impl FnOnce(&mut Self) -> Verdict,
-    ) -> (Verdict, Vec<Answers>) {
-        self.study = Some(Vec::new());
+    ) -> (Verdict, StudyFindings) {
+        self.study = Some(StudyFindings::default());
         let verdict = self.run_check(check);
         (verdict, self.study.take().unwrap_or_default())
     }

@@ -20,6 +20,9 @@ pub enum Request {
         launcher: Launcher,
         /// The checks, by name, in the order to run them.
         checks: Vec<String>,
+        /// The only operations that the checks of a `checks.rs` may call. `None` allows all.
+        #[serde(default)]
+        operations: Option<Vec<String>>,
         /// The seed of generated scripts.
         seed: u64,
         /// Whether to shrink failing scripts. This affects speed but not verdicts.
@@ -187,6 +190,8 @@ pub struct Study {
     /// The answers of the check's own function, and then those of each operation. Empty if there is
     /// a mistake.
     pub answers: Vec<Answers>,
+    /// Whether the reference is so slow that the study had too few scripts to find a rare panic.
+    pub is_cut_short: bool,
 }
 
 /// Counts the reference's answers to the calls of one function.

@@ -26,6 +26,7 @@ fn request(launcher: Vec<String>, checks: &[&str]) -> Request {
     Request::Check {
         launcher: Launcher::new(launcher, None),
         checks: checks.iter().map(ToString::to_string).collect(),
+        operations: None,
         seed: 1,
         shrinks: true,
         hangs: Hangs::default(),
@@ -424,6 +425,7 @@ fn the_disk_limit_applies_to_each_script_and_the_files_are_removed() {
     let events = ask(&Request::Check {
         launcher: Launcher::new(argv, Some(disk)),
         checks: ["fills", "litters", "sums"].map(str::to_owned).into(),
+        operations: None,
         seed: 1,
         shrinks: true,
         hangs: Hangs::default(),
@@ -530,6 +532,7 @@ fn runs_and_lines(shrinks: bool) -> (u32, usize) {
     let events = ask(&Request::Check {
         launcher: Launcher::new(launcher(""), None),
         checks: vec!["careless_sums".to_owned()],
+        operations: None,
         seed: 1,
         shrinks,
         hangs: Hangs::default(),

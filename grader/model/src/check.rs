@@ -32,6 +32,25 @@ pub struct CheckInfo {
     /// calls are unknown, or if the exercise has no budgets.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub calls: BTreeSet<String>,
+    /// Whether the check is a test without any assertion, so that its pass shows nothing about the
+    /// functions that it calls. Only set if the exercise has budgets.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub asserts_nothing: bool,
+    /// The ways to run this hidden check with fewer operations.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reduced_checks: Vec<ReducedCheck>,
+}
+
+/// A hidden check with only those of its operations that a budget needs. If the whole check fails,
+/// the reduced check tells whether the fault is in the code that the budget measures.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReducedCheck {
+    /// The budget.
+    pub budget: CheckId,
+    /// The names of the operations in `checks.rs`.
+    pub operations: Vec<String>,
+    /// The functions of the solution that the constructor and the operations call.
+    pub calls: BTreeSet<String>,
 }
 
 impl CheckInfo {
@@ -46,6 +65,8 @@ impl CheckInfo {
             is_secret: false,
             command: None,
             calls: BTreeSet::new(),
+            asserts_nothing: false,
+            reduced_checks: Vec::new(),
         }
     }
 

@@ -24,8 +24,8 @@ fn remembered_answers_neither_earn_nor_cost_a_budget() {
         graded.assert_verdicts(&format!(
             "compiles=passed budget/content={verdict} budget/address={verdict}
             budget/file={verdict} budget/length={verdict} budget/frequent={verdict}
-            budget/allocations={verdict}
-            budget/table_time=passed budget/table_allocations=passed budget/index=passed"
+            budget/allocations={verdict} budget/parts=failed
+            budget/large_table=passed budget/table_time=passed budget/table_allocations=passed budget/index=passed"
         ));
     }
 }
@@ -36,13 +36,28 @@ pub fn unique(values: &[u32]) -> Vec<u32> { let mut all = values.to_vec(); all.d
 pub fn find(values: &[u32], is_less: &mut dyn FnMut(u32) -> bool) -> usize {
     values.partition_point(|value| is_less(*value))
 }
-pub fn sum(values: &[u32]) -> u32 { values.iter().sum() }";
+pub fn sum(values: &[u32]) -> u32 { values.iter().sum() }
+#[derive(Default)]
+pub struct Stack(Vec<u32>);
+impl Stack {
+    pub fn push(&mut self, value: u32) { self.0.push(value) }
+    pub fn pop(&mut self) -> Option<u32> { self.0.pop() }
+    pub fn smallest(&self) -> Option<u32> { self.0.iter().copied().min() }
+}";
 
+/// These stubs are right on the inputs of the budgets.
 const STUBS: &str = "
 pub fn sort(_: &mut [u32]) {}
 pub fn unique(values: &[u32]) -> Vec<u32> { values.to_vec() }
 pub fn find(_: &[u32], _: &mut dyn FnMut(u32) -> bool) -> usize { 0 }
-pub fn sum(values: &[u32]) -> u32 { values.iter().sum() }";
+pub fn sum(values: &[u32]) -> u32 { values.iter().sum() }
+#[derive(Default)]
+pub struct Stack(Vec<u32>);
+impl Stack {
+    pub fn push(&mut self, value: u32) { self.0.push(value) }
+    pub fn pop(&mut self) -> Option<u32> { self.0.pop() }
+    pub fn smallest(&self) -> Option<u32> { self.0.first().copied() }
+}";
 
 const TESTS: &str = "
 fn sorted(mut values: Vec<u32>) -> Vec<u32> { lists::sort(&mut values); values }
@@ -54,10 +69,31 @@ fn sorted(mut values: Vec<u32>) -> Vec<u32> { lists::sort(&mut values); values }
 const CHECKS: &str = "
 /// R1: repeated neighbours are removed.
 #[check(values = vec(0..3, 0..6))]
-fn repeats_are_removed(values: &[u32]) -> Vec<u32> { lists::unique(values) }";
+fn repeats_are_removed(values: &[u32]) -> Vec<u32> { lists::unique(values) }
+
+use lists::Stack;
+
+/// R1: the stack keeps its values.
+#[check]
+fn values_are_kept() -> Stack { Stack::default() }
+
+#[operations]
+impl Stack {
+    #[inputs(value = 0..9)]
+    fn push(&mut self, value: u32);
+    fn pop(&mut self) -> Option<u32>;
+    fn smallest(&self) -> Option<u32>;
+}";
 
 const WORKLOADS: &str = "
-runner::workloads! { sort, unique, find }
+runner::workloads! { sort, unique, find, smallest }
+fn smallest(size: usize) -> runner::Work {
+    runner::work(move || {
+        let mut stack = lists::Stack::default();
+        (1..size as u32).for_each(|value| stack.push(value));
+        stack.smallest().unwrap().into()
+    })
+}
 fn distinct(size: usize) -> Vec<u32> { (0..size as u32).rev().collect() }
 fn sort(size: usize) -> runner::Work {
     runner::work_on(move || distinct(size), |values| { lists::sort(values); values.len() as u64 })
@@ -81,6 +117,7 @@ fn stubs_earn_no_budget_and_unrelated_failures_cost_none() {
     for (id, kind) in [
         ("sort", "allocations"),
         ("unique", "allocations"),
+        ("smallest", "allocations"),
         ("find", "count"),
     ] {
         settings += &format!(
@@ -97,16 +134,19 @@ fn stubs_earn_no_budget_and_unrelated_failures_cost_none() {
     example.write("course/exercises/lists", &files);
 
     let wrong_sum = LIBRARY.replace("values.iter().sum()", "values[0]");
+    let wrong_sum_and_pop = wrong_sum.replace("self.0.pop()", "None");
     example
-        .submit(&[("src/lib.rs", &wrong_sum)])
+        .submit(&[("src/lib.rs", &wrong_sum_and_pop)])
         .assert_verdicts(
         "empty=passed reversed=passed finds=passed sums=failed hidden/repeats_are_removed=passed
+        hidden/values_are_kept=failed budget/smallest=passed
         budget/sort=passed budget/unique=passed budget/find=passed",
     );
 
     let graded = example.submit(&[("src/lib.rs", STUBS)]);
     graded.assert_verdicts(
         "empty=passed reversed=failed finds=failed sums=passed hidden/repeats_are_removed=failed
+        hidden/values_are_kept=failed budget/smallest=not_run
         budget/sort=not_run budget/unique=not_run budget/find=not_run",
     );
     example.write("", &[("card.json", &graded.0.to_string())]);

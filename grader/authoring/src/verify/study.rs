@@ -29,6 +29,9 @@ pub(super) async fn examine(
             let message = format!("`{}` has a mistake: {mistake}", study.name);
             problems.push(Problem::new(&path, message));
         }
+        if study.is_cut_short {
+            warnings.push(warn_of_few_inputs(&study));
+        }
         warnings.extend(find_weaknesses(&study));
     }
     Ok((problems, warnings))
@@ -57,6 +60,15 @@ async fn study_checks(grader: &Grader, package: &Package) -> Result<Vec<Study>, 
         cache.insert_value(key, &studies);
     }
     Ok(studies)
+}
+
+fn warn_of_few_inputs(study: &Study) -> Warning {
+    let count = study.answers.first().map_or(0, |answers| answers.calls);
+    let message = format!(
+        "the reference is so slow that only {count} inputs were tried, which may miss a rare \
+         panic; generate smaller inputs"
+    );
+    Warning::new("few-inputs", &study.name, message)
 }
 
 fn find_weaknesses(study: &Study) -> Vec<Warning> {
@@ -176,6 +188,7 @@ mod tests {
             name: answers[0].function.clone(),
             mistake: None,
             answers: answers.to_vec(),
+            is_cut_short: false,
         });
 
         assert_eq!(warnings.len(), expected.len(), "{warnings:?}");

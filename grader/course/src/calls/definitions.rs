@@ -7,7 +7,8 @@ use quote::ToTokens;
 use syn::visit::Visit;
 use syn::{Attribute, Item, UseRename};
 
-use super::mentions::{Mentions, text_of};
+use super::mentions::Mentions;
+use super::operators::text_of;
 use crate::item_path::join;
 use crate::module_tree::{Module, ParseFile};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use quote::ToTokens;
-use syn::{ImplItem, Item, Signature, TraitItem, Type};
+use syn::{Block, ImplItem, Item, Signature, TraitItem, Type};
 
 use super::definitions::is_test_code;
 use super::mentions::Mentions;
@@ -25,6 +25,9 @@ struct Function {
     name: String,
     /// The names in the return type.
     results: BTreeSet<String>,
+    body: Block,
+    /// Whether the starter has the same body, so that students do not write the function.
+    is_provided: bool,
 }
 
 impl Library {
@@ -43,22 +46,36 @@ impl Library {
         library
     }
 
+    /// Marks the functions that have the same body in the `starter`.
+    pub(super) fn mark_provided(&mut self, starter: &Self) {
+        let describe = |function: &Function| {
+            let body = function.body.to_token_stream();
+            (function.path(), body.to_string())
+        };
+
+        let provided = BTreeSet::from_iter(starter.functions.iter().map(describe));
+        for function in &mut self.functions {
+            function.is_provided = provided.contains(&describe(function));
+        }
+    }
+
     fn add_item(&mut self, item: &Item) {
         match item {
-            Item::Fn(function) => self.add_function(None, &function.sig),
+            Item::Fn(function) => self.add_function(None, &function.sig, &function.block),
             Item::Impl(block) => {
                 for member in &block.items {
                     if let ImplItem::Fn(method) = member {
-                        self.add_function(Some(type_name(&block.self_ty)), &method.sig);
+                        let owner = type_name(&block.self_ty);
+                        self.add_function(Some(owner), &method.sig, &method.block);
                     }
                 }
             }
             Item::Trait(definition) => {
                 for member in &definition.items {
                     if let TraitItem::Fn(method) = member
-                        && method.default.is_some()
+                        && let Some(body) = &method.default
                     {
-                        self.add_function(Some(definition.ident.to_string()), &method.sig);
+                        self.add_function(Some(definition.ident.to_string()), &method.sig, body);
                     }
                 }
             }
@@ -72,35 +89,48 @@ impl Library {
         }
     }
 
-    fn add_function(&mut self, owner: Option<String>, signature: &Signature) {
+    fn add_function(&mut self, owner: Option<String>, signature: &Signature, body: &Block) {
         self.functions.push(Function {
             owner,
             name: signature.ident.to_string(),
             results: names_in(&signature.output),
+            body: body.clone(),
+            is_provided: false,
         });
     }
 
-    /// Returns the functions that code with these `mentions` calls, such as `Stack::push`.
+    /// Returns the students' functions that code with these `mentions` calls, such as
+    /// `Stack::push`.
     pub(super) fn resolve(&self, mentions: &Mentions) -> BTreeSet<String> {
-        let mut reached_types = mentions.items.clone();
+        let mut mentions = mentions.clone();
+        let mut reached_types = BTreeSet::new();
         let mut called = BTreeSet::new();
 
         // A call may return a type whose methods are then called too.
         loop {
             let known_types = reached_types.len();
+            let known_mentions = mentions.clone();
+            reached_types.extend(mentions.items.iter().cloned());
             for (alias, names) in &self.aliases {
                 if reached_types.contains(alias) {
                     reached_types.extend(names.iter().cloned());
                 }
             }
+
             for function in &self.functions {
-                if self.is_called(function, mentions, &reached_types) {
+                if !self.is_called(function, &mentions, &reached_types) {
+                    continue;
+                }
+
+                reached_types.extend(function.results.iter().cloned());
+                if function.is_provided {
+                    mentions.add(function.body.to_token_stream());
+                } else {
                     called.insert(function.path());
-                    reached_types.extend(function.results.iter().cloned());
                 }
             }
 
-            if reached_types.len() == known_types {
+            if reached_types.len() == known_types && mentions == known_mentions {
                 return called;
             }
         }
@@ -122,7 +152,8 @@ impl Library {
         let is_called_with_dot = is_reached && mentions.methods.contains(name);
 
         let mut paths = mentions.associated.iter();
-        is_called_with_dot || paths.any(|(ty, last)| last == name && self.is_name_of(ty, owner))
+        let names_owner = |ty: &str| self.is_name_of(ty, owner) || (ty == "Self" && is_reached);
+        is_called_with_dot || paths.any(|(ty, last)| last == name && names_owner(ty))
     }
 
     /// Returns whether `name` is the type `owner`, or an alias of that type.

@@ -4,7 +4,9 @@
 
 use std::collections::BTreeSet;
 
-use proc_macro2::{Delimiter, TokenStream, TokenTree};
+use proc_macro2::{TokenStream, TokenTree};
+
+use super::operators::{self, text_of};
 
 /// The methods and operators that call a trait's method of another name.
 const IMPLIED_METHODS: [(&str, &str); 9] = [
@@ -19,11 +21,14 @@ const IMPLIED_METHODS: [(&str, &str); 9] = [
     ("/", "div"),
 ];
 
+/// Parts of the names with which a test demands something.
+const ASSERTIONS: [&str; 5] = ["assert", "expect", "panic", "unreachable", "unwrap"];
+
 /// The tokens after which a name is a new variable or function.
 const BEFORE_DECLARATION: [&str; 5] = ["let", "mut", "for", "|", "fn"];
 
 /// The names in a piece of code, sorted by the way in which the code uses them.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct Mentions {
     /// The names that may be functions, types, constants or macros. Variables are left out.
     pub(super) items: BTreeSet<String>,
@@ -34,18 +39,17 @@ pub(super) struct Mentions {
 }
 
 impl Mentions {
-    /// Returns the mentions of an item's `path`, such as `list::Stack::push`.
-    pub(super) fn of_path(path: &str) -> Self {
-        let segments = BTreeSet::from_iter(path.split("::").map(str::to_owned));
-        Self {
-            items: segments.clone(),
-            methods: segments,
-            associated: BTreeSet::new(),
-        }
+    /// Returns whether the code has an assertion, or anything else that panics on a wrong result.
+    pub(super) fn has_assertion(&self) -> bool {
+        let mut names = self.items.iter().chain(&self.methods);
+        names.any(|name| ASSERTIONS.iter().any(|part| name.contains(part)))
     }
 
     /// Adds the names in `code`, which is one function or one other item.
     pub(super) fn add(&mut self, code: TokenStream) {
+        let implied = operators::list_methods(&code);
+        self.methods.extend(implied.into_iter().map(str::to_owned));
+
         let mut names = Names::default();
         self.add_tokens(code, &mut names);
 
@@ -116,17 +120,4 @@ impl Mentions {
 struct Names {
     declared: BTreeSet<String>,
     passed: BTreeSet<String>,
-}
-
-/// Returns the text of a token, or only the opening bracket of a group.
-pub(super) fn text_of(token: &TokenTree) -> String {
-    let TokenTree::Group(group) = token else {
-        return token.to_string();
-    };
-    let bracket = match group.delimiter() {
-        Delimiter::Parenthesis => "(",
-        Delimiter::Brace => "{",
-        Delimiter::Bracket | Delimiter::None => "[",
-    };
-    bracket.to_owned()
 }

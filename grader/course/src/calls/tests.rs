@@ -13,6 +13,10 @@ const LIBRARY: &str = "
         pub fn len(&self) -> usize { 0 }
     }
     impl Display for Stack { fn fmt(&self) {} }
+    impl PartialEq for Stack { fn eq(&self) {} }
+    impl Index<usize> for Stack { fn index(&self) {} }
+    impl IntoIterator for &Stack { fn into_iter(self) {} }
+    pub fn mean(values: &[u32]) -> u32 { sum(values) / 2 }
     #[cfg(test)]
     mod tests { fn sample() {} }";
 
@@ -43,6 +47,41 @@ fn a_method_counts_if_its_type_is_named_or_returned() {
 
     let returned = "fn t() { parse(\"\").unwrap().to_string(); }";
     assert_eq!(calls(returned, "t"), "Stack::fmt parse");
+}
+
+#[test]
+fn operators_call_the_methods_of_objects_only() {
+    let with_stack = |code: &str| {
+        let found = calls(
+            &format!("fn t(v: &[u32]) {{ let s = Stack::new(); {code} }}"),
+            "t",
+        );
+        found.replace("Stack::new", "").trim().to_owned()
+    };
+
+    assert_eq!(with_stack("format!(\"{s:?}\")"), "Stack::fmt");
+    assert_eq!(with_stack("format!(\"{}\", s)"), "Stack::fmt");
+    assert_eq!(with_stack("assert_eq!(s, Stack::new())"), "Stack::eq");
+    assert_eq!(with_stack("let t = s.clone(); t != s"), "Stack::eq");
+    assert_eq!(with_stack("s[0]"), "Stack::index");
+    assert_eq!(with_stack("for x in &s {}"), "Stack::into_iter");
+
+    let plain = "for i in v { format!(\"k{i}\"); assert_eq!(v[0], 1); let n = 1; n == 1; }";
+    assert_eq!(with_stack(plain), "");
+}
+
+#[test]
+fn a_provided_function_stands_for_the_functions_that_it_calls() {
+    let read = |text: &'static str| {
+        let parse_file = |_: &str| Some(syn::parse_file(text).unwrap().items);
+        Library::read(Module::root("lib.rs", &parse_file), &parse_file)
+    };
+    let mut library = read(LIBRARY);
+    library.mark_provided(&read("fn mean() { sum(values) / 2 } fn sum() { todo!() }"));
+
+    let mut mentions = Mentions::default();
+    mentions.add("mean(&[1])".parse().unwrap());
+    assert_eq!(Vec::from_iter(library.resolve(&mentions)), ["sum"]);
 }
 
 #[test]

@@ -3,16 +3,43 @@
 use proc_macro2::TokenStream;
 use quote::quote;
 
-use super::check::Check;
+use super::check::{Check, Step};
 use super::declarations::Declarations;
+use super::shape::Shape;
 use super::{parse, path};
 use crate::Course;
 use moulinette_model::ids::ExerciseId;
 
-/// Returns the name of each hidden check in the exercise's `checks.rs`, with the code of its steps.
-/// Generators and acceptance functions are left out, because they run in the judge. A file that is
-/// missing or has a mistake counts as empty.
-pub(crate) fn step_code(course: &Course, id: &ExerciseId) -> Vec<(String, TokenStream)> {
+/// The code of one hidden check.
+pub(crate) struct CheckCode {
+    pub(crate) name: String,
+    /// The check's own function, which is the constructor if there are operations.
+    pub(crate) first: TokenStream,
+    pub(crate) operations: Vec<OperationCode>,
+}
+
+/// The code of one operation of a hidden check.
+pub(crate) struct OperationCode {
+    pub(crate) name: String,
+    pub(crate) code: TokenStream,
+    pub(crate) shows: Shows,
+}
+
+/// The most that the result of an operation can show about its object.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Shows {
+    /// The result is `()` or `Result<(), E>`.
+    Nothing,
+    /// The operation is like `len` or `is_empty`, which a stub can answer by counting.
+    Count,
+    /// Any other result.
+    Contents,
+}
+
+/// Returns the code of each hidden check in the exercise's `checks.rs`. Generators and acceptance
+/// functions are left out, because they run in the judge. A file that is missing or has a mistake
+/// counts as empty.
+pub(crate) fn step_code(course: &Course, id: &ExerciseId) -> Vec<CheckCode> {
     let text = course.text(&path(id)).unwrap_or_default();
     let items = parse::items(&text).unwrap_or_default();
     if items.is_empty() {
@@ -23,25 +50,56 @@ pub(crate) fn step_code(course: &Course, id: &ExerciseId) -> Vec<(String, TokenS
     let Ok(file) = parse::File::new(&text, &items, &declarations) else {
         return Vec::new();
     };
-    let checks = file.checks.iter();
-    checks
-        .map(|check| (check.first.name.to_string(), code_of(check)))
-        .collect()
+    file.checks.iter().map(read_check).collect()
 }
 
-fn code_of(check: &Check) -> TokenStream {
-    let mut code = TokenStream::new();
-    for step in check.steps() {
-        for argument in &step.arguments {
-            let (name, ty) = (&argument.name, &argument.ty);
-            code.extend(quote!(let #name: #ty;));
-        }
-
-        let (name, output) = (&step.name, &step.output);
-        code.extend(match &step.body {
-            Some(body) => quote!(#output #body),
-            None => quote!(#output; self.#name();),
+fn read_check(check: &Check) -> CheckCode {
+    let mut operations = Vec::new();
+    for step in &check.operations {
+        operations.push(OperationCode {
+            name: step.name.to_string(),
+            code: code_of(step),
+            shows: classify_result(step),
         });
     }
+
+    CheckCode {
+        name: check.first.name.to_string(),
+        first: code_of(&check.first),
+        operations,
+    }
+}
+
+fn code_of(step: &Step) -> TokenStream {
+    let mut code = TokenStream::new();
+    for argument in &step.arguments {
+        let (name, ty) = (&argument.name, &argument.ty);
+        code.extend(quote!(let #name: #ty;));
+    }
+
+    let (name, output) = (&step.name, &step.output);
+    code.extend(match &step.body {
+        Some(body) => quote!(#output #body),
+        None => quote!(#output; self.#name();),
+    });
     code
+}
+
+fn classify_result(step: &Step) -> Shows {
+    if !step.changed.is_empty() {
+        return Shows::Contents;
+    }
+
+    let value = match &step.result {
+        Shape::Result(value, _) => &**value,
+        other => other,
+    };
+    let has_arguments = !step.arguments.is_empty();
+    match value {
+        Shape::Object => Shows::Nothing,
+        Shape::Tuple(elements) if elements.is_empty() => Shows::Nothing,
+        Shape::Bool if !has_arguments => Shows::Count,
+        Shape::Integer(name) if name == "usize" && !has_arguments => Shows::Count,
+        _ => Shows::Contents,
+    }
 }

@@ -24,6 +24,16 @@ impl Checking<'_> {
     ///
     /// Fails if the judge cannot run or does not report every check.
     pub fn hidden(&self, names: &[&str], hangs: Hangs) -> Result<Vec<CheckRun>, JudgeError> {
+        self.hidden_with(names, None, hangs)
+    }
+
+    /// Like [`Self::hidden`], but the checks call only the given `operations`, if any are given.
+    pub(super) fn hidden_with(
+        &self,
+        names: &[&str],
+        operations: Option<Vec<String>>,
+        hangs: Hangs,
+    ) -> Result<Vec<CheckRun>, JudgeError> {
         if names.is_empty() {
             return Ok(Vec::new());
         }
@@ -40,6 +50,7 @@ impl Checking<'_> {
         let request = Request::Check {
             launcher: judging::for_judge(&launcher, metered, &self.limits)?,
             checks: names.iter().map(|name| (*name).to_owned()).collect(),
+            operations,
             seed: self.seed,
             shrinks: self.shrinks,
             timeouts: timeouts(&self.limits),

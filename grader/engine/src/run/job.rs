@@ -104,6 +104,21 @@ impl CheckJob<'_> {
         })
     }
 
+    /// Runs the hidden check `id` with only these `operations`.
+    pub(super) fn reduced(
+        &self,
+        id: &CheckId,
+        operations: &[String],
+    ) -> Result<CheckRecord, RunError> {
+        // A hang in another operation says nothing about the time that these operations need.
+        let hangs = Hangs::default();
+        let mut records = self.settle(std::slice::from_ref(id), |checking, _| {
+            let check_runs = checking.hidden_with(&[id.name()], Some(operations.to_vec()), hangs);
+            check_runs.map_err(|error| RunError::of_judge(error, self.context))
+        })?;
+        Ok(records.remove(0))
+    }
+
     /// Calls `run` for the hidden checks `ids`, and returns the final result of each check. `run`
     /// gets a `Checking`, which holds the submission's runner and the settings for running it.
     ///

@@ -123,7 +123,7 @@ impl<'a> Watched<'a> {
         // results to `self.current`.
         self.run_functional(&build, started).await?;
         self.run_lints(&build, admitted.clone()).await?;
-        self.run_budgets(admitted).await?;
+        self.run_budgets(&build, admitted).await?;
 
         let mut checks = self.current.take();
 
@@ -155,7 +155,8 @@ impl<'a> Watched<'a> {
     }
 
     /// Measures the budgets on a separate build that is not incremental, as grading does.
-    async fn run_budgets(&self, admitted: Admitted) -> Result<(), RunError> {
+    /// `checked` is the build on which the other checks ran.
+    async fn run_budgets(&self, checked: &Build, admitted: Admitted) -> Result<(), RunError> {
         let budgets = Scope::Only(self.failures_first(CheckKind::Budget));
         let Ok(build) = self
             .stage
@@ -165,9 +166,12 @@ impl<'a> Watched<'a> {
             return Ok(());
         };
 
-        let results = build.run_checks(&budgets, &self.grader.options).await?;
+        let options = &self.grader.options;
+        let results = build.run_checks(&budgets, options).await?;
         if let RunResults::Graded { mut checks, .. } = results {
-            run::working_code::require(&mut checks, &self.current.borrow(), &self.package.checks);
+            let Build { context, programs } = checked;
+            let others = self.current.borrow().clone();
+            run::working_code::require(context, programs, options, &others, &mut checks).await?;
             for record in checks {
                 self.record(record);
             }

@@ -116,8 +116,9 @@ impl Edges {
 }
 
 impl<'a> Observed<'a> {
-    /// Returns the samples with a feature that recurs although a neighbouring one never occurs. A
-    /// variant, a string and a float have no neighbours. The most frequent features come first.
+    /// Returns the samples at the ends of inner ranges, such as `9` and `a` in `[0-9a-f]`. Such a
+    /// feature occurs repeatedly, while a neighbour never does. A variant, a string and a float
+    /// have no neighbours. The most frequent features come first.
     fn list_inner_ends(&self) -> Vec<&'a Draw> {
         let mut ends = Vec::new();
         for (feature, (count, draw)) in &self.features {

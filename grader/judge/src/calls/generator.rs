@@ -122,16 +122,16 @@ impl Generator {
         }
     }
 
-    /// Returns the value that this generator gives in the way in which another generator gave
-    /// `model`. If the two generators are equal, so are the values.
+    /// Replays the seed and the simplifications of `model` on this generator. If `model` comes from
+    /// an equal generator, the values are equal.
     pub(super) fn draw_like(&self, model: &Draw) -> Option<Draw> {
         self.simplifier(model).current()
     }
 
     /// Returns a simplifier for shrinking the argument `start`.
     pub(crate) fn shrinker(&self, start: &Draw) -> Simplifier<'_> {
-        // The binary search that found an integer has ruled out all smaller ones. So go back to the
-        // last value before that search first overshot.
+        // An integer that was found by binary search cannot shrink further. So undo the moves from
+        // the first overshoot on.
         let mut start = start.clone();
         if matches!(start.value(), Value::Integer(_))
             && let Some(first_complication) = start.moves.iter().position(|is_simpler| !is_simpler)

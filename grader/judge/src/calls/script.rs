@@ -49,15 +49,16 @@ pub(crate) type Reference<'a> = &'a mut dyn FnMut(&[Call]) -> Vec<Value>;
 
 /// The functions of one check, with the domains of their arguments.
 pub(crate) struct Signatures<'a> {
-    pub(crate) functions: &'a [Function],
+    pub(crate) functions: Vec<&'a Function>,
     /// For each function, the domain of each generator.
     pub(crate) domains: Vec<Vec<Domain<'a>>>,
 }
 
 impl<'a> Signatures<'a> {
-    pub(crate) fn new(functions: &'a [Function]) -> Self {
+    pub(crate) fn new(functions: impl IntoIterator<Item = &'a Function>) -> Self {
+        let functions = Vec::from_iter(functions);
         let mut domains = Vec::new();
-        for function in functions {
+        for &function in &functions {
             domains.push(function.generators.iter().map(Domain::new).collect());
         }
         Self { functions, domains }

@@ -18,6 +18,8 @@ const MAX_COMBINATIONS: usize = 128;
 const RELATED_CALLS: usize = 12;
 /// The number of repeated scripts in a row after which the generators count as exhausted.
 const MAX_DUPLICATES: usize = 1500;
+/// The number of calls of each function that show whether lists of equal floats are usual.
+const FLOAT_SAMPLES: usize = 24;
 
 pub(crate) struct Scripts<'a> {
     signatures: &'a Signatures<'a>,
@@ -30,6 +32,8 @@ pub(crate) struct Scripts<'a> {
     dice: Dice,
     /// The hashes of the scripts so far, or `None` if scripts may repeat.
     seen: Option<HashSet<u64>>,
+    /// Whether lists of equal floats are left out, since valid formulas disagree on such lists.
+    skips_equal_floats: bool,
 }
 
 impl<'a> Scripts<'a> {
@@ -78,6 +82,7 @@ impl<'a> Scripts<'a> {
             fixed_dice: planner.dice,
             dice,
             seen: (!may_repeat).then(HashSet::new),
+            skips_equal_floats: !asks_for_equal_floats(signatures),
         }
     }
 
@@ -102,6 +107,10 @@ impl<'a> Scripts<'a> {
 
     /// Records `script`, and returns whether it is worth running.
     fn admit(&mut self, script: &[Call]) -> bool {
+        if self.skips_equal_floats && script.iter().any(has_equal_floats) {
+            return false;
+        }
+
         let Some(seen) = &mut self.seen else {
             return true;
         };
@@ -115,6 +124,21 @@ impl<'a> Scripts<'a> {
         }
         seen.insert(hasher.finish())
     }
+}
+
+/// Returns whether the generators of some function give lists of equal floats so often that the
+/// author must want such lists.
+fn asks_for_equal_floats(signatures: &Signatures<'_>) -> bool {
+    let mut dice = Dice::fixed();
+    (0..signatures.functions.len()).any(|function| {
+        let calls = (0..FLOAT_SAMPLES).map(|_| signatures.draw_call(function, &mut dice));
+        calls.filter(has_equal_floats).count() * 2 >= FLOAT_SAMPLES
+    })
+}
+
+fn has_equal_floats(call: &Call) -> bool {
+    let mut arguments = call.arguments.iter();
+    arguments.any(|draw| draw.value().has_equal_rounded_floats())
 }
 
 /// Lists the calls with edge values. Arguments that are not at an edge are random.

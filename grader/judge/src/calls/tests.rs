@@ -221,6 +221,22 @@ fn operations_repeat_keys_and_results_that_their_generators_allow() {
 }
 
 #[test]
+fn lists_of_equal_floats_are_left_out_unless_they_are_asked_for() {
+    let functions = [function(vec![generator(vec(0.0..1000.0, 1..10))])];
+    for script in draw_scripts(&functions, 1000, return_nothing) {
+        let values: Vec<f64> = argument(&script[0], 0);
+        let count = values.len() as f64;
+        let mean = values.iter().sum::<f64>() / count;
+        let mean_square = values.iter().map(|value| value * value).sum::<f64>() / count;
+        assert!(mean_square - mean * mean >= 0.0, "{values:?}");
+    }
+
+    let generators = vec![generator(Just(vec![0.1; 3])), generator(0..1000)];
+    let scripts = draw_scripts(&[function(generators)], 50, return_nothing);
+    assert_eq!(scripts.len(), 50);
+}
+
+#[test]
 fn a_panic_of_a_generator_is_an_error_of_the_author() {
     let search = || edges((0..100_000).prop_map(|n| 1 / n));
     let payload = catch_unwind(AssertUnwindSafe(search)).unwrap_err();

@@ -57,6 +57,19 @@ impl Value {
         }
     }
 
+    /// Returns whether this value contains a list of three or more equal floats whose sum is
+    /// rounded. Valid formulas disagree on such a list: its variance may come out below 0.
+    pub(super) fn has_equal_rounded_floats(&self) -> bool {
+        if let Self::List(items) = self
+            && let [first @ Self::Float(number), _, _, ..] = items.as_slice()
+        {
+            // Sums and squares of sixteenths are exact.
+            let is_rounded = (number.0 * 16.0).fract().abs() > 0.0;
+            return is_rounded && items.iter().all(|item| item == first);
+        }
+        self.children().iter().any(Self::has_equal_rounded_floats)
+    }
+
     /// Returns the number of characters or elements, if this is a string or a collection.
     pub(super) fn length(&self) -> Option<Self> {
         match self {

@@ -12,7 +12,8 @@ use super::replaying::{Part, stale_verdict};
 use super::search::{BATCH, BatchOutcome, NOTHING_RAN};
 use super::shrinker;
 use super::{Case, Property, PropertyRunner, Verdict, Violation};
-use crate::calls::{AuthorError, Call, Calls, Dice, Scripts, Signatures, Value};
+use crate::calls::{AuthorError, Call, Calls, Dice, Function, Scripts, Signatures, Value};
+use crate::subject::Transcript;
 
 mod study;
 
@@ -57,7 +58,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     /// Runs scripts, made of the calls that `calls` describes, until one violates `property`.
     fn search_calls(&mut self, calls: &Calls, property: Property<'_, L>) -> Verdict {
-        let signatures = &Signatures::new(&calls.functions);
+        let signatures = &Signatures::new(self.select_functions(calls));
         let mut valid = self.plan_scripts(calls, signatures);
         if self.study.is_some() {
             self.study = Some(self.study_reference(&mut valid, property));
@@ -89,6 +90,18 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             }
         }
         Verdict::Passed
+    }
+
+    /// Returns the check's own function, followed by the operations that scripts may call.
+    fn select_functions<'c>(&self, calls: &'c Calls) -> Vec<&'c Function> {
+        let is_allowed = |operation: &&Function| match &self.operations {
+            Some(names) => names.iter().any(|name| name == operation.name),
+            None => true,
+        };
+
+        let mut functions = vec![&calls.functions[0]];
+        functions.extend(calls.functions[1..].iter().filter(is_allowed));
+        functions
     }
 
     fn plan_scripts<'s>(
@@ -170,7 +183,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         property: Property<'_, L>,
     ) -> Verdict {
         for _ in 0..CONFIRMATIONS {
-            self.require_reference_passes(&failure.script, property);
+            let transcript = self.reference.run(&failure.script);
+            self.require_reference_passes(&failure.script, transcript, property);
         }
 
         // Some faults, such as a step that does not compile, are reported without a script.
@@ -194,10 +208,14 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         self.report(&failure, is_shrunk, found_after, property)
     }
 
-    /// Runs `script` on the reference. If the reference violates the property, the check is at
-    /// fault, and ends with an error that says why.
-    fn require_reference_passes(&mut self, script: &[L::Step], property: Property<'_, L>) {
-        let transcript = self.reference.run(script);
+    /// Judges the reference's `transcript` of `script`. If the reference violates the property, the
+    /// check is at fault, and ends with an error that says why.
+    fn require_reference_passes(
+        &mut self,
+        script: &[L::Step],
+        transcript: Transcript<L::Response>,
+        property: Property<'_, L>,
+    ) {
         let Some(failure) = self.find_failure(script, transcript, property) else {
             return;
         };

@@ -10,7 +10,7 @@ use runner::wire::Answer;
 use super::ValidScripts;
 use crate::calls::Value;
 use crate::in_process::process_cpu;
-use crate::property::{Property, PropertyRunner};
+use crate::property::{Property, PropertyRunner, StudyFindings};
 use crate::sanitize::sanitize;
 use crate::wire::Answers;
 
@@ -19,8 +19,11 @@ use crate::wire::Answers;
 const INPUTS: usize = 12_000;
 /// The number of sequences, which have about 60,000 calls.
 const SEQUENCES: usize = 4_000;
-/// The CPU time after which a study ends early, once it has run as many scripts as a grading.
-const MAX_CPU: Duration = Duration::from_secs(10);
+/// The CPU time after which half of those scripts are enough. A panic on one input in 1,000 is then
+/// missed about once in 400 studies.
+const USUAL_CPU: Duration = Duration::from_secs(10);
+/// The CPU time after which a study is cut short, once it has run as many scripts as a grading.
+const MAX_CPU: Duration = Duration::from_secs(60);
 /// The most distinct answers of one function that are counted. An answer that is nearly always
 /// given is among the first.
 const MAX_COUNTED: usize = 256;
@@ -41,41 +44,50 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         &mut self,
         valid: &mut ValidScripts<'_>,
         property: Property<'_, L>,
-    ) -> Vec<Answers> {
+    ) -> StudyFindings {
         let signatures = valid.signatures;
         let graded_scripts = self.cases as usize;
         let usual_scripts = match signatures.has_operations() {
             true => SEQUENCES,
             false => INPUTS,
         };
-        let deadline = process_cpu() + MAX_CPU;
+        let started = process_cpu();
 
+        let mut is_cut_short = false;
         let mut tallies: Vec<Tally> = Vec::new();
         tallies.resize_with(signatures.functions.len(), Tally::default);
         for index in 0..usual_scripts.max(graded_scripts) {
-            if index >= graded_scripts && process_cpu() > deadline {
+            let has_enough = index >= usual_scripts / 2;
+            let allowance = if has_enough { USUAL_CPU } else { MAX_CPU };
+            if index >= graded_scripts && process_cpu() > started + allowance {
+                is_cut_short = !has_enough;
                 break;
             }
+
             let Some(script) = self.draw_valid(valid) else {
                 break;
             };
             let steps = signatures.to_steps(&script);
-            self.require_reference_passes(&steps, property);
+            let transcript = self.reference.run(&steps);
 
-            for (call, answer) in script.iter().zip(self.reference.run(&steps).answers) {
+            for (call, answer) in script.iter().zip(&transcript.answers) {
                 if let Answer::Returned(response) = answer {
-                    let whole = Value::of(&response);
+                    let whole = Value::of(response);
                     let is_success = signatures.to_result(call, &whole).is_success();
-                    tallies[call.function].add(whole, is_success, &|| L::show(&response));
+                    tallies[call.function].add(whole, is_success, &|| L::show(response));
                 }
             }
+            self.require_reference_passes(&steps, transcript, property);
         }
 
         let mut answers = Vec::new();
-        for (tally, function) in tallies.into_iter().zip(signatures.functions) {
+        for (tally, function) in tallies.into_iter().zip(&signatures.functions) {
             answers.push(tally.finish(function.name, !function.generators.is_empty()));
         }
-        answers
+        StudyFindings {
+            answers,
+            is_cut_short,
+        }
     }
 }
 
