@@ -67,7 +67,9 @@ fn describe(best: &Best, starter_mark: Points) -> String {
     } else if *mark == Points::ZERO {
         "lazy work gets 0 %".to_owned()
     } else if bodies.is_empty() {
-        format!("lazy work gets {mark} %, from checks that call none of the student's functions")
+        format!(
+            "lazy work gets {mark} %, from checks that need only given code, or the reference's types, constants and macros"
+        )
     } else {
         format!("lazy work gets {mark} %, with {bodies}")
     }
