@@ -17,8 +17,8 @@ pub struct Limits {
     pub memory: u64,
     /// Bytes that may be reserved beyond `memory`, for thread stacks that stay mostly untouched.
     pub stacks: u64,
-    /// Bytes of standard output and standard error that are kept, in total. The surplus of a
-    /// [`Profile::Run`] job is dropped; any other job is killed. A job that writes more than this
+    /// The bytes that are kept of standard output, and separately of standard error. The surplus of
+    /// a [`Profile::Run`] job is dropped; any other job is killed. A job that writes more than this
     /// to its channel is also killed.
     pub output: u64,
     /// The limit on disk usage, in bytes. The sandbox applies the limit to each file, and the

@@ -16,6 +16,8 @@ use crate::config::{Limits, Network, Profile};
 pub struct Job {
     /// The program, an absolute path.
     pub program: PathBuf,
+    /// The name that the program gets before its arguments. The default is the program's path.
+    pub name: Option<OsString>,
     /// The program's arguments.
     pub args: Vec<OsString>,
     /// The job's working, home and temporary directory, which is the only directory that the job
@@ -27,6 +29,9 @@ pub struct Job {
     pub env: Vec<(OsString, OsString)>,
     /// The resource limits.
     pub limits: Limits,
+    /// The size to which the main thread's stack may grow, in bytes. The default is 8 MiB. This
+    /// stack does not count towards [`Limits::memory`], and must not be larger than that limit.
+    pub main_stack: Option<u64>,
     /// The kind of program.
     pub profile: Profile,
     /// The files and directory trees that the job may read, in addition to the program and the
@@ -64,10 +69,12 @@ impl Job {
     ) -> Self {
         Self {
             program: program.into(),
+            name: None,
             args: Vec::new(),
             dir: dir.into(),
             env: Vec::new(),
             limits,
+            main_stack: None,
             profile,
             reads: Vec::new(),
             network: Network::None,

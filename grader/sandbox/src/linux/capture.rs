@@ -15,8 +15,8 @@ pub(super) enum Stream {
     Channel,
 }
 
-/// The output that a job has written so far. Standard output and standard error share one size
-/// limit. The channel (descriptor 4) has the same limit to itself.
+/// The output that a job has written so far. Each stream has the whole size limit to itself, so
+/// that a flood on standard error costs no byte of standard output.
 #[derive(Default)]
 pub(super) struct Capture {
     stdout: Vec<u8>,
@@ -52,14 +52,13 @@ impl Capture {
 
     /// Appends as many of `bytes` as fit.
     pub(crate) fn push(&mut self, stream: Stream, bytes: &[u8]) {
-        let printed = self.stdout.len() + self.stderr.len();
-        let (used, buffer) = match stream {
-            Stream::Stdout => (printed, &mut self.stdout),
-            Stream::Stderr => (printed, &mut self.stderr),
-            Stream::Channel => (self.channel.len(), &mut self.channel),
+        let buffer = match stream {
+            Stream::Stdout => &mut self.stdout,
+            Stream::Stderr => &mut self.stderr,
+            Stream::Channel => &mut self.channel,
         };
 
-        let room = self.limit - used;
+        let room = self.limit - buffer.len();
         let (kept, surplus) = bytes.split_at(bytes.len().min(room));
         buffer.extend_from_slice(kept);
         if surplus.is_empty() {
@@ -88,7 +87,6 @@ impl Capture {
     pub(crate) fn finish(mut self) -> Output {
         self.stderr.truncate(self.limit - self.stderr_tail.len());
         self.stderr.append(&mut self.stderr_tail);
-        self.stdout.truncate(self.limit - self.stderr.len());
 
         Output {
             stdout: self.stdout,

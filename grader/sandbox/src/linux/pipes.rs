@@ -10,6 +10,7 @@ use std::os::fd::{OwnedFd, RawFd};
 use std::time::Duration;
 
 use nix::libc::{STDERR_FILENO, STDIN_FILENO, STDOUT_FILENO};
+use nix::sys::stat::{Mode, fchmod};
 use nix::unistd::Pid;
 use procfs::process::Process;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -63,6 +64,12 @@ impl Pipes {
         ];
         if job.channel.is_none() {
             ends.retain(|(_, number)| !matches!(*number, CHANNEL_IN | CHANNEL_OUT));
+        }
+
+        for (end, number) in &ends {
+            if matches!(*number, STDIN_FILENO | STDOUT_FILENO | STDERR_FILENO) {
+                allow_reopening(end);
+            }
         }
 
         let pipes = Self {
@@ -143,6 +150,13 @@ fn open_input(number: RawFd, ends: &mut SupervisorEnds) -> io::Result<Sender> {
     let (sender, receiver) = pipe::pipe()?;
     ends.push((receiver.into_blocking_fd()?, number));
     Ok(sender)
+}
+
+/// Lets a job that runs as another user open its `pipe` by a name such as `/dev/stdin`. The pipe
+/// has no name outside the processes that hold it, so nobody else gains access.
+fn allow_reopening(pipe: &OwnedFd) {
+    // A host without modes on pipes can still run the job.
+    let _ = fchmod(pipe, Mode::from_bits_truncate(0o666));
 }
 
 /// The grader's end of a pipe that the job writes to.

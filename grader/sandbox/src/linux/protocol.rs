@@ -44,12 +44,16 @@ pub(super) const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) struct Policy {
     /// The child's role.
     pub(crate) stage: Stage,
+    /// See [`Job::name`](crate::Job::name).
+    pub(crate) name: Option<OsString>,
     /// The program's working directory.
     pub(crate) dir: OsString,
     /// The program's environment.
     pub(crate) env: Vec<(OsString, OsString)>,
     /// The resource limits.
     pub(crate) limits: Limits,
+    /// See [`Job::main_stack`](crate::Job::main_stack).
+    pub(crate) main_stack: Option<u64>,
     /// The kind of program.
     pub(crate) profile: Profile,
     /// Readable files and directory trees, besides the system libraries.

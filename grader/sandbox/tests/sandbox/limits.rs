@@ -144,14 +144,12 @@ fn endless_output_ends_at_the_time_limit() {
 }
 
 #[test]
-fn both_streams_share_one_limit_and_the_last_error_is_kept() {
+fn each_stream_has_its_own_limit_and_the_last_error_is_kept() {
     let outcome = run("head -c 200000 /dev/zero; head -c 200000 /dev/zero >&2; echo last >&2");
     assert_eq!(outcome.termination, Termination::Exited(0));
     assert!(outcome.stderr.ends_with(b"last\n"));
-    assert_eq!(
-        (outcome.stdout.len() + outcome.stderr.len()) as u64,
-        limits().output
-    );
+    assert_eq!(outcome.stdout.len() as u64, limits().output);
+    assert_eq!(outcome.stderr.len() as u64, limits().output);
 }
 
 #[test]

@@ -291,6 +291,9 @@ fn has_reader(pipe: &OwnedFd) -> io::Result<bool> {
 /// also resets the signals that the Rust runtime ignores.
 fn program_command(policy: &Policy, program: &Path, args: &[OsString]) -> Command {
     let mut command = Command::new(program);
+    if let Some(name) = &policy.name {
+        command.arg0(name);
+    }
     command.args(args).env_clear();
     command.env("HOME", &policy.dir).env("TMPDIR", &policy.dir);
     if policy.children {

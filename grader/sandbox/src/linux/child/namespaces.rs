@@ -13,7 +13,7 @@ use nix::unistd::{getegid, geteuid};
 use super::error::{Result, step};
 use super::view::AllowedPath;
 use crate::Network;
-use crate::linux::protocol::{Owner, Policy};
+use crate::linux::protocol::{Channel, Owner, Policy};
 use crate::linux::users;
 
 mod loopback;
@@ -37,6 +37,10 @@ pub(super) struct Namespaces<'a> {
     processes: bool,
     /// The job's `/proc`, if it has one.
     proc: Option<Proc>,
+    /// Whether the job gets `/proc/self/fd` alone, for `/dev/stdin` and the like. That folder shows
+    /// one process, so it cannot serve a job that starts programs. A job with a channel does not
+    /// get the folder, so that the channel has no name there.
+    has_only_descriptors: bool,
 }
 
 /// The origin of a job's `/proc`. Programs use `/proc` to find their libraries and each other.
@@ -53,6 +57,7 @@ impl<'a> Namespaces<'a> {
     /// are the paths to mount.
     pub(crate) fn of(policy: &Policy, allowed_paths: &'a [AllowedPath]) -> Self {
         let isolation = policy.isolation;
+        let has_channel = policy.channel != Channel::None;
         let needs_network_namespace = policy.network == Network::Loopback || !isolation.seccomp;
         let proc = if isolation.processes && !isolation.shared_proc {
             Some(Proc::Private)
@@ -67,6 +72,7 @@ impl<'a> Namespaces<'a> {
             entered: None,
             network: needs_network_namespace.then_some(policy.network),
             processes: isolation.processes,
+            has_only_descriptors: proc.is_none() && !policy.starts_programs() && !has_channel,
             proc,
         }
     }

@@ -10,7 +10,7 @@ use crate::Profile;
 use crate::linux::protocol::{ADDRESS_SPACE, DATA, Owner, Policy};
 use crate::linux::users;
 
-/// The size limit of the main thread's stack, in bytes.
+/// The usual size limit of the main thread's stack, in bytes.
 const STACK: u64 = 8 << 20;
 /// Address space that each thread reserves, in bytes: a 64 MiB malloc arena and a stack.
 const RESERVED_BY_THREAD: u64 = 72 << 20;
@@ -98,6 +98,8 @@ fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
     let reserved = limits.tasks.saturating_mul(RESERVED_BY_THREAD);
     let address_space = limits.memory.saturating_mul(2).saturating_add(reserved);
 
+    let stack = policy.main_stack.unwrap_or(STACK);
+
     // The supervisor enforces the exact total of CPU time, and `RLIMIT_CPU` must not act first. If
     // the kernel killed a test's child process, the test would take that death for the child's
     // result. The kernel counts in ticks, which can run ahead, and the limit is in whole seconds.
@@ -120,7 +122,7 @@ fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
         Rlimit::new("rlimit-cpu", Resource::RLIMIT_CPU, cpu_seconds),
         Rlimit::new("rlimit-fsize", Resource::RLIMIT_FSIZE, limits.disk),
         Rlimit::new("rlimit-nofile", Resource::RLIMIT_NOFILE, open_files),
-        Rlimit::new("rlimit-stack", Resource::RLIMIT_STACK, STACK),
+        Rlimit::new("rlimit-stack", Resource::RLIMIT_STACK, stack),
         Rlimit::new("rlimit-memlock", Resource::RLIMIT_MEMLOCK, LOCKED_MEMORY),
         Rlimit::new("rlimit-msgqueue", Resource::RLIMIT_MSGQUEUE, 0),
         Rlimit::new("rlimit-nproc", Resource::RLIMIT_NPROC, tasks),

@@ -115,9 +115,11 @@ impl ProcessSandbox {
 
         Policy {
             stage,
+            name: job.name.clone(),
             dir: job.dir.clone().into(),
             env: job.env.clone(),
             limits: job.limits,
+            main_stack: job.main_stack,
             profile: job.profile,
             reads: job.reads.iter().map(OsString::from).collect(),
             network: job.network,

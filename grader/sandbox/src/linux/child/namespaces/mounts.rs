@@ -19,6 +19,15 @@ const STAGING_ROOT: &str = "/sys";
 const ROOT_SIZE: &str = "size=256k,nr_inodes=512,mode=755";
 /// The mount flags that disable set-user-ID programs and devices.
 const UNPRIVILEGED: MsFlags = MsFlags::MS_NOSUID.union(MsFlags::MS_NODEV);
+/// The folder with a link to each open file of the process that reads the folder.
+const DESCRIPTORS: &str = "/proc/self/fd";
+/// The names in `/dev` of a process's own open files, each with the target of its link.
+const STANDARD_LINKS: [(&str, &str); 4] = [
+    ("fd", DESCRIPTORS),
+    ("stdin", "fd/0"),
+    ("stdout", "fd/1"),
+    ("stderr", "fd/2"),
+];
 /// An argument of `mount` that is left out.
 const NONE: Option<&str> = None;
 
@@ -44,6 +53,7 @@ pub(super) fn change_root(config: &Namespaces<'_>) -> Result<()> {
         mount_proc(proc)?;
     }
     mount_allowed_paths(config)?;
+    add_standard_files(config)?;
 
     // `pivot_root(".", ".")` stacks the old root on top of the new root, from where the old root is
     // then detached. This needs no directory for the old root; see `pivot_root(2)`.
@@ -66,6 +76,25 @@ fn mount_proc(proc: &Proc) -> Result<()> {
         Proc::Shared => bind(Path::new("/proc"), &target),
     };
     mounted.map_err(step("mount /proc"))
+}
+
+/// Adds `/dev/stdin`, `/dev/stdout`, `/dev/stderr` and `/dev/fd` to the job's new root directory.
+/// These names lead only to files that the job has open already.
+fn add_standard_files(config: &Namespaces<'_>) -> Result<()> {
+    let devices = Path::new(STAGING_ROOT).join("dev");
+    fs::create_dir_all(&devices)?;
+    for (name, target) in STANDARD_LINKS {
+        symlink(target, devices.join(name))?;
+    }
+
+    if config.has_only_descriptors {
+        let source = Path::new(DESCRIPTORS);
+        let target = Path::new(STAGING_ROOT).join(source.strip_prefix("/")?);
+        fs::create_dir_all(&target)?;
+        // Few programs use these names, so a host that refuses the mount can still run jobs.
+        let _ = bind(source, &target);
+    }
+    Ok(())
 }
 
 /// Mounts each path that the job may access in the job's new root directory. A path is skipped if a
