@@ -42,11 +42,13 @@ mod file_tree;
 mod helper_crates;
 mod ids;
 mod lint_settings;
+mod names;
 mod needs;
 mod new_exercise;
 mod pairing;
 mod partners;
 mod private_crates;
+mod problem;
 mod rename;
 mod settings;
 mod standalone_manifest;
@@ -59,7 +61,8 @@ mod work_in_tests;
 
 use counts::Counts;
 pub use error::{
-    AdoptError, CrateError, ExistingError, FullMarksCause, HostError, TestsError, TrialError,
+    AdoptError, CrateError, ExistingError, FullMarksCause, HostError, ProblemError, TestsError,
+    TrialError,
 };
 use existing::Existing;
 pub use existing::{RECORD, Update};
@@ -76,7 +79,7 @@ pub struct Inputs<'a> {
     /// The folder of the crates that students start from. If this is `None`, students get empty
     /// crates.
     pub starters: Option<&'a Path>,
-    /// The folder of the solution crates.
+    /// The folder of the solution crates or of problem packages.
     pub solutions: &'a Path,
     /// The folder with the tests to grade. If this is `None`, each solution's own tests are graded.
     pub tests: Option<&'a Path>,

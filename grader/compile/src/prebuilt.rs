@@ -17,6 +17,7 @@ use super::rustc::{BuildError, Builder, Crates, Program, flags};
 use super::scaffold::{self, Parts};
 use super::{reference, suite};
 use moulinette_course::catalog::Package;
+use moulinette_course::checks;
 use moulinette_host::scheduler::Stage;
 use moulinette_host::{cache, permissions};
 use moulinette_model::scope::Scope;
@@ -98,6 +99,26 @@ pub fn program(
         built.ok_or_else(|| reference::invalid(&context.package.exercise, problem))
     };
     build_once(context, &stored_name, Purpose::Checking, build).map(Some)
+}
+
+/// Returns the path of the acceptor, the program that calls the `accept` functions of the cases.
+/// The acceptor is built if it is missing or damaged.
+pub fn acceptor(context: &Context) -> Result<PathBuf, PrepareError> {
+    if let Some(prebuilt) = &context.kit.acceptor {
+        return Ok(prebuilt.clone());
+    }
+
+    let scaffold = scaffold::Scaffold {
+        name: "acceptor",
+        main: checks::acceptor::source(&context.env.course, &context.package.exercise.id),
+        checks: Vec::new(),
+    };
+    build_once(
+        context,
+        "acceptor",
+        Purpose::Checking,
+        |builder, _, crates| Ok(builder.program(&scaffold, crates)?.path),
+    )
 }
 
 /// Returns the path of the baseline: the reference's workloads, which budgets are measured against.
@@ -217,6 +238,11 @@ pub async fn prebuild(env: &Arc<Environment>, package: &Package) -> Result<Conte
 fn with_reference_programs(context: &Context) -> Result<Context, PrepareError> {
     let mut extended = context.clone();
     let kit = Arc::make_mut(&mut extended.kit);
+    let suite = &context.package.suite;
+    if suite.graded_cases().any(|case| case.accept.is_some()) {
+        kit.acceptor = Some(acceptor(context)?);
+    }
+
     // Without a judge, a handout needs no program that contains the solution.
     if kit.judged.is_none() {
         return Ok(extended);

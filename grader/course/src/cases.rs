@@ -9,10 +9,12 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::Course;
+use crate::checks::{self, acceptor};
 use crate::diagnostic::Diagnostic;
 use crate::discovery::Header;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::command_line::quote;
+use moulinette_model::comparison::{CaseSettings, Comparison, Mode};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 
 mod layout;
@@ -20,7 +22,7 @@ mod settings;
 #[cfg(test)]
 mod tests;
 
-pub use layout::{Role, classify};
+pub use layout::{Entry, Role, classify, is_note};
 
 /// The name of the folder of cases, in an exercise and in a student's crate.
 pub const FOLDER: &str = "cases";
@@ -39,8 +41,12 @@ pub struct Case {
     /// The expected exit status. If the case states none, this is `None` until the reference's
     /// [`Answer`] is added.
     pub status: Option<Status>,
-    /// Whether outputs are compared byte for byte.
-    pub is_binary: bool,
+    /// The comparison for the expected results that the case's author has written.
+    pub comparison: Comparison,
+    /// The function of `checks.rs` that judges standard output in place of a comparison.
+    pub accept: Option<String>,
+    /// Whether the expected output is the reference's answer.
+    is_output_recorded: bool,
     /// Whether the case is withheld from students.
     pub is_secret: bool,
     /// The requirements and the summary, from the first comment of `NAME.toml`.
@@ -65,7 +71,7 @@ pub enum Status {
 pub struct Answer {
     /// The exit status.
     pub status: u8,
-    /// The standard output. `None` if the case has a file with the expected output.
+    /// The standard output. `None` unless the case [needs](Case::needs_output) that output.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stdout: Option<String>,
 }
@@ -93,20 +99,56 @@ impl Case {
         self.file(Role::Output).map(|(_, bytes)| bytes)
     }
 
-    /// Returns the files that the program finds in its working directory: the relative path and the
-    /// contents of each.
-    pub fn working_files(&self) -> impl Iterator<Item = (&str, &[u8])> {
+    /// Returns the expected standard error, or `None` if standard error is not compared.
+    pub fn error_output(&self) -> Option<&[u8]> {
+        self.file(Role::ErrorOutput).map(|(_, bytes)| bytes)
+    }
+
+    /// Returns the comparison for standard output. The reference's answer is never a pattern, even
+    /// if it has a line `...`.
+    pub fn output_comparison(&self) -> Comparison {
+        let is_answer = self.is_output_recorded || self.output().is_none();
+        let mut comparison = self.comparison;
+        if is_answer && comparison.mode == Mode::Pattern {
+            comparison.mode = Mode::Exact;
+        }
+        comparison
+    }
+
+    /// Returns the files and folders that the program finds in its working directory, each with its
+    /// contents.
+    pub fn given_entries(&self) -> impl Iterator<Item = (Entry<'_>, &[u8])> {
         self.files
             .iter()
             .filter_map(|(path, bytes)| match classify(path)? {
-                (_, Role::Data(inner)) => Some((inner, bytes.as_slice())),
+                (_, Role::Given(entry)) => Some((entry, bytes.as_slice())),
                 _ => None,
             })
     }
 
-    /// Returns whether both the expected output and the expected status are known.
+    /// Returns the files and folders that the program must leave in its working directory, each
+    /// with its contents.
+    pub fn expected_entries(&self) -> impl Iterator<Item = (Entry<'_>, &[u8])> {
+        self.files
+            .iter()
+            .filter_map(|(path, bytes)| match classify(path)? {
+                (_, Role::Expected(Entry::Folder(""))) => None,
+                (_, Role::Expected(entry)) => Some((entry, bytes.as_slice())),
+                _ => None,
+            })
+    }
+
+    /// Returns whether the reference has yet to supply the expected output. That is so if the author
+    /// gave no expected output, standard error or file, or if `accept` lacks its third argument.
+    pub fn needs_output(&self) -> bool {
+        let has_other_results =
+            self.error_output().is_some() || self.expected_entries().next().is_some();
+        self.output().is_none() && (self.accept.is_some() || !has_other_results)
+    }
+
+    /// Returns whether all expected results are known.
     pub fn is_complete(&self) -> bool {
-        self.output().is_some() && self.status.is_some()
+        !self.needs_output() && self.status.is_some()
     }
 
     /// Returns the arguments as they are typed in a shell.
@@ -119,6 +161,7 @@ impl Case {
     /// not state them.
     pub(crate) fn complete(&mut self, answer: &Answer) {
         self.status.get_or_insert(Status::Code(answer.status));
+        self.is_output_recorded = answer.stdout.is_some();
         if self.output().is_none()
             && let Some(stdout) = &answer.stdout
         {
@@ -148,7 +191,7 @@ impl Case {
         }
 
         // `cargo run` would start the program without the files of the case.
-        let needs_files = self.working_files().next().is_some();
+        let needs_files = self.given_entries().next().is_some();
         let has_command = !self.is_secret && !needs_files;
         CheckInfo {
             is_secret: self.is_secret,
@@ -187,11 +230,12 @@ pub fn folder(id: &ExerciseId) -> String {
     format!("exercises/{id}/{FOLDER}")
 }
 
-/// Reads the cases of the exercise `id`, and returns them by the ID of their check. `programs` are
-/// the names of the reference's programs.
+/// Reads the cases of the exercise `id`, and returns them by the ID of their check. `defaults` is
+/// the exercise's table `[cases]`, and `programs` are the names of the reference's programs.
 pub(crate) fn read(
     course: &Course,
     id: &ExerciseId,
+    defaults: &CaseSettings,
     programs: &[&str],
 ) -> Result<BTreeMap<CheckId, Case>, Diagnostic> {
     let folder = folder(id);
@@ -206,7 +250,8 @@ pub(crate) fn read(
         }
 
         // Parse the settings file, such as the program and its arguments, into `case`.
-        settings::apply(&mut case, &label, programs)?;
+        settings::apply(&mut case, &label, defaults, programs)?;
+        require_accept_function(course, id, &case)?;
 
         // Different file names can give the same ID, such as `a.b` and `a_b`.
         let check = CheckId::new(CheckKind::Case, layout::check_name(&case.name));
@@ -220,6 +265,27 @@ pub(crate) fn read(
     Ok(cases)
 }
 
+/// Fails if `case` names an `accept` function that the `checks.rs` of the exercise `id` lacks. A
+/// handout has the functions only in compiled form.
+fn require_accept_function(
+    course: &Course,
+    id: &ExerciseId,
+    case: &Case,
+) -> Result<(), Diagnostic> {
+    let Some(name) = &case.accept else {
+        return Ok(());
+    };
+    if course.handout().is_some() || acceptor::has_function(course, id, name) {
+        return Ok(());
+    }
+
+    Err(Diagnostic::about(
+        course.label(&checks::path(id)),
+        format!("the case `{}` needs a function `{name}`", case.name),
+        format!("write `fn {name}(input: &str, output: &str, expected: &str) -> bool` here"),
+    ))
+}
+
 /// Groups the files in the course's `folder` into cases by their name: `a.stdin` and `a.stdout`
 /// form the case `a`. The settings of the cases are not read yet.
 ///
@@ -230,14 +296,14 @@ fn group_files(course: &Course, folder: &str) -> Result<Vec<Case>, Diagnostic> {
     for (location, bytes) in course.below(folder) {
         let path = &location[folder.len() + 1..];
         let Some((name, role)) = classify(path) else {
-            // Markdown files are notes for people.
-            if path.ends_with(".md") {
+            if is_note(path, bytes) {
                 continue;
             }
             return Err(Diagnostic::about(
                 course.label(location),
                 "the file is no part of a case",
-                "name it `NAME.stdin`, `NAME.stdout` or `NAME.toml`, or remove it",
+                "name it `NAME.stdin`, `NAME.stdout`, `NAME.stderr` or `NAME.toml`, move it into a \
+                 folder `NAME.in` or `NAME.out`, or remove it",
             ));
         };
 

@@ -33,6 +33,7 @@ use declarations::Declarations;
 use moulinette_model::exercise::{Budget, Exercise};
 use moulinette_model::ids::ExerciseId;
 
+pub mod acceptor;
 mod budget;
 mod call_text;
 mod check;

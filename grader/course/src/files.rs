@@ -323,7 +323,8 @@ pub fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
         .follow_links(true)
         .into_iter()
         .filter_entry(|entry| {
-            entry.depth() == 0 || !is_ignored(&entry.file_name().to_string_lossy())
+            let relative = entry.path().strip_prefix(path).unwrap_or(entry.path());
+            !is_ignored(relative)
         });
 
     let mut files = Tree::new();
@@ -332,7 +333,9 @@ pub fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
         if !entry.file_type().is_file() {
             continue;
         }
-        if fs_err::metadata(entry.path())?.len() > MAX_FILE_BYTES {
+        // A listing holds the reference's answers, each of which may be as large as a file.
+        let is_listing = entry.file_name() == "tests.lock";
+        if !is_listing && fs_err::metadata(entry.path())?.len() > MAX_FILE_BYTES {
             return Err(CourseError::TooLarge(entry.into_path()));
         }
 

@@ -65,7 +65,11 @@ impl Course {
 
     /// Sets the drafts in the author's `files` aside, and supplies the optional files.
     fn without_drafts(mut files: Tree, origin: Origin) -> Self {
+        // Taking the drafts out may remove a function that only cases need, so acceptors are
+        // written first. The second call serves a file in which a draft has a syntax error.
+        crate::checks::acceptor::add_files(&mut files);
         let drafts = drafts::take(&mut files);
+        crate::checks::acceptor::add_files(&mut files);
         defaults::add_exercise_files(&mut files);
 
         let mut course = Self::new(files, origin);

@@ -104,6 +104,10 @@ pub struct Suite {
     /// were left out as secret.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_cases: bool,
+    /// Whether the suite only serves to observe the reference, and so lacks the reference's answers.
+    /// A case then passes with any result that could become its answer.
+    #[serde(skip)]
+    pub is_observed: bool,
     /// The tests that the compiler found.
     pub listing: Listing,
     /// The tests that are graded, in the order of the checks.
@@ -173,7 +177,7 @@ impl Suite {
         suite.has_build_script = exercise.generated;
         suite.files = crates.select_files(&suite.targets, &suite.undecided)?;
         suite.secret = crates.select_secrets(&suite.files, &crates.secret_roots(&suite))?;
-        suite.read_cases(course, &exercise.id)?;
+        suite.read_cases(course, exercise)?;
         suite.listing.digest = crates.listing_digest(&suite);
         Ok(suite)
     }
@@ -201,7 +205,7 @@ impl Suite {
     ) -> Result<(Self, Vec<CheckInfo>), Diagnostic> {
         let id = &exercise.id;
         if course.handout().is_some() {
-            return Ok((Self::published(course, id)?, Vec::new()));
+            return Ok((Self::published(course, exercise)?, Vec::new()));
         }
 
         // Reading a course compiles nothing, so the list of tests comes from `tests.lock`.
@@ -289,6 +293,7 @@ impl Suite {
         grading_all.tests.ignored = true;
 
         self.listing = listing.clone();
+        self.is_observed = true;
         // The only error is that no test is graded.
         let mut listed = checks::list(course, &grading_all, self).unwrap_or_default();
         self.add_case_tests(&mut listed);
@@ -398,7 +403,8 @@ impl Suite {
 
     /// Reads the suite of the exercise `id` from a handout, in the form that [`Self::publish`]
     /// returns.
-    fn published(course: &Course, id: &ExerciseId) -> Result<Self, Diagnostic> {
+    fn published(course: &Course, exercise: &Exercise) -> Result<Self, Diagnostic> {
+        let id = &exercise.id;
         let index_path = format!("exercises/{id}/suite.json");
         let index = course.bytes(&index_path).unwrap_or_default();
         let mut suite: Self = serde_json::from_slice(index).map_err(|error| {
@@ -412,7 +418,7 @@ impl Suite {
                 .insert(path[folder.len()..].to_owned(), bytes.to_vec());
         }
 
-        suite.read_cases(course, id)?;
+        suite.read_cases(course, exercise)?;
         suite.complete_cases();
         Ok(suite)
     }

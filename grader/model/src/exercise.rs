@@ -8,6 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::cargo_config::CargoConfig;
+use super::comparison::CaseSettings;
 use super::ids::{CheckId, ExerciseId};
 use super::language::{Language, Text, unwrap_lines};
 use super::limits::Limits;
@@ -70,6 +71,9 @@ pub struct Exercise {
     /// Selects the tests of the reference that are graded.
     #[serde(default)]
     pub tests: TestSettings,
+    /// The comparison for all cases. The file `NAME.toml` of a case can set the same keys.
+    #[serde(default, skip_serializing_if = "CaseSettings::is_empty")]
+    pub cases: CaseSettings,
     /// The `--cfg` options and environment variables that a `.cargo/config.toml` would set.
     #[serde(default, skip_serializing_if = "CargoConfig::is_empty")]
     pub cargo: CargoConfig,

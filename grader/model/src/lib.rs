@@ -13,6 +13,7 @@ pub mod cargo_config;
 pub mod check;
 pub mod command_line;
 pub mod comment;
+pub mod comparison;
 pub mod concepts;
 pub mod dates;
 pub mod exact;

@@ -97,6 +97,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         may_publish: Vec::new(),
         accepted_warnings: Default::default(),
         optimised: false,
+        cases: Default::default(),
         allows: Vec::new(),
         allowed_lints: Vec::new(),
         limits: ProcessLimits::default(),

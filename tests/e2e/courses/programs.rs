@@ -184,6 +184,116 @@ fn order_of_a_hash_map_is_the_same_in_every_grading() {
     assert_eq!(actual("case/two"), actual("case/scaled"));
 }
 
+/// Does what its first argument says. The words in capitals are replaced to make other programs.
+const TOOLS: &str = r#"
+use std::io::Write;
+
+fn depth(n: u64) -> u64 {
+    let frame = std::hint::black_box([1_u8; 1000]);
+    if n == 0 { 0 } else { depth(n - 1) + u64::from(frame[0]) }
+}
+
+fn main() {
+    let mut args = std::env::args();
+    let name = args.next().unwrap();
+    match args.next().unwrap().as_str() {
+        "third" => println!("{:.DIGITS}", 1.0 / 3.0),
+        "set" => std::collections::HashSet::from([1, 2, 3, 4, 5, LAST]).iter().for_each(|n| println!("{n}")),
+        "prompt" => println!("PROMPT 7"),
+        "factor" => println!("FACTOR"),
+        "usage" => eprintln!("usage: {name} USAGE"),
+        "copy" => {
+            assert!(std::path::Path::new("empty").is_dir());
+            std::fs::COPY(".hidden", "b.txt").unwrap();
+        }
+        "large" => {
+            println!("{}", "7 ".repeat(200_000 + EXTRA));
+            eprintln!("{}", "-".repeat(3 << 20));
+        }
+        "deep" => println!("{}", depth(50_000)),
+        _ => {
+            let text = std::fs::read("/dev/stdin").unwrap();
+            for path in ["/dev/stdout", "/dev/stderr", "/dev/fd/1"] {
+                std::fs::File::create(path).unwrap().write_all(&text).unwrap();
+            }
+        }
+    }
+}"#;
+
+const IS_FACTOR: &str = r#"
+/// Draft: not compiled with the cases.
+#[check(n = 0..9)]
+fn unfinished(n: u8) -> u8 { missing(n) }
+
+fn is_factor(input: &str, output: &str, _expected: &str) -> Result<(), String> {
+    let product = number(input);
+    let factor = number(output);
+    if factor > 1 && product % factor == 0 { Ok(()) } else { Err(format!("a factor of {product}")) }
+}
+
+fn number(text: &str) -> u32 {
+    text.trim().parse().unwrap()
+}"#;
+
+/// Returns [`TOOLS`] with these `values` for its words in capitals.
+fn tools(values: [&str; 7]) -> String {
+    let words = [
+        "DIGITS", "LAST", "PROMPT", "FACTOR", "USAGE", "COPY", "EXTRA",
+    ];
+
+    let mut program = TOOLS.to_owned();
+    for (word, value) in words.iter().zip(values) {
+        program = program.replace(word, value);
+    }
+    program
+}
+
+#[test]
+fn each_comparison_accepts_other_right_outputs_and_no_wrong_ones() {
+    let reference = tools(["6", "6", "Sum:", "2", "WORD", "copy", "0"]);
+    let settings = "allows = ['std::fs']\ncases.compare = 'tokens'";
+    let course = course(settings, &[("src/main.rs", &reference)]);
+    course.write("course/exercises/lists", &[("checks.rs", IS_FACTOR)]);
+    let cases = [
+        ("third.toml", "args = 'third'\ntolerance = 1e-3"),
+        ("set.toml", "args = 'set'\ncompare = 'unordered'"),
+        ("prompt.toml", "args = 'prompt'\ncompare = 'pattern'"),
+        ("prompt.stdout", "...\n[..]: 7"),
+        ("factor.toml", "args = 'factor'\naccept = 'is_factor'"),
+        ("factor.stdin", "6"),
+        ("usage.toml", "args = 'usage'"),
+        ("usage.stderr", "usage: lists WORD"),
+        ("copy.toml", "args = 'copy'"),
+        ("copy.in/.hidden", "text"),
+        ("copy.in/empty/.keep", ""),
+        ("copy.out/b.txt", "text"),
+        ("large.toml", "args = 'large'"),
+        ("deep.toml", "args = 'deep'"),
+        ("devices.toml", "args = 'devices'"),
+        ("devices.stdin", "a\n"),
+        ("devices.stdout", "a a"),
+    ];
+    course.write("course/exercises/lists/cases", &cases);
+    let submit = |values| course.submit(&[("src/main.rs", &tools(values))]);
+
+    let right = submit(["4", "6", "Hello\\nTotal:", "3", " WORD", "rename", "0"]);
+    assert_eq!(right.0["mark"], 100.0, "{}", right.0);
+
+    let wrong = submit(["2", "7", "Sum", "4", "FILE", "soft_link", "1"]);
+    wrong.assert_verdicts(
+        "case/third=failed case/set=failed case/prompt=failed case/factor=failed \
+         case/usage=failed case/copy=failed case/large=failed case/deep=passed case/devices=passed",
+    );
+    assert!(wrong.detail("case/factor").ends_with("a factor of 6"));
+    assert_eq!(wrong.detail("case/copy"), "`b.txt` is missing");
+
+    // A panic of `accept` is the author's fault.
+    let unreadable = tools(["6", "6", "Sum:", "two", "WORD", "copy", "0"]);
+    course.write("student/lists", &[("src/main.rs", &unreadable)]);
+    let stderr = course.run("grade student").expect(3).stderr;
+    assert!(stderr.contains("exercises/lists/checks.rs:13"), "{stderr}");
+}
+
 #[test]
 #[ignore = "writes a handout"]
 fn program_without_tests_is_adopted_verified_and_published() {
@@ -205,6 +315,16 @@ fn program_without_tests_is_adopted_verified_and_published() {
     adopt.args("new course course --starters s --solutions r".split(' '));
     let summary = finish(adopt).expect(0).stdout;
     assert!(summary.contains("(with 4 cases, 1 secret)"), "{summary}");
+    let answers = "the solution's output is expected in `case/scaled`, `case/secret::large`";
+    assert!(summary.contains(answers), "{summary}");
+
+    // The handout has no `checks.rs`, and must bring the function along.
+    let accept = "fn is_right(_: &str, output: &str, _: &str) -> bool { output == \"3\\n7\\n\" }";
+    let files = [
+        ("checks.rs", accept),
+        ("cases/two.toml", "accept = 'is_right'"),
+    ];
+    example.write("course/exercises/lists", &files);
     let verified = example.run("verify").expect(0).stdout;
     assert!(verified.contains("lists valid: 4 checks"), "{verified}");
 

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use fs_err as fs;
 use walkdir::DirEntry;
@@ -14,6 +15,7 @@ use super::crates::{Cargo, Crate, is_target_folder};
 use super::error::CrateError;
 use super::file_tree::{relative, walk};
 use super::partners::Role;
+use super::problem::{self, Problem};
 use super::{AdoptError, Inputs, Summary};
 use moulinette_course::manifest::Manifest;
 
@@ -51,6 +53,7 @@ impl Candidates {
             found.starters = search(root, &exercise_roots, cargo, summary)?;
         }
         found.solutions = search(&solutions_root, &exercise_roots, cargo, summary)?;
+        found.add_problems(&solutions_root, cargo, summary)?;
         if let Some(root) = &tests_root {
             found.tests = search(root, &exercise_roots, cargo, summary)?;
         }
@@ -75,6 +78,35 @@ impl Candidates {
             found.separate_solutions(inputs.solutions)?;
         }
         Ok(found)
+    }
+
+    /// Adds a solution for each problem package at or below `root`. A package that cannot be
+    /// converted is skipped, and noted in `summary`.
+    fn add_problems(
+        &mut self,
+        root: &Path,
+        cargo: &mut Cargo,
+        summary: &mut Summary,
+    ) -> Result<(), AdoptError> {
+        for package in problem::find_packages(root)? {
+            let mut crates = self.solutions.iter();
+            if crates.any(|outer| is_target_folder(&package, &outer.dir)) {
+                continue;
+            }
+
+            // Unlike a crate, a package that is the searched folder is known by that folder's name.
+            let base = root.parent().filter(|_| package == root).unwrap_or(root);
+            let folder = relative(&problem::without_extension(&package), base);
+            match convert(&package, cargo) {
+                Ok(converted) => self.solutions.push(Crate {
+                    folder,
+                    ..converted
+                }),
+                Err(error) if error.is_input_fault() => summary.leave_out(&folder, error),
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(())
     }
 
     /// Fails if no solution was found, or if a folder of starters was given and none was found.
@@ -146,9 +178,19 @@ fn is_named_after_any(candidate: &Crate, others: &[&Crate], role: Role) -> bool 
         .any(|other| other.dir != candidate.dir && names.is_named_after(other.names(), role))
 }
 
+/// Returns the crate that is made from a problem `package`.
+fn convert(package: &Path, cargo: &mut Cargo) -> Result<Crate, AdoptError> {
+    let problem = Problem::read(package)?;
+    let described = cargo.describe(&fs::canonicalize(problem.folder.path())?)?;
+    Ok(Crate {
+        problem: Some(Arc::new(problem)),
+        ..described
+    })
+}
+
 fn canonical_folder(path: &Path) -> Result<PathBuf, AdoptError> {
     match path.canonicalize() {
-        Ok(folder) if folder.is_dir() => Ok(folder),
+        Ok(folder) if folder.is_dir() || problem::is_package(&folder) => Ok(folder),
         _ => {
             let path = path.to_owned();
             Err(CrateError::NotAFolder { path }.into())
@@ -166,7 +208,12 @@ fn search(
     cargo: &mut Cargo,
     summary: &mut Summary,
 ) -> Result<Vec<Crate>, AdoptError> {
-    let is_searched = |entry: &DirEntry| entry.path().is_dir() && !excluded.contains(&entry.path());
+    // The submissions in a problem package may be crates, but are no exercises.
+    let is_searched = |entry: &DirEntry| {
+        let path = entry.path();
+        let is_in_package = path.parent().is_some_and(problem::is_package);
+        path.is_dir() && !excluded.contains(&path) && !is_in_package
+    };
 
     let mut crates: Vec<Crate> = Vec::new();
     for entry in walk(root, is_searched) {

@@ -39,6 +39,8 @@ pub(super) struct Counts {
     pub(super) lazy: Option<Best>,
     /// A warning that names the test functions in the sources that the compiler did not list.
     pub(super) unlisted_warning: Option<String>,
+    /// The lines of the summary that name the cases whose expected results are the solution's.
+    pub(super) answer_remarks: Vec<String>,
     /// The lines of the summary that say which files of the solution's folder students get.
     pub(super) file_decisions: Vec<String>,
     /// The names of the test files and test modules, by which assignments could divide the tests.
@@ -117,6 +119,7 @@ impl Counts {
             unknown_items: UnknownItems::new(),
             lazy: None,
             unlisted_warning: suite.describe_unlisted(course, &package.exercise.id),
+            answer_remarks: super::cases::describe_answers(suite),
             file_decisions: leaks::describe_files(course, package),
             groups,
             slowest: None,

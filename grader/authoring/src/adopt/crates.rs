@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use cargo_metadata::{Dependency, Metadata, MetadataCommand, Package, Target};
 use fs_err as fs;
@@ -10,6 +11,7 @@ use fs_err as fs;
 use super::error::{CrateError, HostError};
 use super::file_tree::{read_files, read_files_except, relative};
 use super::partners::{Names, Role};
+use super::problem::Problem;
 use super::{AdoptError, Files};
 
 /// A Cargo package as `cargo metadata` describes it, with its location.
@@ -23,6 +25,8 @@ pub(super) struct Crate {
     /// The root folder of the crate's workspace, which may be `dir`.
     pub(super) workspace: PathBuf,
     pub(super) package: Package,
+    /// The problem package from which this crate was made, if any.
+    pub(super) problem: Option<Arc<Problem>>,
 }
 
 /// The crates of one exercise.
@@ -184,6 +188,7 @@ impl Cargo {
                 folder: String::new(),
                 workspace: metadata.workspace_root.clone().into(),
                 package,
+                problem: None,
             };
             self.crates.insert(member.dir.clone(), member);
         }

@@ -163,6 +163,13 @@ impl Failures {
 
         for &failure in failed {
             match search.find(failure).await? {
+                // The search accepts any result for a case that lacks an answer. The failure says
+                // why the solution's result cannot be that answer.
+                SearchOutcome::Needs(needs)
+                    if needs.is_empty() && lacks_answer(solution.package, failure) =>
+                {
+                    self.skip(failure, "the solution gives no answer that can be expected");
+                }
                 // The test has now passed with the very settings with which it had failed, so its
                 // verdict varies.
                 SearchOutcome::Needs(needs) if needs.is_empty() => self.skip(failure, FLAKY),
@@ -416,6 +423,12 @@ fn failed_checks(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
 fn find_withheld<'p>(package: &'p Package, failure: &CheckRecord) -> Option<&'p String> {
     let mut withheld = package.suite.withheld.iter();
     withheld.find(|path| failure.detail.contains(path.as_str()))
+}
+
+/// Returns whether `failure` is that of a case which lacks an expected result.
+fn lacks_answer(package: &Package, failure: &CheckRecord) -> bool {
+    let case = package.suite.cases.get(&failure.id);
+    case.is_some_and(|case| !case.is_complete())
 }
 
 /// Returns whether the message of a `failure` quotes `EPERM`, the system's error for an operation

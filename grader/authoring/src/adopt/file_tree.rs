@@ -45,9 +45,11 @@ pub(super) fn walk(
     root: &Path,
     is_wanted: impl Fn(&DirEntry) -> bool,
 ) -> impl Iterator<Item = io::Result<DirEntry>> {
+    let base = root.to_owned();
     let is_visited = move |entry: &DirEntry| {
         let is_root = entry.depth() == 0;
-        is_root || (!is_ignored(&entry.file_name().to_string_lossy()) && is_wanted(entry))
+        let path = entry.path().strip_prefix(&base).unwrap_or(entry.path());
+        is_root || (!is_ignored(path) && is_wanted(entry))
     };
 
     WalkDir::new(root)

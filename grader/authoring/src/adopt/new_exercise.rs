@@ -108,7 +108,7 @@ impl NewExercise {
         // elsewhere: the cases, and the template's copies of the graded tests.
         let differences =
             Differences::find(&pair.solution, &template.files, &reference.files, &work);
-        let case_files = cases::take_if_program(&pair.solution, &mut template, &mut reference);
+        let mut cases = cases::take_if_program(&pair.solution, &mut template, &mut reference);
         let starter_tests = StarterTests::take(
             &mut template.files,
             &reference.files,
@@ -135,12 +135,18 @@ impl NewExercise {
             readme_remark = Some(readme.remark);
         }
 
+        if let Some(problem) = &pair.solution.problem {
+            settings.adopt_problem(problem);
+            description.adopt_problem(problem);
+            cases.remarks.extend(problem.remarks.iter().cloned());
+        }
+
         // 6. Put every file at its path in the course. The copier also copies the path crates that
         //    the template and the reference depend on.
         let id = &name.id;
         let lint_files = lint_settings::read(pair, &template.files)?;
         let mut copier = Copier::new(helpers, replaced_helpers);
-        copier.add_files(&moulinette_course::cases::folder(id), case_files);
+        copier.add_files(&moulinette_course::cases::folder(id), cases.files);
         copier.add_files(&format!("exercises/{id}"), lint_files);
         copier.add_crate(&format!("templates/{id}"), template)?;
         copier.add_crate(&format!("reference/{id}"), reference)?;
@@ -152,6 +158,7 @@ impl NewExercise {
             replaced_tests: tests.replaced,
             overwritten_tests: tests.overwritten,
             readme_remark,
+            case_remarks: cases.remarks,
             drops_doctests: tests.drops_doctests,
             config_warnings: cargo.warnings,
             other_target: cargo.other_target,

@@ -9,8 +9,10 @@ use sandbox::{Clock, Termination};
 use toml::{Table, Value};
 
 use super::crates::Crate;
+use super::problem::Problem;
 
 use moulinette_model::cargo_config::CargoConfig;
+use moulinette_model::comparison::CaseSettings;
 use moulinette_model::exercise::{Exercise, Module, Network, ProcessLimits};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
@@ -25,6 +27,8 @@ pub(super) const RAISED_CPU_MS: u64 = 60_000;
 /// The usual CPU limit is kept only if code that is this many times slower than the solution would
 /// stay within the limit.
 const CPU_MARGIN: f64 = 10.0;
+/// The same margin for the limit of a problem package, which is meant to fail slow algorithms.
+const PROBLEM_CPU_MARGIN: f64 = 2.0;
 /// The usual limit on threads and processes. Students may start threads even if the solution does
 /// not. With a higher limit, only a cgroup can limit the memory.
 const USUAL_THREADS: u64 = 256;
@@ -97,6 +101,12 @@ pub(super) struct Settings {
     allows: BTreeSet<&'static str>,
     /// Whether the solution or the starter uses sockets.
     network: bool,
+    /// The comparison of the cases, if the exercise is a problem package.
+    cases: CaseSettings,
+    /// Whether submissions are compiled with optimisation, as in a programming contest.
+    optimised: bool,
+    /// The limit on CPU time that a problem package states, in milliseconds.
+    problem_cpu_ms: Option<u64>,
     /// Whether the solution has a build script.
     generated: bool,
     limits: ProcessLimits,
@@ -139,6 +149,18 @@ impl Settings {
         settings.limits.threads = USUAL_THREADS;
         settings.limits.compile_cpu_ms = USUAL_COMPILE_CPU_MS;
         settings
+    }
+
+    /// Takes the comparison and the limits of a problem package.
+    pub(super) fn adopt_problem(&mut self, problem: &Problem) {
+        self.cases = problem.comparison.clone();
+        self.optimised = true;
+
+        let stated = problem.limits;
+        self.problem_cpu_ms = stated.cpu_ms;
+        self.limits.cpu_ms = stated.cpu_ms.unwrap_or(USUAL_CPU_MS);
+        self.limits.memory_mib = stated.memory_mib.unwrap_or(USUAL_MEMORY_MIB);
+        self.limits.output_kib = stated.output_kib;
     }
 
     /// Permits `name`, which is `unsafe` or a module that the policy restricts, such as
@@ -269,10 +291,22 @@ impl Settings {
         self.is_final = true;
 
         let slowest = checks.iter().max_by(|a, b| a.cpu_ms.total_cmp(&b.cpu_ms))?;
-        if slowest.cpu_ms * CPU_MARGIN <= USUAL_CPU_MS as f64 {
+        let fits = |limit_ms: u64, margin: f64| slowest.cpu_ms * margin <= limit_ms as f64;
+        let fits_usual_limit = fits(USUAL_CPU_MS, CPU_MARGIN);
+        let has_room = match self.problem_cpu_ms {
+            Some(limit_ms) => fits(limit_ms, PROBLEM_CPU_MARGIN),
+            None => fits_usual_limit,
+        };
+        if has_room {
             return None;
         }
-        self.limits.cpu_ms = RAISED_CPU_MS;
+
+        let raised = if fits_usual_limit {
+            USUAL_CPU_MS
+        } else {
+            RAISED_CPU_MS
+        };
+        self.limits.cpu_ms = raised.max(self.limits.cpu_ms);
         Some(slowest.id.clone())
     }
 
@@ -306,6 +340,13 @@ impl Settings {
         // The solution has a build script, which may generate code.
         if self.generated {
             keys.push(Key::new("", "generated", true));
+        }
+
+        if self.optimised {
+            keys.push(Key::new("", "optimised", true));
+        }
+        for (name, value) in Table::try_from(&self.cases).unwrap_or_default() {
+            keys.push(Key::new("cases", &name, value));
         }
 
         // `kinds` selects the kinds of tests to grade, such as unit tests. `ignored` also grades

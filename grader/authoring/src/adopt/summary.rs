@@ -80,6 +80,8 @@ impl Summary {
             ));
         }
         lines.extend(exercise.notes.readme_remark.clone());
+        lines.extend(exercise.notes.case_remarks.iter().cloned());
+        lines.extend(counts.answer_remarks);
         lines.extend(counts.file_decisions);
 
         // Without other work, following this advice would give the starter full marks.

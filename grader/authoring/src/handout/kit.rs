@@ -53,13 +53,15 @@ pub(super) fn write(
     }
 
     // 4. Copy the judge, and the programs that are built from the reference. A handout with only
-    // the public tests has none of these.
+    // the public tests has none of these, except the acceptor, which public cases need.
     if options.public_only {
         index.baseline = None;
         index.reference_runner = None;
         index.reference_tests.clear();
-    } else {
-        for program in &layout.programs {
+    }
+    for program in &layout.programs {
+        let is_acceptor = Some(program.source) == kit.acceptor.as_deref();
+        if is_acceptor || !options.public_only {
             let path = layout.locate(program.source).display().to_string();
             out.write_program(&path, &fs_err::read(program.source)?)?;
             written_paths.push(path);
@@ -81,6 +83,9 @@ pub(super) fn write(
 fn without_secret_tests(kit: &ExerciseKit, package: &Package) -> ExerciseKit {
     let published_tests = &package.suite.tests;
     let mut kit = kit.clone();
+    if package.suite.graded_cases().all(|it| it.accept.is_none()) {
+        kit.acceptor = None;
+    }
     kit.reference_tests.retain(|program, _| {
         published_tests
             .iter()
@@ -155,6 +160,9 @@ impl<'a> Layout<'a> {
         }
         if let Some(runner) = &kit.reference_runner {
             programs.push(in_own_folder(runner, "runner"));
+        }
+        if let Some(acceptor) = &kit.acceptor {
+            programs.push(in_own_folder(acceptor, "acceptor"));
         }
         for (index, tests) in &kit.reference_tests {
             programs.push(in_own_folder(tests, &format!("tests{index}")));

@@ -26,6 +26,7 @@ const REQUIRED_FOR_JUDGE: &[&str] = &[
 
 /// The files and folders that an exercise may have in addition to the required ones.
 const OPTIONAL: &[&str] = &[
+    "acceptor.rs",
     "cases",
     "checks.rs",
     "clippy.toml",

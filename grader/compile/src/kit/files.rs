@@ -46,6 +46,9 @@ pub struct ExerciseKit {
     pub baseline: Option<PathBuf>,
     /// The path of the reference's runner, if the runner is prebuilt.
     pub reference_runner: Option<PathBuf>,
+    /// The path of the program that calls the `accept` functions of the cases, if that program is
+    /// prebuilt.
+    pub acceptor: Option<PathBuf>,
     /// The reference's test programs that are prebuilt, by their index in the listing.
     pub reference_tests: BTreeMap<usize, PathBuf>,
     /// Every file that grading uses, with its digest at build time.
@@ -116,6 +119,7 @@ impl ExerciseKit {
             &mut self.generated,
             &mut self.baseline,
             &mut self.reference_runner,
+            &mut self.acceptor,
         ];
         paths.extend(optional.into_iter().flatten());
         paths.extend(self.reference_tests.values_mut());

@@ -48,7 +48,9 @@ pub(super) fn prepare(
     // Under root, jobs run as other users, who cannot enter root's home directory.
     let is_unreachable = sandbox::is_root() && cache::closed_to_others(&kit.dependencies).is_some();
     // Zip files and CI artifacts often drop file modes.
-    let lost_modes = kit.judge().exists() && access(kit.judge(), AccessFlags::X_OK).is_err();
+    let has_lost_mode = |path: &Path| path.exists() && access(path, AccessFlags::X_OK).is_err();
+    let lost_modes =
+        has_lost_mode(kit.judge()) || kit.acceptor.as_deref().is_some_and(has_lost_mode);
     if !is_unreachable && !lost_modes {
         return Ok(kit);
     }

@@ -1,10 +1,12 @@
-//! Parses the `NAME.toml` of a case. The keys are a subset of the keys of the crate trycmd.
+//! Parses the `NAME.toml` of a case. The keys are those of the table `[cases]` in exercise.toml,
+//! and some of the keys of the crate trycmd.
 
 use serde::Deserialize;
 
 use super::{Case, Role, Status};
 use crate::diagnostic::{Diagnostic, Location};
 use crate::discovery::Header;
+use moulinette_model::comparison::{CaseSettings, Comparison, Mode, Tolerance};
 
 /// The remedy for a file that cannot be parsed.
 const KEYS: &str = "write for example `args = [\"-n\", \"3\"]` and `status.code = 2`";
@@ -17,6 +19,20 @@ struct Settings {
     status: Option<Status>,
     #[serde(default)]
     binary: bool,
+    #[serde(rename = "fs")]
+    _file_system: Option<FileSystem>,
+    compare: Option<Mode>,
+    ignore_case: Option<bool>,
+    tolerance: Option<Tolerance>,
+    accept: Option<String>,
+}
+
+/// The table `fs` of trycmd. Its key `sandbox` changes nothing, since every case has its own folder.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct FileSystem {
+    #[serde(rename = "sandbox")]
+    _sandbox: bool,
 }
 
 #[derive(Deserialize)]
@@ -33,10 +49,15 @@ enum Args {
 }
 
 /// Parses the `NAME.toml` of `case`, and stores the settings in `case`. A case without that file
-/// gets the defaults.
+/// gets the `defaults`, which are those of the exercise.
 ///
 /// `label` is the path of the file in messages. The case must run one of the `programs`.
-pub(super) fn apply(case: &mut Case, label: &str, programs: &[&str]) -> Result<(), Diagnostic> {
+pub(super) fn apply(
+    case: &mut Case,
+    label: &str,
+    defaults: &CaseSettings,
+    programs: &[&str],
+) -> Result<(), Diagnostic> {
     let text = match case.file(Role::Settings) {
         Some((_, bytes)) => String::from_utf8_lossy(bytes).into_owned(),
         None => String::new(),
@@ -49,8 +70,57 @@ pub(super) fn apply(case: &mut Case, label: &str, programs: &[&str]) -> Result<(
     case.program = choose_program(settings.bin, label, programs)?;
     case.args = split_args(settings.args, label)?;
     case.status = settings.status;
-    case.is_binary = settings.binary;
     case.header = Header::of_text(&first_comment(&text));
+
+    let own = CaseSettings {
+        compare: settings.compare,
+        ignore_case: settings.ignore_case,
+        tolerance: settings.tolerance,
+        accept: settings.accept,
+    };
+    if settings.binary {
+        return compare_as_binary(case, &own, label);
+    }
+    choose_comparison(case, own, defaults, label)
+}
+
+/// Applies trycmd's `binary = true`, which leaves no room for the case's `own` comparison.
+fn compare_as_binary(case: &mut Case, own: &CaseSettings, label: &str) -> Result<(), Diagnostic> {
+    if !own.is_empty() {
+        let message = "`binary = true` allows no other setting of the comparison";
+        let remedy = "write `compare = \"bytes\"` in its place, or remove the other settings";
+        return Err(Diagnostic::about(label, message, remedy));
+    }
+    case.comparison.mode = Mode::Bytes;
+    Ok(())
+}
+
+/// Gives `case` its `own` settings of the comparison, and the exercise's `defaults` for the rest.
+fn choose_comparison(
+    case: &mut Case,
+    own: CaseSettings,
+    defaults: &CaseSettings,
+    label: &str,
+) -> Result<(), Diagnostic> {
+    let mode = own.compare.or(defaults.compare).unwrap_or_default();
+    let with_mode = CaseSettings {
+        compare: Some(mode),
+        ..own.clone()
+    };
+    if let Some((message, remedy)) = with_mode.find_invalid_tolerance() {
+        return Err(Diagnostic::about(label, message, remedy));
+    }
+
+    let default_tolerance = defaults.tolerance.filter(|_| mode.takes_tolerance());
+    case.comparison = Comparison {
+        mode,
+        ignores_case: own.ignore_case.or(defaults.ignore_case).unwrap_or(false),
+        tolerance: own.tolerance.or(default_tolerance),
+    };
+
+    // A case that asks for a comparison does not want the exercise's function in its place.
+    let default_accept = defaults.accept.clone().filter(|_| own.compare.is_none());
+    case.accept = own.accept.or(default_accept);
     Ok(())
 }
 

@@ -12,6 +12,7 @@ use super::settings::{Pair, Settings};
 use super::shape::{Errors, Shape};
 use super::syntax::find_attribute;
 use crate::discovery::Header;
+use moulinette_model::comparison::Tolerance;
 use moulinette_model::ids::CheckId;
 use outcome::find_changed_arguments;
 
@@ -50,6 +51,8 @@ pub(super) struct Check {
     pub(super) object: Option<Type>,
     /// The function or closure that judges the result, in place of a comparison with the reference.
     pub(super) accept: Option<Expr>,
+    /// The error that the floats in results may have, in place of the default.
+    pub(super) tolerance: Option<Tolerance>,
     /// The number of scripts to generate.
     pub(super) cases: u32,
     /// Whether an input on which the reference panics is skipped. Otherwise such a panic is an
@@ -112,6 +115,7 @@ impl Check {
         let errors = settings.take_choice("errors", &ERRORS)?;
         let skips_panics = settings.take_choice("reference_panics", &REFERENCE_PANICS)?;
         let cases = settings.take_number("cases", 1..=100_000)?;
+        let tolerance = take_tolerance(&mut settings)?;
 
         // The other options depend on whether the check constructs an object.
         let object = all_operations.constructed_by(&function.output_type());
@@ -149,21 +153,61 @@ impl Check {
             _ => DEFAULT_SEQUENCES,
         };
 
-        Ok(Self {
+        let check = Self {
             header,
             first,
             operations,
             object,
             accept,
+            tolerance,
             cases: cases.unwrap_or(default_cases),
             skips_panics,
-        })
+        };
+        if tolerance.is_some() && !check.compares_floats() {
+            let message = "`tolerance` has no effect, because the check compares no floats";
+            let remedy = "remove `tolerance`; an `accept` function must apply its own";
+            return Err(Mistake::new(&check.first.name, message, remedy));
+        }
+        Ok(check)
+    }
+
+    /// Returns whether the check compares a float with the reference's float.
+    fn compares_floats(&self) -> bool {
+        let mut compared = Vec::new();
+        for step in self.steps() {
+            compared.extend(step.result.parts());
+            for &index in &step.changed {
+                compared.extend(step.shapes[index].parts());
+            }
+        }
+
+        let has_float = compared.iter().any(|part| matches!(part, Shape::Float(_)));
+        has_float && self.accept.is_none()
     }
 
     /// Returns the first step, followed by the operations.
     pub(super) fn steps(&self) -> impl Iterator<Item = &Step> {
         std::iter::once(&self.first).chain(&self.operations)
     }
+}
+
+/// Removes the option `tolerance` from `settings`, or its parts `tolerance.absolute` and
+/// `tolerance.relative`, and returns the tolerance that they set.
+fn take_tolerance(settings: &mut Settings) -> Result<Option<Tolerance>, Mistake> {
+    let allowed = 0.0..=1e12;
+    if let Some(bound) = settings.take_number("tolerance", allowed.clone())? {
+        return Ok(Some(Tolerance::Both(bound)));
+    }
+
+    let absolute = settings.take_field("tolerance", "absolute", allowed.clone())?;
+    let relative = settings.take_field("tolerance", "relative", allowed)?;
+    if absolute.is_none() && relative.is_none() {
+        return Ok(None);
+    }
+    Ok(Some(Tolerance::Separate {
+        absolute: absolute.unwrap_or_default(),
+        relative: relative.unwrap_or_default(),
+    }))
 }
 
 /// Returns the name of a check's `function`. Fails if the name is not valid in a check's ID.

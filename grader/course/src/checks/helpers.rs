@@ -46,6 +46,11 @@ impl Uses {
         }
     }
 
+    /// Records that the generated code names the item `name`.
+    pub(super) fn add_name(&mut self, name: &str) {
+        self.names.insert(name.to_owned());
+    }
+
     /// Records the names that `expression` mentions, other than its own variables.
     pub(super) fn add_expression(&mut self, expression: &Expr) {
         let mut locals = Locals::default();
@@ -99,7 +104,18 @@ impl Uses {
     ///
     /// Fails if a used helper is the `accept` function of a check, which judges results, since
     /// students would then get that function.
-    pub(super) fn copy_helpers(mut self, file: &File<'_>, code: &mut Code) -> Result<(), Mistake> {
+    pub(super) fn copy_helpers(self, file: &File<'_>, code: &mut Code) -> Result<(), Mistake> {
+        for item in self.select_helpers(file) {
+            require_not_acceptance_function(item, file)?;
+            code.copy(file.source, item);
+            code.push("\n");
+        }
+        Ok(())
+    }
+
+    /// Returns the imports of `file` that compile outside the judge, and the helpers that the
+    /// recorded names lead to, in the order of the file.
+    pub(super) fn select_helpers<'f>(mut self, file: &File<'f>) -> Vec<&'f Item> {
         // A used helper may use further helpers, so repeat until no new helper is found.
         let mut used = BTreeSet::new();
         while let Some(index) = self.find_new_helper(file, &used) {
@@ -107,17 +123,13 @@ impl Uses {
             used.insert(index);
         }
 
-        for &index in &used {
-            require_not_acceptance_function(file.helpers[index], file)?;
-        }
-
-        for (index, item) in file.helpers.iter().enumerate() {
+        let mut selected = Vec::new();
+        for (index, &item) in file.helpers.iter().enumerate() {
             if used.contains(&index) || is_public_import(item) {
-                code.copy(file.source, item);
-                code.push("\n");
+                selected.push(item);
             }
         }
-        Ok(())
+        selected
     }
 
     /// Returns the index of an item in `file.helpers` (the supporting items of `checks.rs`) that

@@ -22,6 +22,7 @@ use serde::{Deserialize, Serialize};
 
 const ANY_ERROR: &str = include_str!("any_error.rs.in");
 const FLOAT: &str = include_str!("float.rs.in");
+const TOLERANCE: &str = include_str!("tolerance.rs.in");
 
 /// Generates `protocol.rs` from `file`, a parsed `checks.rs`. The protocol declares each step with
 /// the text by which reports show it, and the types in which values are sent between the judge and
@@ -57,6 +58,9 @@ fn declare_types_of(step: &Step, types: &mut BTreeMap<String, String>) {
         if let Some(declaration) = declare(shape) {
             types.insert(CONVERTER.wire_type(shape), declaration);
         }
+        if matches!(shape, Shape::Float(_)) {
+            types.insert("with_tolerance".to_owned(), TOLERANCE.to_owned());
+        }
     }
 
     if !step.changed.is_empty() {
@@ -91,7 +95,7 @@ fn declare(shape: &Shape) -> Option<String> {
         Shape::Float(bits) => {
             let tolerance = if *bits == 32 { "1e-5" } else { "1e-9" };
             let with_bits = FLOAT.replace("BITS", &bits.to_string());
-            Some(with_bits.replace("TOLERANCE", tolerance))
+            Some(with_bits.replace("$DEFAULT", tolerance))
         }
         Shape::Data(data) | Shape::Variant(data) => Some(declare_copy(shape, data)),
         _ => None,

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use std::str::FromStr;
 
 use syn::punctuated::Punctuated;
-use syn::{Attribute, Expr, ExprAssign, Ident, Lit, Meta, Token};
+use syn::{Attribute, Expr, ExprAssign, ExprField, Ident, Lit, Member, Meta, Token};
 
 use super::Mistake;
 
@@ -16,6 +16,8 @@ use super::Mistake;
 #[derive(Default)]
 pub(super) struct Settings {
     pairs: Vec<Pair>,
+    /// The arguments of the form `NAME.FIELD = VALUE`.
+    fields: Vec<(ExprField, Expr)>,
     /// The names that the caller has asked for, in backticks. An error lists them as the valid
     /// names.
     known: Vec<String>,
@@ -61,6 +63,14 @@ impl Settings {
         let parser = Punctuated::<Expr, Token![,]>::parse_terminated;
         let mut seen_names = Vec::new();
         for entry in attribute.parse_args_with(parser)? {
+            if let Expr::Assign(assignment) = &entry
+                && let Expr::Field(field) = &*assignment.left
+            {
+                let value = (*assignment.right).clone();
+                settings.fields.push((field.clone(), value));
+                continue;
+            }
+
             let pair = Pair::parse(entry)?;
             for name in &pair.names {
                 if seen_names.contains(name) {
@@ -99,6 +109,26 @@ impl Settings {
         self.take(name)
             .map(|value| number(&value, range))
             .transpose()
+    }
+
+    /// Removes the option `name.field`, and returns its value, which must be a number in `range`.
+    pub(super) fn take_field(
+        &mut self,
+        name: &str,
+        field: &str,
+        range: RangeInclusive<f64>,
+    ) -> Result<Option<f64>, Mistake> {
+        self.known.push(format!("`{name}.{field}`"));
+
+        let is_wanted = |(given, _): &(ExprField, Expr)| {
+            let has_name = name_of(&given.base).is_ok_and(|base| base == name);
+            has_name && matches!(&given.member, Member::Named(member) if member == field)
+        };
+        let Some(index) = self.fields.iter().position(is_wanted) else {
+            return Ok(None);
+        };
+        let (_, value) = self.fields.remove(index);
+        number(&value, range).map(Some)
     }
 
     /// Removes the option `name` from the attribute's pairs, and returns the value that its word
@@ -145,15 +175,20 @@ impl Settings {
     /// Fails if a `name = value` of the attribute has not been taken, since `name` is then neither
     /// an argument of the function nor a known option.
     pub(super) fn finish(self) -> Result<(), Mistake> {
-        let Some(name) = self.pairs.iter().flat_map(|pair| &pair.names).next() else {
-            return Ok(());
-        };
-        let message = format!("`{name}` is neither an argument nor an option here");
         let remedy = if self.known.is_empty() {
             "remove it".to_owned()
         } else {
             format!("write one of {}", self.known.join(", "))
         };
+        if let Some((field, _)) = self.fields.first() {
+            let message = "this option is unknown, or is set already";
+            return Err(Mistake::new(field, message, remedy));
+        }
+
+        let Some(name) = self.pairs.iter().flat_map(|pair| &pair.names).next() else {
+            return Ok(());
+        };
+        let message = format!("`{name}` is neither an argument nor an option here");
         Err(Mistake::new(name, message, remedy))
     }
 }

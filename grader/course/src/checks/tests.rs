@@ -136,3 +136,31 @@ fn mistake_is_reported_at_its_place() {
         assert_eq!(&text[mistake.place], place);
     }
 }
+
+#[test]
+fn tolerance_needs_floats_to_compare() {
+    let expand_check = |options: &str, result: &str| {
+        expand_text(&format!(
+            "/// R1: it is near.\n#[check(n = 0..9, {options})] fn f(n: u8) -> {result} {{ lab::f(n) }}"
+        ))
+    };
+
+    let expansion = expand_check("tolerance.relative = 0.5", "Vec<f32>").unwrap();
+    let judge = &file(&expansion, "judge.rs").text;
+    assert!(judge.contains("with_tolerance(0.0, 0.5,"), "{judge}");
+
+    for (options, result, expected) in [
+        ("tolerance = 0.5", "u8", "no effect"),
+        ("tolerance = 0.5, accept = g", "f64", "no effect"),
+        ("tolerance = -1", "f64", "invalid number"),
+        ("tolerance.abs = 1", "f64", "unknown"),
+        (
+            "tolerance = 1, tolerance.absolute = 2",
+            "f64",
+            "set already",
+        ),
+    ] {
+        let message = expand_check(options, result).unwrap_err().message;
+        assert!(message.contains(expected), "{options}: {message}");
+    }
+}

@@ -53,6 +53,10 @@ pub fn exercise(
             source.require_line(&format!("accepted_warnings.{warning}"), reason);
         }
 
+        if let Some((message, remedy)) = exercise.cases.find_invalid_tolerance() {
+            source.report("cases.tolerance", message, remedy);
+        }
+
         validate_limits(&exercise, source);
         validate_cargo(&exercise.cargo, source);
         validate_requirements(&exercise.requirements, source);

@@ -12,15 +12,15 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
 impl Suite {
-    /// Reads the cases of the exercise `id` into the suite. The suite must have its targets
+    /// Reads the cases of `exercise` into the suite. The suite must have its targets
     /// already, since each case names a program.
     pub(super) fn read_cases(
         &mut self,
         course: &Course,
-        id: &ExerciseId,
+        exercise: &Exercise,
     ) -> Result<(), Diagnostic> {
         let programs: Vec<&str> = self.programs().map(|it| it.name.as_str()).collect();
-        for (check, case) in cases::read(course, id, &programs)? {
+        for (check, case) in cases::read(course, &exercise.id, &exercise.cases, &programs)? {
             self.cases.insert(check, Arc::new(case));
             self.has_cases = true;
         }
@@ -127,6 +127,11 @@ impl Suite {
             ..
         } = exercise;
         hash_file(hasher, "", format!("{allows:?} {network:?}").as_bytes());
+
+        // The comparison decides whether two runs of the reference agree.
+        if !exercise.cases.is_empty() {
+            hash_file(hasher, "", format!("{:?}", exercise.cases).as_bytes());
+        }
 
         // The answers also depend on the cases, on the code of the reference, and on its data.
         let own_folders = [cases::folder(id), format!("reference/{id}")];

@@ -7,10 +7,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::job::{CheckJob, check_job};
+use super::public::is_same_output;
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::{programs, reference};
-use moulinette_course::cases::Answer;
+use moulinette_course::cases::{Answer, Case};
 use moulinette_course::catalog::exercise_key;
 use moulinette_course::listing::Listing;
 use moulinette_model::ids::CheckId;
@@ -84,9 +85,25 @@ async fn run_repeatedly(
             break;
         }
         let again = run_with_seed(answers.keys().cloned().collect(), seed).await?;
-        answers.retain(|id, answer| again.get(id) == Some(answer));
+        answers.retain(|id, first| {
+            let case = &context.package.suite.cases[id];
+            again.get(id).is_some_and(|later| agree(case, first, later))
+        });
     }
     Ok(answers)
+}
+
+/// Returns whether the `later` run of the reference would pass `case`, if the `first` run gave the
+/// answer. The outputs for an `accept` function may differ freely. That function judges the
+/// reference's output before any mark is given.
+fn agree(case: &Case, first: &Answer, later: &Answer) -> bool {
+    let has_same_output = match (&first.stdout, &later.stdout) {
+        (Some(first), Some(later)) if case.accept.is_none() => {
+            is_same_output(first, later, case.output_comparison())
+        }
+        _ => true,
+    };
+    has_same_output && first.status == later.status
 }
 
 /// Runs the cases `ids` on the reference with one seed. Returns the reference's output and exit

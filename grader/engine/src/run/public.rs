@@ -33,16 +33,20 @@ use moulinette_model::repetition::RepetitionCause;
 use moulinette_model::run_results::{CheckRecord, SECRET_DETAIL};
 use moulinette_model::verdict::Verdict;
 
+mod accept;
 mod cargo;
 mod case;
 mod comparison;
 mod execution;
+mod output;
 mod printed;
 mod test_reason;
 mod uncompiled;
+mod written_files;
 
 use execution::DiskUse;
 pub use execution::Execution;
+pub(super) use output::is_same_output;
 pub use uncompiled::charge_uncompiled;
 
 /// The factor by which the sandbox's wall-clock limit exceeds the exercise's. The watchdog enforces
@@ -183,11 +187,7 @@ impl Testing<'_> {
                 self.explain_refused_cargo(test, &mut record)?;
                 (execution, record)
             }
-            Runnable::Case(case, program) => {
-                let execution = self.execute_case(&test.id, case, program, limits)?;
-                let record = self.record_case(test, case, &execution);
-                (execution, record)
-            }
+            Runnable::Case(case, program) => self.run_case(test, case, program, limits)?,
         };
 
         let check_run = self.classify(test, record, &execution);
@@ -552,7 +552,8 @@ impl Testing<'_> {
 
         // As under cargo, a test finds the files that earlier tests wrote. If those files are large,
         // the next test gets a fresh folder instead, so that they cannot fill the disk.
-        if meter.has_left_much() {
+        // A case, which has no channel, shares no folder, and its files are yet to be compared.
+        if job.channel.is_some() && meter.has_left_much() {
             self.workdir.discard(&job.dir)?;
         }
         Ok(execution)

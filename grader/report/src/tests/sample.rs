@@ -139,6 +139,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         may_publish: Vec::new(),
         accepted_warnings: Default::default(),
         optimised: false,
+        cases: Default::default(),
         allows: Vec::new(),
         allowed_lints: Vec::new(),
         limits: ProcessLimits::default(),

@@ -18,6 +18,8 @@ pub(in crate::adopt) struct Notes {
     pub(crate) overwritten_tests: Vec<String>,
     /// A line that says whether the README beside the crates is the statement.
     pub(crate) readme_remark: Option<String>,
+    /// The lines about the files of cases, and of a problem package, that were not taken as they are.
+    pub(crate) case_remarks: Vec<String>,
     /// Whether the exercise's crate of tests has doctests, which are not graded.
     pub(crate) drops_doctests: bool,
     /// The warnings about `.cargo/config.toml`, such as the settings that are not applied.
@@ -85,7 +87,7 @@ impl Notes {
             );
         }
 
-        for warning in &self.config_warnings {
+        for warning in self.config_warnings.iter().chain(&self.case_remarks) {
             reason += &format!("\n{warning}");
         }
         if let Some(path) = self.ungraded_test_files.first() {

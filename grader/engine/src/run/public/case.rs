@@ -1,25 +1,76 @@
 //! Runs a submission's program on a case.
 //!
 //! The process gets the arguments, the input and the files of the case, but never the expected
-//! result. The grader [compares](super::comparison) the output after the process has ended.
+//! result. The grader [compares](super::output) the output after the process has ended.
 
 use std::ffi::OsString;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use judge::{Cost, Timeouts};
 use sandbox::{Job, Outcome, Profile, Resource, Termination};
 
+use super::accept::Acceptor;
 use super::comparison::{self, PANIC_STATUS};
-use super::{Execution, Lookup, Runnable, Testing, printed};
+use super::output::{Destination, Difference, Outputs};
+use super::{Execution, Lookup, Runnable, Testing, printed, written_files};
 use crate::run::RunError;
 use crate::run::check_run::CheckRun;
 use moulinette_compile::rustc::test_files;
-use moulinette_compile::{child_limits, prebuilt};
-use moulinette_course::cases::{Answer, Case};
+use moulinette_compile::{child_limits, prebuilt, reference};
+use moulinette_course::MAX_FILE_BYTES;
+use moulinette_course::cases::{Answer, Case, Entry};
 use moulinette_course::suite::Test;
+use moulinette_host::permissions;
+use moulinette_host::workdir::Workdir;
+use moulinette_model::comparison::Mode;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, Transcript};
 use moulinette_model::verdict::Verdict;
+
+/// The name of a program's working directory.
+const RUN_FOLDER: &str = "run";
+
+/// A right output may be this many times as long as the expected output, for example because its
+/// numbers have more digits.
+const LENGTH_FACTOR: u64 = 4;
+
+// The reasons why the reference has given a case no answer.
+const ANSWER_IS_NOT_TEXT: &str = "the reference's output is not UTF-8, so it cannot be recorded; \
+    give the case a `.stdout` file";
+const ANSWER_VARIES: &str = "the reference's output varies between runs; correct the reference, \
+    or choose a comparison that allows for that, such as `compare = \"unordered\"`";
+const STATUS_VARIES: &str = "the reference's exit status varies between runs; correct the \
+    reference, or give the case a `status`";
+
+/// The most bytes that a program may print on the streams that are compared. A stream without a
+/// limit is cut off, and never fails the case.
+struct OutputLimits {
+    stdout: Option<u64>,
+    stderr: Option<u64>,
+}
+
+impl OutputLimits {
+    /// Returns the limits of `case`. `spare` is the exercise's limit on output, in bytes.
+    fn of(case: &Case, spare: u64) -> Self {
+        let limit_for = |expected: &[u8]| spare + LENGTH_FACTOR * expected.len() as u64;
+        let answer_limit = case.needs_output().then_some(MAX_FILE_BYTES);
+        Self {
+            stdout: case.output().map(limit_for).or(answer_limit),
+            stderr: case.error_output().map(limit_for),
+        }
+    }
+
+    fn largest(&self) -> u64 {
+        self.stdout.max(self.stderr).unwrap_or(0)
+    }
+
+    fn is_exceeded(&self, outcome: &Outcome) -> bool {
+        let exceeds = |stream: &[u8], limit: Option<u64>| {
+            limit.is_some_and(|limit| stream.len() as u64 > limit)
+        };
+        exceeds(&outcome.stdout, self.stdout) || exceeds(&outcome.stderr, self.stderr)
+    }
+}
 
 impl Testing<'_> {
     /// Looks up the submission's program that `case` runs. If the submission lacks that program,
@@ -34,32 +85,92 @@ impl Testing<'_> {
         }
     }
 
+    /// Runs the executable `program` on `case` with these time `limits`. Returns the finished
+    /// process, and the result of the check `test`. The result has all details, even if the case
+    /// is secret.
+    pub(super) fn run_case(
+        &self,
+        test: &Test,
+        case: &Case,
+        program: &Path,
+        limits: Timeouts,
+    ) -> Result<(Execution, CheckRecord), RunError> {
+        // The function is compiled even if this run gives it nothing to judge. A repetition of the
+        // run must not compile, because it could wait for a job that is paused.
+        let acceptor = match &case.accept {
+            Some(function) => Some(Acceptor::prepare(self.context, function)?),
+            None => None,
+        };
+
+        let workdir = self.context.workdir()?;
+        let execution = self.execute_case(&test.id, case, program, limits, &workdir)?;
+        let outcome = &execution.outcome;
+
+        let mut record = execution.record(test.id.clone(), "the program");
+        let mut transcript = Transcript {
+            arguments: case.quoted_args(),
+            input: printed::start(case.input()),
+            ..Transcript::default()
+        };
+
+        // Only a program that has exited is compared. After a timeout or a crash, the amount of
+        // output would vary from run to run.
+        if let Termination::Exited(status) = outcome.termination {
+            let stderr = self.standard_error(outcome);
+            let difference =
+                self.find_difference(case, acceptor.as_ref(), outcome, &stderr, &workdir)?;
+            let failure =
+                comparison::find_failure(case, status, difference, &stderr, self.own_files);
+
+            let Some(failure) = failure.or_else(|| self.explain_missing_answer(case, outcome))
+            else {
+                record.verdict = Verdict::Passed;
+                record.detail.clear();
+                return Ok((execution, record));
+            };
+
+            record.verdict = Verdict::Failed;
+            record.detail = failure.detail;
+            record.reason = failure.reason.map(Box::new);
+            record.printed = printed::excerpt(&stderr);
+            transcript.expected = failure.expected;
+            transcript.actual = failure.actual;
+        } else if case.needs_output() && record.resource == Some(Resource::Output) {
+            let mebibytes = MAX_FILE_BYTES >> 20;
+            record.detail =
+                format!("the output is too large: an answer has at most {mebibytes} MiB");
+        }
+
+        record.transcript = Some(Box::new(transcript));
+        Ok((execution, record))
+    }
+
     /// Runs the executable `program` on the arguments and input of `case`, with these time
-    /// `limits`, in a folder that no other check sees. Returns the finished process, whose output
-    /// is not compared yet.
-    pub(super) fn execute_case(
+    /// `limits`, in a folder of `workdir` that no other check sees. Returns the finished process,
+    /// whose output is not compared yet.
+    fn execute_case(
         &self,
         id: &CheckId,
         case: &Case,
         program: &Path,
         limits: Timeouts,
+        workdir: &Workdir,
     ) -> Result<Execution, RunError> {
         let exercise = &self.context.package.exercise;
         let suite = &self.context.package.suite;
-        // The folder holds a copy of the Cargo package without secret files, and the files of the
-        // case.
-        let mut files = test_files(&self.tests.admitted, suite.files_for(false));
-        files.extend(case.working_files());
-        let workdir = self.context.workdir()?;
-        let folder = workdir.scratch_with("run", || files)?;
+        let folder = self.prepare_folder(case, workdir)?;
 
         let mut job = Job::new(program, &folder, exercise.limits.limits(), Profile::Run);
+        job.name = Some(case.program.clone().into());
         job.args = case.args.iter().map(OsString::from).collect();
         job.stdin = case.input().to_vec();
+        job.main_stack = Some(job.limits.memory);
         job.network = exercise.network;
         job.children = exercise.starts_programs();
-        // The expected output does not count towards the output limit.
-        job.limits.output += case.output().map_or(0, |output| output.len() as u64);
+
+        // One more byte is kept, to tell a stream that is too long from a stream that just fits.
+        let allowed = OutputLimits::of(case, job.limits.output);
+        job.limits.output = allowed.largest().max(job.limits.output) + 1;
 
         // The program gets the exercise's variables from `[cargo]`, and the seed that fixes the
         // order of its hash maps.
@@ -75,51 +186,114 @@ impl Testing<'_> {
 
         // Output that was cut off cannot be compared.
         let outcome = &mut execution.outcome;
-        if outcome.truncated && matches!(outcome.termination, Termination::Exited(_)) {
+        let has_exited = matches!(outcome.termination, Termination::Exited(_));
+        if has_exited && allowed.is_exceeded(outcome) {
             outcome.termination = Termination::Exhausted(Resource::Output);
         }
         Ok(execution)
     }
 
-    /// Compares the output and the status of the finished program, `execution`, with what `case`
-    /// expects, and returns the result of the check `test`. The result has all details, even if the
-    /// case is secret.
-    pub(super) fn record_case(
-        &self,
-        test: &Test,
-        case: &Case,
-        execution: &Execution,
-    ) -> CheckRecord {
-        let mut record = execution.record(test.id.clone(), "the program");
-        let mut transcript = Transcript {
-            arguments: case.quoted_args(),
-            input: printed::start(case.input()),
-            ..Transcript::default()
-        };
+    /// Creates the working directory of `case`, with a copy of the Cargo package without secret
+    /// files, and with the files of the case.
+    fn prepare_folder(&self, case: &Case, workdir: &Workdir) -> Result<PathBuf, RunError> {
+        let suite = &self.context.package.suite;
+        let files = || test_files(&self.tests.admitted, suite.files_for(false));
+        let folder = workdir.scratch_with(RUN_FOLDER, files)?;
 
-        // Only a program that has exited is compared. After a timeout or a crash, the amount of
-        // output would vary from run to run.
-        if let Termination::Exited(status) = execution.outcome.termination {
-            let stdout = &execution.outcome.stdout;
-            let stderr = self.standard_error(&execution.outcome);
-            let Some(failure) =
-                comparison::find_failure(case, status, stdout, &stderr, self.own_files)
-            else {
-                record.verdict = Verdict::Passed;
-                record.detail.clear();
-                return record;
+        for (entry, contents) in case.given_entries() {
+            let created = match entry {
+                Entry::File(path) => permissions::write(&folder.join(path), contents),
+                Entry::Folder(path) => permissions::create_dir_all(&folder.join(path)),
             };
+            created.map_err(|error| workdir.error(error))?;
+        }
+        Ok(folder)
+    }
 
-            record.verdict = Verdict::Failed;
-            record.detail = failure.detail;
-            record.reason = failure.reason.map(Box::new);
-            record.printed = printed::excerpt(&stderr);
-            transcript.expected = failure.expected;
-            transcript.actual = failure.actual;
+    /// Returns the first difference from what `case` expects: in standard output, in `stderr`, or
+    /// else in the files that the program has left in `workdir`.
+    fn find_difference(
+        &self,
+        case: &Case,
+        acceptor: Option<&Acceptor<'_>>,
+        outcome: &Outcome,
+        stderr: &str,
+        workdir: &Workdir,
+    ) -> Result<Option<Difference>, RunError> {
+        let in_stdout = match (case.output(), acceptor) {
+            (None, _) => None,
+            (Some(expected), None) => self.compare_stdout(case, expected, &outcome.stdout),
+            (Some(expected), Some(acceptor)) => {
+                acceptor.find_difference(case.input(), &outcome.stdout, expected)?
+            }
+        };
+        if in_stdout.is_some() {
+            return Ok(in_stdout);
         }
 
-        record.transcript = Some(Box::new(transcript));
-        record
+        if let Some(expected) = case.error_output() {
+            // Cleaning replaces the bytes that are not UTF-8.
+            let is_text = str::from_utf8(&outcome.stderr).is_ok();
+            let outputs = Outputs {
+                destination: Destination::Stderr,
+                expected,
+                actual: if is_text {
+                    stderr.as_bytes()
+                } else {
+                    &outcome.stderr
+                },
+                comparison: case.comparison,
+            };
+            if let Some(difference) = outputs.find_difference() {
+                return Ok(Some(difference));
+            }
+        }
+
+        let folder = workdir.path().join(RUN_FOLDER);
+        let in_files = written_files::find_difference(case, &folder);
+        Ok(in_files.map_err(|error| workdir.error(error))?)
+    }
+
+    /// Compares standard output. If the reference fails only because its case does not turn on
+    /// patterns, the message says so.
+    fn compare_stdout(&self, case: &Case, expected: &[u8], actual: &[u8]) -> Option<Difference> {
+        let mut outputs = Outputs {
+            destination: Destination::Stdout,
+            expected,
+            actual,
+            comparison: case.output_comparison(),
+        };
+        let mut difference = outputs.find_difference()?;
+
+        let is_exact = outputs.comparison.mode == Mode::Exact;
+        outputs.comparison.mode = Mode::Pattern;
+        if is_exact
+            && reference::is_reference(self.context, &self.tests.admitted)
+            && outputs.find_difference().is_none()
+        {
+            difference.detail += "; for `[..]` and `...`, set `compare = \"pattern\"`";
+        }
+        Some(difference)
+    }
+
+    /// Returns the failure of a case that lacks an expected result, although the program's
+    /// `outcome` has no fault. Only the reference meets such a case, since no mark is given then.
+    fn explain_missing_answer(&self, case: &Case, outcome: &Outcome) -> Option<Difference> {
+        let is_observed = self.context.package.suite.is_observed;
+        let detail = if case.needs_output() && str::from_utf8(&outcome.stdout).is_err() {
+            ANSWER_IS_NOT_TEXT
+        } else if case.is_complete() || is_observed {
+            return None;
+        } else if case.needs_output() {
+            ANSWER_VARIES
+        } else {
+            STATUS_VARIES
+        };
+
+        Some(Difference {
+            detail: detail.to_owned(),
+            ..Difference::default()
+        })
     }
 
     /// Returns the standard error of a finished program, without the thread IDs and temporary paths
@@ -141,7 +315,9 @@ impl Testing<'_> {
             return Ok(None);
         };
 
-        let outcome = self.execute_case(id, case, &program, limits)?.outcome;
+        let workdir = self.context.workdir()?;
+        let execution = self.execute_case(id, case, &program, limits, &workdir)?;
+        let outcome = execution.outcome;
         let has_exited = matches!(outcome.termination, Termination::Exited(_));
         Ok(has_exited.then_some(Cost {
             cpu: outcome.cpu,
@@ -177,11 +353,11 @@ fn to_answer(case: &Case, outcome: Outcome) -> Option<Answer> {
         return None;
     }
 
-    // If the case has its own expected output, only the status is recorded.
-    let stdout = match case.output() {
-        Some(_) => None,
-        None => Some(String::from_utf8(outcome.stdout).ok()?),
-    };
+    // If the author gave an expected result, only the status is recorded.
+    let mut stdout = None;
+    if case.needs_output() {
+        stdout = Some(String::from_utf8(outcome.stdout).ok()?);
+    }
     let status = u8::try_from(status).ok()?;
     Some(Answer { status, stdout })
 }

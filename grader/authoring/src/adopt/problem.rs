@@ -1,0 +1,213 @@
+//! Turns a problem package of a programming contest into a crate that can be adopted.
+//!
+//! The format is that of Kattis and DOMjudge, in the versions `legacy` and `2023-07`. See
+//! <https://www.kattis.com/problem-package-format/>. The crate has the accepted Rust solution as
+//! its program, and the test data as its cases.
+
+use std::path::{Path, PathBuf};
+
+use fs_err as fs;
+use tempfile::TempDir;
+
+use super::error::{CrateError, ProblemError};
+use super::file_tree::{read_files, relative, walk};
+use super::{AdoptError, Files};
+use moulinette_model::comparison::CaseSettings;
+
+mod data;
+mod flags;
+mod metadata;
+#[cfg(test)]
+mod tests;
+
+pub(super) use metadata::Limits;
+use metadata::Metadata;
+
+/// The extensions of a package in an archive. Both are zip files.
+const ARCHIVE_EXTENSIONS: [&str; 2] = ["zip", "kpp"];
+
+/// The places of a statement in Markdown, in order of preference.
+const STATEMENTS: [&str; 4] = [
+    "statement/problem.en.md",
+    "statement/problem.md",
+    "problem_statement/problem.en.md",
+    "problem_statement/problem.md",
+];
+
+/// A problem package that was converted to a crate.
+#[derive(Debug)]
+pub(super) struct Problem {
+    /// The temporary folder of the crate.
+    pub(super) folder: TempDir,
+    pub(super) title: Option<String>,
+    /// The statement, if the package has one in Markdown.
+    pub(super) statement: Option<Vec<u8>>,
+    /// The comparison that all cases share.
+    pub(super) comparison: CaseSettings,
+    pub(super) limits: Limits,
+    /// The lines of the summary that say what was taken from the package, and what was not.
+    pub(super) remarks: Vec<String>,
+}
+
+/// Returns whether `path` is a problem package: a folder, or an archive of a folder.
+pub(super) fn is_package(path: &Path) -> bool {
+    if path.is_dir() {
+        return has_metadata(path) && !path.join("Cargo.toml").exists();
+    }
+
+    let extension = path.extension().unwrap_or_default();
+    if ARCHIVE_EXTENSIONS.iter().any(|known| extension == *known)
+        && let Ok(file) = fs::File::open(path)
+        && let Ok(archive) = zip::ZipArchive::new(file)
+    {
+        return archive.file_names().flatten().any(|entry| {
+            let name = entry.split_once('/').map_or(&*entry, |(_, inside)| inside);
+            metadata::FILES.contains(&name)
+        });
+    }
+    false
+}
+
+fn has_metadata(folder: &Path) -> bool {
+    let mut files = metadata::FILES.iter();
+    files.any(|name| folder.join(name).is_file())
+}
+
+/// Returns the problem packages at or below `root`, in order of name.
+pub(super) fn find_packages(root: &Path) -> Result<Vec<PathBuf>, AdoptError> {
+    let is_searched = |entry: &walkdir::DirEntry| !entry.path().parent().is_some_and(has_metadata);
+
+    let mut packages = Vec::new();
+    for entry in walk(root, is_searched) {
+        let path = entry?.into_path();
+        if is_package(&path) {
+            packages.push(path);
+        }
+    }
+    Ok(packages)
+}
+
+/// Returns the path of a package without the extension of an archive.
+pub(super) fn without_extension(package: &Path) -> PathBuf {
+    if package.is_dir() {
+        package.to_owned()
+    } else {
+        package.with_extension("")
+    }
+}
+
+impl Problem {
+    /// Converts the problem `package`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the package is invalid, has no accepted Rust solution, or judges submissions in a
+    /// way that cases cannot.
+    pub(super) fn read(package: &Path) -> Result<Self, AdoptError> {
+        let stem = without_extension(package);
+        let name = stem.file_name().unwrap_or_default().to_string_lossy();
+        if package.is_dir() {
+            return Self::read_folder(package, &name);
+        }
+
+        let unpacked = tempfile::tempdir()?;
+        zip::ZipArchive::new(fs::File::open(package)?)
+            .and_then(|mut archive| archive.extract(unpacked.path()))
+            .map_err(|error| ProblemError::invalid(&name, error))?;
+
+        let folders = find_packages(unpacked.path())?;
+        let folder = folders.first().map_or(unpacked.path(), PathBuf::as_path);
+        Self::read_folder(folder, &name)
+    }
+
+    fn read_folder(root: &Path, name: &str) -> Result<Self, AdoptError> {
+        let metadata = Metadata::read(root)?;
+        let (solution_path, mut files) = read_solution(root)?;
+        let data = data::read(root, &metadata.flags)?;
+
+        for (path, bytes) in data.cases {
+            files.insert(format!("cases/{path}"), bytes);
+        }
+        files.insert("Cargo.toml".to_owned(), write_manifest(name).into());
+        let folder = tempfile::tempdir()?;
+        for (path, bytes) in &files {
+            crate::written::write(folder.path(), path, bytes)?;
+        }
+
+        let mut remarks = vec![format!("a problem package, solved by `{solution_path}`")];
+        remarks.extend(data.remarks);
+        if metadata.is_scored {
+            let remark = "not supported: the scores of its groups; each case earns the same points \
+                          until you edit the rubric";
+            remarks.push(remark.to_owned());
+        }
+
+        let mut statements = STATEMENTS.iter();
+        let statement = statements.find_map(|path| fs::read(root.join(path)).ok());
+        if statement.is_none() {
+            let remark = "not supported: a statement that is not Markdown; copy the task into \
+                          statement.md";
+            remarks.push(remark.to_owned());
+        }
+
+        Ok(Self {
+            folder,
+            title: metadata.title,
+            statement,
+            comparison: data.comparison,
+            limits: metadata.limits,
+            remarks,
+        })
+    }
+}
+
+/// Reads the first accepted solution in Rust of the package at `root`. Returns the solution's path
+/// in the package, and its files by path in a crate.
+fn read_solution(root: &Path) -> Result<(String, Files), AdoptError> {
+    let accepted = root.join("submissions/accepted");
+    let is_entry = |entry: &walkdir::DirEntry| entry.depth() == 1;
+
+    for entry in walk(&accepted, is_entry).skip(1) {
+        let path = entry?.into_path();
+
+        let mut files = Files::new();
+        if path.extension().is_some_and(|extension| extension == "rs") {
+            files.insert("src/main.rs".to_owned(), fs::read(&path)?);
+        } else if let Some(sources) = find_sources(&path) {
+            for (name, bytes) in read_files(&sources)? {
+                files.insert(format!("src/{name}"), bytes);
+            }
+        } else {
+            continue;
+        }
+        return Ok((relative(&path, root), files));
+    }
+    Err(ProblemError::NoRustSolution.into())
+}
+
+/// Returns the folder with the `main.rs` of a `submission` that has several files.
+fn find_sources(submission: &Path) -> Option<PathBuf> {
+    let folders = [submission.to_owned(), submission.join("src")];
+    folders.into_iter().find(|it| it.join("main.rs").is_file())
+}
+
+/// Returns the manifest for the problem `name`. Contest judges compile in release mode, so the
+/// solution may rely on arithmetic that wraps.
+fn write_manifest(name: &str) -> String {
+    let is_forbidden = |c: char| !c.is_ascii_alphanumeric() && c != '_';
+    let mut package = deunicode::deunicode(name).replace(is_forbidden, "-");
+    if !package.starts_with(|c: char| c.is_ascii_alphabetic()) {
+        package.insert_str(0, "problem-");
+    }
+
+    format!(
+        "[package]\nname = \"{package}\"\nversion = \"0.1.0\"\nedition = \"2021\"\n\n\
+         [profile.dev]\ndebug-assertions = false\noverflow-checks = false\n\n[workspace]\n"
+    )
+}
+
+impl From<ProblemError> for AdoptError {
+    fn from(error: ProblemError) -> Self {
+        CrateError::Problem(error).into()
+    }
+}

@@ -1,0 +1,158 @@
+//! Reads `problem.yaml` and DOMjudge's own files, and refuses the problems that cases cannot judge.
+
+use std::path::Path;
+
+use yaml_rust2::{Yaml, YamlLoader};
+
+use super::flags;
+use crate::adopt::error::ProblemError;
+use crate::adopt::file_tree::{relative, walk};
+
+/// The files that mark a folder as a problem package.
+pub(super) const FILES: [&str; 2] = [SETTINGS, DOMJUDGE_SETTINGS];
+
+const SETTINGS: &str = "problem.yaml";
+const DOMJUDGE_SETTINGS: &str = "domjudge-problem.ini";
+const DOMJUDGE_TIME_LIMIT: &str = ".timelimit";
+
+/// The types of problems that are more than a run on an input, each with its description.
+const UNSUPPORTED_TYPES: [(&str, &str); 3] = [
+    ("interactive", "a dialogue with a judge (`interactive`)"),
+    ("multi-pass", "several runs on one case (`multi-pass`)"),
+    (
+        "submit-answer",
+        "answers without a program (`submit-answer`)",
+    ),
+];
+
+/// The folders of code that a judge adds to a Rust submission.
+const INCLUDED_CODE: [&str; 2] = ["include/rust", "include/default"];
+
+/// The output limit of a package that states none, in MiB.
+const DEFAULT_OUTPUT_MIB: f64 = 8.0;
+
+/// The settings of a whole problem.
+pub(super) struct Metadata {
+    pub(super) title: Option<String>,
+    /// The flags of the validator that apply to all cases.
+    pub(super) flags: Vec<String>,
+    /// Whether groups of cases earn scores.
+    pub(super) is_scored: bool,
+    pub(super) limits: Limits,
+}
+
+/// The limits that a problem sets, within the ranges that exercise.toml allows.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::adopt) struct Limits {
+    pub(in crate::adopt) cpu_ms: Option<u64>,
+    pub(in crate::adopt) memory_mib: Option<u64>,
+    pub(in crate::adopt) output_kib: u64,
+}
+
+impl Metadata {
+    /// Reads the settings of the package at `root`. Fails if the problem is not supported.
+    pub(super) fn read(root: &Path) -> Result<Self, ProblemError> {
+        let settings = parse_yaml(SETTINGS, &read_text(root, SETTINGS))?;
+        let domjudge = read_text(root, DOMJUDGE_SETTINGS);
+
+        // The version `legacy` spreads the type over two keys.
+        let mut types = flags::words(&settings["type"]).unwrap_or_default();
+        types.extend(flags::words(&settings["validation"]).unwrap_or_default());
+        let has_type = |name: &str| types.iter().any(|it| it == name);
+
+        for (name, description) in UNSUPPORTED_TYPES {
+            if has_type(name) {
+                return Err(ProblemError::unsupported(description));
+            }
+        }
+        if let Some(program) = find_value(&domjudge, "special_run").filter(|it| *it != "run") {
+            let description = format!("a dialogue with the judge's program `{program}`");
+            return Err(ProblemError::unsupported(description));
+        }
+        if let Some(folder) = INCLUDED_CODE.iter().find(|it| root.join(it).is_dir()) {
+            let description = format!("code that is added to submissions (`{folder}`)");
+            return Err(ProblemError::unsupported(description));
+        }
+        if let Some(program) = find_validator(root, &settings, &domjudge, has_type("custom")) {
+            return Err(ProblemError::Validator { program });
+        }
+
+        let mut validator_flags = flags::words(&settings["validator_flags"]).unwrap_or_default();
+        let domjudge_flags = find_value(&domjudge, "special_compare_args").unwrap_or_default();
+        validator_flags.extend(domjudge_flags.split_whitespace().map(str::to_owned));
+
+        let name = &settings["name"];
+        let title = name.as_str().or(name["en"].as_str());
+        let title = title.or_else(|| find_value(&domjudge, "name"));
+        Ok(Self {
+            title: title
+                .map(|it| it.trim().to_owned())
+                .filter(|it| !it.is_empty()),
+            flags: validator_flags,
+            is_scored: has_type("scoring"),
+            limits: read_limits(root, &settings["limits"], &domjudge),
+        })
+    }
+}
+
+/// Returns the path or the name of the problem's own output validator, if it uses one. `is_custom`
+/// says whether `problem.yaml` asks for such a validator.
+fn find_validator(root: &Path, settings: &Yaml, domjudge: &str, is_custom: bool) -> Option<String> {
+    if let Some(name) = find_value(domjudge, "special_compare").filter(|it| *it != "compare") {
+        return Some(name.to_owned());
+    }
+
+    // In later versions of the format, the presence of the folder is enough.
+    let version = flags::to_text(&settings["problem_format_version"]);
+    let is_legacy = version.is_empty() || version.starts_with("legacy");
+    let mut folders = vec![root.join("output_validator")];
+    if is_custom || !is_legacy {
+        folders.push(root.join("output_validators"));
+    }
+
+    for folder in folders {
+        let mut entries = walk(&folder, |_| true).flatten();
+        if let Some(file) = entries.find(|entry| entry.file_type().is_file()) {
+            return Some(relative(file.path(), root));
+        }
+    }
+    is_custom.then(|| "validation: custom".to_owned())
+}
+
+fn read_limits(root: &Path, limits: &Yaml, domjudge: &str) -> Limits {
+    let parse = |text: &str| text.trim().parse::<f64>().ok();
+    let stated = |key: &str| parse(&flags::to_text(&limits[key]));
+
+    let seconds = stated("time_limit")
+        .or_else(|| find_value(domjudge, "timelimit").and_then(parse))
+        .or_else(|| parse(&read_text(root, DOMJUDGE_TIME_LIMIT)));
+    let output_mib = stated("output").unwrap_or(DEFAULT_OUTPUT_MIB);
+
+    Limits {
+        cpu_ms: seconds.map(|seconds| ((seconds * 1000.0) as u64).clamp(10, 600_000)),
+        memory_mib: stated("memory").map(|mib| (mib as u64).clamp(16, 4096)),
+        output_kib: ((output_mib * 1024.0) as u64).clamp(1, 16_384),
+    }
+}
+
+/// Parses the `text` of the YAML file at `path`. An empty file has no keys.
+pub(super) fn parse_yaml(path: &str, text: &str) -> Result<Yaml, ProblemError> {
+    let documents = YamlLoader::load_from_str(text);
+    let documents = documents.map_err(|error| ProblemError::invalid(path, error))?;
+    Ok(documents.into_iter().next().unwrap_or(Yaml::Null))
+}
+
+/// Returns the text of an optional file, which is empty if the package lacks the file.
+fn read_text(root: &Path, path: &str) -> String {
+    let bytes = fs_err::read(root.join(path)).unwrap_or_default();
+    String::from_utf8_lossy(&bytes).into_owned()
+}
+
+/// Returns the value of `key` in the text of an INI file, unless that value is empty.
+fn find_value<'t>(ini: &'t str, key: &str) -> Option<&'t str> {
+    let mut pairs = ini.lines().filter_map(|line| line.split_once('='));
+    let (_, value) = pairs.find(|(name, _)| name.trim() == key)?;
+
+    let value = value.trim().trim_matches(['"', '\'']);
+    (!value.is_empty()).then_some(value)
+}

@@ -1,0 +1,108 @@
+//! Tests of converting problem packages.
+
+use std::io::Write;
+
+use super::*;
+use moulinette_model::comparison::{Mode, Tolerance};
+
+const SMALLEST: [(&str, &str); 4] = [
+    ("problem.yaml", ""),
+    ("data/sample/1.in", "1"),
+    ("data/sample/1.ans", "2"),
+    ("submissions/accepted/a.rs", "fn main() {}"),
+];
+
+/// Converts the smallest package, with these further or changed `files`.
+fn convert(files: &[(&str, &str)]) -> Result<Problem, AdoptError> {
+    let folder = tempfile::tempdir().unwrap();
+    for (path, text) in SMALLEST.iter().chain(files) {
+        crate::written::write(folder.path(), path, text.as_bytes()).unwrap();
+    }
+    Problem::read(folder.path())
+}
+
+fn read(problem: &Problem, path: &str) -> String {
+    fs::read_to_string(problem.folder.path().join(path)).unwrap()
+}
+
+#[test]
+fn flags_and_limits_become_settings() {
+    let settings = "name: Sums\nvalidator_flags: float_tolerance 1E-6\nlimits:\n  memory: 64";
+    let files = [
+        ("problem.yaml", settings),
+        (".timelimit", "1.5\n"),
+        ("data/secret/1.desc", ""),
+    ];
+
+    let problem = convert(&files).unwrap();
+
+    assert_eq!(problem.title.as_deref(), Some("Sums"));
+    assert_eq!(problem.comparison.compare, Some(Mode::Tokens));
+    assert_eq!(problem.comparison.ignore_case, Some(true));
+    assert_eq!(problem.comparison.tolerance, Some(Tolerance::Both(1e-6)));
+    assert_eq!(problem.limits.cpu_ms, Some(1500));
+    assert_eq!(problem.limits.memory_mib, Some(64));
+    assert_eq!(read(&problem, "cases/sample/1.stdout"), "2");
+    assert!(problem.remarks.concat().contains("data/secret/1.desc"));
+}
+
+#[test]
+fn nearest_group_gives_a_case_its_flags() {
+    let files = [
+        (
+            "data/testdata.yaml",
+            "output_validator_flags: case_sensitive",
+        ),
+        (
+            "data/secret/a/test_group.yaml",
+            "output_validator_args: [float_absolute_tolerance, 0.5]",
+        ),
+        ("data/secret/a/b/1.in", ""),
+        ("data/secret/a/b/1.files/words.in", "word"),
+    ];
+
+    let problem = convert(&files).unwrap();
+
+    assert!(problem.comparison.is_empty());
+    assert!(!read(&problem, "cases/sample/1.toml").contains("ignore_case"));
+    assert!(read(&problem, "cases/secret/a/b/1.toml").contains("absolute = 0.5"));
+    assert_eq!(read(&problem, "cases/secret/a/b/1.in/words.in"), "word");
+}
+
+#[test]
+fn unsupported_feature_is_named() {
+    let table = [
+        ("problem.yaml", "validation: custom interactive", "dialogue"),
+        ("problem.yaml", "type: [scoring, multi-pass]", "multi-pass"),
+        ("problem.yaml", "validation: custom", "output validator"),
+        ("problem.yaml", "validator_flags: exact", "`exact`"),
+        ("problem.yaml", "validator_flags: float_tolerance", "flag"),
+        ("problem.yaml", "name: [", "problem.yaml"),
+        ("output_validator/check.cpp", "", "check.cpp"),
+        ("domjudge-problem.ini", "special_compare = 'any'", "`any`"),
+        ("include/rust/main.rs", "", "include/rust"),
+    ];
+
+    for (path, text, expected) in table {
+        let message = convert(&[(path, text)]).unwrap_err().to_string();
+        assert!(message.contains(expected), "{message}");
+    }
+}
+
+#[test]
+fn package_in_an_archive_is_found_and_read() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("2 sums.zip");
+    let mut archive = zip::ZipWriter::new(fs::File::create(&path).unwrap());
+    for (name, text) in SMALLEST {
+        let options = zip::write::SimpleFileOptions::default();
+        archive.start_file(format!("sums/{name}"), options).unwrap();
+        archive.write_all(text.as_bytes()).unwrap();
+    }
+    archive.finish().unwrap();
+
+    let packages = find_packages(folder.path()).unwrap();
+
+    let problem = Problem::read(&packages[0]).unwrap();
+    assert!(read(&problem, "Cargo.toml").contains("\"problem-2-sums\""));
+}
