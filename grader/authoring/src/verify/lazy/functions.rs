@@ -38,12 +38,18 @@ pub(super) struct Function {
 }
 
 impl Function {
-    /// Returns whether the body with this `index` is right, although it looks lazy: the body is the
-    /// reference's own, or a constructor that stores all its arguments in an empty value.
+    /// Returns whether the body with this `index` is right, although it looks lazy. The body may be
+    /// the reference's own, the reference may return an empty value itself, or a constructor may
+    /// store all its arguments in an empty value.
     pub(super) fn is_solved_by(&self, index: usize) -> bool {
         let body = &self.bodies[index];
         if squeeze(body) == self.solution {
             return true;
+        }
+
+        let panics = words(body).any(|word| word == "panic");
+        if is_empty_value(&self.solution) {
+            return !panics;
         }
         let Some(arguments) = &self.constructor_arguments else {
             return false;
@@ -52,7 +58,6 @@ impl Function {
         // A constructor that starts with three lives does not make an empty value.
         let is_nonzero = |word: &str| word.starts_with(|it| matches!(it, '1'..='9'));
         let sets_a_value = words(&self.solution).any(|word| is_nonzero(word) || word == "true");
-        let panics = words(body).any(|word| word == "panic");
 
         let is_stored = |argument: &String| {
             let without_labels = body.replace(&format!(" {argument}: "), " ");
@@ -60,6 +65,13 @@ impl Function {
         };
         !sets_a_value && !panics && arguments.iter().all(is_stored)
     }
+}
+
+/// Returns whether `body`, a block without white space, only makes an empty collection or a default
+/// value.
+fn is_empty_value(body: &str) -> bool {
+    let is_default = words(body).count() == 2 && body.ends_with("::default()}");
+    is_default || matches!(body, "{vec![]}" | "{Vec::new()}" | "{String::new()}")
 }
 
 /// Returns the student's functions in the crates of `reference` whose root files are `roots`.

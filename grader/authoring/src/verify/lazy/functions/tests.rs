@@ -133,3 +133,15 @@ fn a_constructor_is_lazy_if_it_drops_a_starting_value() {
     assert!(!found[0].is_solved_by(0));
     assert!(found[1].is_solved_by(0));
 }
+
+#[test]
+fn an_empty_value_is_right_if_the_reference_returns_one() {
+    let reference = "fn empty() -> Vec<u8> { vec![] }
+        fn zeros() -> Vec<u8> { vec![0; 4] }";
+
+    let found = functions(reference, "");
+
+    assert_eq!(found[0].bodies[0], "{ Vec::new() }");
+    assert!(found[0].is_solved_by(0));
+    assert!(!found[1].is_solved_by(0));
+}
