@@ -251,7 +251,7 @@ pub(super) fn unified(parts: Backends, service: &str) -> (Vec<String>, Vec<Syste
     })
 }
 
-/// Calls `discover`.
+/// Calls `discover` on a discovery that has the simulated backends.
 pub(super) fn simulated() -> Vec<String> {
     block_on(async {
         let discovery = UnifiedDiscovery::new()
@@ -262,6 +262,7 @@ pub(super) fn simulated() -> Vec<String> {
     })
 }
 
+/// Calls `discover`.
 pub(super) fn merged(parts: Backends, service: &str) -> Vec<String> {
     block_on(async {
         let discovery = discovery(parts).await;

@@ -21,6 +21,9 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::policy::Admitted;
 
+/// The most checks that are run again. The search counts towards the deadline of the grading.
+const MAX_CHECKS: usize = 32;
+
 /// The line that the standard library prints before it aborts for a panic.
 const ABORT_NOTICE: &str = "thread caused non-unwinding panic";
 
@@ -49,7 +52,7 @@ pub(super) async fn add(
     let lacking = checks
         .iter_mut()
         .filter(|it| needs_backtrace(it) || may_have_aborted(it));
-    let lacking: Vec<&mut CheckRecord> = lacking.collect();
+    let lacking: Vec<&mut CheckRecord> = lacking.take(MAX_CHECKS).collect();
     if lacking.is_empty() {
         return Ok(());
     }
@@ -73,8 +76,13 @@ async fn add_line(
     let id = check.id.clone();
     let example = check.counterexample.as_ref();
     let script = example.and_then(|example| example.script.clone());
-    let replayed =
-        replay::with_output(&build.context, &build.programs, id, script, options).await?;
+    let replay = replay::with_output(&build.context, &build.programs, id, script, options);
+    let replayed = match replay.await {
+        Ok(replayed) => replayed,
+        // The judge has given its verdict already, so a failed replay must not cost the mark.
+        Err(RunError::Judge(_) | RunError::Check { .. }) => return Ok(()),
+        Err(error) => return Err(error),
+    };
 
     let mut outputs = replayed.calls.iter().rev().map(|call| &call.output);
     let own_files = &build.programs.own_files;
