@@ -368,3 +368,20 @@ fn each_run_of_a_budget_gets_a_new_input_that_is_not_measured() {
         }
     }
 }
+
+/// At the ends of these ranges, proptest 1.12 fails a debug assertion (`float_samplers.rs`).
+#[test]
+#[ignore = "builds a judge"]
+fn float_ranges_are_tried_at_their_ends() {
+    let example = with_hidden_checks();
+    let float_check = "
+        /// R1: any total is shared.
+        #[check(part = 0.1..0.9, offset = -3.7..11.3)]
+        fn computed_totals_are_shared(part: f64, offset: f64) -> u64 {
+            lists::share((100.0 * part + offset) as u64, 2)
+        }";
+    write_checks(&example, &format!("{CHECKS}{float_check}"));
+
+    let graded = example.submit(&[("src/lib.rs", REFERENCE)]);
+    assert_eq!(lost(&graded), [""; 0]);
+}
