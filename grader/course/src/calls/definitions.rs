@@ -1,11 +1,11 @@
 //! Finds the code of a test or a budget, and follows that code into its helpers.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use proc_macro2::{TokenStream, TokenTree};
 use quote::ToTokens;
 use syn::visit::Visit;
-use syn::{Attribute, Item, UseRename};
+use syn::{Attribute, Item, UseRename, UseTree};
 
 use super::mentions::Mentions;
 use super::operators::text_of;
@@ -20,6 +20,8 @@ pub(super) struct Definitions {
     macro_calls: Vec<(String, TokenStream)>,
     /// The paths of the tests. No code calls a test, even if it mentions the same name.
     tests: BTreeSet<String>,
+    /// The imports of each module, in the form of [`Mentions::qualified`].
+    imports: BTreeMap<String, Vec<(String, String)>>,
 }
 
 struct Definition {
@@ -77,6 +79,9 @@ impl Definitions {
             Item::Struct(definition) => self.add(module, &definition.ident, false, code),
             Item::Type(alias) => self.add(module, &alias.ident, false, code),
             Item::Use(import) => {
+                let imports = self.imports.entry(module.to_owned()).or_default();
+                imports.extend(list_imports("", &import.tree));
+
                 let mut renames = Renames::default();
                 renames.visit_item_use(import);
                 for UseRename { ident, rename, .. } in renames.0 {
@@ -157,12 +162,20 @@ impl Definitions {
     pub(super) fn follow(&self, module: &str, code: TokenStream) -> Mentions {
         let mut mentions = Mentions::default();
         mentions.add(code);
+        self.add_imports(module, &mut mentions);
 
         let mut unused = self.list_helpers(module);
         while let Some(index) = unused.iter().position(|helper| helper.is_used(&mentions)) {
-            mentions.add(unused.remove(index).code.clone());
+            let helper = unused.remove(index);
+            mentions.add(helper.code.clone());
+            self.add_imports(&helper.module, &mut mentions);
         }
         mentions
+    }
+
+    fn add_imports(&self, module: &str, mentions: &mut Mentions) {
+        let imports = self.imports.get(module).into_iter().flatten();
+        mentions.qualified.extend(imports.cloned());
     }
 
     /// Returns the helpers that code in `module` may use. A helper of `module` hides the helpers of
@@ -186,6 +199,21 @@ impl Definition {
         let mut paths = mentions.associated.iter();
         mentions.methods.contains(&self.name) || paths.any(|(_, name)| *name == self.name)
     }
+}
+
+/// Returns the last module and the item of each import in `tree`, which follows the module `parent`.
+fn list_imports(parent: &str, tree: &UseTree) -> Vec<(String, String)> {
+    let item = match tree {
+        UseTree::Path(path) => return list_imports(&path.ident.to_string(), &path.tree),
+        UseTree::Group(group) => {
+            let trees = group.items.iter();
+            return trees.flat_map(|tree| list_imports(parent, tree)).collect();
+        }
+        UseTree::Name(name) => name.ident.to_string(),
+        UseTree::Rename(rename) => rename.ident.to_string(),
+        UseTree::Glob(_) => "*".to_owned(),
+    };
+    vec![(parent.to_owned(), item)]
 }
 
 /// The `name as other` parts of an import.

@@ -17,9 +17,13 @@ pub(super) struct Library {
     types: BTreeSet<String>,
     /// Each type alias, with the names in its definition.
     aliases: Vec<(String, BTreeSet<String>)>,
+    /// The types that implement `Iterator`.
+    iterators: BTreeSet<String>,
 }
 
 struct Function {
+    /// The last name in the path of the function's module. Empty for the root.
+    module: String,
     /// The type or the trait of a method. `None` for a free function.
     owner: Option<String>,
     name: String,
@@ -39,7 +43,7 @@ impl Library {
             for item in module.items.iter().filter(|item| !is_test_code(item)) {
                 match item {
                     Item::Mod(declaration) => pending.extend(module.open(declaration, parse_file)),
-                    _ => library.add_item(item),
+                    _ => library.add_item(&module.path, item),
                 }
             }
         }
@@ -59,14 +63,20 @@ impl Library {
         }
     }
 
-    fn add_item(&mut self, item: &Item) {
+    fn add_item(&mut self, module: &str, item: &Item) {
         match item {
-            Item::Fn(function) => self.add_function(None, &function.sig, &function.block),
+            Item::Fn(function) => self.add_function(module, None, &function.sig, &function.block),
             Item::Impl(block) => {
+                if let Some((implemented, _)) = &block.trait_
+                    && names_in(implemented).contains("Iterator")
+                {
+                    self.iterators.insert(type_name(&block.self_ty));
+                }
+
                 for member in &block.items {
                     if let ImplItem::Fn(method) = member {
                         let owner = type_name(&block.self_ty);
-                        self.add_function(Some(owner), &method.sig, &method.block);
+                        self.add_function(module, Some(owner), &method.sig, &method.block);
                     }
                 }
             }
@@ -75,7 +85,8 @@ impl Library {
                     if let TraitItem::Fn(method) = member
                         && let Some(body) = &method.default
                     {
-                        self.add_function(Some(definition.ident.to_string()), &method.sig, body);
+                        let owner = definition.ident.to_string();
+                        self.add_function(module, Some(owner), &method.sig, body);
                     }
                 }
             }
@@ -89,8 +100,15 @@ impl Library {
         }
     }
 
-    fn add_function(&mut self, owner: Option<String>, signature: &Signature, body: &Block) {
+    fn add_function(
+        &mut self,
+        module: &str,
+        owner: Option<String>,
+        signature: &Signature,
+        body: &Block,
+    ) {
         self.functions.push(Function {
+            module: module.rsplit("::").next().unwrap_or_default().to_owned(),
             owner,
             name: signature.ident.to_string(),
             results: names_in(&signature.output),
@@ -126,7 +144,7 @@ impl Library {
                 if function.is_provided {
                     mentions.add(function.body.to_token_stream());
                 } else {
-                    called.insert(function.path());
+                    called.insert(self.name_uniquely(function));
                 }
             }
 
@@ -144,8 +162,13 @@ impl Library {
     ) -> bool {
         let name = &function.name;
         let Some(owner) = &function.owner else {
-            return mentions.items.contains(name);
+            return mentions.items.contains(name) && !self.means_namesake(function, mentions);
         };
+
+        // Adapters such as `take` and `count` call `next`.
+        if name == "next" && self.iterators.contains(owner) && reached_types.contains(owner) {
+            return true;
+        }
 
         // Code rarely names a trait, or a type such as `[u8]`, when it calls their methods.
         let is_reached = reached_types.contains(owner) || !self.types.contains(owner);
@@ -154,6 +177,46 @@ impl Library {
         let mut paths = mentions.associated.iter();
         let names_owner = |ty: &str| self.is_name_of(ty, owner) || (ty == "Self" && is_reached);
         is_called_with_dot || paths.any(|(ty, last)| last == name && names_owner(ty))
+    }
+
+    /// Returns whether the paths and imports among `mentions` lead only to functions that have the
+    /// name of the free `function`, but are in other modules.
+    fn means_namesake(&self, function: &Function, mentions: &Mentions) -> bool {
+        let other_modules = self.list_modules_of_namesakes(function);
+
+        let mut names_other_module = false;
+        for (module, item) in &mentions.qualified {
+            let is_other_module = other_modules.contains(module.as_str());
+            if *item == function.name || item == "*" {
+                names_other_module |= is_other_module;
+            }
+
+            let is_own_glob = item == "*" && *module == function.module;
+            if is_own_glob || (*item == function.name && !is_other_module) {
+                return false;
+            }
+        }
+        names_other_module
+    }
+
+    /// Returns the other modules that have a free function with the name of `function`.
+    fn list_modules_of_namesakes(&self, function: &Function) -> BTreeSet<&str> {
+        let mut modules = BTreeSet::new();
+        for other in &self.functions {
+            let is_namesake = other.owner.is_none() && other.name == function.name;
+            if is_namesake && other.module != function.module {
+                modules.insert(other.module.as_str());
+            }
+        }
+        modules
+    }
+
+    /// Returns the path of `function`. A free function with a namesake is written as `words/count`.
+    fn name_uniquely(&self, function: &Function) -> String {
+        if function.owner.is_some() || self.list_modules_of_namesakes(function).is_empty() {
+            return function.path();
+        }
+        format!("{}/{}", function.module, function.name)
     }
 
     /// Returns whether `name` is the type `owner`, or an alias of that type.

@@ -36,6 +36,9 @@ pub(super) struct Mentions {
     pub(super) methods: BTreeSet<String>,
     /// The type and the function of each path such as `Stack::new`.
     pub(super) associated: BTreeSet<(String, String)>,
+    /// The last module and the item of each path or import such as `words::count`. The item of a
+    /// glob import is `*`.
+    pub(super) qualified: BTreeSet<(String, String)>,
 }
 
 impl Mentions {
@@ -97,7 +100,10 @@ impl Mentions {
             self.methods.insert(name);
         } else if ends_path && at(-3).starts_with(char::is_uppercase) {
             self.associated.insert((at(-3).to_owned(), name));
-        } else if ends_path || (is_called && at(-1) != "fn") {
+        } else if ends_path {
+            self.qualified.insert((at(-3).to_owned(), name.clone()));
+            self.items.insert(name);
+        } else if is_called && at(-1) != "fn" {
             self.items.insert(name);
         } else if is_declared {
             names.declared.insert(name);

@@ -17,6 +17,11 @@ const LIBRARY: &str = "
     impl Index<usize> for Stack { fn index(&self) {} }
     impl IntoIterator for &Stack { fn into_iter(self) {} }
     pub fn mean(values: &[u32]) -> u32 { sum(values) / 2 }
+    pub mod ints { pub fn total() {} }
+    pub mod words { pub fn total() {} }
+    pub struct Odd;
+    impl Iterator for Odd { fn next(&mut self) {} }
+    pub fn odd() -> Odd {}
     #[cfg(test)]
     mod tests { fn sample() {} }";
 
@@ -87,12 +92,34 @@ fn a_provided_function_stands_for_the_functions_that_it_calls() {
 #[test]
 fn helpers_macros_and_renamed_imports_are_followed() {
     let code = "
-        use lab::sum as total;
+        use lab::sum as add;
         macro_rules! check { ($x:expr) => { helper($x) } }
-        fn helper(x: u32) { apply(total, x) }
+        fn helper(x: u32) { apply(add, x) }
         fn unused() { unique(&[]); }
         fn t() { check!(1) }";
     assert_eq!(calls(code, "t"), "sum");
+}
+
+#[test]
+fn functions_of_one_name_are_told_apart_by_paths_and_imports() {
+    for (code, expected) in [
+        ("fn t() { lab::ints::total() }", "ints/total"),
+        ("use lab::words::total; fn t() { total() }", "words/total"),
+        ("use lab::{ints::*, sum}; fn t() { total() }", "ints/total"),
+        (
+            "use lab::ints::*; fn t() { total(); words::total() }",
+            "ints/total words/total",
+        ),
+        ("use lab::*; fn t() { total() }", "ints/total words/total"),
+    ] {
+        assert_eq!(calls(code, "t"), expected, "{code}");
+    }
+}
+
+#[test]
+fn an_adapter_calls_next() {
+    let code = "fn t() { odd().take(3).count(); }";
+    assert_eq!(calls(code, "t"), "Odd::next odd");
 }
 
 #[test]
