@@ -109,6 +109,7 @@ impl Proposer<'_> {
                 continue;
             };
             let element = given.strip_prefix("&[").and_then(|it| it.strip_suffix(']'));
+            let borrowed = given.strip_prefix('&');
             let may_fit_bounds = matches!(ty, Type::ImplTrait(_)) && name != "self";
 
             if given == wanted || may_fit_bounds {
@@ -119,6 +120,9 @@ impl Proposer<'_> {
                 values.push(format!("{name}.to_string()"));
             } else if element.is_some_and(|element| wanted == format!("Vec<{element}>")) {
                 values.push(format!("{name}.to_vec()"));
+            } else if borrowed.is_some_and(|inner| wanted.ends_with(&format!("<{inner}>"))) {
+                // A smart pointer, such as `Cow<str>`.
+                values.push(format!("{name}.into()"));
             }
         }
         values

@@ -23,7 +23,7 @@ use moulinette_submission::load::Sources;
 const SHORTEST_MS: u64 = 100;
 /// Each limit is this many times as long as the next shorter limit.
 const LIMIT_FACTOR: u64 = 4;
-/// A limit is ample for a run that could use this many times as much CPU time within the limit.
+/// A limit must be this many times as long as the CPU time that was measured.
 const CPU_MARGIN: f64 = 10.0;
 
 /// The CPU time that a check may use, in milliseconds. Lazy bodies often make their caller loop for
@@ -63,7 +63,7 @@ impl Program {
         reference: &Sources,
         functions: &[Function],
     ) -> Result<Built<Self>, RunError> {
-        // Each round finds all errors of one of the compiler's passes.
+        // Drop the bodies that do not compile. Repeat, since some errors hide others.
         let mut versions = Metamutant::traced(reference, changes(functions));
         loop {
             let errors = stage.locate_errors(versions.sources()).await?;
@@ -105,7 +105,8 @@ impl Program {
         let options = RunOptions {
             env: metamutant::select(versions),
             trace: Some(trace.clone()),
-            // No later check needs the reference's time after a hang.
+            // Do not measure the reference's time after a hang, since no later check needs that
+            // time.
             is_reference: true,
             ..options.clone()
         };

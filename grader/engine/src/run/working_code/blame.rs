@@ -27,7 +27,7 @@ impl Evidence<'_> {
         matches!(self.verdict, Verdict::Passed | Verdict::Inconclusive)
     }
 
-    fn has_run(&self) -> bool {
+    fn has_compiled(&self) -> bool {
         self.verdict != Verdict::NotCompiled
     }
 
@@ -71,7 +71,7 @@ fn is_outvoted_by_judge(budget: &CheckInfo, evidence: &[Evidence<'_>]) -> bool {
     let hidden = Vec::from_iter(evidence.iter().filter(|result| result.is_hidden()));
     let is_hand_written = !hidden.is_empty() && hidden.iter().all(|it| it.calls.is_empty());
 
-    let mut votes = Vec::from_iter(evidence.iter().filter(|result| result.has_run()));
+    let mut votes = Vec::from_iter(evidence.iter().filter(|result| result.has_compiled()));
     votes.retain(|result| result.is_hidden() || result.calls_measured_code(budget));
     let passes = votes.iter().filter(|result| result.has_passed()).count();
     is_hand_written && passes * 2 > votes.len()
@@ -89,7 +89,8 @@ fn blame_by_calls<'a>(budget: &CheckInfo, evidence: &'a [Evidence<'a>]) -> Vec<&
     related
 }
 
-/// Returns whether a suspect can be blamed for `failure`, in place of the measured `function`.
+/// Returns whether the measured `function` passes another check that leaves out a suspect of
+/// `failure`. That suspect can then be blamed instead.
 fn is_cleared(
     function: &str,
     failure: &Evidence<'_>,
@@ -103,12 +104,13 @@ fn is_cleared(
     });
 
     // The budget compiles, so a check that does not compile lacks some other item.
-    if !failure.has_run() {
+    if !failure.has_compiled() {
         return passes.next().is_some();
     }
 
-    // A hidden check has many inputs. A test may have only a trivial one, such as an empty list, and
-    // so does not outweigh the passes of a suspect.
+    // A hidden check has many inputs, but a test may have only a trivial one. If `sort` passes only
+    // a test with an empty list, and `sum` passes all its own tests, a failed test of both is
+    // blamed on `sort`.
     passes.any(|pass| {
         let mut omitted = suspects.difference(pass.calls);
         omitted.any(|suspect| pass.is_hidden() || !works_alone(suspect, budget, evidence))
@@ -126,14 +128,14 @@ fn works_alone(suspect: &str, budget: &CheckInfo, evidence: &[Evidence<'_>]) -> 
     !is_method && !own_checks.is_empty() && own_checks.iter().all(|result| result.has_passed())
 }
 
-/// Returns the failures that show a stub which only counts. Each reduced check with a further
-/// operation, such as `pop` or `peek`, then finds that the object has lost its contents.
+/// Returns the failures that show a stub which only counts, such as a `push` that stores nothing.
+/// The reduced check then fails with any further operation, such as `pop` or `peek`.
 fn blame_by_reduced_checks<'a>(
     budget: &CheckInfo,
     evidence: &'a [Evidence<'a>],
 ) -> Vec<&'a Evidence<'a>> {
     let mut extended = Vec::from_iter(evidence);
-    extended.retain(|result| result.is_reduced && result.has_run());
+    extended.retain(|result| result.is_reduced && result.has_compiled());
     extended.retain(|result| !result.calls.is_subset(&budget.calls));
 
     // If there is only one further operation, that operation may be the wrong one.
@@ -161,12 +163,12 @@ fn blame_without_calls<'a>(
 
     // Code that is still missing is not the measured code, unless nothing works at all.
     if evidence.iter().any(Evidence::has_passed) {
-        candidates.retain(|result| result.has_run());
+        candidates.retain(|result| result.has_compiled());
     }
 
-    let is_close = |result: &&Evidence<'_>| result.shares_requirement(budget);
-    if has_known_callers || candidates.iter().any(is_close) {
-        candidates.retain(is_close);
+    let has_same_requirement = |result: &&Evidence<'_>| result.shares_requirement(budget);
+    if has_known_callers || candidates.iter().any(has_same_requirement) {
+        candidates.retain(has_same_requirement);
     }
 
     let (passes, failures): (Vec<_>, Vec<_>) =

@@ -19,8 +19,13 @@ impl Proposer<'_> {
             return self.constants(ty, depth);
         }
         match self.types.definition(&name) {
-            Some(Item::Type(alias)) if arguments.is_empty() && !written.contains("::") => {
-                self.values(&alias.ty, depth)
+            Some(Item::Type(alias)) if !written.contains("::") => {
+                let is_result = types::name_of(&alias.ty).is_some_and(|it| it.ends_with("Result"));
+                if is_result && !arguments.is_empty() {
+                    self.of_result(path, depth)
+                } else {
+                    self.values(&alias.ty, depth)
+                }
             }
             Some(Item::Struct(_) | Item::Enum(_)) => self.of_own_type(path, depth),
             _ if name.ends_with("Result") => self.of_result(path, depth),

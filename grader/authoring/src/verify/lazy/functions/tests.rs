@@ -58,7 +58,8 @@ fn a_starter_with_a_syntax_error_still_gives_functions() {
 
 #[test]
 fn bodies_follow_from_the_return_type() {
-    let types = "enum Sign { Plus, Minus(u8) } struct Bag<T> { items: Vec<T> } type Id = u32;";
+    let types = "enum Sign { Plus, Minus(u8) } struct Bag<T> { items: Vec<T> } type Id = u32;
+        type Res<T> = Result<T, String>; type Link<T> = Option<Box<T>>;";
     for (function, expected) in [
         ("fn f(v: &mut [u8])", "{}"),
         ("fn f() -> i8", "{ -1 }"),
@@ -69,6 +70,9 @@ fn bodies_follow_from_the_return_type() {
         ("fn f() -> (bool, &'static str)", r#"{ (true, "") }"#),
         ("fn f() -> Result<u8, Sign>", "{ Err(Sign::Minus(0)) }"),
         ("fn f() -> fmt::Result", "{ Ok(()) }"),
+        ("fn f() -> Res<u8>", "{ Err(String::new()) }"),
+        ("fn f() -> Link<u8>", "{ None }"),
+        ("fn f(text: &str) -> Cow<'_, str>", "{ text.into() }"),
         (
             "fn f() -> Result<(), Box<dyn Error>>",
             r#"{ Err("".into()) }"#,
