@@ -2,67 +2,14 @@
 
 #![expect(clippy::unwrap_used, reason = "these are tests")]
 
-use std::io::Write;
-use std::process::{Command, Output, Stdio};
-
 use judge::disk::DiskLimit;
 use judge::wire::{Event, Request, Status};
 use judge::{Hang, Hangs, Launcher, StoredScript, Timeouts};
 
-const TOY: &str = env!("CARGO_BIN_EXE_toy");
-const TIMEOUTS: Timeouts = Timeouts {
-    cpu_ms: 300,
-    idle_ms: 600,
-};
+#[path = "support/client.rs"]
+mod client;
 
-/// Returns a command that runs the shell code `before`, then the toy runner.
-fn launcher(before: &str) -> Vec<String> {
-    let script = format!("{before} exec \"$0\" \"$@\" 3<&0 4>&1 </dev/null >/dev/null");
-    ["sh", "-c", &script, TOY].map(str::to_owned).to_vec()
-}
-
-/// Returns a request to run `checks` with shrinking.
-fn request(launcher: Vec<String>, checks: &[&str]) -> Request {
-    Request::Check {
-        launcher: Launcher::new(launcher, None),
-        checks: checks.iter().map(ToString::to_string).collect(),
-        operations: None,
-        seed: 1,
-        shrinks: true,
-        hangs: Hangs::default(),
-        timeouts: TIMEOUTS,
-    }
-}
-
-fn run_judge(request: &Request) -> Output {
-    let mut judge = Command::new(TOY)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .unwrap();
-    judge
-        .stdin
-        .take()
-        .unwrap()
-        .write_all(&serde_json::to_vec(request).unwrap())
-        .unwrap();
-    judge.wait_with_output().unwrap()
-}
-
-/// Runs the judge and returns its events.
-fn ask(request: &Request) -> Vec<Event> {
-    let output = run_judge(request);
-    assert!(
-        output.status.success(),
-        "{}",
-        String::from_utf8_lossy(&output.stderr)
-    );
-    let text = String::from_utf8(output.stdout).unwrap();
-    text.lines()
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect()
-}
+use client::{TIMEOUTS, ask, launcher, request, run_judge};
 
 /// Returns the status, message and counterexample lines of one check.
 fn check(name: &str, before: &str) -> (Status, String, Vec<String>) {

@@ -282,13 +282,13 @@ fn given_methods_that_only_assert_are_the_courses() {
     let starter = "struct Heap<T>(T);
         impl<T: Ord> Heap<T> {
             fn new(size: u8) -> Self { assert!(size > 0); Self(0) }
-            fn push(&mut self) { todo!() }
+            fn push(&mut self) { loop {} }
             fn verify(&self) { assert!(self.is_sorted()) }
         }
         impl Valid for Heap<u8> { fn validate(&self) { panic!() } }
         #[test] fn works() { let heap = Heap::new(1); heap.push(); heap.verify(); heap.validate() }";
 
-    let (tests, items) = divide(starter, &starter.replace("todo!()", "answer()"));
+    let (tests, items) = divide(starter, &starter.replace("loop {}", "answer()"));
 
     assert_eq!(items, ["impl Heap"]);
     let parts = ["fn new", "answer", "fn verify", "fn validate"];
