@@ -12,7 +12,7 @@ use super::usage::{used_by, words_of};
 use super::{added_modules, import_owners};
 
 /// Sets the owner of each of the `entries` of one test program.
-pub(super) fn assign(entries: &mut Vec<Entry>, files: &added_modules::Files<'_>) {
+pub(super) fn assign(entries: &mut [Entry], files: &added_modules::Files<'_>) {
     for entry in entries.iter_mut() {
         entry.owner = match entry.kind {
             Kind::InlineModule { .. } | Kind::FileModule { .. } => Owner::Student,
