@@ -209,6 +209,7 @@ impl Build<'_> {
         if self.has_judge {
             command.args(["-p", &format!("{id}-checks")]);
             command.args(["-p", &judge_build::protocol_package(id)]);
+            command.args(judge_build::proptest_args(metadata));
         } else if let Some(reference) = self.reference(metadata) {
             command.args(["-p", &reference.repr]);
         }

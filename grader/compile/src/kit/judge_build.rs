@@ -102,11 +102,30 @@ pub(super) fn unoptimised_args(
             continue;
         }
 
-        let spec = format!("{}@{}", package.name, package.version);
-        args.push("--config".to_owned());
-        args.push(format!("profile.{PROFILE}.package.\"{spec}\".opt-level=0"));
+        args.push(override_profile(package, "opt-level=0"));
     }
     args
+}
+
+/// Returns cargo's arguments that turn off the debug assertions of proptest.
+///
+/// The judge steers generators to the ends of their ranges. There, the float sampler of proptest 1.12
+/// fails a debug assertion for ranges such as `0.1..0.9`, although its result is right.
+pub(super) fn proptest_args(metadata: &Metadata) -> Vec<String> {
+    let mut args = Vec::new();
+    for package in &metadata.packages {
+        if package.name.as_str() == "proptest" {
+            args.push(override_profile(package, "debug-assertions=false"));
+        }
+    }
+    args
+}
+
+/// Returns cargo's argument that applies `setting`, a `KEY=VALUE` of a profile, to one `package`.
+/// Cargo refuses two spellings of the same package, so all overrides must come from here.
+fn override_profile(package: &cargo_metadata::Package, setting: &str) -> String {
+    let spec = format!("{}@{}", package.name, package.version);
+    format!("--config=profile.{PROFILE}.package.\"{spec}\".{setting}")
 }
 
 #[cfg(test)]

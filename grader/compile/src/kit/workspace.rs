@@ -235,11 +235,6 @@ fn workspace_manifest(course: &Course, members: &[&str], runtime: &str) -> Resul
     let mut manifest = Table::new();
     manifest.insert("workspace".to_owned(), workspace.into());
     *table_at(&mut manifest, &["profile", PROFILE]) = kit_profile();
-
-    // The judge steers generators to the ends of their ranges. There, the float sampler of proptest
-    // 1.12 fails a debug assertion for ranges such as `0.1..0.9`, although its result is right.
-    let proptest = table_at(&mut manifest, &["profile", PROFILE, "package", "proptest"]);
-    proptest.insert("debug-assertions".to_owned(), false.into());
     Ok(manifest)
 }
 
