@@ -45,6 +45,7 @@ pub(crate) fn add(course: &Course, exercise: &Exercise, suite: &Suite, checks: &
     };
     let library = reader.read_library();
 
+    // 1. Tests and budgets are plain functions, so their calls follow from their code.
     let mut mentions = reader.read_budgets();
     mentions.extend(reader.read_tests());
     for check in checks.iter_mut() {
@@ -54,6 +55,7 @@ pub(crate) fn add(course: &Course, exercise: &Exercise, suite: &Suite, checks: &
         }
     }
 
+    // 2. Hidden checks come second, because their reduced checks depend on the budgets' calls.
     let is_budget = |check: &&CheckInfo| check.id.kind() == CheckKind::Budget;
     let budgets = Vec::from_iter(checks.iter().filter(is_budget).cloned());
     let helpers =
@@ -68,6 +70,7 @@ pub(crate) fn add(course: &Course, exercise: &Exercise, suite: &Suite, checks: &
     }
 }
 
+/// Sets the calls of the hidden `check`, and derives its reduced checks for each of the `budgets`.
 fn add_to_hidden_check(
     check: &mut CheckInfo,
     code: &CheckCode,

@@ -60,34 +60,21 @@ impl Metadata {
         types.extend(flags::words(&settings["validation"]).unwrap_or_default());
         let has_type = |name: &str| types.iter().any(|it| it == name);
 
-        for (name, description) in UNSUPPORTED_TYPES {
-            if has_type(name) {
-                return Err(ProblemError::unsupported(description));
-            }
-        }
-        if let Some(program) = find_value(&domjudge, "special_run").filter(|it| *it != "run") {
-            let description = format!("a dialogue with the judge's program `{program}`");
-            return Err(ProblemError::unsupported(description));
-        }
-        if let Some(folder) = INCLUDED_CODE.iter().find(|it| root.join(it).is_dir()) {
-            let description = format!("code that is added to submissions (`{folder}`)");
+        // Refuse what cases cannot judge, since the marks would differ from the contest's.
+        if let Some(description) = find_unsupported_feature(root, &types, &domjudge) {
             return Err(ProblemError::unsupported(description));
         }
         if let Some(program) = find_validator(root, &settings, &domjudge, has_type("custom")) {
             return Err(ProblemError::Validator { program });
         }
 
+        // Kattis and DOMjudge each have a key of their own for the validator's flags.
         let mut validator_flags = flags::words(&settings["validator_flags"]).unwrap_or_default();
         let domjudge_flags = find_value(&domjudge, "special_compare_args").unwrap_or_default();
         validator_flags.extend(domjudge_flags.split_whitespace().map(str::to_owned));
 
-        let name = &settings["name"];
-        let title = name.as_str().or(name["en"].as_str());
-        let title = title.or_else(|| find_value(&domjudge, "name"));
         Ok(Self {
-            title: title
-                .map(|it| it.trim().to_owned())
-                .filter(|it| !it.is_empty()),
+            title: read_title(&settings, &domjudge),
             flags: validator_flags,
             is_scored: has_type("scoring"),
             limits: read_limits(root, &settings["limits"], &domjudge),
@@ -95,10 +82,47 @@ impl Metadata {
     }
 }
 
+/// Returns a description of the first feature that needs more than one run of a submission on an
+/// input. `types` are the problem's types, and `domjudge` is the text of DOMjudge's settings.
+fn find_unsupported_feature(root: &Path, types: &[String], domjudge: &str) -> Option<String> {
+    for (name, description) in UNSUPPORTED_TYPES {
+        if types.contains(&name.to_owned()) {
+            return Some(description.to_owned());
+        }
+    }
+
+    // `run` is DOMjudge's default, which only starts the submission.
+    if let Some(program) = find_value(domjudge, "special_run")
+        && program != "run"
+    {
+        return Some(format!("a dialogue with the judge's program `{program}`"));
+    }
+
+    for folder in INCLUDED_CODE {
+        if root.join(folder).is_dir() {
+            return Some(format!("code that is added to submissions (`{folder}`)"));
+        }
+    }
+    None
+}
+
+/// Returns the problem's title, unless the title is missing or empty.
+fn read_title(settings: &Yaml, domjudge: &str) -> Option<String> {
+    // The name is either a text, or a table with a text for each language.
+    let name = &settings["name"];
+    let kattis_title = name.as_str().or(name["en"].as_str());
+
+    let title = kattis_title.or(find_value(domjudge, "name"))?.trim();
+    (!title.is_empty()).then(|| title.to_owned())
+}
+
 /// Returns the path or the name of the problem's own output validator, if it uses one. `is_custom`
 /// says whether `problem.yaml` asks for such a validator.
 fn find_validator(root: &Path, settings: &Yaml, domjudge: &str, is_custom: bool) -> Option<String> {
-    if let Some(name) = find_value(domjudge, "special_compare").filter(|it| *it != "compare") {
+    // `compare` is DOMjudge's default validator.
+    if let Some(name) = find_value(domjudge, "special_compare")
+        && name != "compare"
+    {
         return Some(name.to_owned());
     }
 
@@ -123,6 +147,7 @@ fn read_limits(root: &Path, limits: &Yaml, domjudge: &str) -> Limits {
     let parse = |text: &str| text.trim().parse::<f64>().ok();
     let stated = |key: &str| parse(&flags::to_text(&limits[key]));
 
+    // The time limit may be in any of three files. `problem.yaml` wins.
     let seconds = stated("time_limit")
         .or_else(|| find_value(domjudge, "timelimit").and_then(parse))
         .or_else(|| parse(&read_text(root, DOMJUDGE_TIME_LIMIT)));
