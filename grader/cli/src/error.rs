@@ -2,7 +2,9 @@
 
 use moulinette_authoring::adopt::AdoptError;
 use moulinette_cohort::CohortError;
+use moulinette_compile::context::PrepareError;
 use moulinette_compile::kit::KitError;
+use moulinette_compile::rustc::BuildError;
 use moulinette_course::catalog::Invalid;
 use moulinette_course::handout::Damaged;
 use moulinette_engine::grade::GradeError;
@@ -114,7 +116,11 @@ impl From<RunError> for CliError {
     fn from(error: RunError) -> Self {
         match error {
             RunError::Kit(error) => error.into(),
-            RunError::Reference { .. } | RunError::Check { .. } => Self::Invalid(error.to_string()),
+            RunError::Reference { .. }
+            | RunError::Check { .. }
+            | RunError::Prepare(PrepareError::Build(BuildError::Lints(_))) => {
+                Self::Invalid(error.to_string())
+            }
             _ => Self::Failed(error.to_string()),
         }
     }

@@ -116,6 +116,8 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     // list selects all exercises.
     Catalog::read(&Course::from_handout(handout.clone().into())?, &[])?;
 
+    session::record_starters(&env.course, &catalog, common);
+
     let ids: Vec<_> = catalog.packages.keys().map(ExerciseId::as_str).collect();
     if args.gradescope {
         write_gradescope(args, &handout, &ids, common)?;

@@ -69,6 +69,7 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let summary =
         repository::write(&args.dir, &course, &catalog, &rust_version, args.ci).map_err(failed)?;
     update_settings(args, common).map_err(failed)?;
+    session::record_starters(&course, &catalog, common);
     for warning in &summary.warnings {
         output::warn(warning, common);
     }

@@ -8,8 +8,9 @@ use super::{CliError, Common, Program, output, progress};
 use moulinette_compile::context::Environment;
 use moulinette_compile::harness;
 use moulinette_compile::kit::{JudgeBuild, Kit};
-use moulinette_course::Course;
+use moulinette_course::catalog::Catalog;
 use moulinette_course::handout::{Damaged, Handout, INDEX, INDEX_DIGEST};
+use moulinette_course::{Course, Origin, published_starters};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
 use moulinette_engine::run::result_cache::ResultCache;
@@ -224,6 +225,29 @@ impl Machine {
 pub(super) fn default_grader(course: Course, common: &Common) -> Result<Grader, CliError> {
     let machine = Machine::new(common, SandboxMode::Auto)?;
     Ok(machine.into_grader(course, common, None, RunOptions::default(), false))
+}
+
+/// Records in the course's directory that the starters of the exercises with lints in `catalog`
+/// have been published. A failure is only a warning, since the directory may belong to someone
+/// else.
+pub(super) fn record_starters(course: &Course, catalog: &Catalog, common: &Common) {
+    let Origin::Directory(root) = course.origin() else {
+        return;
+    };
+
+    for (id, package) in &catalog.packages {
+        let path = root.join(published_starters::path(id));
+        if package.lints().next().is_some()
+            && let Some(text) = published_starters::with_current(course, id, true)
+            && let Err(error) = std::fs::write(&path, text)
+        {
+            let warning = format!(
+                "cannot write `{}` ({error}), so lints will charge for this starter's code once it changes",
+                path.display()
+            );
+            output::warn(&warning, common);
+        }
+    }
 }
 
 /// Prints a warning if the grader's sandbox lacks important layers on this host.

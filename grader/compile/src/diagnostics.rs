@@ -95,6 +95,9 @@ pub struct CallSite {
     bytes: Range<usize>,
     /// The first line, from 1.
     line: u32,
+    /// Whether the call has the form `name!(..)`. The others are attributes, derives, and code that
+    /// the compiler rewrites, such as `for` and `?`.
+    pub(crate) is_function_like: bool,
 }
 
 /// The location of a [`Span`] itself, or of one of its [`CallSite`]s.

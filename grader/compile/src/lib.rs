@@ -29,6 +29,8 @@ pub mod incremental;
 pub mod instrumentation;
 pub mod interface;
 pub mod kit;
+#[cfg(test)]
+mod linear_time_test;
 pub mod lints;
 mod macros;
 pub mod partial;

@@ -1,48 +1,59 @@
 //! Runs the lints of an exercise: clippy, rustfmt, and the rules that forbid items and loops.
 //!
-//! One run of [`clippy`] serves all lints, since clippy also finds the uses of forbidden paths. The
-//! tools get a [`copy`] of the submission in which attributes such as `#[allow]` are disabled. A
-//! finding counts if it is in the student's own [`code`], and in the [`scope`] of its lint.
+//! Facts about the code come from the compiler and clippy, which repeat the [`graded`] builds.
+//! Clippy's own lints also run on a [`copy`] that keeps the starter's attributes. A finding counts
+//! if it is in the student's own [`code`], and in the [`scope`] of its lint.
 
-use sandbox::{Outcome, Resource, Termination};
+use std::collections::BTreeSet;
+
+use sandbox::Resource;
 
 use crate::context::{Context, PrepareError};
-use crate::diagnostics::{self, Message};
+use crate::programs::Compilations;
 use crate::reference::is_reference;
-use crate::rustc::Builder;
-use moulinette_course::listing::TargetKind;
+use crate::rustc::{BuildError, Builder};
+use moulinette_course::lints;
 use moulinette_model::ids::CheckId;
-use moulinette_model::lint::{Lint, LintFinding};
+use moulinette_model::lint::{Lint, LintFinding, Tool};
 use moulinette_model::locale::msg;
-use moulinette_model::text::plain;
 use moulinette_model::verdict::Verdict;
-use moulinette_submission::outline::OtherBuild;
 use moulinette_submission::policy::Admitted;
 
-mod calls;
+mod alignment;
+mod builds;
 mod clippy;
 mod code;
 mod copy;
-mod files;
+mod dump;
+mod forbid;
+mod graded;
+mod graph;
 mod helpers;
 mod names;
 mod rustfmt;
 mod scope;
 mod starter;
+mod stop;
 mod suggestion;
+#[cfg(test)]
+pub(crate) mod testing;
+mod text;
 mod validate;
 
-use calls::Call;
-use clippy::Report;
+use builds::Build;
 use code::Code;
-use scope::Scope;
+use copy::Report;
+use forbid::Use;
+use graded::Graded;
+use names::Names;
+use scope::{Extent, Scope};
+use starter::Starter;
+use stop::{Memo, Stop, Unchecked};
+pub use validate::validate_names;
 
 /// The most findings that are kept for one lint. A lint with more findings earns no points, however
 /// little each finding would cost.
 const MAX_FINDINGS: usize = 500;
-
-/// The most characters of a tool's error that a message quotes.
-const MAX_QUOTED_CHARS: usize = 300;
 
 /// The result of one lint.
 #[derive(Debug)]
@@ -63,13 +74,21 @@ pub struct Linted {
 /// A submission that is being linted in one working directory.
 struct Linter<'a> {
     context: &'a Context,
-    builder: Builder<'a>,
+    builder: &'a Builder<'a>,
     admitted: &'a Admitted,
-    code: Code,
+    lints: &'a [Lint],
+    code: Code<'a>,
+    graded: Graded<'a>,
+    /// The lints and groups of the installed clippy.
+    names: Memo<Names>,
+    /// Clippy's report for each value of [`copy::Attributes`].
+    reports: [Memo<Report<'a>>; 3],
+    /// The uses of forbidden items in the graded builds.
+    uses: Memo<Vec<Use<'a>>>,
 }
 
-/// Runs `lints` on the submission `admitted`, which has passed the policy and compiles. Returns one
-/// result for each lint, in the order of `lints`.
+/// Runs `lints` on the submission `admitted`, which the `compilations` have built for its checks.
+/// Returns one result for each lint, in the order of `lints`.
 ///
 /// # Errors
 ///
@@ -78,144 +97,131 @@ struct Linter<'a> {
 pub fn run(
     context: &Context,
     admitted: &Admitted,
+    compilations: &Compilations,
     lints: &[Lint],
 ) -> Result<Vec<Linted>, PrepareError> {
     let workdir = context.build_dir()?;
     let builder = context.builder(&workdir);
+    let sources = admitted.sources();
+
+    let copies = builds::copy_distinct(&compilations.calls, sources, workdir.path())?;
+    let builds = Vec::from_iter(copies.iter().map(|it| Build::new(it, &copies, sources)));
+    let has_functions = lints.iter().any(|lint| !lint.functions.is_empty());
+    let graded = Graded::new(&builder, &builds, has_functions);
+
+    let compiled = match find_compiled_files(&graded, admitted) {
+        Ok(paths) => paths,
+        Err(stop) => {
+            let unchecked = stop.into_unchecked()?;
+            return Ok(lints
+                .iter()
+                .map(|it| Linted::unchecked(it, &unchecked))
+                .collect());
+        }
+    };
+    let cfg = builder.cfg_of(admitted);
+    let starter = Starter::read(context, &compiled, &cfg);
     let linter = Linter {
-        // `Code` holds the submission's files, and knows which parts of them the starter supplied.
-        code: Code::read(context, admitted, &builder.cfg_of(admitted)),
         context,
-        builder,
+        builder: &builder,
         admitted,
+        lints,
+        code: Code::read(sources, compiled, starter, &cfg),
+        graded,
+        names: Memo::default(),
+        reports: Default::default(),
+        uses: Memo::default(),
     };
     if is_reference(context, admitted) {
-        linter.validate(lints)?;
+        linter.validate()?;
     }
 
-    // The lints that students may suppress run separately, on a copy of the submission that keeps
-    // attributes such as `#[allow]`.
     let mut results = Vec::new();
-    for may_suppress in [false, true] {
-        let mut group = lints.to_vec();
-        group.retain(|lint| lint.may_suppress == may_suppress);
-        if !group.is_empty() {
-            results.extend(linter.run_group(&group, may_suppress)?);
-        }
+    for lint in lints {
+        results.push(match linter.run_lint(lint) {
+            Ok(linted) => linted,
+            Err(stop) => Linted::unchecked(lint, &stop.into_unchecked()?),
+        });
     }
-
-    results.sort_by_key(|linted| lints.iter().position(|lint| lint.id == linted.id.name()));
     Ok(results)
 }
 
-impl Linter<'_> {
-    /// Runs `lints` with one shared run of clippy, and returns their results. `may_suppress` says
-    /// whether students may silence findings with attributes such as `#[allow]`, and must be the
-    /// same for all `lints`.
-    fn run_group(&self, lints: &[Lint], may_suppress: bool) -> Result<Vec<Linted>, PrepareError> {
-        // Even without clippy, only the compiler can tell which files are part of the crates.
-        let report = self.run_clippy(lints, may_suppress)?;
-        if let Some(failure) = &report.checked.failure {
-            return Ok(lints.iter().map(|lint| unchecked(lint, failure)).collect());
-        }
-        // A lint that is limited to some functions also covers the functions that the student has
-        // added and that are called from there. Ask the compiler for these calls. If that fails,
-        // only such limited lints go unchecked.
-        let mut calls = Ok(Vec::new());
-        if lints.iter().any(|lint| !lint.functions.is_empty()) {
-            calls = self.find_calls()?;
-        }
-
-        let mut results = Vec::new();
-        for lint in lints {
-            results.push(match &calls {
-                Ok(calls) => self.run_lint(lint, &report, calls)?,
-                Err(_) if lint.functions.is_empty() => self.run_lint(lint, &report, &[])?,
-                Err(failure) => unchecked(lint, failure),
-            });
-        }
-        Ok(results)
+/// Returns the paths of the submitted files that are code of a crate.
+fn find_compiled_files<'a>(
+    graded: &Graded<'a>,
+    admitted: &'a Admitted,
+) -> Result<BTreeSet<&'a str>, Stop> {
+    let work_files = &admitted.exercise().tests.work_files;
+    let mut paths = BTreeSet::from_iter(work_files.iter().map(String::as_str));
+    for build in graded.builds {
+        paths.extend(build.compilation.own_files.values().map(String::as_str));
     }
 
-    /// Returns the result of one lint. `report` comes from the run of clippy that all lints share,
-    /// and `calls` are the uses of the functions that the student has added.
-    fn run_lint(
-        &self,
-        lint: &Lint,
-        report: &Report,
-        calls: &[Call<'_>],
-    ) -> Result<Linted, PrepareError> {
-        let compiled = &report.checked.files;
+    // The compiler reads other files as data too. Those that are code have parts of items.
+    let is_rust_file = |path: &str| !admitted.sources().assets.contains_key(path);
+    if !paths.iter().all(|path| is_rust_file(path)) {
+        let starts = graded.graph()?.items.iter().flat_map(|item| &item.starts);
+        let with_code = BTreeSet::from_iter(starts.map(|(path, _)| *path));
+        paths.retain(|path| is_rust_file(path) || with_code.contains(path));
+    }
+    Ok(paths)
+}
 
-        // The scope is the code that the lint applies to: all compiled files, or the lint's
-        // `functions` and the added code that they use. If the student wrote none of that code, the
-        // lint is not run.
-        let scope = Scope::of(lint, &self.code, compiled, calls);
-        if !scope.has_work() {
+impl<'a> Linter<'a> {
+    fn run_lint(&self, lint: &Lint) -> Result<Linted, Stop> {
+        let scope = self.scope_of(lint)?;
+        if !scope.has_work(&self.code) {
             return Ok(self.untouched(lint));
         }
 
         let findings = if lint.rustfmt {
-            match self.run_rustfmt(lint, &scope, compiled)? {
-                Ok(findings) => findings,
-                // rustfmt itself failed, so the verdict describes that failure.
-                Err(failure) => return Ok(unchecked(lint, &failure)),
-            }
+            self.run_rustfmt(lint, &scope)?
+        } else if lint.forbid.is_empty() {
+            self.find_with_clippy(lint, &scope)?
         } else {
-            let mut findings = self.select_findings(lint, &scope, report);
-            findings.extend(scope.forbidden_loops(lint));
-            findings
+            self.find_forbidden(lint, &scope)?
         };
 
-        // Even without findings, a lint is inconclusive if a `cfg` may hide a forbidden call.
         if findings.is_empty() {
-            Ok(self.pass_unless_hidden(lint, &scope))
+            Ok(Linted::new(lint, Verdict::Passed))
         } else {
             Ok(fail(lint, findings))
         }
     }
 
-    /// Returns the result of a lint without findings: `Passed`, or `Inconclusive` if a `cfg` may
-    /// hide a forbidden call. `scope` is the code that the lint applies to.
-    ///
-    /// Like `cargo clippy`, the lint has seen the code of only one build. Unit tests and budgets
-    /// are built with other conditions, so a forbidden call under `#[cfg(test)]`, for example,
-    /// would earn their points unnoticed.
-    fn pass_unless_hidden(&self, lint: &Lint, scope: &Scope<'_>) -> Linted {
-        if lint.forbid.is_empty() {
-            return Linted::new(lint, Verdict::Passed);
+    /// Returns the code that `lint` applies to.
+    fn scope_of(&self, lint: &Lint) -> Result<Scope<'a>, Stop> {
+        let mut covered = None;
+        if !lint.functions.is_empty() {
+            let graph = self.graded.graph()?;
+            let items = helpers::find(lint, graph, &self.code).into_iter();
+            covered = Some(Extent::of(items.map(|index| &graph.items[index])));
         }
+        Ok(Scope {
+            covered,
+            includes_starter: lint.include_starter,
+        })
+    }
 
-        // Unit tests are the tests of any target other than integration tests and doctests.
-        let mut programs = self.builder.suite.listing.programs.iter();
-        let has_unit_tests = programs.any(|program| {
-            !matches!(program.kind, TargetKind::Test | TargetKind::Doc) && !program.tests.is_empty()
-        });
-        let has_work_files = !self.builder.suite.work_files.is_empty();
-        let has_unit_tests = has_unit_tests || has_work_files;
-        let has_budgets = !self.context.package.exercise.budgets.is_empty();
+    fn names(&self) -> Result<&Names, Stop> {
+        self.names.get(|| {
+            let help = self.builder.toolchain.clippy_help();
+            Ok(Names::parse(&help.map_err(BuildError::from)?))
+        })
+    }
 
-        let builds = [
-            (OtherBuild::UnitTests, has_unit_tests, "unit tests"),
-            (OtherBuild::Budgets, has_budgets, "budgets"),
-        ];
+    /// Returns the text of the course's settings file for `tool`, which is empty if there is none.
+    fn settings(&self, tool: Tool) -> String {
+        lints::settings(&self.context.env.course, self.builder.exercise, tool)
+    }
 
-        // `find_switch` finds a `cfg` that the student has added, and under which `build` compiles
-        // different code from the code that the lint has seen. Such a `cfg` matters only if the
-        // exercise grades that build.
-        for (build, is_graded, checks) in builds {
-            if is_graded && let Some((path, line)) = scope.find_switch(build) {
-                let detail = format!(
-                    "{path}:{line}: the {checks} run other code than was checked; remove this `cfg`"
-                );
-                let undecided = Linted::new(lint, Verdict::Inconclusive);
-                return Linted {
-                    detail,
-                    ..undecided
-                };
-            }
-        }
-        Linted::new(lint, Verdict::Passed)
+    /// Returns the Rust paths of the items that any lint forbids, in the absolute form that
+    /// clippy's settings need.
+    fn forbidden_paths(&self) -> Vec<String> {
+        let written = self.lints.iter().flat_map(Lint::forbidden_paths);
+        let crate_name = &self.builder.suite.crate_name;
+        let paths = written.map(|path| lints::absolute_path(path, crate_name));
+        Vec::from_iter(BTreeSet::from_iter(paths))
     }
 
     /// Returns the result of a lint whose scope has no code that the student wrote. The verdict is
@@ -233,6 +239,14 @@ impl Linter<'_> {
 }
 
 impl Linted {
+    fn unchecked(lint: &Lint, unchecked: &Unchecked) -> Self {
+        Self {
+            detail: unchecked.detail.clone(),
+            resource: unchecked.resource,
+            ..Self::new(lint, unchecked.verdict)
+        }
+    }
+
     fn new(lint: &Lint, verdict: Verdict) -> Self {
         Self {
             id: lint.check_id(),
@@ -246,9 +260,16 @@ impl Linted {
 
 /// Returns the result of a lint that has `findings`.
 fn fail(lint: &Lint, mut findings: Vec<LintFinding>) -> Linted {
-    // A module may be part of several crates, and a macro is reported for each call.
-    findings.sort();
-    findings.dedup();
+    // A module may be part of several crates, and a macro is reported for each call. Only findings
+    // in the copy have advice.
+    let key = |it: &LintFinding| {
+        let range = (it.line, it.column, it.end_line, it.end_column);
+        (it.file.clone(), range, it.rule.clone(), it.message.clone())
+    };
+    findings.sort_by_cached_key(|it| (key(it), it.help.is_empty()));
+    findings.dedup_by(|later, earlier| {
+        later == earlier || (later.help.is_empty() && key(later) == key(earlier))
+    });
 
     let mut linted = Linted::new(lint, Verdict::Failed);
     if findings.len() > MAX_FINDINGS {
@@ -257,34 +278,4 @@ fn fail(lint: &Lint, mut findings: Vec<LintFinding>) -> Linted {
         linted.resource = Some(Resource::Output);
     }
     Linted { findings, ..linted }
-}
-
-/// Returns the result of a lint whose tool, such as clippy or rustfmt, could not check the code.
-/// `failure` says how the tool ended. The tool has failed repeatedly although the control passed,
-/// so the host is not at fault.
-fn unchecked(lint: &Lint, failure: &Outcome) -> Linted {
-    let (verdict, resource) = match failure.termination {
-        Termination::TimedOut(_) => (Verdict::TimedOut, None),
-        Termination::Exhausted(resource) => (Verdict::Exhausted, Some(resource)),
-        // The code compiles, so this may be a fault of the tool.
-        _ => (Verdict::Inconclusive, None),
-    };
-
-    let mut detail = format!(
-        "the code could not be checked: the tool {}",
-        failure.termination
-    );
-
-    // Quote the first error that has an error code, such as `E0308`.
-    let messages = diagnostics::read(&failure.stderr);
-    let is_coded_error = |message: &&Message| message.is_error() && !message.code.is_empty();
-    if let Some(error) = messages.iter().find(is_coded_error) {
-        detail += &format!(": {}", plain(&error.text, MAX_QUOTED_CHARS));
-    }
-
-    Linted {
-        detail,
-        resource,
-        ..Linted::new(lint, verdict)
-    }
 }

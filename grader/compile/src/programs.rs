@@ -15,7 +15,9 @@ use super::interface;
 use super::partial::Losses;
 use super::prebuilt;
 use super::reference::{self, is_reference};
-use super::rustc::{BuildError, Builder, Crates, Emit, Executable, NotCompiled, Program};
+use super::rustc::{
+    BuildError, Builder, Compilation, Crates, Emit, Executable, NotCompiled, Program, Purpose,
+};
 use super::scaffold::{self, Parts};
 use super::suite::{self, Tests};
 use crate::rustc::is_test_data;
@@ -47,6 +49,17 @@ pub struct Programs {
     pub findings: Vec<Finding>,
     /// The paths of the Rust files that the student wrote, as panics name them.
     pub own_files: Arc<BTreeSet<String>>,
+    /// The compiler calls that have built the student's code, for the lints.
+    pub compilations: Compilations,
+}
+
+/// The compiler calls that have built a submission. Empty if the exercise has no lints.
+#[derive(Debug, Clone, Default)]
+pub struct Compilations {
+    /// The calls, of which the library's is the first.
+    pub(crate) calls: Vec<Compilation>,
+    /// The directories with the crates that the calls import.
+    workdirs: Vec<Arc<Workdir>>,
 }
 
 /// Whether backtraces have line numbers.
@@ -146,7 +159,7 @@ fn build_all(
 
     // The build above has set `bench` if its runner can measure the budgets.
     if programs.bench.is_none() && needs(context, scope, CheckKind::Budget) {
-        let bench = build_bench(context, admitted)?;
+        let bench = build_bench(context, admitted, &mut programs.compilations)?;
         programs.bench = Some(bench.map_err(bench_error));
     }
     Ok(Ok(programs))
@@ -321,6 +334,9 @@ pub(super) fn build_checks(
         None => Some(runners.build(Parts::Driver)?),
     };
 
+    let mut compilations = Compilations::default();
+    compilations.add(&crates.compilations, workdir);
+
     // Build the test programs. Cases need none, since they run a program among `crates`.
     let mut tests = None;
     if needs_tests(context, scope) {
@@ -329,6 +345,9 @@ pub(super) fn build_checks(
             Err(BuildError::Refused(findings)) => return Ok(Err(RunResults::Refused { findings })),
             Err(error) => return Err(error),
         };
+        let built = programs.values().flatten();
+        compilations.add(built.flat_map(|program| &program.compilation), workdir);
+
         tests = Some(Arc::new(Tests {
             programs,
             crates,
@@ -343,7 +362,22 @@ pub(super) fn build_checks(
         bench: bench.map(Ok),
         findings,
         own_files: own_files(admitted),
+        compilations,
     }))
+}
+
+impl Compilations {
+    /// Adds `calls`, which were made in `workdir`.
+    fn add<'c>(
+        &mut self,
+        calls: impl IntoIterator<Item = &'c Compilation>,
+        workdir: &Arc<Workdir>,
+    ) {
+        for call in calls {
+            self.calls.push(call.clone());
+            self.workdirs.push(Arc::clone(workdir));
+        }
+    }
 }
 
 /// Returns the paths of the submission's Rust files, except those that the course's tests replace.
@@ -414,9 +448,11 @@ impl Runners<'_> {
 /// for example because it was compiled with debug assertions.
 ///
 /// The inner error is the result of a submission that is refused or does not compile in this build.
+/// The calls of the compiler are added to `compilations`.
 fn build_bench(
     context: &Context,
     admitted: &Admitted,
+    compilations: &mut Compilations,
 ) -> Result<Built<Arc<Executable>>, PrepareError> {
     let workdir = Arc::new(context.build_dir()?);
     // If the submission is the reference, reuse the baseline. That is the prebuilt bench of the
@@ -433,10 +469,14 @@ fn build_bench(
         is_measured: true,
         ..context.builder(&workdir)
     };
-    let (crates, findings) = match builder.crates(admitted, Emit::Code)? {
+    let (mut crates, findings) = match builder.crates(admitted, Emit::Code)? {
         Ok(built) => built,
         Err(rejected) => return Ok(Err(rejected)),
     };
+    for compilation in &mut crates.compilations {
+        compilation.purpose = Purpose::Budgets;
+    }
+    compilations.add(&crates.compilations, &workdir);
 
     let runners = Runners {
         context,

@@ -23,6 +23,7 @@ use moulinette_submission::cfg::Cfg;
 use moulinette_submission::student_manifest::StudentManifest;
 
 mod causes;
+mod compilation;
 mod doctests;
 mod error;
 mod error_places;
@@ -44,11 +45,13 @@ mod test_program;
 mod unit_tests;
 mod work_tests;
 
+pub use compilation::Compilation;
+pub(crate) use compilation::Purpose;
 pub use error::{BuildError, NotCompiled};
 pub use integration_test::TestRejected;
 pub use known_tests::{KnownTest, build_known_tests, known_tests, known_tests_digest};
 pub use library::{Compiled, Emit};
-pub(crate) use lint_tools::{CRATE, Checked, ClippyOptions};
+pub(crate) use lint_tools::{CRATE, ClippyOptions};
 pub use program::{Executable, Program};
 pub use self_test::{SelfTestError, self_test};
 pub(crate) use test_program::is_test_data;

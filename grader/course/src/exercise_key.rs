@@ -7,7 +7,7 @@ use moulinette_model::ids::ExerciseId;
 const KEY_DIGITS: usize = 16;
 
 /// The endings of the files in `exercises/ID/` that no judge is built from.
-const UNUSED_FILES: [&str; 3] = [".md", "/mutants.toml", "/tests.lock"];
+const UNUSED_FILES: [&str; 4] = [".md", "/mutants.toml", "/starters.lock", "/tests.lock"];
 
 /// The settings of exercise.toml that the exercise's digest leaves out. No verdict depends on these
 /// settings, except on `lint`, which the catalog adds to the cache key of the results.

@@ -51,6 +51,7 @@ pub mod module_tree;
 mod parts;
 mod path_crates;
 pub mod portable_manifest;
+pub mod published_starters;
 pub mod skeleton;
 pub mod source_edit;
 pub mod suite;

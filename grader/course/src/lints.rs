@@ -1,12 +1,13 @@
 //! The lints of an exercise, and the course's settings for the tools that run them.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use serde::Deserialize;
 use toml::{Table, Value};
 
-use crate::Course;
 use crate::diagnostic::{Diagnostic, Location};
+use crate::{Course, config};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
@@ -28,6 +29,69 @@ pub const DISALLOWING_LINTS: [&str; 3] = [
     "disallowed_types",
     "disallowed_macros",
 ];
+
+/// The table `[[lint]]` that declares one lint of an exercise, for problems that only the tools can
+/// find.
+pub struct Setting {
+    id: String,
+    /// The label and the text of exercise.toml, then those of course.toml.
+    files: [(String, String); 2],
+}
+
+impl Setting {
+    /// Returns the table of `lint`, which is a lint of `exercise`.
+    pub fn new(course: &Course, exercise: &ExerciseId, lint: &Lint) -> Self {
+        let own = format!("exercises/{exercise}/exercise.toml");
+        let read = |path: &str| {
+            (
+                course.label(path),
+                course.text(path).unwrap_or_default().into(),
+            )
+        };
+        Self {
+            id: lint.id.clone(),
+            files: [read(&own), read("rubrics/course.toml")],
+        }
+    }
+
+    /// Returns a problem at `key` of the table, such as `forbid.0`.
+    pub fn problem(&self, key: &str, message: &str, remedy: &str) -> Diagnostic {
+        let located = self.files.iter().find_map(|(label, text)| {
+            config::report_in_lint((label, text), &self.id, key, (message, remedy))
+        });
+        located.unwrap_or_else(|| Diagnostic::about(&self.files[0].0, message, remedy))
+    }
+}
+
+/// Returns a problem at these `bytes` of the settings file of `tool` for the exercise `id`.
+pub fn problem_in_settings(
+    course: &Course,
+    id: &ExerciseId,
+    tool: Tool,
+    bytes: Option<Range<usize>>,
+    message: String,
+) -> Diagnostic {
+    let path = settings_path(course, id, tool).unwrap_or_default();
+    Diagnostic {
+        file: course.label(&path),
+        location: bytes.map(|bytes| Location::of(&settings(course, id, tool), bytes)),
+        message,
+        remedy: "correct or remove the setting".to_owned(),
+    }
+}
+
+/// Returns the path among `forbidden` whose use a message of clippy reports. `code` is the
+/// message's lint, with the prefix `clippy::`, and `text` is its first line.
+///
+/// Returns `None` for any other message, including one about a path that only the course's
+/// `clippy.toml` disallows.
+pub fn disallowed_path<'p>(code: &str, text: &str, forbidden: &'p [String]) -> Option<&'p str> {
+    if !DISALLOWING_LINTS.contains(&code.strip_prefix("clippy::")?) {
+        return None;
+    }
+    let mut paths = forbidden.iter().map(String::as_str);
+    paths.find(|path| text.contains(&format!("`{path}`")))
+}
 
 /// Returns all lints of an exercise: the course-wide lints `of_course`, followed by the exercise's
 /// `own` lints. A lint of the exercise replaces a course-wide lint with the same ID.

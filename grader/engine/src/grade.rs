@@ -138,7 +138,7 @@ impl Grader {
 
         // 4. Run: public checks, hidden checks and budgets, and beside them the lints.
         let checks = build.run_checks(scope, &self.options);
-        let lints = lints::run(&build.context, admitted.clone(), scope);
+        let lints = lints::run(&build.context, admitted.clone(), &build.programs, scope);
         let (mut results, mut lints) = tokio::try_join!(biased; checks, lints)?;
 
         // Lints earn points only if the other checks show that the submission does more than the

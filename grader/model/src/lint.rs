@@ -41,6 +41,9 @@ pub struct Lint {
     /// Whether students may switch the lint off, as with `#[allow]` or `#[rustfmt::skip]`.
     #[serde(default)]
     pub may_suppress: bool,
+    /// Whether findings in the starter's code count too, for an exercise that asks to rewrite it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub include_starter: bool,
 }
 
 /// An optional component of the toolchain that lints need.
@@ -125,6 +128,9 @@ impl Lint {
         }
         if !self.functions.is_empty() {
             sentences.push(msg!("lint-rule-functions", names = quote(&self.functions)));
+        }
+        if self.include_starter {
+            sentences.push(msg!("lint-rule-starter"));
         }
         if self.may_suppress {
             sentences.push(msg!("lint-rule-suppress"));

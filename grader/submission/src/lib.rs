@@ -20,7 +20,7 @@
 //! - `completion` adds the starter's files to an upload that has only some.
 //! - [`rewrite`] edits the copy that the compiler sees, and [`suppressions`] those for clippy and
 //!   rustfmt.
-//! - [`outline`] finds the functions, statements and loops that lints refer to.
+//! - [`outline`] finds the functions and statements that lints compare with the starter's.
 
 pub mod archive;
 pub mod cfg;

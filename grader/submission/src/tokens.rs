@@ -5,6 +5,8 @@ use std::thread;
 
 use proc_macro2::{Delimiter, Ident, Spacing, Span, TokenStream, TokenTree, token_stream};
 
+use crate::sources::words;
+
 /// Runs `work`, which may call [`Tokens::read`], on a new thread. proc-macro2 keeps every text that
 /// it has tokenised until the thread ends, so a long-lived thread would leak memory.
 pub fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
@@ -19,6 +21,22 @@ pub fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
             Err(panic) => std::panic::resume_unwind(panic),
         }
     })
+}
+
+/// Returns whether one of the `wanted` words occurs in the code `text`, outside comments and
+/// literals. If the compiler may split the text into other tokens, comments and literals count too.
+pub fn has_any_word(text: &str, wanted: &[&str]) -> bool {
+    if !words(text).any(|word| wanted.contains(&word)) {
+        return false;
+    }
+
+    let may_have_shebang = text.matches("#!").count() > text.matches("#![").count();
+    may_have_shebang
+        || with_lexer(|| {
+            let tokens = Tokens::read(text);
+            let mut found = (0..tokens.len()).filter_map(|at| tokens.word(at));
+            tokens.is_empty() || found.any(|word| wanted.contains(&word))
+        })
 }
 
 /// One token.
@@ -235,14 +253,6 @@ impl Tokens {
             Kind::Word { name, raw: false } => Some(name),
             _ => None,
         }
-    }
-
-    /// Returns the identifiers and keywords among the tokens at `indices`.
-    pub(crate) fn words(
-        &self,
-        indices: impl Iterator<Item = usize>,
-    ) -> impl Iterator<Item = String> {
-        indices.filter_map(|at| self.word(at).map(str::to_owned))
     }
 
     /// Returns whether a token is this punctuation character.

@@ -10,8 +10,10 @@ use crate::support::{cache, scratch};
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::lint::Tool;
 
+mod builds;
 mod hiding;
 mod hosts;
+mod starters;
 
 const LINTS: &str = "
 [[lint]]
@@ -282,7 +284,7 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
 }";
     let macros = "macro_rules! define { ($name:ident, $first:block) => {
     pub fn $name(values: &[u8]) -> Option<u8> { $first inner(); values.iter().copied().min() }
-    pub fn other() { LOOP } //
+    pub fn other() { LOOP }
 } }
 fn inner() { LOOP } //
 pub fn unrelated() { LOOP }
@@ -364,11 +366,15 @@ fn names_of_nothing_are_errors_of_the_course() {
     );
     course.write("student/lists", &[("src/lib.rs", SOLUTION)]);
 
-    let outcome = course.run("grade student");
+    let outcome = course.run("grade student").expect(3);
+    let checked = course.run("rubric check").expect(3);
 
+    assert!(outcome.stdout.is_empty(), "{outcome:?}");
     assert!(
-        outcome.code != 0 && outcome.stdout.is_empty(),
-        "{outcome:?}"
+        checked
+            .stderr
+            .contains("exercises/lists/exercise.toml:7:38"),
+        "{checked:?}"
     );
     for text in [
         "`slice::sorte` names no",
@@ -378,8 +384,9 @@ fn names_of_nothing_are_errors_of_the_course() {
         "did you mean `unwrap_used`?",
         "the group `cargo`",
         "did you mean `smallest`?",
-        "clippy rejects `course/clippy.toml`",
-        "rustfmt rejects `course/rustfmt.toml`",
+        "exercises/lists/exercise.toml:6:31",
+        "course/clippy.toml:1:1",
+        "rustfmt rejects its settings",
     ] {
         assert!(
             outcome.stderr.contains(text),

@@ -9,6 +9,7 @@ use crate::statement;
 use moulinette_compile::units;
 use moulinette_course::catalog::Package;
 use moulinette_course::portable_manifest::PortableManifest;
+use moulinette_course::published_starters;
 use moulinette_course::{Course, lints, translation};
 use moulinette_model::language::Language;
 use moulinette_model::lint::Tool;
@@ -53,6 +54,12 @@ pub(super) fn write_exercise(
     for tool in Tool::needed_by(package.lints()) {
         let path = format!("{folder}/{}", tool.settings_file());
         out.write_course_file(&path, lints::settings(course, id, tool))?;
+    }
+
+    if package.lints().next().is_some()
+        && let Some(text) = published_starters::for_handout(course, id)
+    {
+        out.write_course_file(&published_starters::path(id), text)?;
     }
 
     let original = statement::render(course, package, languages[0]);

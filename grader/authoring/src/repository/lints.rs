@@ -76,8 +76,9 @@ pub(super) fn configure(course: &Course, package: &Package, files: &mut Files) {
     }
 }
 
-/// Makes `levels` the table `[lints.clippy]` of a `manifest`, and keeps the manifest's comments.
-fn set_clippy_levels(manifest: &mut Vec<u8>, levels: Table) {
+/// Makes `levels` the table `[lints.clippy]` of a `manifest`, and keeps the manifest's comments and
+/// the lints that the manifest allows.
+fn set_clippy_levels(manifest: &mut Vec<u8>, mut levels: Table) {
     let Ok(mut document) = String::from_utf8_lossy(manifest).parse::<DocumentMut>() else {
         return;
     };
@@ -87,6 +88,14 @@ fn set_clippy_levels(manifest: &mut Vec<u8>, levels: Table) {
     implicit.set_implicit(true);
     let lints_item = document.entry("lints").or_insert(Item::Table(implicit));
     if let Some(lints_table) = lints_item.as_table_like_mut() {
+        // The starter's allowances stay in force, and win over the course's groups.
+        let old = lints_table.get("clippy").and_then(Item::as_table_like);
+        for (name, entry) in old.iter().flat_map(|table| table.iter()) {
+            let level = entry.get("level").unwrap_or(entry);
+            if level.as_str() == Some("allow") {
+                levels.insert(name, entry.clone());
+            }
+        }
         lints_table.insert("clippy", levels.into());
     }
     *manifest = document.to_string().into_bytes();

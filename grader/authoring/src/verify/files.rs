@@ -38,6 +38,7 @@ const OPTIONAL: &[&str] = &[
     "rustfmt.toml",
     "shims.rs",
     "spec.rs",
+    "starters.lock",
     "tests.lock",
 ];
 

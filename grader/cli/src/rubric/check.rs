@@ -40,6 +40,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let settings = course.text(path).unwrap_or_default();
     let known: Vec<String> = rules.exercises.iter().map(ToString::to_string).collect();
     config::check_assignments(&course.label(path), &settings, &known).map_err(Invalid)?;
+    check_lints(&course, &catalog, common)?;
 
     // Warn of settings that are valid, but probably unintended: checks worth no points, overridden
     // due dates, hidden results without a due date to wait for, dropped marks of unequal weight,
@@ -71,6 +72,30 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let count = report::count(catalog.packages.len(), "rubric");
     lines.push(format!("course.toml and {count} are valid"));
     Ok(report::sanitize(&lines.join("\n")))
+}
+
+/// Asks clippy and the compiler whether the names in the lints of `catalog` exist. Only warns if
+/// this host cannot tell.
+fn check_lints(course: &Course, catalog: &Catalog, common: &Common) -> Result<(), CliError> {
+    let mut packages = Vec::from_iter(catalog.packages.values());
+    packages.retain(|package| package.lints().next().is_some());
+    if packages.is_empty() {
+        return Ok(());
+    }
+
+    let grader = session::default_grader(course.clone(), common)?;
+    for package in packages {
+        if let Some(reason) = grader.unsupported(package) {
+            let id = &package.exercise.id;
+            output::warn(
+                &format!("the lints of {id} were not checked: {reason}"),
+                common,
+            );
+        } else {
+            session::run_interruptible(&grader, grader.check_lints(package))??;
+        }
+    }
+    Ok(())
 }
 
 /// Returns three lists of rubric files for the report of the command `rubric check`: the files read

@@ -89,6 +89,8 @@ struct RawSpan<E> {
 #[derive(Deserialize)]
 struct RawExpansion {
     span: Box<RawSpan<RawExpansion>>,
+    #[serde(default)]
+    macro_decl_name: String,
 }
 
 /// A placeholder for the chain of macro calls that produced a span. Deserializing it skips the
@@ -117,13 +119,17 @@ impl Expansion for RawExpansion {
     fn call_sites(self) -> Vec<CallSite> {
         let mut calls = Vec::new();
         let mut next = Some(self);
-        while let Some(RawExpansion { span }) = next
+        while let Some(RawExpansion {
+            span,
+            macro_decl_name,
+        }) = next
             && calls.len() < MAX_SPANS
         {
             calls.push(CallSite {
                 file: plain(&span.file_name, MAX_TEXT),
                 bytes: span.bytes(),
                 line: span.line_start,
+                is_function_like: macro_decl_name.ends_with('!'),
             });
             next = span.expansion;
         }

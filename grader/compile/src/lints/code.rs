@@ -1,48 +1,72 @@
 //! The files of a submission, and which parts of them the student wrote.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::files::outline_files;
+use super::builds::text_of;
 use super::starter::Starter;
-use crate::context::Context;
+use super::text::Text;
 use moulinette_model::lint::LintFinding;
 use moulinette_model::message::Message;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::outline::{FragmentKind, Outline};
-use moulinette_submission::policy::Admitted;
+use moulinette_submission::sources::Sources;
 
 /// The source files of a submission, together with the starter that they are compared with.
-pub(super) struct Code {
-    /// The files that may be code, by path. Some of these files may not be part of any crate.
-    pub(super) files: BTreeMap<String, File>,
+pub(super) struct Code<'a> {
+    /// The Rust files, and the other files that were compiled as code, by path.
+    pub(super) files: BTreeMap<&'a str, File<'a>>,
+    /// The paths of the `files` that are part of a crate.
+    pub(super) compiled: BTreeSet<&'a str>,
     pub(super) starter: Starter,
 }
 
 /// One file of a submission.
-pub(super) struct File {
-    pub(super) text: String,
+pub(super) struct File<'a> {
+    pub(super) text: Text<'a>,
     pub(super) outline: Outline,
-    /// For each fragment of the outline, whether the starter supplied it. A fragment is a small
-    /// piece of code, such as a statement or a signature.
-    is_supplied: Vec<bool>,
-    /// The offset at which each line starts.
-    line_starts: Vec<usize>,
+    /// The indices of the outline's fragments that the starter did not supply. A fragment is a
+    /// small piece of code, such as a statement or a signature.
+    own_fragments: Vec<usize>,
 }
 
-impl Code {
-    /// Reads the files of a submission, and finds the parts that the starter supplied. Code that
-    /// `cfg` disables is ignored.
-    pub(super) fn read(context: &Context, admitted: &Admitted, cfg: &Cfg) -> Self {
-        let starter = Starter::read(context, cfg);
-
+impl<'a> Code<'a> {
+    /// Reads the Rust files of `sources` and the files in `compiled`, and finds the parts that the
+    /// `starter` supplied. `cfg` has the options of the library's build.
+    pub(super) fn read(
+        sources: &'a Sources,
+        mut compiled: BTreeSet<&'a str>,
+        starter: Starter,
+        cfg: &Cfg,
+    ) -> Self {
         // If the starter has a statement once, only one copy in the submission counts as supplied.
+        // An unused copy of a file must not use it up.
         let mut unmatched = starter.counts.clone();
+        let all_paths = sources.files.keys().map(String::as_str);
+        let unused = all_paths.filter(|path| !compiled.contains(path));
+
         let mut files = BTreeMap::new();
-        for (path, (text, outline)) in outline_files(admitted.sources(), cfg) {
-            files.insert(path.to_owned(), File::new(text, outline, &mut unmatched));
+        for path in compiled.iter().copied().chain(unused) {
+            if let Some(text) = text_of(sources, path) {
+                files.insert(path, File::new(text, cfg, &mut unmatched));
+            }
         }
-        Self { files, starter }
+
+        compiled.retain(|path| files.contains_key(path));
+        Self {
+            files,
+            compiled,
+            starter,
+        }
+    }
+
+    /// Returns whether the student has removed code from every version of the starter.
+    pub(super) fn lacks_part_of_starter(&self) -> bool {
+        let fragments = self.files.values().flat_map(|it| &it.outline.fragments);
+        let keys = BTreeSet::from_iter(fragments.map(|fragment| &fragment.key));
+
+        let mut versions = self.starter.keys_by_version.iter();
+        versions.all(|version| version.iter().any(|key| !keys.contains(key)))
     }
 
     /// Returns a finding without a suggestion at these `bytes` of the file `path`. `rule` names the
@@ -55,7 +79,7 @@ impl Code {
         message: Message,
     ) -> LintFinding {
         let file = self.files.get(path);
-        let position = |offset| file.map_or((1, 1), |file| file.position(offset));
+        let position = |offset| file.map_or((1, 1), |file| file.text.position(offset));
         let (line, column) = position(bytes.start);
         let (end_line, end_column) = position(bytes.end);
 
@@ -73,44 +97,44 @@ impl Code {
     }
 }
 
-impl File {
+impl<'a> File<'a> {
     /// Creates a file, and determines which of its fragments are copies of the starter's code.
     ///
     /// `unmatched` counts, by comparison key, the starter's fragments that have no copy in the
     /// submission yet. Each copy in this file lowers the count of its key by one.
-    fn new(text: &str, outline: Outline, unmatched: &mut BTreeMap<String, usize>) -> Self {
-        let mut is_supplied = Vec::new();
-        for fragment in &outline.fragments {
+    fn new(text: &'a str, cfg: &Cfg, unmatched: &mut BTreeMap<String, usize>) -> Self {
+        let outline = Outline::read(text, cfg);
+
+        let mut own_fragments = Vec::new();
+        for (index, fragment) in outline.fragments.iter().enumerate() {
             match unmatched.get_mut(&fragment.key) {
-                Some(count) if *count > 0 => {
-                    *count -= 1;
-                    is_supplied.push(true);
-                }
-                _ => is_supplied.push(false),
+                Some(count) if *count > 0 => *count -= 1,
+                _ => own_fragments.push(index),
             }
         }
-
-        let mut line_starts = vec![0];
-        line_starts.extend(text.match_indices('\n').map(|(offset, _)| offset + 1));
         Self {
-            text: text.to_owned(),
+            text: Text::new(text),
             outline,
-            is_supplied,
-            line_starts,
+            own_fragments,
         }
     }
 
     /// Returns whether the starter supplied all the code at `bytes`.
     pub(super) fn is_supplied(&self, bytes: &Range<usize>) -> bool {
-        let supplied = &self.is_supplied[self.fragments_at(bytes)];
-        !supplied.is_empty() && !supplied.contains(&false)
+        let indices = self.fragments_at(bytes);
+        let own = &self.own_fragments;
+        let next_own = own.get(own.partition_point(|index| *index < indices.start));
+        !indices.is_empty() && next_own.is_none_or(|index| *index >= indices.end)
     }
 
-    /// Returns whether `bytes` start with a signature that the starter supplied.
-    pub(super) fn has_supplied_signature(&self, bytes: &Range<usize>) -> bool {
-        self.fragments_at(bytes).next().is_some_and(|first| {
-            self.outline.fragments[first].kind == FragmentKind::Signature && self.is_supplied[first]
-        })
+    /// Returns whether the starter supplied the code at `bytes`, or the signature that they start
+    /// with.
+    pub(super) fn is_prescribed(&self, bytes: &Range<usize>) -> bool {
+        let has_supplied_signature = self.fragments_at(bytes).next().is_some_and(|first| {
+            let is_signature = self.outline.fragments[first].kind == FragmentKind::Signature;
+            is_signature && self.own_fragments.binary_search(&first).is_err()
+        });
+        has_supplied_signature || self.is_supplied(bytes)
     }
 
     /// Returns the indices of the fragments that overlap `bytes`.
@@ -119,23 +143,5 @@ impl File {
         let first = fragments.partition_point(|fragment| fragment.bytes.end <= bytes.start);
         let end = fragments.partition_point(|fragment| fragment.bytes.start < bytes.end);
         first..end.max(first)
-    }
-
-    /// Returns the line and the column of the byte at `offset`. Both count from 1.
-    pub(super) fn position(&self, offset: usize) -> (u32, u32) {
-        let offset = self.text.floor_char_boundary(offset);
-        let line = self.line_starts.partition_point(|start| *start <= offset);
-        let line_start = self.line_starts[line - 1];
-        let column = self.text[line_start..offset].chars().count() + 1;
-        (line as u32, column as u32)
-    }
-
-    /// Returns the byte range of the line `number`, without its line break. Lines count from 1. For
-    /// a line beyond the end of the file, the range is empty.
-    pub(super) fn line(&self, number: usize) -> Range<usize> {
-        let length = self.text.len();
-        let start = self.line_starts.get(number.saturating_sub(1));
-        let end = self.line_starts.get(number.max(1)).map(|next| next - 1);
-        start.copied().unwrap_or(length)..end.unwrap_or(length)
     }
 }

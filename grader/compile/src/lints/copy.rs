@@ -1,54 +1,140 @@
-//! Writes the copy of a submission that the compiler and clippy get.
+//! Runs clippy on a copy of the submission in which only some attributes are in force.
+//!
+//! The graded builds have no `#[allow]` at all. In the copy, those of the starter can stay. Every
+//! token keeps its byte offset, so the places of findings need no conversion.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::Linter;
-use crate::rustc::{BuildError, CRATE, write};
+use super::builds::Place;
+use super::stop::Stop;
+use crate::diagnostics::{self, Message};
+use crate::rustc::{BuildError, CRATE, ClippyOptions, write};
+use moulinette_course::lints::{self, DISALLOWING_LINTS};
+use moulinette_model::lint::Tool;
 use moulinette_submission::suppressions;
 
-/// The code of a submission with its suppressions, such as `#[allow]`, disabled. Every token keeps
-/// its byte offset, so the places of findings need no conversion.
-#[derive(Default)]
-pub(super) struct SourceCopy {
-    /// The text of each file, by path.
-    pub(super) texts: BTreeMap<String, String>,
-    /// The byte ranges of the attributes that were disabled, by path.
-    pub(super) disabled: BTreeMap<String, Vec<Range<usize>>>,
-    /// Whether the copy may still have suppressions that could not be disabled.
-    pub(super) has_suppressions: bool,
+/// The attributes, such as `#[allow]`, that are in force in a copy.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Attributes {
+    None,
+    OfStarter,
+    /// The student's attributes and `[lints.clippy]` apply too.
+    All,
 }
 
-impl Linter<'_> {
-    /// Returns the copy of the submission for clippy. If the student `may_suppress` findings, all
-    /// attributes such as `#[allow]` stay in force. Otherwise, only the starter's attributes stay
-    /// in force.
-    pub(super) fn prepare_copy(&self, may_suppress: bool) -> SourceCopy {
-        let mut files = self.code.files.values();
-        let has_macros = !may_suppress && files.any(|file| suppressions::has_macros(&file.text));
+/// The result of running clippy on a copy.
+pub(super) struct Report<'a> {
+    pub(super) messages: Vec<Message>,
+    /// The byte ranges of the attributes that were disabled, by path and in ascending order.
+    disabled: BTreeMap<&'a str, Vec<Range<usize>>>,
+}
 
-        let mut copy = SourceCopy::default();
-        for (path, file) in &self.code.files {
-            let is_permitted = |bytes: &Range<usize>| may_suppress || file.is_supplied(bytes);
-            let rewritten = suppressions::for_clippy(&file.text, has_macros, &is_permitted);
+/// The facts about a copy that was written.
+#[derive(Default)]
+pub(super) struct Written<'a> {
+    disabled: BTreeMap<&'a str, Vec<Range<usize>>>,
+    /// Whether the copy may still have suppressions that could not be disabled.
+    has_suppressions: bool,
+}
 
-            copy.texts.insert(path.clone(), rewritten.text);
-            copy.disabled.insert(path.clone(), rewritten.attributes);
-            copy.has_suppressions |= rewritten.may_suppress && !may_suppress;
-        }
-        copy
+impl<'a> Linter<'a> {
+    /// Returns clippy's messages about a copy with these `attributes`. One run serves all lints.
+    pub(super) fn check_copy(&self, attributes: Attributes) -> Result<&Report<'a>, Stop> {
+        self.reports[attributes as usize].get(|| {
+            let written = self.write_copy(attributes)?;
+            let may_suppress = attributes == Attributes::All;
+            let names = self.names()?;
+
+            let mut enabled = BTreeSet::new();
+            for lint in self
+                .lints
+                .iter()
+                .filter(|it| it.may_suppress == may_suppress)
+            {
+                enabled.extend(self.selected_by(lint)?);
+            }
+            let forbidden = self.forbidden_paths();
+            if !forbidden.is_empty() {
+                enabled.extend(DISALLOWING_LINTS.map(str::to_owned));
+            }
+            if may_suppress {
+                enabled = &enabled - &names.allowed_by(self.admitted.manifest());
+            }
+
+            // `force-warn` overrides the suppressions that the copy could not disable. It is the
+            // last resort, since it also overrides the `#[allow]` in macros of other crates.
+            let level = if written.has_suppressions {
+                "force-warn"
+            } else {
+                "warn"
+            };
+            let flags = enabled.iter().map(|it| format!("--{level}=clippy::{it}"));
+            let options = ClippyOptions {
+                settings: lints::disallow(&self.settings(Tool::Clippy), &forbidden),
+                flags: flags.collect(),
+                rust_version: Some(self.code.starter.rust_version()),
+            };
+
+            let checked = self.builder.check_crates(self.admitted, &options)?;
+            if let Some(failure) = &checked.failure {
+                return Err(Stop::of_tool(failure));
+            }
+            Ok(Report {
+                messages: checked.messages,
+                disabled: written.disabled,
+            })
+        })
     }
 
-    /// Writes a copy of the submission into the working directory: its data files, and `texts` in
-    /// place of its code.
-    pub(super) fn write_files(&self, texts: &BTreeMap<String, String>) -> Result<(), BuildError> {
+    /// Writes a copy of the submission with these `attributes` into the working directory.
+    pub(super) fn write_copy(&self, attributes: Attributes) -> Result<Written<'a>, BuildError> {
         let root = self.builder.directory.join(CRATE);
         for (path, bytes) in &self.admitted.sources().assets {
             write(&root.join(path), bytes)?;
         }
-        for (path, text) in texts {
-            write(&root.join(path), text)?;
+
+        let may_suppress = attributes == Attributes::All;
+        let mut texts = self.code.files.values().map(|file| file.text.contents);
+        let has_macros = !may_suppress && texts.any(suppressions::has_macros);
+
+        let mut written = Written::default();
+        for (path, file) in &self.code.files {
+            let is_permitted = |bytes: &Range<usize>| match attributes {
+                Attributes::None => false,
+                Attributes::OfStarter => file.is_supplied(bytes),
+                Attributes::All => true,
+            };
+            let rewritten = suppressions::for_clippy(file.text.contents, has_macros, &is_permitted);
+
+            write(&root.join(path), &rewritten.text)?;
+            written.disabled.insert(path, rewritten.attributes);
+            written.has_suppressions |= rewritten.may_suppress && !may_suppress;
         }
-        Ok(())
+        Ok(written)
+    }
+
+    /// Returns the place of these `bytes` of the copy's file that the compiler calls `name`, or
+    /// `None` if the file is not the student's.
+    pub(super) fn locate_in_copy(&self, name: &str, bytes: &Range<usize>) -> Option<Place<'a>> {
+        let path = diagnostics::own_file(name, &self.builder.directory.join(CRATE))?;
+        let (path, file) = self.code.files.get_key_value(path.as_str())?;
+        Some(Place {
+            path,
+            bytes: bytes.clone(),
+            is_exact: true,
+            text: file.text.contents.get(bytes.clone()).unwrap_or_default(),
+        })
+    }
+}
+
+impl Report<'_> {
+    /// Returns whether `place` starts in an attribute that the grader has edited.
+    pub(super) fn is_edited(&self, place: &Place<'_>) -> bool {
+        let attributes = &self.disabled[place.path];
+        let index = attributes.partition_point(|bytes| bytes.end <= place.bytes.start);
+        let next = attributes.get(index);
+        next.is_some_and(|bytes| bytes.contains(&place.bytes.start))
     }
 }

@@ -1,287 +1,135 @@
-//! Finds the *helpers* of the functions that a lint is limited to: the code that the student has
-//! added, and that those functions may use. The functions and their helpers are the *covered* code.
+//! Finds the code that a lint with the setting `functions` applies to: those functions, and their
+//! *helpers*. A helper is code that the student has added, and that the functions can use.
 //!
-//! The compiler reports the [calls](super::calls) of plain functions. It does not report the calls
-//! of a trait's methods, and macros are not expanded. Such code counts as a helper unless the
-//! covered code clearly cannot reach it.
+//! Without the helpers, a student could get around the lint by moving a call into a new function.
 
-use std::collections::BTreeSet;
-use std::ops::Range;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::calls::Call;
-use super::code::File;
+use super::code::Code;
+use super::dump::{Item, Kind, last_segment};
+use super::graph::{Graph, Limits, parent};
+use moulinette_model::lint::Lint;
+use moulinette_submission::outline::Definition;
 
-use super::starter::Starter;
-use moulinette_submission::outline::{Definition, Invocation, TypeDeclaration};
+/// Returns the items of `graph` that `lint` applies to.
+pub(super) fn find(lint: &Lint, graph: &Graph<'_>, code: &Code<'_>) -> Vec<usize> {
+    let of_starter = items_of_starter(graph, code);
+    let mut named = BTreeSet::new();
+    for name in &lint.functions {
+        named.extend(find_named(name, graph, code, &of_starter));
+    }
 
-/// The length of the longest chain of uses that is followed from the functions that a lint applies
-/// to. In such a chain, a function uses code or a type that the student added, which uses further
-/// code, and so on.
-const MAX_DEPTH: usize = 64;
+    let is_exempt = |index: usize| {
+        let is_given = of_starter.contains(&index) && !lint.include_starter;
+        !named.contains(&index) && (is_given || drops_starter_type(&graph.items[index], code))
+    };
+    let limits = Limits {
+        skips_body: &is_exempt,
+        needs_formatting: true,
+    };
+    let mut covered = graph.reach(Vec::from_iter(named.iter().copied()), &limits);
 
-/// The words that show that code formats values. Code without these words calls an `impl` of
-/// `Display` or `Debug` only when it panics.
-const FORMATTING: [&str; 12] = [
-    "fmt",
-    "to_string",
-    "format",
-    "format_args",
-    "write",
-    "writeln",
-    "print",
-    "println",
-    "eprint",
-    "eprintln",
-    "dbg",
-    "catch_unwind",
-];
-
-/// The code that a lint with the setting `functions` applies to: the named functions, and the code
-/// that the student has added and that these functions may use.
-#[derive(Default)]
-pub(super) struct Covered {
-    /// The paths of the definitions that the lint applies to, such as `Stack::push`.
-    paths: BTreeSet<String>,
-    /// Whether a covered definition has an `include!`. Included code lies outside all definitions,
-    /// so the lint then applies to all code outside definitions.
-    has_included_code: bool,
+    covered.retain(|index| {
+        let has_code = matches!(graph.items[*index].kind, Kind::Code | Kind::Alias);
+        has_code && !is_exempt(*index)
+    });
+    covered.into_iter().collect()
 }
 
-/// The names that a submission declares, and the names that can be reached from the code which a
-/// lint applies to (the *covered* code).
-#[derive(Default)]
-struct Reach<'a> {
-    /// The words in the code that the lint applies to, and in the declarations of the types that
-    /// this code names. A method's name has no leading dot here.
-    words: BTreeSet<&'a str>,
-    /// The traits that the student has added.
-    own_traits: BTreeSet<&'a str>,
-    /// The names of structs, enums and unions.
-    types: BTreeSet<&'a str>,
-    /// The names of aliases and macros, which may stand for any type.
-    aliases: BTreeSet<&'a str>,
+/// Returns the items that a caller may get by `name`, an element of the setting `functions`.
+/// `of_starter` are the items that the starter has too.
+fn find_named(
+    name: &str,
+    graph: &Graph<'_>,
+    code: &Code<'_>,
+    of_starter: &BTreeSet<usize>,
+) -> Vec<usize> {
+    let (owner, function) = name.split_once("::").unwrap_or(("", name));
+    let owners = graph.types_named(owner);
+
+    // For each `impl`, whether its header names the owner, and whether it names another type.
+    let mut headers = BTreeMap::new();
+    for item in graph.items.iter().filter(|item| item.kind == Kind::Impl) {
+        let paths = || item.signature.iter().map(String::as_str);
+        let has_owner = paths().any(|path| owners.contains(path) || last_segment(path) == owner);
+        let mut types = paths().flat_map(|path| graph.find(path));
+        let has_type = types.any(|index| graph.items[*index].kind == Kind::Type);
+        headers.insert(item.path.as_str(), (has_owner, has_type));
+    }
+    let header_of = |item: &Item<'_>| headers.get(parent(&item.path)).copied();
+
+    // With `Deref`, the methods of any other type may stand in for those of the owner.
+    let may_forward = graph.items.iter().any(|item| {
+        let is_deref = item.implements.is_some() && item.name == "deref";
+        is_deref && header_of(item).is_some_and(|(has_owner, _)| has_owner)
+    });
+
+    let mut found = Vec::new();
+    for (index, item) in graph.items.iter().enumerate() {
+        if item.name != function {
+            continue;
+        }
+
+        let (has_owner, has_type) = header_of(item).unwrap_or_default();
+        let is_member = header_of(item).is_some() || is_in_trait(item, graph);
+        let may_stand_in = is_member && (may_forward || !has_type) && !of_starter.contains(&index);
+        let is_written_so = definition_of(item, code).is_some_and(|it| it.is_named(name));
+        if owner.is_empty() || has_owner || may_stand_in || is_written_so {
+            found.push(index);
+        }
+    }
+
+    // An import gives the name to the item that it imports.
+    let mut imported = Vec::new();
+    for item in found.iter().map(|index| &graph.items[*index]) {
+        if item.kind == Kind::Import {
+            imported.extend(item.signature.iter().flat_map(|path| graph.find(path)));
+        }
+    }
+    [found, imported].concat()
 }
 
-impl Covered {
-    /// Finds the code that a lint applies to if the lint is limited to the named `functions`. This
-    /// *covered* code consists of these functions and their *helpers*: each definition (function,
-    /// macro, constant or alias) that the student has added and that the functions may use,
-    /// directly or indirectly. `calls` are the uses of added functions that the compiler has
-    /// reported.
-    ///
-    /// Without the helpers, a student could get around the lint by moving a call into a new
-    /// function.
-    pub(super) fn find(
-        functions: &[String],
-        files: &[&File],
-        starter: &Starter,
-        calls: &[Call<'_>],
-    ) -> Self {
-        // Start with the named functions. Every other definition that the student has added is a
-        // candidate for being a helper.
-        let mut newly_covered = Vec::new();
-        let mut candidates = Vec::new();
-        for definition in files.iter().flat_map(|file| &file.outline.definitions) {
-            if functions.iter().any(|name| is_named(definition, name)) {
-                newly_covered.push(definition);
-            } else if !starter.declares(&definition.path()) {
-                candidates.push(definition);
-            }
-        }
-
-        // A macro call that the student wrote outside any definition (an *invocation*) is always
-        // covered, since a macro may define any function, even one of `functions`.
-        //
-        // `reach` collects the words that occur in the covered code. These words show which other
-        // definitions the code may use.
-        let mut reach = Reach::new(files, starter);
-        let mut has_invocations = false;
-        for invocation in files.iter().flat_map(|file| own_invocations(file, starter)) {
-            reach.add(&invocation.mentions);
-            has_invocations = true;
-        }
-
-        // Each round covers the candidates that the code covered so far may use.
-        let mut types = Vec::from_iter(files.iter().flat_map(|file| &file.outline.types));
-        let mut covered = Self::default();
-        for _ in 0..MAX_DEPTH {
-            for definition in &newly_covered {
-                covered.paths.insert(definition.path());
-                covered.has_included_code |= definition.mentions.contains("include");
-                reach.add(&definition.mentions);
-
-                // A method can reach its `owner`, the type or trait that it belongs to, through
-                // `self`.
-                reach.words.extend(definition.owner.as_deref());
-            }
-
-            // A type that the covered code names adds the words of its declaration, such as the
-            // types of its fields.
-            let has_new_types = reach.add_named_types(&mut types);
-
-            let called = covered.callees(calls, has_invocations);
-            let is_used = |candidate: &mut &Definition| match candidate.body {
-                // An `impl` applies everywhere, even if nothing uses the item around it.
-                _ if candidate.has_impl => true,
-                // Only a function outside traits has a `body` here. The compiler has reported every
-                // use of such a function.
-                Some(_) => called.contains(&candidate.path()),
-                // For trait methods, macros, constants and aliases, guess from the words in
-                // `reach`.
-                None => reach.may_use(candidate, starter),
-            };
-
-            newly_covered = candidates.extract_if(.., is_used).collect();
-            if newly_covered.is_empty() && !has_new_types {
-                break;
-            }
-        }
-        covered
-    }
-
-    /// Returns the paths of the functions that the covered code uses, according to `calls`. The
-    /// covered code is the code that the lint is known to apply to so far.
-    ///
-    /// `has_invocations` says whether the student has added macro calls outside all definitions.
-    /// Each use outside all definitions then counts too.
-    fn callees(&self, calls: &[Call<'_>], has_invocations: bool) -> BTreeSet<String> {
-        let mut paths = BTreeSet::new();
-        for call in calls {
-            let may_be_in_macro = call.caller.is_none() && has_invocations;
-            if self.has_definition(call.caller) || may_be_in_macro {
-                paths.insert(call.callee.path());
-            }
-        }
-        paths
-    }
-
-    /// Returns whether the lint applies to these `bytes` of `file`. That is so if the bytes are in
-    /// one of:
-    ///
-    /// - a function that the lint's setting `functions` names;
-    /// - code that the student has added and that such a function uses;
-    /// - a macro call that the student has added outside all definitions.
-    pub(super) fn contains(&self, file: &File, bytes: &Range<usize>, starter: &Starter) -> bool {
-        let definition = file.outline.definition_at(bytes);
-        if self.has_definition(definition) {
-            return true;
-        }
-
-        let invocation = file.outline.invocation_at(bytes);
-        definition.is_none()
-            && invocation.is_some_and(|invocation| is_own(invocation, file, starter))
-    }
-
-    /// Returns whether the lint applies to `definition`. `None` stands for the code outside all
-    /// definitions.
-    fn has_definition(&self, definition: Option<&Definition>) -> bool {
-        match definition {
-            Some(definition) => self.paths.contains(&definition.path()),
-            None => self.has_included_code,
-        }
-    }
+fn is_in_trait(item: &Item<'_>, graph: &Graph<'_>) -> bool {
+    let mut parents = graph.find(parent(&item.path)).iter();
+    parents.any(|index| graph.items[*index].kind == Kind::Trait)
 }
 
-impl<'a> Reach<'a> {
-    fn new(files: &[&'a File], starter: &Starter) -> Self {
-        let mut reach = Self::default();
-        for outline in files.iter().map(|file| &file.outline) {
-            let traits = outline.traits.iter().filter(|name| !starter.declares(name));
-            reach.own_traits.extend(traits.map(String::as_str));
-            reach
-                .types
-                .extend(outline.types.iter().map(|declared| &*declared.name));
-
-            for definition in &outline.definitions {
-                if definition.owner.is_none() && definition.body.is_none() {
-                    reach.aliases.insert(&definition.name);
-                }
-            }
-        }
-        reach
-    }
-
-    fn add(&mut self, mentions: &'a BTreeSet<String>) {
-        let words = mentions.iter().map(|word| word.trim_start_matches('.'));
-        self.words.extend(words);
-    }
-
-    /// Takes from `types` each type that the code reached so far mentions, by the type's name or by
-    /// one of its variants. The words in the type's declaration then count as reached too. Returns
-    /// whether any type was taken.
-    fn add_named_types(&mut self, types: &mut Vec<&'a TypeDeclaration>) -> bool {
-        let is_named = |declared: &mut &TypeDeclaration| {
-            let mut names = declared.variants.iter().chain([&declared.name]);
-            names.any(|name| self.words.contains(name.as_str()))
-        };
-        let named: Vec<_> = types.extract_if(.., is_named).collect();
-
-        for declared in &named {
-            self.add(&declared.mentions);
-        }
-        !named.is_empty()
-    }
-
-    /// Returns whether the code that a lint applies to may use `helper`. `helper` is a trait
-    /// method, macro, constant or alias that the student has added, so the compiler does not report
-    /// its uses.
-    fn may_use(&self, helper: &Definition, starter: &Starter) -> bool {
-        let has_name = self.words.contains(helper.name.as_str());
-        match (helper.trait_name.as_deref(), &helper.owner) {
-            // Macros, aliases and the methods of the student's own traits are used by name.
-            (None, _) => has_name,
-            (Some(name), _) if self.own_traits.contains(name) => has_name,
-            // The `drop` of a starter's type is exempt. In a linked list it often needs a loop, which
-            // would otherwise count against every method.
-            (Some("Drop"), Some(owner)) if starter.has_type(owner) => false,
-            (Some("Display" | "Debug"), _) if !self.may_format() => false,
-            // Operators and the standard library call methods without their names.
-            _ => self.may_have_type_of(helper),
+/// Returns the items that the starter has too. If the submission has more items of one name than
+/// the starter, none of them counts, since any of them may be the student's.
+fn items_of_starter(graph: &Graph<'_>, code: &Code<'_>) -> BTreeSet<usize> {
+    // Several builds have the same item, so the items of a name are grouped by their place.
+    let mut by_name: BTreeMap<String, BTreeMap<_, Vec<usize>>> = BTreeMap::new();
+    for (index, item) in graph.items.iter().enumerate() {
+        if let Some(definition) = definition_of(item, code)
+            && let Some(place) = &item.place
+        {
+            let by_place = by_name.entry(definition.path()).or_default();
+            let key = (place.path, definition.bytes.start);
+            by_place.entry(key).or_default().push(index);
         }
     }
 
-    fn may_format(&self) -> bool {
-        FORMATTING.iter().any(|word| self.words.contains(word))
-    }
-
-    /// Returns whether the code that a lint applies to may have a value of the type that `method`
-    /// is implemented for.
-    ///
-    /// The answer is `false` only if the header of the `impl` names types of the submission, and
-    /// that code reaches none of these types.
-    fn may_have_type_of(&self, method: &Definition) -> bool {
-        let mut has_other_type = false;
-        for word in method.header.iter().map(String::as_str) {
-            let is_type = self.types.contains(word);
-            if self.aliases.contains(word) || (is_type && self.words.contains(word)) {
-                return true;
-            }
-            has_other_type |= is_type;
-        }
-        !has_other_type
-    }
+    by_name.retain(|name, by_place| by_place.len() <= code.starter.count_definitions(name));
+    let groups = by_name.into_values().flat_map(BTreeMap::into_values);
+    groups.flatten().collect()
 }
 
-/// Returns whether `name`, an element of a lint's setting `functions`, names `definition`. A name
-/// has the form `push`, `Stack::push` or `Iterator::next`.
-pub(super) fn is_named(definition: &Definition, name: &str) -> bool {
-    let of_trait = definition.trait_name.as_ref();
-    definition.name == name
-        || definition.path() == name
-        || of_trait.is_some_and(|owner| format!("{owner}::{}", definition.name) == name)
+/// Returns whether `item` is the method `drop` of a type that the starter has. In a linked list
+/// that method often needs a loop, which would otherwise count against every other method.
+fn drops_starter_type(item: &Item<'_>, code: &Code<'_>) -> bool {
+    let trait_item = item.implements.as_deref().unwrap_or_default();
+    let owner = definition_of(item, code).and_then(|it| it.owner.as_deref());
+    trait_item.ends_with("]::ops::drop::Drop::drop")
+        && owner.is_some_and(|name| code.starter.has_type(name))
 }
 
-/// Returns the macro calls outside definitions that the student has added to `file`.
-fn own_invocations<'f>(
-    file: &'f File,
-    starter: &'f Starter,
-) -> impl Iterator<Item = &'f Invocation> {
-    let invocations = file.outline.invocations.iter();
-    invocations.filter(move |invocation| is_own(invocation, file, starter))
-}
+/// Returns the definition in the submitted text that `item` was compiled from. There is none if a
+/// macro has put the item together, or if the item is inside a function.
+fn definition_of<'c>(item: &Item<'_>, code: &'c Code<'_>) -> Option<&'c Definition> {
+    let place = item.place.as_ref()?;
+    let outline = &code.files.get(place.path)?.outline;
+    let definition = outline.definition_at(&place.bytes)?;
 
-/// Returns whether the student wrote the macro call `invocation`, which is assumed if the starter
-/// lacks the call's text.
-fn is_own(invocation: &Invocation, file: &File, starter: &Starter) -> bool {
-    !starter.has_text(&file.text[invocation.bytes.clone()])
+    let is_same = definition.name == item.name && definition.bytes.end == place.bytes.end;
+    is_same.then_some(definition)
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use moulinette_course::lints::clippy_name;
 use moulinette_model::lint::Lint;
+use moulinette_submission::student_manifest::StudentManifest;
 
 /// Maps the name of each group of clippy to the group's lints, and the name of each lint to itself.
 /// Names lack the prefix `clippy::`.
@@ -41,14 +42,28 @@ impl Names {
     /// Returns the names of clippy's lints that the exercise's `lint` selects: its `clippy` list
     /// without its `except` list, with groups expanded.
     pub(super) fn selected_by(&self, lint: &Lint) -> BTreeSet<String> {
-        let mut selected = BTreeSet::new();
-        for name in &lint.clippy {
-            selected.extend(self.expand(name).iter().cloned());
+        let listed = self.expand_all(lint.clippy.iter().map(String::as_str));
+        &listed - &self.expand_all(lint.except.iter().map(String::as_str))
+    }
+
+    /// Returns the lints of all `names`, each of which is a lint or a group.
+    pub(super) fn expand_all<'n>(&self, names: impl Iterator<Item = &'n str>) -> BTreeSet<String> {
+        names.flat_map(|name| self.expand(name)).cloned().collect()
+    }
+
+    /// Returns the lints that the table `[lints.clippy]` of `manifest` sets to `allow`.
+    pub(super) fn allowed_by(&self, manifest: &StudentManifest) -> BTreeSet<String> {
+        let mut allowed = BTreeSet::new();
+        for (name, is_allowed) in manifest.clippy_lints() {
+            for lint in self.expand(name) {
+                if is_allowed {
+                    allowed.insert(lint.clone());
+                } else {
+                    allowed.remove(lint);
+                }
+            }
         }
-        for excepted in lint.except.iter().flat_map(|name| self.expand(name)) {
-            selected.remove(excepted);
-        }
-        selected
+        allowed
     }
 
     /// Returns the names of all lints and groups.

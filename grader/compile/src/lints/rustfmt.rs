@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use sandbox::{Outcome, Termination};
+use sandbox::Termination;
 
 use super::code::File;
 use super::scope::Scope;
-use super::{Linter, MAX_QUOTED_CHARS, suggestion};
+use super::stop::{MAX_QUOTED_CHARS, Stop};
+use super::{Linter, suggestion};
 use crate::rustc::{BuildError, CRATE, write};
 use moulinette_model::lint::{Lint, LintFinding, Tool};
 use moulinette_model::locale::msg;
@@ -32,20 +33,18 @@ struct Change<'a> {
     lines: Vec<&'a str>,
 }
 
-impl Linter<'_> {
-    /// Runs `rustfmt --check` on the submission, and returns the findings of `lint`. The inner
-    /// error is the outcome of a rustfmt that has failed. `scope` is the code that the lint applies
-    /// to, and `compiled` has the paths of the files that the compiler read.
+impl<'a> Linter<'a> {
+    /// Runs `rustfmt --check` on the submission, and returns the findings of `lint`. `scope` is the
+    /// code that the lint applies to.
     pub(super) fn run_rustfmt(
         &self,
         lint: &Lint,
-        scope: &Scope<'_>,
-        compiled: &BTreeSet<String>,
-    ) -> Result<Result<Vec<LintFinding>, Outcome>, BuildError> {
+        scope: &Scope<'a>,
+    ) -> Result<Vec<LintFinding>, Stop> {
         // Check the modules that `cargo fmt` would see, which include those of tests. Also check
         // the files that only the compiler finds, because a macro adds them.
         let modules = self.module_files();
-        let paths = self.write_for_rustfmt(lint, &(&modules | compiled))?;
+        let paths = self.write_for_rustfmt(lint, &modules)?;
 
         let settings = self.settings(Tool::Rustfmt);
         let outcome = self
@@ -65,7 +64,7 @@ impl Linter<'_> {
             termination => termination.success(),
         };
         if !is_explained {
-            return Ok(Err(outcome));
+            return Err(Stop::of_tool(&outcome));
         }
 
         // Each hunk of the diff that changes the student's own lines in `scope` is one finding.
@@ -78,28 +77,28 @@ impl Linter<'_> {
         for error in errors.iter().filter(|error| modules.contains(error.path)) {
             findings.extend(self.unformattable(error, scope));
         }
-        Ok(Ok(findings))
+        Ok(findings)
     }
 
-    /// Writes the submission's code files whose paths are in `wanted` into the working directory,
-    /// and returns their paths. The student's `rustfmt::skip` attributes are disabled, unless
-    /// `lint` allows them.
+    /// Writes the compiled files and the files of `modules` into the working directory, and returns
+    /// their paths. The student's `rustfmt::skip` attributes are disabled, unless `lint` allows
+    /// them.
     fn write_for_rustfmt(
         &self,
         lint: &Lint,
-        wanted: &BTreeSet<String>,
+        modules: &BTreeSet<String>,
     ) -> Result<BTreeSet<String>, BuildError> {
         let root = self.builder.directory.join(CRATE);
         let mut paths = BTreeSet::new();
         for (path, file) in &self.code.files {
-            if !wanted.contains(path) {
+            if !modules.contains(*path) && !self.code.compiled.contains(path) {
                 continue;
             }
 
             let is_permitted = |bytes: &Range<usize>| lint.may_suppress || file.is_supplied(bytes);
-            let text = suppressions::for_rustfmt(&file.text, &is_permitted);
+            let text = suppressions::for_rustfmt(file.text.contents, &is_permitted);
             write(&root.join(path), text)?;
-            paths.insert(path.clone());
+            paths.insert((*path).to_owned());
         }
         Ok(paths)
     }
@@ -120,11 +119,12 @@ impl Linter<'_> {
 
     /// Returns one finding for the changes that `hunk`, a section of rustfmt's diff, makes to the
     /// student's own lines in `scope`. Returns `None` if the hunk changes no such line.
-    fn unformatted(&self, hunk: &Hunk<'_>, scope: &Scope<'_>) -> Option<LintFinding> {
-        let file = self.code.files.get(hunk.path)?;
+    fn unformatted(&self, hunk: &Hunk<'_>, scope: &Scope<'a>) -> Option<LintFinding> {
+        let (path, file) = self.code.files.get_key_value(hunk.path)?;
         let mut changes = Vec::from_iter(&hunk.changes);
         changes.retain(|change| {
-            scope.contains(file, &change.bytes(file)) && !self.is_of_starter(change, file)
+            let is_free = !scope.includes_starter && self.is_of_starter(change, file);
+            scope.contains(path, &change.bytes(file)) && !is_free
         });
         let bytes = changes.first()?.bytes(file).start..changes.last()?.bytes(file).end;
 
@@ -150,7 +150,7 @@ impl Linter<'_> {
     /// Returns whether `change`, a run of `-` and `+` lines in rustfmt's diff of `file`, only
     /// reformats lines that the starter has with the same layout. The student is not to blame for
     /// such lines.
-    fn is_of_starter(&self, change: &Change<'_>, file: &File) -> bool {
+    fn is_of_starter(&self, change: &Change<'_>, file: &File<'_>) -> bool {
         let starter = &self.code.starter;
 
         // Look for the removed lines in the starter, ignoring lines without letters or digits. If
@@ -173,16 +173,17 @@ impl Linter<'_> {
 
         // The change has only blank lines and brackets. Every starter has such lines, so compare
         // the whole passage, with the line before and the line after it.
-        let before = file.line(change.removed.start.saturating_sub(1));
-        let after = file.line(change.removed.end);
-        let passage = &file.text[before.start..after.end];
+        let before = file.text.line(change.removed.start.saturating_sub(1));
+        let after = file.text.line(change.removed.end);
+        let passage = &file.text.contents[before.start..after.end];
         if !starter.has_text(passage) {
             return false;
         }
 
         // The student is still to blame for removing the line break at the end of the file, if the
         // starter has a line break after the passage.
-        let lacks_last_line_break = after.end == file.text.len() && !file.text.ends_with('\n');
+        let lacks_last_line_break =
+            after.end == file.text.contents.len() && !file.text.contents.ends_with('\n');
         let has_removed_line_break =
             lacks_last_line_break && starter.has_text(&format!("{passage}\n"));
         !has_removed_line_break
@@ -190,10 +191,14 @@ impl Linter<'_> {
 
     /// Returns the finding for an `error` of rustfmt, unless the error is outside `scope` or in a
     /// line that the starter supplied.
-    fn unformattable(&self, error: &FormatError<'_>, scope: &Scope<'_>) -> Option<LintFinding> {
-        let file = self.code.files.get(error.path)?;
-        let bytes = file.line(error.line);
-        if !scope.contains(file, &bytes) || self.code.starter.has_line(&file.text[bytes.clone()]) {
+    fn unformattable(&self, error: &FormatError<'_>, scope: &Scope<'a>) -> Option<LintFinding> {
+        let (path, file) = self.code.files.get_key_value(error.path)?;
+        let bytes = file.text.line(error.line);
+        let is_supplied = self
+            .code
+            .starter
+            .has_line(&file.text.contents[bytes.clone()]);
+        if !scope.contains(path, &bytes) || (is_supplied && !scope.includes_starter) {
             return None;
         }
 
@@ -211,9 +216,9 @@ impl Linter<'_> {
 impl Change<'_> {
     /// Returns the byte range in `file` of the lines that the change removes. If the change only
     /// adds lines, returns the range of the line before them.
-    fn bytes(&self, file: &File) -> Range<usize> {
+    fn bytes(&self, file: &File<'_>) -> Range<usize> {
         let last = self.removed.end.saturating_sub(1);
-        file.line(self.removed.start.min(last)).start..file.line(last).end
+        file.text.line(self.removed.start.min(last)).start..file.text.line(last).end
     }
 }
 

@@ -1,98 +1,87 @@
 //! The code that a lint applies to: all that is compiled, or some functions and their helpers.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::calls::Call;
-use super::code::{Code, File};
-use super::helpers::Covered;
-use moulinette_model::lint::{Lint, LintFinding};
-use moulinette_model::locale::msg;
-use moulinette_submission::outline::OtherBuild;
+use super::code::Code;
+use super::dump::{Item, is_generated};
+
+/// The submitted code that some items were compiled from.
+#[derive(Default)]
+pub(super) struct Extent<'a> {
+    /// The bytes of the items by file, sorted and without overlaps.
+    ranges: BTreeMap<&'a str, Vec<Range<usize>>>,
+    /// The file and the offset at which each part of the items starts.
+    pub(super) starts: BTreeSet<(&'a str, usize)>,
+}
 
 /// The code that one lint applies to.
 pub(super) struct Scope<'a> {
-    code: &'a Code,
-    /// The compiled files, by path.
-    files: Vec<(&'a str, &'a File)>,
-    /// The functions that the lint is limited to, with the added code that they use. `None` if the
-    /// lint applies to all compiled code.
-    covered: Option<Covered>,
+    /// The functions that the lint is limited to, with their helpers. `None` if the lint applies to
+    /// all compiled code.
+    pub(super) covered: Option<Extent<'a>>,
+    /// Whether the starter's code counts like the student's.
+    pub(super) includes_starter: bool,
+}
+
+impl<'a> Extent<'a> {
+    pub(super) fn of<'i>(items: impl Iterator<Item = &'i Item<'a>>) -> Self
+    where
+        'a: 'i,
+    {
+        let mut extent = Self::default();
+        let mut places = Vec::new();
+        for item in items {
+            // The parts of a derived `impl` point to the fields of its type.
+            if !item.place.as_ref().is_some_and(is_generated) {
+                extent.starts.extend(&item.starts);
+                places.extend(&item.place);
+            }
+        }
+
+        places.sort_by_key(|place| place.bytes.start);
+        for place in places {
+            let ranges = extent.ranges.entry(place.path).or_default();
+            match ranges.last_mut() {
+                Some(last) if place.bytes.start <= last.end => {
+                    last.end = last.end.max(place.bytes.end);
+                }
+                _ => ranges.push(place.bytes.clone()),
+            }
+        }
+        extent
+    }
+
+    /// Returns whether these `bytes` of the file `path` end in one of the items, or hold a part of
+    /// one.
+    pub(super) fn contains(&self, path: &'a str, bytes: &Range<usize>) -> bool {
+        let ranges = self.ranges.get(path).map_or(&[][..], Vec::as_slice);
+        let index = ranges.partition_point(|range| range.end < bytes.end);
+        let ends_inside = ranges.get(index).is_some_and(|it| it.start < bytes.end);
+        ends_inside || self.has_start_in(path, bytes)
+    }
+
+    /// Returns whether a part of the items starts in these `bytes` of the file `path`.
+    pub(super) fn has_start_in(&self, path: &'a str, bytes: &Range<usize>) -> bool {
+        let mut starts = self.starts.range((path, bytes.start)..(path, bytes.end));
+        starts.next().is_some()
+    }
 }
 
 impl<'a> Scope<'a> {
-    /// Returns the code that `lint` applies to. `compiled` has the paths of the files that the
-    /// compiler read. `calls` are the uses of the functions that the student has added, and matter
-    /// only if the lint is limited to some `functions`.
-    pub(super) fn of(
-        lint: &Lint,
-        code: &'a Code,
-        compiled: &BTreeSet<String>,
-        calls: &[Call<'_>],
-    ) -> Self {
-        let mut files = Vec::new();
-        for (path, file) in &code.files {
-            if compiled.contains(path) {
-                files.push((path.as_str(), file));
-            }
-        }
-
-        let mut covered = None;
-        if !lint.functions.is_empty() {
-            let files = Vec::from_iter(files.iter().map(|(_, file)| *file));
-            covered = Some(Covered::find(&lint.functions, &files, &code.starter, calls));
-        }
-        Self {
-            code,
-            files,
-            covered,
-        }
-    }
-
-    /// Returns whether the lint applies to these `bytes` of `file`.
-    pub(super) fn contains(&self, file: &File, bytes: &Range<usize>) -> bool {
+    /// Returns whether the lint applies to these `bytes` of the file `path`.
+    pub(super) fn contains(&self, path: &'a str, bytes: &Range<usize>) -> bool {
         let covered = self.covered.as_ref();
-        covered.is_none_or(|covered| covered.contains(file, bytes, &self.code.starter))
+        covered.is_none_or(|covered| covered.contains(path, bytes))
     }
 
-    /// Returns whether the student has written any of the code that the lint applies to.
-    pub(super) fn has_work(&self) -> bool {
-        self.files.iter().any(|(_, file)| {
-            file.outline.fragments.iter().any(|fragment| {
-                self.code.starter.is_work(fragment) && self.contains(file, &fragment.bytes)
-            })
-        })
-    }
-
-    /// Returns the file and the line of the first `cfg` condition that the student has added, and
-    /// that can enable code only in `build`. The lints have not seen such code. A `cfg` counts as
-    /// added if the starter lacks its line.
-    pub(super) fn find_switch(&self, build: OtherBuild) -> Option<(&str, u32)> {
-        for (path, file) in &self.files {
-            for switch in &file.outline.switches {
-                let (line, _) = file.position(switch.bytes.start);
-                let text = &file.text[file.line(line as usize)];
-                if switch.build == build && !self.code.starter.has_line(text) {
-                    return Some((path, line));
-                }
-            }
-        }
-        None
-    }
-
-    /// Returns a finding for each loop of the student's that `lint` forbids.
-    pub(super) fn forbidden_loops(&self, lint: &Lint) -> Vec<LintFinding> {
-        let mut findings = Vec::new();
-        for (path, file) in &self.files {
-            for bytes in &file.outline.loops {
-                let keyword = &file.text[bytes.clone()];
-                let is_forbidden = lint.forbid.iter().any(|entry| entry == keyword);
-                if is_forbidden && self.contains(file, bytes) && !file.is_supplied(bytes) {
-                    let message = msg!("lint-forbidden", name = keyword);
-                    findings.push(self.code.finding(path, bytes, "forbid", message));
-                }
-            }
-        }
-        findings
+    /// Returns whether the student has written any of the `code` that the lint applies to. If the
+    /// starter's code counts, removing some of it is work too.
+    pub(super) fn has_work(&self, code: &Code<'a>) -> bool {
+        let has_new_code = code.compiled.iter().any(|path| {
+            let mut fragments = code.files[path].outline.fragments.iter();
+            fragments.any(|it| code.starter.is_work(it) && self.contains(path, &it.bytes))
+        });
+        has_new_code || (self.includes_starter && code.lacks_part_of_starter())
     }
 }

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::code::File;
+use super::text::Text;
 use moulinette_model::text::plain;
 
 /// The most lines that a suggestion shows.
@@ -14,7 +14,7 @@ const MAX_LINE_CHARS: usize = 200;
 /// Returns the lines of a diff that shows a tool's suggested `edits` of `file`. Each edit is a byte
 /// range and its replacement. The diff is shortened for display. Without edits, the diff has no
 /// lines.
-pub(super) fn of_edits(file: &File, mut edits: Vec<(Range<usize>, &str)>) -> Vec<String> {
+pub(super) fn of_edits(file: &Text<'_>, mut edits: Vec<(Range<usize>, &str)>) -> Vec<String> {
     edits.sort_by_key(|(bytes, _)| bytes.start);
     let Some(last_byte) = edits.iter().map(|(bytes, _)| bytes.end).max() else {
         return Vec::new();
@@ -29,16 +29,16 @@ pub(super) fn of_edits(file: &File, mut edits: Vec<(Range<usize>, &str)>) -> Vec
     for (bytes, replacement) in edits {
         // Skip an edit that overlaps an earlier edit, since the two are alternatives. The range is
         // then reversed, so `get` returns `None`.
-        if let Some(unchanged) = file.text.get(copied..bytes.start) {
+        if let Some(unchanged) = file.contents.get(copied..bytes.start) {
             new += unchanged;
             new += replacement;
             copied = bytes.end;
         }
     }
-    new += file.text.get(copied..old_lines.end).unwrap_or_default();
+    new += file.contents.get(copied..old_lines.end).unwrap_or_default();
 
     // Show the old lines, then the new lines. The old lines get at most half of the room.
-    let old = &file.text[old_lines];
+    let old = &file.contents[old_lines];
     let removed = old
         .lines()
         .take(MAX_LINES / 2)

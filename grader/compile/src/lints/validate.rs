@@ -3,55 +3,139 @@
 //! A misspelt name would otherwise make a lint that nobody can fail.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
+use super::builds::Place;
+use super::copy::Attributes;
 use super::names::Names;
-use super::{Linter, MAX_QUOTED_CHARS, helpers};
+use super::stop::MAX_QUOTED_CHARS;
+use super::{Linter, graded};
 use crate::diagnostics::Message;
 use crate::rustc::{BuildError, CRATE, ClippyOptions, write};
+use moulinette_course::Course;
+use moulinette_course::catalog::{Invalid, Package};
 use moulinette_course::config::suggest;
-use moulinette_course::lints::{self, DISALLOWING_LINTS};
-use moulinette_model::lint::{Lint, Tool};
+use moulinette_course::diagnostic::Diagnostic;
+use moulinette_course::lints::{self, DISALLOWING_LINTS, Setting};
+use moulinette_host::toolchain::Toolchain;
+use moulinette_model::lint::{LOOP_KEYWORDS, Lint, Tool};
 use moulinette_model::text::plain;
 
 /// A name that no crate defines. Forbidding it shows whether clippy reports unknown paths at all.
 const ABSENT_ITEM: &str = "moulinette_absent_item";
 
+/// A crate with known loops and calls, which shows whether the compiler's dumps are understood.
+const KNOWN_CRATE: &str = "pub struct S;
+impl Drop for S { fn drop(&mut self) { self.walk() } }
+impl S { fn walk(&self) { for _ in 0..1 {} while false {} loop {} } }";
+
+/// Checks that clippy has the lints and groups that the lints of `package` name. This compiles
+/// nothing.
+///
+/// # Errors
+///
+/// Returns [`BuildError::Lints`] with every problem that was found.
+pub fn validate_names(
+    course: &Course,
+    toolchain: &Toolchain,
+    package: &Package,
+) -> Result<(), BuildError> {
+    let mut problems = Vec::new();
+    for lint in package.lints().filter(|lint| !lint.clippy.is_empty()) {
+        let names = Names::parse(&toolchain.clippy_help()?);
+        let setting = Setting::new(course, &package.exercise.id, lint);
+        problems.extend(find_wrong_names(lint, &names, &setting));
+    }
+    require_none(problems)
+}
+
+fn require_none(problems: Vec<Diagnostic>) -> Result<(), BuildError> {
+    if problems.is_empty() {
+        return Ok(());
+    }
+    Err(BuildError::Lints(Invalid(problems)))
+}
+
 impl Linter<'_> {
-    /// Checks that the clippy lints, paths and functions that `lints` name exist, and that the
+    /// Checks that the clippy lints, paths and functions that the lints name exist, and that the
     /// tools accept the course's settings. A misspelt name would otherwise make a lint that nobody
     /// can fail. The submission must be the reference.
     ///
     /// # Errors
     ///
     /// Returns [`BuildError::Lints`] with every problem that was found.
-    pub(super) fn validate(&self, lints: &[Lint]) -> Result<(), BuildError> {
-        let tools = Tool::needed_by(lints);
+    pub(super) fn validate(&self) -> Result<(), BuildError> {
+        let tools = Tool::needed_by(self.lints);
         let mut problems = Vec::new();
 
         if tools.contains(&Tool::Clippy) {
             let names = Names::parse(&self.builder.toolchain.clippy_help()?);
-            for lint in lints {
-                problems.extend(validate_names(lint, &names));
+            for lint in self.lints {
+                problems.extend(find_wrong_names(lint, &names, &self.setting(lint)));
             }
             problems.extend(self.validate_clippy_settings()?);
-            problems.extend(self.validate_paths(lints)?);
+            problems.extend(self.validate_paths()?);
         }
         if tools.contains(&Tool::Rustfmt) {
             problems.extend(self.validate_rustfmt_settings()?);
         }
-        for lint in lints {
+        for lint in self.lints {
             problems.extend(self.validate_functions(lint));
+            problems.extend(self.validate_allowances(lint));
         }
 
-        if problems.is_empty() {
-            return Ok(());
-        }
-        let exercise = self.builder.exercise.clone();
-        Err(BuildError::Lints { exercise, problems })
+        require_none(problems)?;
+        self.try_dumps()
     }
 
-    /// Returns an error message if clippy rejects the course's `clippy.toml`.
-    fn validate_clippy_settings(&self) -> Result<Option<String>, BuildError> {
+    fn setting(&self, lint: &Lint) -> Setting {
+        Setting::new(&self.context.env.course, self.builder.exercise, lint)
+    }
+
+    /// Fails if the dumps of this compiler are not understood. Loops and helpers would then go
+    /// unnoticed.
+    fn try_dumps(&self) -> Result<(), BuildError> {
+        let root = self.builder.directory.join("known");
+        let compilation = self.builder.compilation_of(KNOWN_CRATE, &root)?;
+        let locate = |_: &str, _| {
+            Some(Place {
+                path: "",
+                bytes: 0..0,
+                is_exact: true,
+                text: "",
+            })
+        };
+        let items = match graded::read_items(self.builder, &compilation, &locate, true) {
+            Ok(items) => items,
+            Err(stop) => return Err(BuildError::LintTools(stop.into_unchecked()?.detail)),
+        };
+
+        let find = |name: &str| items.iter().find(|item| item.name == name);
+        let is_understood = find("drop").zip(find("walk")).is_some_and(|(drop, walk)| {
+            let keywords = BTreeSet::from_iter(walk.loops.iter().map(|(keyword, _)| *keyword));
+            let has_facts = drop.implements.is_some() && drop.place.is_some();
+            has_facts && drop.body.contains(&walk.path) && keywords.len() == LOOP_KEYWORDS.len()
+        });
+        if !is_understood {
+            return Err(BuildError::LintTools(
+                "known loops were not found".to_owned(),
+            ));
+        }
+        Ok(())
+    }
+
+    /// Returns a problem if the starter's manifest allows everything that `lint` asks for.
+    fn validate_allowances(&self, lint: &Lint) -> Option<Diagnostic> {
+        let has_lints = !lint.clippy.is_empty() && !self.names().ok()?.selected_by(lint).is_empty();
+        let is_all_allowed = has_lints && self.selected_by(lint).ok()?.is_empty();
+
+        let message = "the `[lints.clippy]` of the starter allows all these lints";
+        let remedy = "remove them there, and from the exercise's `starters.lock` if it has one";
+        is_all_allowed.then(|| self.setting(lint).problem("clippy", message, remedy))
+    }
+
+    /// Returns a problem if clippy rejects the course's `clippy.toml`.
+    fn validate_clippy_settings(&self) -> Result<Option<Diagnostic>, BuildError> {
         let options = ClippyOptions {
             settings: self.settings(Tool::Clippy),
             ..ClippyOptions::default()
@@ -62,11 +146,14 @@ impl Linter<'_> {
 
         let messages = self.builder.check_empty_crate("empty", &options)?;
         let error = messages.iter().find(|message| message.is_error());
-        Ok(error.map(|error| self.describe_invalid(Tool::Clippy, &error.text)))
+        Ok(error.map(|error| {
+            let bytes = error.spans.first().map(|span| span.bytes.clone());
+            self.describe_invalid(Tool::Clippy, &error.text, bytes)
+        }))
     }
 
-    /// Returns an error message if rustfmt rejects the course's `rustfmt.toml`.
-    fn validate_rustfmt_settings(&self) -> Result<Option<String>, BuildError> {
+    /// Returns a problem if rustfmt rejects the course's `rustfmt.toml`.
+    fn validate_rustfmt_settings(&self) -> Result<Option<Diagnostic>, BuildError> {
         let settings = self.settings(Tool::Rustfmt);
         if settings.is_empty() {
             return Ok(None);
@@ -84,49 +171,49 @@ impl Linter<'_> {
 
         let directory = self.builder.directory.display().to_string();
         let complaint = String::from_utf8_lossy(&outcome.stderr).replace(&directory, "");
-        Ok(Some(self.describe_invalid(Tool::Rustfmt, &complaint)))
+        Ok(Some(self.describe_invalid(Tool::Rustfmt, &complaint, None)))
     }
 
-    fn describe_invalid(&self, tool: Tool, reason: &str) -> String {
-        let course = &self.context.env.course;
-        let path = lints::settings_path(course, self.builder.exercise, tool).unwrap_or_default();
+    /// Returns the problem that `tool` rejects its settings file for this `reason`, at `bytes`.
+    fn describe_invalid(
+        &self,
+        tool: Tool,
+        reason: &str,
+        bytes: Option<Range<usize>>,
+    ) -> Diagnostic {
         let reason = plain(reason.trim(), MAX_QUOTED_CHARS);
-        format!(
-            "{} rejects `{}`; correct it: {reason}",
-            tool.name(),
-            course.label(&path)
-        )
+        let message = format!("{} rejects its settings: {reason}", tool.name());
+        let course = &self.context.env.course;
+        lints::problem_in_settings(course, self.builder.exercise, tool, bytes, message)
     }
 
-    /// Returns an error message for each name in the lint's setting `functions` that the reference
+    /// Returns a problem for each name in the lint's setting `functions` that the reference
     /// does not define.
-    fn validate_functions(&self, lint: &Lint) -> Vec<String> {
+    fn validate_functions(&self, lint: &Lint) -> Vec<Diagnostic> {
         let files = self.code.files.values();
-        let definitions = Vec::from_iter(files.flat_map(|file| &file.outline.definitions));
+        let mut definitions = Vec::from_iter(files.flat_map(|file| &file.outline.definitions));
+        definitions.retain(|definition| definition.is_enabled);
 
         let mut problems = Vec::new();
-        for name in &lint.functions {
-            let exists = definitions
-                .iter()
-                .any(|definition| helpers::is_named(definition, name));
-            if !exists {
+        for (index, name) in lint.functions.iter().enumerate() {
+            if !definitions.iter().any(|it| it.is_named(name)) {
                 let known = definitions.iter().map(|definition| definition.path());
-                let remedy = suggest(name, known, "correct it in `functions`");
-                let id = lint.check_id();
-                problems.push(format!(
-                    "`{id}`: the reference has no function `{name}`; {remedy}"
-                ));
+                let remedy = suggest(name, known, "write `function` or `Type::method`");
+                let id = self.builder.exercise;
+                let message = format!("the reference of {id} has no function `{name}`");
+                let key = format!("functions.{index}");
+                problems.push(self.setting(lint).problem(&key, &message, &remedy));
             }
         }
         problems
     }
 
-    /// Returns an error message for each Rust path that `lints` forbid, but that names no function,
+    /// Returns a problem for each Rust path that the lints forbid, but that names no function,
     /// type or macro.
-    fn validate_paths(&self, lints: &[Lint]) -> Result<Vec<String>, BuildError> {
+    fn validate_paths(&self) -> Result<Vec<Diagnostic>, BuildError> {
         // Clippy needs a separate run for each first segment of the paths, such as `std`.
         let mut paths_by_root: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for path in self.forbidden_paths(lints) {
+        for path in self.forbidden_paths() {
             let root = path.split("::").next().unwrap_or_default().to_owned();
             paths_by_root.entry(root).or_default().push(path);
         }
@@ -137,13 +224,15 @@ impl Linter<'_> {
         }
 
         let mut problems = Vec::new();
-        for lint in lints {
-            for path in lint.forbidden_paths() {
+        for lint in self.lints {
+            for (index, path) in lint.forbid.iter().enumerate() {
                 if unknown.contains(&lints::absolute_path(path, &self.builder.suite.crate_name)) {
-                    problems.push(format!(
-                        "`{}`: `{path}` names no function, method, type or macro; write its full path, as in `std::vec::Vec::push`, `std::iter::Iterator::sum`, `std::println` or `slice::sort`",
-                        lint.check_id()
-                    ));
+                    let id = self.builder.exercise;
+                    let message =
+                        format!("`{path}` names no function, method, type or macro in {id}");
+                    let remedy = "write its full path, as in `std::vec::Vec::push`, `std::iter::Iterator::sum`, `std::println` or `slice::sort`";
+                    let key = format!("forbid.{index}");
+                    problems.push(self.setting(lint).problem(&key, &message, remedy));
                 }
             }
         }
@@ -217,11 +306,8 @@ impl Linter<'_> {
 
         // A path into the exercise's own crate is resolved in the reference.
         if root == self.builder.suite.crate_name {
-            self.write_files(&self.prepare_copy(true).texts)?;
-            return Ok(self
-                .builder
-                .check_crates(self.admitted, Some(&options))?
-                .messages);
+            self.write_copy(Attributes::All)?;
+            return Ok(self.builder.check_crates(self.admitted, &options)?.messages);
         }
         // Clippy says nothing of a path unless a loaded crate has the name of its first segment.
         // Giving that name to the checked crate makes it report `slice::sorte` too.
@@ -229,29 +315,29 @@ impl Linter<'_> {
     }
 }
 
-/// Returns an error message for each name in the lint's settings `clippy` and `except` that cannot
-/// be used. `names` has the lints and groups of the installed clippy.
-fn validate_names(lint: &Lint, names: &Names) -> Vec<String> {
-    let id = lint.check_id();
+/// Returns a problem for each name in the lint's settings `clippy` and `except` that cannot be
+/// used. `names` has the lints and groups of the installed clippy, and `setting` locates the lint.
+fn find_wrong_names(lint: &Lint, names: &Names, setting: &Setting) -> Vec<Diagnostic> {
     let mut problems = Vec::new();
-    for name in lint.clippy.iter().chain(&lint.except) {
-        if names.expand(name).is_empty() {
-            let remedy = suggest(name, names.all(), "`clippy-driver -Whelp` lists them");
-            problems.push(format!(
-                "`{id}`: clippy has no lint or group `{name}`; {remedy}"
-            ));
+    for (key, listed) in [("clippy", &lint.clippy), ("except", &lint.except)] {
+        for (index, name) in listed.iter().enumerate() {
+            if names.expand(name).is_empty() {
+                let message = format!("clippy has no lint or group `{name}`");
+                let remedy = suggest(name, names.all(), "`clippy-driver -Whelp` lists them");
+                problems.push(setting.problem(&format!("{key}.{index}"), &message, &remedy));
+            }
         }
     }
 
     let selected = names.selected_by(lint);
     let cargo_lints = names.expand("cargo");
     if let Some(name) = cargo_lints.iter().find(|name| selected.contains(*name)) {
-        problems.push(format!(
-            "`{id}`: `{name}` needs cargo, which does not run on submissions; remove the lints of the group `cargo`"
-        ));
+        let message = format!("`{name}` needs cargo, which does not run on submissions");
+        let remedy = "remove the lints of the group `cargo`";
+        problems.push(setting.problem("clippy", &message, remedy));
     }
     if selected.is_empty() && !lint.clippy.is_empty() && problems.is_empty() {
-        problems.push(format!("`{id}`: `except` leaves no lint; shorten it"));
+        problems.push(setting.problem("except", "`except` leaves no lint", "shorten it"));
     }
     problems
 }

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use sandbox::SandboxError;
 
+use moulinette_course::catalog::Invalid;
 use moulinette_host::toolchain::ToolchainError;
 use moulinette_host::workdir::WorkdirError;
 use moulinette_model::advise;
@@ -19,6 +20,14 @@ pub enum BuildError {
     #[error("cannot write `{path}`: {source}")]
     Write {
         /// The path of the file that could not be written.
+        path: PathBuf,
+        /// The cause.
+        source: io::Error,
+    },
+    /// A file of a build could not be read.
+    #[error("cannot read a file in `{path}`: {source}")]
+    Read {
+        /// The folder of the file.
         path: PathBuf,
         /// The cause.
         source: io::Error,
@@ -65,13 +74,14 @@ pub enum BuildError {
         refusals: Vec<Finding>,
     },
     /// A lint names something that does not exist, or the settings of its tool are invalid.
-    #[error("the course is broken: the lints of {exercise} cannot run, so no mark is given\n  {}", problems.join("\n  "))]
-    Lints {
-        /// The exercise whose lints cannot run.
-        exercise: ExerciseId,
-        /// A message for each problem, with the remedy.
-        problems: Vec<String>,
-    },
+    #[error(transparent)]
+    Lints(Invalid),
+    /// Clippy or the compiler does not give lints the expected answer about known code. The variant
+    /// holds the reason.
+    #[error(
+        "lints do not work with this toolchain, so no mark is given: {0}\nuse an older release of Rust, or a newer moulinette"
+    )]
+    LintTools(String),
     /// A tool that lints need, such as clippy, does not answer.
     #[error(transparent)]
     Tool(#[from] ToolchainError),

@@ -11,7 +11,7 @@ use sandbox::{Job, Termination};
 use super::failed_call::errors;
 use super::manifest_settings::add_program_variables;
 use super::restrictions::{UNSAFE_LINTS, outside_file, unsafe_code, write_sources};
-use super::{BuildError, Builder, Crates, causes, flag, flags};
+use super::{BuildError, Builder, Compilation, Crates, Purpose, causes, flag, flags};
 use crate::diagnostics::{self, Message};
 use crate::shims;
 use moulinette_model::exercise::Module;
@@ -85,7 +85,7 @@ impl Builder<'_> {
         let mut crates = Crates::in_directory(self.directory);
         let mut findings = Vec::new();
         for &unit in &units {
-            let mut unit_findings = match self.compile_unit(admitted, unit, &crates)? {
+            let mut unit_findings = match self.compile_unit(admitted, unit, &mut crates)? {
                 Ok(unit_findings) => unit_findings,
                 Err(failure) => return Ok(failure),
             };
@@ -204,7 +204,7 @@ impl Builder<'_> {
 
     /// Compiles `unit`, the library or one program of the submission `admitted`, and returns the
     /// policy's findings and the compiler's warnings. `crates` has the submission's library if that
-    /// is already compiled.
+    /// is already compiled, and receives the record of the compiler call.
     ///
     /// The inner error is [`Compiled::Refused`] if the crate reads a file outside the submission or
     /// has forbidden unsafe code, and [`Compiled::Rejected`] if it does not compile.
@@ -212,7 +212,7 @@ impl Builder<'_> {
         &self,
         admitted: &Admitted,
         unit: Unit<'_>,
-        crates: &Crates,
+        crates: &mut Crates,
     ) -> Result<Result<Vec<Finding>, Compiled>, BuildError> {
         let Unit { entry, root, .. } = unit;
         let output = self.output(unit);
@@ -220,7 +220,8 @@ impl Builder<'_> {
 
         // If only lints that the student has allowed make the build fail, this compiles again with
         // these lints as warnings.
-        let (outcome, mut messages) = self.run_lowering_lints(job, admitted.sources(), &output)?;
+        let (outcome, mut messages) =
+            self.run_lowering_lints(job.clone(), admitted.sources(), &output)?;
 
         // Drop the warnings that the exercise tolerates.
         let allowed_lints = &admitted.exercise().allowed_lints;
@@ -241,6 +242,11 @@ impl Builder<'_> {
         }
 
         if outcome.termination == Termination::Exited(0) && output.is_file() {
+            let own_files = files_read.into_iter().map(|it| (it.clone(), it)).collect();
+            let record =
+                Compilation::record(admitted, &job, (root, entry), Purpose::Code, own_files)?;
+            crates.compilations.extend(record);
+
             findings.extend(diagnostics::findings(&messages, root));
             return Ok(Ok(findings));
         }

@@ -31,8 +31,8 @@ pub(crate) struct ClippyOptions {
     pub(crate) settings: String,
     /// The flags that enable clippy's lints, such as `--warn=clippy::len_zero`.
     pub(crate) flags: Vec<String>,
-    /// The `rust-version` that clippy should assume. May be empty.
-    pub(crate) rust_version: String,
+    /// The `rust-version` that clippy should assume, in place of the submission's. May be empty.
+    pub(crate) rust_version: Option<String>,
 }
 
 /// The result of type-checking all crates of a submission.
@@ -40,9 +40,7 @@ pub(crate) struct ClippyOptions {
 pub(crate) struct Checked {
     /// The messages about all crates.
     pub(crate) messages: Vec<Message>,
-    /// The submitted files that the compiler read.
-    pub(crate) files: BTreeSet<String>,
-    /// The outcome of the compiler call that failed, if any. The other fields are then incomplete.
+    /// The outcome of the compiler call that failed, if any. The messages are then incomplete.
     pub(crate) failure: Option<Outcome>,
 }
 
@@ -50,7 +48,6 @@ impl Checked {
     /// Adds the result for one more crate.
     fn add(&mut self, other: Self) {
         self.messages.extend(other.messages);
-        self.files.extend(other.files);
         self.failure = other.failure;
     }
 }
@@ -64,15 +61,11 @@ impl Builder<'_> {
 
     /// Type-checks the submission's library, its programs and its code in test files, which must
     /// have been written to the folder [`CRATE`], and stops at the first crate that fails. Returns
-    /// the messages and the submitted files that were read.
-    ///
-    /// With `options`, this function runs clippy. Without `options`, it runs rustc, which reports
-    /// every use of a deprecated item. The caller has then deprecated the functions whose calls it
-    /// wants to find.
+    /// the messages of clippy, which runs with `options`.
     pub(crate) fn check_crates(
         &self,
         admitted: &Admitted,
-        options: Option<&ClippyOptions>,
+        options: &ClippyOptions,
     ) -> Result<Checked, BuildError> {
         let root = self.directory.join(CRATE);
         let mut crates = Crates::default();
@@ -109,7 +102,7 @@ impl Builder<'_> {
         admitted: &Admitted,
         crates: &Crates,
         target: &Target,
-        options: Option<&ClippyOptions>,
+        options: &ClippyOptions,
     ) -> Result<Checked, BuildError> {
         let root = self.directory.join(CRATE);
         let submitted = &admitted.sources().files;
@@ -130,7 +123,12 @@ impl Builder<'_> {
 
         let (job, output) = self.work_check_job(admitted, crates, target);
         let mut checked = self.check_crate(job, &output, options)?;
-        checked.files.retain(|it| !of_course.contains(it.as_str()));
+
+        // The student's copy of one of the course's files is not compiled.
+        checked.messages.retain(|message| {
+            let mut files = message.spans.iter().map(|span| span.file.as_str());
+            message.is_error() || !files.any(|file| of_course.contains(file))
+        });
 
         // Code that compiles only with the tests can earn them, so it must not escape the lints.
         let has_errors = checked.messages.iter().any(Message::is_error);
@@ -192,9 +190,13 @@ impl Builder<'_> {
         &self,
         mut job: Job,
         output: &Path,
-        options: Option<&ClippyOptions>,
+        options: &ClippyOptions,
     ) -> Result<Checked, BuildError> {
-        self.configure_lints(&mut job, options)?;
+        // The build stage has already reported the compiler's own warnings.
+        job.args.retain(|argument| argument != flags::MISSING_DOCS);
+        job.args
+            .extend(["--cap-lints=warn", "--allow=unused"].map(OsString::from));
+        self.use_clippy(&mut job, options)?;
 
         // Findings would be lost if the messages are too many or too long to read.
         let mut outcome = self.run(&job, output)?;
@@ -205,13 +207,9 @@ impl Builder<'_> {
         // The tool may read the submission and its own settings. If it has read a file outside the
         // working directory, its messages could quote that file, and are dropped.
         let mut checked = Checked::default();
-        let Some(files) = self.files_read(&outcome, self.directory) else {
+        if self.files_read(&outcome, self.directory).is_none() {
             checked.failure = Some(Outcome::silent(Termination::Exited(1)));
             return Ok(checked);
-        };
-        for file in files {
-            let submitted = file.strip_prefix(&format!("{CRATE}/"));
-            checked.files.extend(submitted.map(str::to_owned));
         }
 
         checked.messages = diagnostics::read(&outcome.stderr);
@@ -219,25 +217,6 @@ impl Builder<'_> {
             checked.failure = Some(outcome);
         }
         Ok(checked)
-    }
-
-    /// Makes a compiler job report clippy's lints if there are `options`, and otherwise the uses of
-    /// deprecated items.
-    fn configure_lints(
-        &self,
-        job: &mut Job,
-        options: Option<&ClippyOptions>,
-    ) -> Result<(), BuildError> {
-        // The build stage has already reported the compiler's own warnings.
-        job.args.retain(|argument| argument != flags::MISSING_DOCS);
-        job.args
-            .extend(["--cap-lints=warn", "--allow=unused"].map(OsString::from));
-
-        match options {
-            Some(options) => self.use_clippy(job, options)?,
-            None => job.args.push("--force-warn=deprecated".into()),
-        }
-        Ok(())
     }
 
     /// Runs clippy on an empty crate called `name` that loads all allowed crates, and returns
@@ -275,17 +254,18 @@ impl Builder<'_> {
         if outcome.termination.success() || !failed_call::error_messages(&outcome).is_empty() {
             return Ok(diagnostics::read(&outcome.stderr));
         }
-        Err(BuildError::Lints {
-            exercise: self.exercise.clone(),
-            problems: vec![format!(
-                "clippy fails on an empty crate: {}",
-                failed_call::describe(&outcome)
-            )],
-        })
+        let failure = failed_call::describe(&outcome);
+        Err(BuildError::LintTools(format!(
+            "clippy fails on an empty crate: {failure}"
+        )))
     }
 
     /// Changes a compiler job to run clippy, with only the lints and settings in `options`.
-    fn use_clippy(&self, job: &mut Job, options: &ClippyOptions) -> Result<(), BuildError> {
+    pub(crate) fn use_clippy(
+        &self,
+        job: &mut Job,
+        options: &ClippyOptions,
+    ) -> Result<(), BuildError> {
         self.write_settings(Tool::Clippy, &options.settings)?;
         let folder = self.directory.join(SETTINGS);
 
@@ -294,11 +274,12 @@ impl Builder<'_> {
         job.args.extend(options.flags.iter().map(OsString::from));
 
         // Replace the variables by which a manifest or a cargo configuration could affect clippy.
-        job.env.retain(|(name, _)| {
-            name != RUST_VERSION && !name.as_encoded_bytes().starts_with(b"CLIPPY_")
-        });
         job.env
-            .push((RUST_VERSION.into(), (&options.rust_version).into()));
+            .retain(|(name, _)| !name.as_encoded_bytes().starts_with(b"CLIPPY_"));
+        if let Some(version) = &options.rust_version {
+            job.env.retain(|(name, _)| name != RUST_VERSION);
+            job.env.push((RUST_VERSION.into(), version.into()));
+        }
         job.env.push(("CLIPPY_CONF_DIR".into(), (&folder).into()));
         job.reads.push(folder);
         Ok(())

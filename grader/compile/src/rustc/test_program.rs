@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use sandbox::{Job, Outcome, Profile};
 
-use super::{BuildError, Builder, extern_flag, flag, write};
+use super::{BuildError, Builder, Compilation, Purpose, extern_flag, flag, write};
 use crate::partial::{Editable, Losses};
 use crate::{harness, macros};
 use moulinette_course::suite::Target;
@@ -31,6 +31,8 @@ pub struct TestProgram {
     pub(super) absent: BTreeMap<String, String>,
     /// The items that were disabled because they did not compile.
     pub lost: Losses,
+    /// The compiler call, if the exercise has lints and the program has code of the student's.
+    pub(crate) compilation: Option<Compilation>,
 }
 
 /// The compiled crates of a submission.
@@ -43,6 +45,8 @@ pub struct Crates {
     /// The path of the script that stands in for cargo. The script exists only if the exercise may
     /// start programs.
     pub cargo: PathBuf,
+    /// The compiler calls, the library's first. Empty if the exercise has no lints.
+    pub(crate) compilations: Vec<Compilation>,
 }
 
 impl TestProgram {
@@ -100,7 +104,8 @@ impl Builder<'_> {
         job.args.extend([
             format!("--edition={}", target.edition).into(),
             "--cap-lints=allow".into(),
-            flag("-o", &output),
+            flag("--emit=link=", &output),
+            flag("--out-dir=", &self.out()),
             root.join(&target.path).into(),
         ]);
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
@@ -119,12 +124,27 @@ impl Builder<'_> {
         };
         let disabled_parts = self.compile_editing(&sources, || self.run(&job, &output));
 
+        // The test has code of the student's only if the test can call a macro of the library.
+        let mut compilation = Ok(None);
+        if crates
+            .compilations
+            .iter()
+            .any(Compilation::may_export_macros)
+        {
+            let purpose = Purpose::Tests { is_secret };
+            let source = (root.as_path(), target.path.as_str());
+            compilation = Compilation::record(admitted, &job, source, purpose, BTreeMap::new());
+        }
+
         // The submission can read `root` while tests run, so the sources of secret tests are
         // removed even if the build has failed.
         self.remove_secret_sources(&root, is_secret)?;
 
         // Move the executable to a protected folder, and ask it for the list of its tests.
-        self.finish_test_program(&output, root, disabled_parts?)
+        Ok(TestProgram {
+            compilation: compilation?,
+            ..self.finish_test_program(&output, root, disabled_parts?)?
+        })
     }
 
     /// Returns the path below `folder` and the text of each of the course's Rust files in `folder`,

@@ -1,5 +1,6 @@
 //! Compiles a library or program of a submission with the course's unit tests.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -9,7 +10,7 @@ use super::failed_call::errors;
 use super::manifest_settings::add_program_variables;
 use super::restrictions::{outside_file, unsafe_code, warn_of_unsafe_code, write_sources};
 use super::test_program::is_test_data;
-use super::{BuildError, Builder, Crates, TestProgram, flag, write};
+use super::{BuildError, Builder, Compilation, Crates, Purpose, TestProgram, flag, write};
 use crate::diagnostics::{self, Message};
 use crate::partial::Editable;
 use crate::units::{self, Merge, Merged};
@@ -102,12 +103,13 @@ impl Builder<'_> {
 
         let is_from_course =
             |file: &str| merged.course.contains_key(file) || data_files.contains_key(file);
+        let files_read = RefCell::new(Vec::new());
         let compile = || {
             let outcome = self.run(&job, output)?;
-            let has_read_outside_file = self.files_read(&outcome, root).is_none();
-            if has_read_outside_file {
+            let Some(paths) = self.files_read(&outcome, root) else {
                 return Err(BuildError::Refused(vec![outside_file(entry)]));
-            }
+            };
+            files_read.replace(paths);
             self.check_submitted_part(&outcome, root, is_from_course)?;
             Ok(outcome)
         };
@@ -124,8 +126,22 @@ impl Builder<'_> {
             role: self.test_role(),
         };
         let disabled_parts = self.compile_editing(&editable, compile);
+
+        let own_paths = files_read
+            .take()
+            .into_iter()
+            .filter(|it| !is_from_course(it));
+        let own_files = own_paths.map(|path| (path.clone(), path)).collect();
+        let purpose = Purpose::Tests {
+            is_secret: subject.is_secret,
+        };
+        let compilation = Compilation::record(admitted, &job, (root, entry), purpose, own_files);
+
         self.remove_secret_sources(root, subject.is_secret)?;
-        self.finish_test_program(output, root.to_owned(), disabled_parts?)
+        Ok(TestProgram {
+            compilation: compilation?,
+            ..self.finish_test_program(output, root.to_owned(), disabled_parts?)?
+        })
     }
 
     /// Returns the course's files that are written next to the `submitted` ones: test data, and

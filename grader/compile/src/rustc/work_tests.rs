@@ -1,10 +1,13 @@
 //! Compiles an integration test in whose files students write code.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::restrictions::{outside_file, warn_of_unsafe_code, write_sources};
-use super::{BuildError, Builder, Crates, TestProgram, flag, write};
+use super::{
+    BuildError, Builder, Compilation, Crates, Purpose, TestProgram, flag, is_test_data, write,
+};
 use crate::harness;
 use crate::partial::Editable;
 use crate::units::{self, MergedWork, WorkMerge};
@@ -67,11 +70,13 @@ impl Builder<'_> {
         ]);
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
 
+        let files_read = RefCell::new(Vec::new());
         let compile = || {
             let outcome = self.run(&job, &output)?;
-            if self.files_read(&outcome, &root).is_none() {
+            let Some(paths) = self.files_read(&outcome, &root) else {
                 return Err(BuildError::Refused(vec![outside_file(&target.path)]));
-            }
+            };
+            files_read.replace(paths);
             self.check_submitted_part(&outcome, &root, |file| merged.course.contains_key(file))?;
             Ok(outcome)
         };
@@ -91,10 +96,26 @@ impl Builder<'_> {
             role: self.test_role(),
         };
         let disabled_parts = self.compile_editing(&editable, compile);
+
+        let mut own_files = BTreeMap::new();
+        for path in files_read.take() {
+            let is_submitted = merged.submitted.contains_key(&path)
+                || admitted.sources().assets.contains_key(&path);
+            let is_replaced = self.suite.files.contains_key(&path) && is_test_data(admitted, &path);
+            if is_submitted && (!is_replaced || self.suite.work_files.contains(&path)) {
+                own_files.insert(path.clone(), units::clean(&path, &alias));
+            }
+        }
+        let source = (root.as_path(), merged.entry.as_str());
+        let purpose = Purpose::Tests { is_secret };
+        let compilation = Compilation::record(admitted, &job, source, purpose, own_files);
         self.remove_secret_sources(&root, is_secret)?;
 
         match disabled_parts {
-            Ok(disabled_parts) => self.finish_test_program(&output, root, disabled_parts),
+            Ok(disabled_parts) => Ok(TestProgram {
+                compilation: compilation?,
+                ..self.finish_test_program(&output, root, disabled_parts)?
+            }),
             // The student's code could include a secret test, which a finding would then quote.
             Err(BuildError::Refused(_)) if is_secret => {
                 Err(self.checks_error("the policy refuses the code", Vec::new()))

@@ -1,6 +1,6 @@
 //! Matches the items of two versions of a test file, such as the course's and a student's.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use moulinette_course::item_path::join;
@@ -9,23 +9,34 @@ use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules::{self, Item, Module};
 use moulinette_submission::tokens::{Tokens, with_lexer};
 
+/// The most characters of a type's name that are compared.
+const MAX_NAME_CHARS: usize = 128;
+
 /// Returns whether `item` marks the place of the student's code.
 pub(super) fn is_placeholder(item: &Item) -> bool {
     PLACEHOLDER.strip_suffix("!();") == Some(&item.keyword)
 }
 
+/// Returns the paths of the `modules` that have a test function, directly or in a submodule.
+pub(super) fn find_tested_modules(modules: &[Module]) -> BTreeSet<&str> {
+    let mut paths = BTreeSet::new();
+    for module in modules {
+        let mut path = module.path.as_str();
+        let has_tests = module.items.iter().any(|item| item.is_test_function);
+        while has_tests && paths.insert(path) {
+            path = path.rsplit_once("::").map_or("", |(parent, _)| parent);
+        }
+    }
+    paths
+}
+
 /// Returns whether an `item` of `module` is a test function, or a test module that has one.
-/// `modules` are all modules of the crate.
-pub(super) fn holds_tests(item: &Item, module: &Module, modules: &[Module]) -> bool {
+/// `tested` is the result of [`find_tested_modules`] for the crate.
+pub(super) fn holds_tests(item: &Item, module: &Module, tested: &BTreeSet<&str>) -> bool {
     if item.keyword != "mod" || !item.is_test {
         return item.is_test_function;
     }
-
-    let prefix = join(&module.path, &item.name) + "::";
-    modules
-        .iter()
-        .filter(|inner| format!("{}::", inner.path).starts_with(&prefix))
-        .any(|inner| inner.items.iter().any(|item| item.is_test_function))
+    tested.contains(join(&module.path, &item.name).as_str())
 }
 
 /// Returns a text that is the same for two versions of one `item`, which is in the file `text`.
@@ -98,7 +109,9 @@ fn read_inherent_impl(tokens: &Tokens) -> Option<(String, Range<usize>)> {
             _ => {}
         }
     }
-    Some((type_name?.to_owned(), body))
+
+    // Each member repeats the name, so its length is limited.
+    Some((type_name?.chars().take(MAX_NAME_CHARS).collect(), body))
 }
 
 /// Returns the `code` of an item from its `keyword` on, without the attributes before it.

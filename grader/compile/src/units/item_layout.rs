@@ -138,15 +138,28 @@ fn imported_names(text: &str) -> Vec<ImportedName> {
             return Vec::new();
         };
 
-        (first_use + 1..tokens.len())
-            .filter_map(|at| imported_name(&tokens, at, text))
-            .collect()
+        let mut names = Vec::new();
+        // The opening brackets around the current token, the innermost last.
+        let mut enclosing = Vec::new();
+        for at in first_use + 1..tokens.len() {
+            match tokens.kind(at) {
+                Some(Kind::Open(..)) => enclosing.push(at),
+                Some(Kind::Close(_)) => drop(enclosing.pop()),
+                _ => names.extend(imported_name(&tokens, at, enclosing.last(), text)),
+            }
+        }
+        names
     })
 }
 
 /// Returns the imported name at the token index `at` of a `use` item in `text`, or `None` if that
-/// token is not the last word of a path.
-fn imported_name(tokens: &Tokens, at: usize, text: &str) -> Option<ImportedName> {
+/// token is not the last word of a path. `open` is the index of the bracket around the token.
+fn imported_name(
+    tokens: &Tokens,
+    at: usize,
+    open: Option<&usize>,
+    text: &str,
+) -> Option<ImportedName> {
     let mut name = tokens.word(at)?;
     let ends_path = matches!(
         tokens.kind(at + 1)?,
@@ -158,9 +171,7 @@ fn imported_name(tokens: &Tokens, at: usize, text: &str) -> Option<ImportedName>
 
     // `use std::io::{self, Read};` imports the name `io`.
     if name == "self" {
-        let is_enclosing = |open: &usize| tokens.group(*open).is_some_and(|(_, end)| end > at);
-        let open = (0..at).rev().find(is_enclosing)?;
-        name = tokens.word(open.checked_sub(3)?)?;
+        name = tokens.word(open?.checked_sub(3)?)?;
     }
 
     let bytes = tokens.span(at).byte_range();

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::slice;
 
-use super::counterpart::{holds_tests, identity, is_placeholder, members};
+use super::counterpart::{find_tested_modules, holds_tests, identity, is_placeholder, members};
 use super::item_layout::{anonymize_names, bound_names};
 use moulinette_course::item_path::join;
 use moulinette_course::source_edit::{Patch, patch};
@@ -110,8 +110,9 @@ impl Versions {
         }
 
         // The remaining tests are not graded, or belong to another assignment.
+        let tested = find_tested_modules(&code.modules);
         for item in unmatched {
-            if holds_tests(item, code_module, &code.modules) {
+            if holds_tests(item, code_module, &tested) {
                 patches.push((item.bytes.clone(), String::new()));
             }
         }
@@ -160,7 +161,7 @@ impl Version {
     fn is_test(&self, item: &Item, module: &Module) -> bool {
         let is_macro = item.name == "*" || item.keyword == "macro_rules";
         let makes_tests = is_macro && (item.name == "*" || self.text_of(item).contains("test]"));
-        makes_tests || holds_tests(item, module, &self.modules)
+        makes_tests || holds_tests(item, module, &find_tested_modules(&self.modules))
     }
 }
 

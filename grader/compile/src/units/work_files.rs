@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::Path;
 
-use super::counterpart::{holds_tests, identity, is_placeholder, members};
+use super::counterpart::{find_tested_modules, holds_tests, identity, is_placeholder, members};
 use super::item_layout::{anonymize_names, bound_names};
 use moulinette_course::item_path::join;
 use moulinette_course::source_edit::{Patch, blank, patch};
@@ -69,6 +69,11 @@ pub fn is_submitted_work(file: &str, alias: &str) -> bool {
     file.ends_with(&format!("_{alias}.rs"))
 }
 
+/// Returns the offset at which each of the `patches` starts.
+fn starts_of(patches: &[Patch]) -> BTreeSet<usize> {
+    patches.iter().map(|(bytes, _)| bytes.start).collect()
+}
+
 impl WorkMerge<'_> {
     /// Returns the sources to compile.
     pub(crate) fn apply(&self) -> MergedWork {
@@ -113,7 +118,8 @@ impl WorkMerge<'_> {
                 submitted.insert(file, self.code_of(own, removed) + &imports);
 
                 let mut kept = Vec::from_iter(&own.items);
-                kept.retain(|item| removed.iter().all(|(bytes, _)| *bytes != item.bytes));
+                let removed_starts = starts_of(removed);
+                kept.retain(|item| !removed_starts.contains(&item.bytes.start));
                 taken = bound_names(&kept, text);
             }
 
@@ -171,6 +177,7 @@ impl WorkMerge<'_> {
         own_modules: &'m [Module],
     ) -> BTreeMap<&'m str, Vec<Patch>> {
         let mut removals: BTreeMap<&str, Vec<Patch>> = BTreeMap::new();
+        let tested = find_tested_modules(own_modules);
         for own in own_modules {
             let mut of_course = BTreeSet::new();
             for module in course_modules.iter().filter(|it| it.path == own.path) {
@@ -183,7 +190,7 @@ impl WorkMerge<'_> {
             let text = &self.submitted[&own.file];
             let patches = removals.entry(&own.file).or_default();
             for item in &own.items {
-                let is_test = holds_tests(item, own, own_modules);
+                let is_test = holds_tests(item, own, &tested);
                 for (key, bytes) in self.parts(item, text) {
                     if is_test || of_course.contains(&key) {
                         patches.push((bytes.clone(), blank(&text[bytes])));
@@ -217,6 +224,7 @@ impl WorkMerge<'_> {
         patches.retain(|(bytes, _)| body.contains(&bytes.start));
 
         // The compiler looks for the modules of an included file beside that file.
+        let removed_starts = starts_of(removed);
         for item in &module.items {
             let Some(file) = &item.file else {
                 continue;
@@ -224,7 +232,7 @@ impl WorkMerge<'_> {
             let folder = modules::parent(&module.file);
             let name = file.strip_prefix(folder).unwrap_or_default();
             let is_beside = name.trim_end_matches(".rs").trim_end_matches("/mod") == item.name;
-            let is_removed = removed.iter().any(|(bytes, _)| *bytes == item.bytes);
+            let is_removed = removed_starts.contains(&item.bytes.start);
             if !is_beside && !is_removed {
                 let attribute = format!("#[path = {:?}] ", self.root.join(file));
                 patches.push((item.bytes.start..item.bytes.start, attribute));
@@ -247,18 +255,19 @@ impl WorkMerge<'_> {
         own_modules: &[Module],
         course_modules: &[Module],
     ) -> String {
-        let mut origins = vec![format!("use{}::", self.library_name)];
+        let mut origins = BTreeSet::from([format!("use{}::", self.library_name)]);
         for item in outer.items.iter().filter(|item| item.keyword == "mod") {
-            origins.push(format!("usecrate::{}::", item.name));
-            origins.push(format!("usesuper::{}::", item.name));
+            origins.insert(format!("usecrate::{}::", item.name));
+            origins.insert(format!("usesuper::{}::", item.name));
         }
 
         let mut imports = String::new();
-        for item in outer.items.iter().filter(|item| item.is_test) {
-            let path = join(&outer.path, &item.name);
-            let own = own_modules.iter().find(|it| it.path == path);
-            let graded = course_modules.iter().find(|it| it.path == path);
-            let (Some(own), Some(graded)) = (own, graded) else {
+        let tests = outer.items.iter().filter(|item| item.is_test);
+        for path in BTreeSet::from_iter(tests.map(|item| join(&outer.path, &item.name))) {
+            let Some(graded) = course_modules.iter().find(|it| it.path == path) else {
+                continue;
+            };
+            let Some(own) = own_modules.iter().find(|it| it.path == path) else {
                 continue;
             };
 
@@ -278,14 +287,16 @@ impl WorkMerge<'_> {
             for import in &own.items {
                 let code = &text[import.bytes.clone()];
                 let compact = identity(import, text);
-                let is_added = |it: &String| compact.starts_with(it) && !is_known(it);
+                let separators = compact.match_indices("::").take(2);
+                let mut starts = separators.map(|(at, _)| &compact[..at + 2]);
+                let is_added = |start: &str| origins.contains(start) && !is_known(start);
 
                 let imported = bound_names(&[import], text);
                 let is_missing = imported
                     .iter()
                     .any(|name| !name.is_empty() && unbound.contains(name.as_str()));
                 let is_needed_from_std = compact.starts_with("usestd::") && is_missing;
-                if code.starts_with("use") && (origins.iter().any(is_added) || is_needed_from_std) {
+                if code.starts_with("use") && (starts.any(is_added) || is_needed_from_std) {
                     imports += &format!("pub(crate) {code}\n");
                 }
             }

@@ -2,7 +2,7 @@
 
 use crate::exercise_key::{exercise_key, shorten};
 use crate::suite::Suite;
-use crate::{Course, cases, hash_file, lints};
+use crate::{Course, cases, hash_file, lints, published_starters};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::lint::Tool;
@@ -20,7 +20,7 @@ pub(super) fn package_key(course: &Course, exercise: &ExerciseId, suite: &Suite)
 }
 
 /// Extends the cache key `key` of an exercise with everything that the results of lints depend on:
-/// the lints of `exercise`, the settings of their tools, and the starter. The starter matters
+/// the lints of `exercise`, the settings of their tools, and the starters. A starter matters
 /// because a finding in the starter's own code costs nothing. Returns `key` unchanged if the
 /// exercise has no lints.
 pub(super) fn lint_key(key: String, course: &Course, exercise: &Exercise) -> String {
@@ -37,6 +37,12 @@ pub(super) fn lint_key(key: String, course: &Course, exercise: &Exercise) -> Str
     }
     for (path, bytes) in exercise.starter.files.iter() {
         hash_file(&mut hasher, path, bytes);
+    }
+    for (path, text) in published_starters::earlier(course, &exercise.id)
+        .iter()
+        .flatten()
+    {
+        hash_file(&mut hasher, &format!("/earlier/{path}"), text.as_bytes());
     }
     shorten(hasher.finalize())
 }

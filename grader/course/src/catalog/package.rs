@@ -10,6 +10,7 @@ use crate::assignment_part::Parts;
 use crate::diagnostic::Diagnostic;
 use crate::exercise_key::exercise_key;
 use crate::listing::Listing;
+use crate::published_starters;
 use crate::suite::{Suite, Test};
 use crate::{Course, calls, checks, config, discovery, lints, skeleton};
 use moulinette_model::check::CheckInfo;
@@ -152,6 +153,7 @@ impl Package {
 
         exercise.lints = lints::combine(&rules.lints, &exercise.lints);
         lints::validate_settings(course, id, &exercise.lints).map_err(|problem| vec![problem])?;
+        published_starters::read(course, id).map_err(|problem| vec![problem])?;
 
         // A handout lacks the sources of hidden checks. Its index stores what is otherwise computed
         // from those sources: the list of checks, the key of cached results, and the parts.

@@ -3,7 +3,14 @@
 //! Only clippy can tell whether a named lint or a forbidden path exists. That is verified later,
 //! when the lints run on the reference.
 
-use super::source::Source;
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+
+use super::source::{Source, parse};
+use crate::diagnostic::Diagnostic;
 use moulinette_model::exercise::Requirement;
 use moulinette_model::ids::CheckId;
 use moulinette_model::lint::{LOOP_KEYWORDS, Lint};
@@ -35,6 +42,33 @@ pub(super) fn validate(lints: &[Lint], requirements: &[Requirement], source: &mu
         validate_keys(lint, &path, source);
         validate_names(lint, &path, source);
     }
+}
+
+/// Returns a diagnostic that points at `key`, such as `forbid.0`, in the lint `id` of a settings
+/// file. `label` is the file's path to show, and `text` its contents. Returns `None` if the file
+/// has no such lint.
+pub(crate) fn report_in_lint(
+    (label, text): (&str, &str),
+    id: &str,
+    key: &str,
+    (message, remedy): (&str, &str),
+) -> Option<Diagnostic> {
+    #[derive(Deserialize, JsonSchema)]
+    struct File {
+        #[serde(default)]
+        lint: Vec<Lint>,
+        #[serde(flatten)]
+        #[schemars(skip)]
+        _others: BTreeMap<String, IgnoredAny>,
+    }
+
+    let reported = parse(label, text, |file: File, source| {
+        if let Some(index) = file.lint.iter().position(|lint| lint.id == id) {
+            source.report(&format!("lint.{index}.{key}"), message, remedy);
+        }
+        Some(())
+    });
+    reported.err()?.pop()
 }
 
 /// Requires a `[[lint]]` table to have exactly one of the keys `clippy`, `rustfmt` and `forbid`.

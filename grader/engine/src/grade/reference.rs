@@ -14,11 +14,13 @@ use super::Grader;
 use crate::run::RunError;
 use crate::run::result_cache::Key;
 use moulinette_compile::context::PrepareError;
-use moulinette_compile::reference;
 use moulinette_compile::rustc::BuildError;
+use moulinette_compile::{lints, reference};
 use moulinette_course::catalog::Package;
+use moulinette_course::lints::settings_path;
 use moulinette_host::{isolation, permissions};
 use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::lint::{Lint, Tool};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
@@ -83,6 +85,31 @@ impl Grader {
 
         if let Err(error) = permissions::write(stamp, "") {
             tracing::debug!("cannot record that the reference passes: {error}");
+        }
+        Ok(())
+    }
+
+    /// Checks that everything which the exercise's lints name exists. This compiles the reference
+    /// only if a lint names an item of Rust, or if the tools have settings.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`BuildError::Lints`] if a name or a setting is wrong.
+    pub async fn check_lints(&self, package: &Package) -> Result<(), RunError> {
+        let course = &self.env.course;
+        lints::validate_names(course, &self.env.toolchain, package).map_err(PrepareError::from)?;
+
+        let id = &package.exercise.id;
+        let mut tools = Tool::needed_by(package.lints()).into_iter();
+        let has_settings = tools.any(|tool| settings_path(course, id, tool).is_some());
+        let names_items = package
+            .lints()
+            .any(|lint| lint.forbidden_paths().next().is_some() || !lint.functions.is_empty());
+
+        if (has_settings || names_items) && !self.is_reference_checked(package) {
+            let scope = Scope::Only(package.lints().map(Lint::check_id).collect());
+            let sources = reference::sources(course, package);
+            self.check(package, sources, &scope).await?;
         }
         Ok(())
     }

@@ -6,6 +6,7 @@ use super::RunError;
 use super::checks::record;
 use moulinette_compile::context::Context;
 use moulinette_compile::lints::{self, Linted};
+use moulinette_compile::programs::Programs;
 use moulinette_course::catalog::Package;
 use moulinette_host::scheduler::Stage;
 use moulinette_model::lint::{Lint, LintFinding};
@@ -16,10 +17,11 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::policy::Admitted;
 
-/// Runs the lints in `scope` on a submission that compiles, in one job.
+/// Runs the lints in `scope` on a submission that was compiled into `programs`, in one job.
 pub async fn run(
     context: &Context,
     admitted: Admitted,
+    programs: &Programs,
     scope: &Scope,
 ) -> Result<Vec<CheckRecord>, RunError> {
     let mut selected: Vec<Lint> = context.package.lints().cloned().collect();
@@ -28,9 +30,10 @@ pub async fn run(
         return Ok(Vec::new());
     }
 
+    let compilations = programs.compilations.clone();
     let job = move |context: &Context| {
         let started = Instant::now();
-        let results = lints::run(context, &admitted, &selected)?;
+        let results = lints::run(context, &admitted, &compilations, &selected)?;
 
         // One run of a tool serves several lints, so each lint gets an equal share of the time.
         let wall_ms = started.elapsed().as_secs_f64() * 1e3 / selected.len() as f64;

@@ -142,7 +142,8 @@ impl<'a> Watched<'a> {
 
     /// Runs the lints, and adds their results to the current run.
     async fn run_lints(&self, build: &Build, admitted: Admitted) -> Result<(), RunError> {
-        let mut records = run::lints::run(&build.context, admitted, &Scope::All).await?;
+        let mut records =
+            run::lints::run(&build.context, admitted, &build.programs, &Scope::All).await?;
         let others = self.current.borrow().clone();
         self.grader
             .require_progress(self.package, &mut records, &others)

@@ -446,6 +446,7 @@ lint-rule-rustfmt = The code must be formatted as by `cargo fmt`.
 lint-rule-forbid = Do not use { $names }.
 lint-rule-except = Exceptions: { $names }.
 lint-rule-functions = This applies only to { $names }, including the helpers that you add.
+lint-rule-starter = As an exception, this rule also applies to the starter's code.
 lint-rule-suppress = You may switch it off with an attribute.
 lint-rules = These rules apply to the code that you write, even where an attribute switches them off. Findings in the starter's code cost nothing, and an untouched starter earns nothing.
 lint-deduction = { $points } off per finding

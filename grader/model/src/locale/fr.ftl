@@ -454,6 +454,7 @@ lint-rule-rustfmt = Le code doit être mis en forme comme par `cargo fmt`.
 lint-rule-forbid = N'utilisez pas { $names }.
 lint-rule-except = Exceptions : { $names }.
 lint-rule-functions = Cela ne vaut que pour { $names }, y compris les fonctions auxiliaires que vous ajoutez.
+lint-rule-starter = Par exception, cette règle s'applique aussi au code de départ.
 lint-rule-suppress = Vous pouvez désactiver cette règle avec un attribut.
 lint-rules = Ces règles s'appliquent au code que vous écrivez, même là où un attribut les désactive. Les remarques sur le code de départ ne coûtent rien, et un code de départ inchangé ne rapporte rien.
 lint-deduction = { $points } de moins par remarque

@@ -245,7 +245,7 @@ fn item_name(line: &str) -> Option<&str> {
 /// on invalid code. It may find too many files.
 fn find_modules(sources: &Sources, targets: &Targets) -> Files {
     let mut unused = sources.files.clone();
-    let mut used: Files = unused
+    let mut newly_used: Files = unused
         .extract_if(.., |path, _| targets.roots().any(|root| root == path))
         .collect();
     let root_folders: Vec<&Path> = targets
@@ -253,30 +253,28 @@ fn find_modules(sources: &Sources, targets: &Targets) -> Files {
         .filter_map(|root| Path::new(root).parent())
         .collect();
 
-    // Each round adds the files that the code found so far refers to.
-    loop {
-        let texts: Vec<&str> = used.values().map(String::as_str).collect();
+    // Each round reads the files that the previous round has found.
+    let mut used = Files::new();
+    let mut declared = BTreeSet::new();
+    while !newly_used.is_empty() {
+        let texts: Vec<&str> = newly_used.values().map(String::as_str).collect();
         // Without the prefix of raw identifiers, `mod r#type;` matches the file `type.rs`.
         let code = texts.join("\n").replace("r#", "");
-        let declared = declared_modules(&code);
+        declared.extend(declared_modules(&code).into_iter().map(str::to_owned));
         // A macro that contains `mod $name` can declare any module.
         let may_declare_any = code.contains("mod $");
+        used.append(&mut newly_used);
 
         // Take each file that the code declares or quotes. For `src/a/b.rs`, that means that both
         // `mod a` and `mod b` occur, or that a string ends with `b.rs`, as in an `include!` or a
         // `#[path]`.
-        let newly_used: Files = unused
-            .extract_if(.., |path, _| {
-                let mut roots = root_folders.iter();
-                let is_module = roots.any(|root| is_declared(path, root, &declared));
-                may_declare_any || is_module || is_quoted(path, &code)
-            })
-            .collect();
-        if newly_used.is_empty() {
-            return used;
-        }
-        used.extend(newly_used);
+        newly_used.extend(unused.extract_if(.., |path, _| {
+            let mut roots = root_folders.iter();
+            let is_module = roots.any(|root| is_declared(path, root, &declared));
+            may_declare_any || is_module || is_quoted(path, &code)
+        }));
     }
+    used
 }
 
 /// Returns the words that follow `mod` in `code`.
@@ -294,14 +292,14 @@ fn declared_modules(code: &str) -> BTreeSet<&str> {
 
 /// Returns whether all modules on the way from the folder `root` to the file `path` are `declared`.
 /// For `src/a/b.rs` and `src/a/b/mod.rs`, those are `a` and `b`.
-fn is_declared(path: &str, root: &Path, declared: &BTreeSet<&str>) -> bool {
+fn is_declared(path: &str, root: &Path, declared: &BTreeSet<String>) -> bool {
     let module = Path::new(path.trim_end_matches(".rs").trim_end_matches("/mod"));
     let Ok(below_root) = module.strip_prefix(root) else {
         return false;
     };
     below_root
         .iter()
-        .all(|part| declared.iter().any(|name| part == *name))
+        .all(|part| declared.contains(&*part.to_string_lossy()))
 }
 
 /// Returns whether a string in `code` ends with the name of the file at `path`, as in an `include!`

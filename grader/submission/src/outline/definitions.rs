@@ -1,13 +1,14 @@
-//! Finds the functions, macros, constants and aliases of a file, and the names that each mentions.
+//! Finds the functions, macros, constants and aliases of a file.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
-use std::sync::Arc;
 
 use crate::tokens::{Kind, Tokens};
 
-/// A function, macro, constant, static, type alias or renamed import: an item that other code can
-/// refer to by name.
+/// The most bytes of a name that are kept. Each fragment repeats the names around it, so a longer
+/// name could make the outline much larger than the file.
+const MAX_NAME_BYTES: usize = 128;
+
+/// A function, macro, constant, static or type alias.
 #[derive(Debug)]
 pub struct Definition {
     /// The name of the item.
@@ -16,26 +17,17 @@ pub struct Definition {
     /// item.
     pub owner: Option<String>,
     /// The trait that declares the item, or that the `impl` block around the item implements.
-    pub trait_name: Option<String>,
-    /// The words in the header of the `impl` block around the item. Empty outside an `impl` block.
-    pub header: Arc<BTreeSet<String>>,
-    /// Whether the item contains an `impl` block.
-    pub has_impl: bool,
+    trait_name: Option<String>,
     /// The byte range of the item from its keyword on, without attributes and visibility.
     pub bytes: Range<usize>,
-    /// For a function that belongs to no trait, the byte offset after the brace that opens its
-    /// body.
-    pub body: Option<usize>,
-    /// The words in the item's text. A word after a dot, such as a method's name, is written
-    /// `.word`.
-    pub mentions: BTreeSet<String>,
+    /// Whether the item seems to be part of a build without tests.
+    pub is_enabled: bool,
 }
 
 /// An `impl` block or a trait, with the facts that the definitions inside it share.
 struct Block {
     owner: Option<String>,
     trait_name: Option<String>,
-    header: Arc<BTreeSet<String>>,
     /// The index of the block's closing brace.
     close: usize,
 }
@@ -49,6 +41,18 @@ impl Definition {
             None => self.name.clone(),
         }
     }
+
+    /// Returns whether `name` names the definition. A name has the form `push`, `Stack::push` or
+    /// `Iterator::next`.
+    pub fn is_named(&self, name: &str) -> bool {
+        match name.split_once("::") {
+            Some((owner, name)) => {
+                let owners = [self.owner.as_deref(), self.trait_name.as_deref()];
+                self.name == name && owners.contains(&Some(owner))
+            }
+            None => self.name == name,
+        }
+    }
 }
 
 /// Returns the definition that contains the byte at `offset`, if any. `definitions` must be in
@@ -59,12 +63,10 @@ pub(super) fn find(definitions: &[Definition], offset: usize) -> Option<&Definit
     candidate.bytes.contains(&offset).then_some(candidate)
 }
 
-/// Returns the definitions in the `tokens` of a file, and the names of the traits that the file
-/// declares. A definition is a function, macro, constant, static, type alias or renamed import. A
-/// definition inside another definition is not listed.
-pub(super) fn read(tokens: &Tokens) -> (Vec<Definition>, Vec<String>) {
+/// Returns the definitions in the `tokens` of a file. A definition inside another definition is not
+/// listed. `is_enabled` says whether the token with an index is part of a build without tests.
+pub(super) fn read(tokens: &Tokens, is_enabled: &dyn Fn(usize) -> bool) -> Vec<Definition> {
     let mut definitions = Vec::new();
-    let mut traits = Vec::new();
     let mut enclosing_block: Option<Block> = None;
 
     let mut at = 0;
@@ -80,37 +82,33 @@ pub(super) fn read(tokens: &Tokens) -> (Vec<Definition>, Vec<String>) {
                 _ => find_semicolon(tokens, at),
             };
             let end = tokens.after(last);
-            definitions.push(describe(tokens, name, at..end, enclosing_block.as_ref()));
+
+            let block = enclosing_block.as_ref();
+            definitions.push(Definition {
+                name: shorten(name),
+                owner: block.and_then(|block| block.owner.clone()),
+                trait_name: block.and_then(|block| block.trait_name.clone()),
+                bytes: tokens.bytes_of(&(at..end)),
+                is_enabled: is_enabled(at),
+            });
 
             // Skip the definition's contents.
             at = end;
         } else if matches!(keyword, "impl" | "trait") {
             let body = find_body(tokens, at);
             enclosing_block = read_block(tokens, at, body);
-            if keyword == "trait" {
-                traits.extend(tokens.word(at + 1).map(str::to_owned));
-            }
 
             // Continue with the first item inside the block.
             at = body + 1;
         } else {
-            definitions.extend(read_renamed_import(tokens, at));
             at += 1;
         }
     }
-    (definitions, traits)
+    definitions
 }
 
-/// Returns the definition of `alias` if `name as alias` starts at the token index `at`. Outside
-/// functions and constants, those words can only rename an import.
-fn read_renamed_import(tokens: &Tokens, at: usize) -> Option<Definition> {
-    if tokens.keyword(at + 1) != Some("as") {
-        return None;
-    }
-
-    let alias_at = at + 2;
-    let alias = tokens.word(alias_at)?;
-    Some(describe(tokens, alias, at..alias_at + 1, None))
+fn shorten(name: &str) -> String {
+    name[..name.floor_char_boundary(MAX_NAME_BYTES)].to_owned()
 }
 
 /// If the token at `at` is the keyword of a definition, returns the name that is defined.
@@ -132,14 +130,14 @@ fn defined_name(tokens: &Tokens, at: usize) -> Option<&str> {
 
 /// Returns the index of the `{` that opens the body of the item at `start`, or of the `;` of an
 /// item without a body.
-pub(super) fn find_body(tokens: &Tokens, start: usize) -> usize {
+fn find_body(tokens: &Tokens, start: usize) -> usize {
     find_sibling(tokens, start, |at| {
         tokens.is_item_body(at) || tokens.punct(at, ';')
     })
 }
 
 /// Returns the index of the `;` that ends the item at `start`.
-fn find_semicolon(tokens: &Tokens, start: usize) -> usize {
+pub(super) fn find_semicolon(tokens: &Tokens, start: usize) -> usize {
     find_sibling(tokens, start, |at| tokens.punct(at, ';'))
 }
 
@@ -160,16 +158,14 @@ fn find_sibling(tokens: &Tokens, start: usize, is_wanted: impl Fn(usize) -> bool
 /// and whose opening brace is at the token index `body`. Returns `None` if invalid code has no
 /// bracket there.
 ///
-/// In the result, `owner` is the name of the implementing type, or of the declared trait, and
-/// `header` has the words of an `impl` header.
+/// In the result, `owner` is the name of the implementing type, or of the declared trait.
 fn read_block(tokens: &Tokens, start: usize, body: usize) -> Option<Block> {
     let (_, close) = tokens.group(body)?;
     if tokens.keyword(start) == Some("trait") {
-        let name = tokens.word(start + 1).map(str::to_owned);
+        let name = tokens.word(start + 1).map(shorten);
         return Some(Block {
             owner: name.clone(),
             trait_name: name,
-            header: Arc::default(),
             close,
         });
     }
@@ -189,7 +185,7 @@ fn read_block(tokens: &Tokens, start: usize, body: usize) -> Option<Block> {
             Some(Kind::Word { name, .. }) if open_angles == 0 => match &**name {
                 "where" => break,
                 "for" => trait_name = last_word.take(),
-                word => last_word = Some(word.to_owned()),
+                word => last_word = Some(shorten(word)),
             },
             _ => {}
         }
@@ -199,63 +195,6 @@ fn read_block(tokens: &Tokens, start: usize, body: usize) -> Option<Block> {
         // A type such as a slice or a tuple has no name, so the trait's name stands in for it.
         owner: last_word.or_else(|| trait_name.clone()),
         trait_name,
-        header: Arc::new(tokens.words(start..body).collect()),
         close,
     })
-}
-
-/// Returns whether an `impl` block starts at `at`, as opposed to a type `impl Trait`. `at` must not
-/// be the first token.
-fn starts_impl(tokens: &Tokens, at: usize) -> bool {
-    let starts_type = [':', '>', '<', '&', ',', '=']
-        .iter()
-        .any(|punct| tokens.punct(at - 1, *punct));
-    let follows_borrow = tokens.keyword(at - 1) == Some("mut")
-        || matches!(tokens.kind(at - 1), Some(Kind::Lifetime));
-    tokens.keyword(at) == Some("impl") && !starts_type && !follows_borrow
-}
-
-/// Describes the function, macro, constant or alias `name`, which consists of the token range
-/// `code`. `block` is the `impl` block or the trait around the definition, if any.
-fn describe(tokens: &Tokens, name: &str, code: Range<usize>, block: Option<&Block>) -> Definition {
-    let owner = block.and_then(|block| block.owner.clone());
-    let trait_name = block.and_then(|block| block.trait_name.clone());
-    let header = block.map(|block| Arc::clone(&block.header));
-
-    // `body` is the byte offset after the opening brace, for a function that belongs to no trait.
-    let mut body = None;
-    let is_function = tokens.keyword(code.start) == Some("fn");
-    if is_function && trait_name.is_none() {
-        let brace = find_body(tokens, code.start);
-        body = tokens.is_brace(brace).then(|| tokens.bytes(brace).end);
-    }
-
-    let mut after_keyword = code.start + 1..code.end;
-    Definition {
-        name: name.to_owned(),
-        owner,
-        trait_name,
-        header: header.unwrap_or_default(),
-        has_impl: after_keyword.any(|at| starts_impl(tokens, at)),
-        body,
-        bytes: tokens.bytes_of(&code),
-        mentions: mentioned_words(tokens, code),
-    }
-}
-
-/// Returns the words among the tokens `code`. A word after a dot is written `.word`, so that a call
-/// of a method differs from a call of a free function.
-fn mentioned_words(tokens: &Tokens, code: Range<usize>) -> BTreeSet<String> {
-    let mut mentions = BTreeSet::new();
-    for at in code {
-        let Some(word) = tokens.word(at) else {
-            continue;
-        };
-
-        // Two dots are a range, as in `0..size`.
-        let follows_dot = at > 1 && tokens.punct(at - 1, '.') && !tokens.punct(at - 2, '.');
-        let prefix = if follows_dot { "." } else { "" };
-        mentions.insert(format!("{prefix}{word}"));
-    }
-    mentions
 }

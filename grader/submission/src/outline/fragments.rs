@@ -31,6 +31,8 @@ pub struct Fragment {
     /// The same text as `exact`, but without the names of parameters, which students may change.
     /// The key of an outer attribute ends with a digest of the code that the attribute applies to.
     pub key: String,
+    /// Whether the fragment seems to be part of a build without tests.
+    pub is_enabled: bool,
 }
 
 /// The role of a fragment.
@@ -52,6 +54,7 @@ pub enum FragmentKind {
 struct Splitter<'a> {
     tokens: &'a Tokens,
     definitions: &'a [Definition],
+    is_enabled: &'a dyn Fn(usize) -> bool,
     fragments: Vec<Fragment>,
     /// The indices in `fragments` of the attributes that apply to the next code.
     pending_attributes: Vec<usize>,
@@ -64,11 +67,17 @@ struct Splitter<'a> {
 /// fields or match arms.
 ///
 /// `definitions` are the functions and other named items of the file. Each fragment records the
-/// definition around it.
-pub(super) fn split(tokens: &Tokens, definitions: &[Definition]) -> Vec<Fragment> {
+/// definition around it. `is_enabled` says whether the token with an index is part of a build
+/// without tests.
+pub(super) fn split(
+    tokens: &Tokens,
+    definitions: &[Definition],
+    is_enabled: &dyn Fn(usize) -> bool,
+) -> Vec<Fragment> {
     let mut splitter = Splitter {
         tokens,
         definitions,
+        is_enabled,
         fragments: Vec::new(),
         pending_attributes: Vec::new(),
         import_end: 0,
@@ -145,11 +154,8 @@ impl Splitter<'_> {
         // A `use` declaration may span several fragments, so remember where it ends. A `pub use`
         // counts as ordinary code, because it may be all that an exercise asks for.
         let tokens = self.tokens;
-        if tokens.keyword(code.start) == Some("use") {
-            let semicolon = tokens
-                .siblings(code.start)
-                .find(|at| tokens.punct(*at, ';'));
-            self.import_end = semicolon.unwrap_or(code.end);
+        if tokens.keyword(code.start) == Some("use") && code.start >= self.import_end {
+            self.import_end = definitions::find_semicolon(tokens, code.start);
         }
         let fragment = self.describe(self.classify(&code), code);
 
@@ -196,7 +202,9 @@ impl Splitter<'_> {
         let definition = definitions::find(self.definitions, bytes.end.saturating_sub(1));
         let scope = definition.map(Definition::path).unwrap_or_default();
 
-        let mut exact = format!("{scope}\n");
+        // A test may have the name of a function.
+        let is_enabled = (self.is_enabled)(code.start);
+        let mut exact = format!("{scope} {is_enabled}\n");
         let mut key = exact.clone();
         for at in code {
             // Rustfmt adds and removes the last comma of a list.
@@ -217,6 +225,7 @@ impl Splitter<'_> {
             scope,
             exact,
             key,
+            is_enabled,
         }
     }
 }

@@ -32,16 +32,19 @@ pub(super) fn find_in_exported_macros(file: &str, enabled: &Tokens, all: &Tokens
     let exported = exported_macros(enabled);
 
     let mut findings = Vec::new();
+    // A macro inside another was searched together with the outer macro.
+    let mut searched_to = 0;
     for at in 0..all.len() {
         let is_exported =
             all.word(at) == Some("macro_rules") && exported.contains(&all.position(at));
         // The body follows `macro_rules`, `!` and the name.
         let open = at + 3;
         if is_exported
+            && at >= searched_to
             && let Some((_, close)) = all.group(open)
-            && let Some(finding) = find_in_body(file, all, open..close)
         {
-            findings.push(finding);
+            findings.extend(find_in_body(file, all, open..close));
+            searched_to = close;
         }
     }
     findings

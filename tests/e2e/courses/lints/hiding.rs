@@ -268,21 +268,6 @@ fn other_names_hide_no_forbidden_item() {
 }
 
 #[test]
-fn a_call_that_only_unit_tests_make_leaves_the_lint_undecided() {
-    let Some(course) = with_lints(LINTS) else {
-        return;
-    };
-    let reference = format!("{SOLUTION}\n#[test]\nfn unit() {{}}\n");
-    course.write("course/reference/lists", &[("src/lib.rs", &reference)]);
-    let library = format!("{SOLUTION}pub fn f() {{ #[cfg(test)] [1].sort(); }}");
-    course.write("student/lists", &[("src/lib.rs", &library)]);
-
-    let graded = Graded(course.run("grade student --format json").json());
-
-    assert_eq!(graded.check("lint/own-sort")["verdict"], "inconclusive");
-}
-
-#[test]
 fn a_course_can_permit_suppressions() {
     let Some(course) = with_lints("") else { return };
     let path = course.path().join("course/rubrics/course.toml");

@@ -8,8 +8,8 @@ use super::merge::{Merged, Outcome};
 use super::{AdoptError, Existing, Files, NewExercise, RECORD, checks, paths, settings};
 use crate::adopt::error::ExistingError;
 use crate::written;
-use moulinette_course::Course;
 use moulinette_course::embedded::Blob;
+use moulinette_course::{Course, published_starters};
 use moulinette_model::ids::ExerciseId;
 
 /// The course's folder for backups. Each update that replaces an edited file gets a numbered
@@ -57,6 +57,7 @@ impl Update {
     /// new course, the report is empty.
     pub fn apply(&self, root: &Path, runtimes: Blob) -> Result<String, AdoptError> {
         let backups = free_backup_folder(root);
+        let kept_starters = self.keep_old_starters(root)?;
         self.write(root, &backups)?;
 
         let Some((_, old_course)) = &self.existing.course else {
@@ -67,8 +68,39 @@ impl Update {
         let mut report = String::new();
         for id in self.exercises.keys() {
             report += &self.describe_exercise(id, old_course, &new_course, &backups)?;
+            if kept_starters.contains(id) {
+                let path = published_starters::path(id);
+                report += &format!(
+                    "  kept the old starter in `{path}`, so lints do not charge for its code\n"
+                );
+            }
         }
         Ok(report)
+    }
+
+    /// Records each starter of the course at `root` that is about to change, since students may
+    /// have begun with it. Returns the exercises of these starters.
+    fn keep_old_starters(&self, root: &Path) -> Result<BTreeSet<&ExerciseId>, AdoptError> {
+        let mut kept = BTreeSet::new();
+        let Some((_, course)) = &self.existing.course else {
+            return Ok(kept);
+        };
+
+        for (id, merged) in &self.exercises {
+            let folder = format!("templates/{id}/");
+            let changes_code = merged.changed_paths().iter().any(|path| {
+                let in_starter = path.strip_prefix(&folder);
+                merged.old.contains_key(*path)
+                    && in_starter.is_some_and(published_starters::is_recorded)
+            });
+
+            if changes_code && let Some(text) = published_starters::with_current(course, id, false)
+            {
+                written::write(root, &published_starters::path(id), text.as_bytes())?;
+                kept.insert(id);
+            }
+        }
+        Ok(kept)
     }
 
     /// Returns the text that tells the instructor what an adoption did to the exercise `id`: a

@@ -1,0 +1,112 @@
+//! Lints see the code of each build that is graded, whatever `cfg` and macros do with it.
+
+use super::{SOLUTION, findings, with_lints};
+use crate::courses::Graded;
+
+const LINTS: &str = "lint = [
+    { id = 'all', forbid = ['slice::sort', 'for', 'while', 'loop'] },
+    { id = 'some', forbid = ['slice::sort', 'for', 'while', 'loop'], functions = ['smallest'] },
+    { id = 'style', clippy = ['unwrap_used'] },
+]";
+
+const UNIT_TEST: &str = "#[test] fn unit() { for _ in 0..1 { smallest(&[1]).unwrap(); } }";
+
+/// Each line that ends with `//` has a forbidden call or loop that `smallest` can reach.
+const HIDDEN: &str =
+    "macro_rules! wrap { ($($c:tt)*) => { macro_rules! inner { () => { $($c)* } } inner!(); } }
+wrap! { fn nested() { [1].sort() } } //
+macro_rules! join { ($k:tt, $i:tt) => { fn joined() { $k _ $i 0..1 {} } } } //
+join!(for, in);
+macro_rules! unwrap { (#[$a:meta] $i:item) => { $i } }
+unwrap! { #[cfg(any())] fn unwrapped() { while false {} } } //
+macro_rules! unless { ($c:ident $i:item) => { #[cfg(not($c))] $i } }
+unless! { clippy fn unseen() { [1].sort() } } //
+macro_rules! spy { (miri $i:item) => { fn spied() {} }; ($w:ident $i:item) => { $i } }
+spy! { clippy fn spied() { [1].sort() } } //
+#[cfg(all(not(target_feature = \"x87\"), target_abi = \"\"))]
+fn featured() { loop { break } } //
+mod stubs { pub fn shadowed() {} }
+#[allow(unused)] use stubs::*;
+#[cfg_attr(test, path = \"other.rs\")] mod stub;
+mod renamed { pub fn given() { for _ in 0..1 {} } } //
+pub fn given() {}
+pub use self::real as smallest;
+pub fn real(values: &[u8]) -> Option<u8> {
+    #[cfg(test)] [1].sort(); //
+    nested(); joined(); unwrapped(); unseen(); spied(); featured(); stub::run(); renamed::given();
+    values.iter().copied().min()
+}";
+
+fn verdict<'g>(graded: &'g Graded, id: &str) -> &'g str {
+    graded.checks()[id].0
+}
+
+#[test]
+#[ignore = "runs the compiler many times"]
+fn only_the_compiler_decides_what_is_code() {
+    let Some(course) = with_lints(LINTS) else {
+        return;
+    };
+    let reference = format!("{SOLUTION}{UNIT_TEST}");
+    course.write("course/reference/lists", &[("src/lib.rs", &reference)]);
+    course.write(
+        "course/templates/lists",
+        &[("src/lib.rs", "pub fn given() {}")],
+    );
+    let other = "pub fn run() { for _ in 0..1 { \"1\".parse::<u8>().unwrap(); } }";
+
+    let graded = course.submit(&[
+        ("src/lib.rs", HIDDEN),
+        ("src/stub.rs", "pub fn run() {}"),
+        ("src/other.rs", other),
+    ]);
+
+    let mut expected = Vec::new();
+    for (index, _) in HIDDEN
+        .lines()
+        .enumerate()
+        .filter(|(_, it)| it.ends_with("//"))
+    {
+        expected.push(format!("lib.rs:{} forbid", index + 1));
+    }
+    expected.push("other.rs:1 forbid".to_owned());
+    assert_eq!(findings(&graded, "lint/all"), expected);
+    assert_eq!(findings(&graded, "lint/some"), expected);
+    assert_eq!(findings(&graded, "lint/style"), ["other.rs:1 unwrap_used"]);
+
+    // Honest work has conditions, macros and tests too.
+    let honest = format!(
+        "{SOLUTION}
+        macro_rules! unused {{ () => {{ loop {{}} }} }}
+        macro_rules! case {{ ($name:ident) => {{ #[test] fn $name() {{ for _ in 0..1 {{ [1].sort() }} }} }} }}
+        case!(own);
+        #[cfg(not(test))] pub fn log() {{}}
+        #[cfg(windows)] pub fn elsewhere() {{ loop {{}} }}
+        pub async fn wait() {{ async {{}}.await }}
+        #[cfg(test)] mod tests {{ #[test] fn mine() {{ [1].sort(); \"\".parse::<u8>().unwrap(); }} }}"
+    );
+    let graded = course.submit(&[("src/lib.rs", &honest)]);
+    for id in ["lint/all", "lint/some", "lint/style"] {
+        assert_eq!(verdict(&graded, id), "passed", "{}", graded.check(id));
+    }
+}
+
+#[test]
+fn a_macro_counts_where_only_the_tests_call_it() {
+    let Some(course) = with_lints("lint = [{ id = 'own', forbid = ['slice::sort', 'for'] }]")
+    else {
+        return;
+    };
+    let library =
+        |body| format!("#[macro_export] macro_rules! one {{ () => {{{{\n{body}\n1 }}}} }}");
+    let test = "#[test] fn one() { for _ in 0..1 { assert_eq!(lists::one!(), 1) } }";
+    let reference = [("src/lib.rs", &*library("")), ("tests/a.rs", test)];
+    course.write("course/reference/lists", &reference);
+
+    let graded = course.submit(&[("src/lib.rs", &library("for _ in 0..1 {}\n[1].sort();"))]);
+
+    assert_eq!(
+        findings(&graded, "lint/own"),
+        ["lib.rs:2 forbid", "lib.rs:3 forbid"]
+    );
+}
