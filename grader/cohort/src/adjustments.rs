@@ -206,6 +206,12 @@ pub(super) fn select(
     Ok((applied, attention))
 }
 
+/// Returns whether one of `decisions` sets the mark of `student`, or of one of their exercises.
+pub(super) fn sets_mark(student: &Student, decisions: &Decisions) -> bool {
+    let mut adjustments = adjustments_of(student, decisions).iter();
+    adjustments.any(|adjustment| matches!(adjustment.change, Change::Set(_)))
+}
+
 fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) -> &'a [Adjustment] {
     match decisions.adjustments.get(student.id.as_str()) {
         Some(adjustments) => adjustments,

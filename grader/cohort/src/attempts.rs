@@ -24,6 +24,10 @@ pub(super) struct Arrival {
     /// The indices of the stored uploads that gain files from this download, because an exercise
     /// was added to the class after they were stored.
     pub(crate) extended: BTreeSet<usize>,
+    /// The students whose work is a draft according to Moodle's worksheet.
+    pub(crate) drafts: BTreeSet<StudentId>,
+    /// Whether the update brings a download.
+    pub(crate) has_download: bool,
 }
 
 /// Sets the submission time of each attempt of `students`.
@@ -40,7 +44,7 @@ pub(super) fn date(students: &mut [Student], uploads: &mut Vec<Upload>, arrival:
 
     for student in students {
         store_roster_times(student, uploads, arrival);
-        report_unused_time(student, uploads);
+        report_unused_time(student, uploads, arrival);
         for index in 0..student.attempts.len() {
             student.attempts[index].submitted_at =
                 stored_time(student, &student.attempts[index], uploads);
@@ -144,9 +148,14 @@ fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arriv
         if let Some(time) = roster_time(student, attempt)
             && should_store_time(time, student, attempt, uploads, arrival)
         {
-            uploads[attempt.upload]
-                .roster_times
-                .insert(student.id.clone(), time);
+            let upload = &mut uploads[attempt.upload];
+            upload.roster_times.insert(student.id.clone(), time);
+
+            if arrival.drafts.contains(&student.id) {
+                upload.draft_times.insert(student.id.clone());
+            } else {
+                upload.draft_times.remove(&student.id);
+            }
         }
     }
 }
@@ -181,7 +190,11 @@ fn should_store_time(
     // an `extended` upload, which has just gained the files of a newly added exercise: these files
     // may well have been handed in at the later time.
     let is_from_worksheet = arrival.dated_by_lms.contains(&student.id);
-    if is_from_worksheet && time > known_time && !arrival.extended.contains(&attempt.upload) {
+    let is_extended = arrival.extended.contains(&attempt.upload);
+
+    // Submitting a draft changes its time, but not its files.
+    let is_draft = arrival.has_download && upload.draft_times.contains(&student.id);
+    if is_from_worksheet && time > known_time && !is_extended && !is_draft {
         return false;
     }
 
@@ -207,7 +220,7 @@ fn replaces(newer: &Upload, older: &Upload) -> bool {
 }
 
 /// Adds a remark to `student` if the roster gives a time that none of the student's uploads has.
-fn report_unused_time(student: &mut Student, uploads: &[Upload]) {
+fn report_unused_time(student: &mut Student, uploads: &[Upload], arrival: &Arrival) {
     for attempt in &student.attempts {
         let Some(time) = roster_time(student, attempt) else {
             continue;
@@ -218,6 +231,10 @@ fn report_unused_time(student: &mut Student, uploads: &[Upload]) {
                 || combined.is_some_and(|combined| combined.times.contains(&time))
         });
         if !is_used {
+            let mut attempts = student.attempts.iter();
+            let is_later = attempts.all(|other| stored_time(student, other, uploads) < Some(time));
+            student.has_later_submission = is_later && arrival.dated_by_lms.contains(&student.id);
+
             let text = format!(
                 "the roster gives the time {time}, but the class has no upload from then; grade a download that \
                  has it, or give the roster without a download to correct the last upload's time"

@@ -9,6 +9,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::attempts::{self, Arrival};
 use super::input::UploadError;
+use super::moodle::Stage;
 use super::{Class, ClassState, CohortError, Found, Input, Platform, Roster, RosterFiles};
 use super::{StudentId, Upload, matching, work};
 use moulinette_course::catalog::Catalog;
@@ -179,6 +180,8 @@ impl ClassState {
             corrects_times,
             dated_by_lms,
             extended: BTreeSet::new(),
+            drafts: self.students_with_drafts(),
+            has_download: download.is_some(),
         };
 
         // Add the uploads that the class does not have yet.
@@ -219,6 +222,17 @@ impl ClassState {
                 if line.moodle.is_some() && line.student.submitted_at.is_none() {
                     ids.insert(line.student.id.clone());
                 }
+            }
+        }
+        ids
+    }
+
+    /// Returns the students whose work is a draft according to Moodle's worksheet.
+    fn students_with_drafts(&self) -> BTreeSet<StudentId> {
+        let mut ids = BTreeSet::new();
+        for line in self.roster.iter().flat_map(|roster| &roster.lines) {
+            if line.moodle.as_ref().map(|status| status.stage) == Some(Stage::Unsubmitted) {
+                ids.insert(line.student.id.clone());
             }
         }
         ids

@@ -61,6 +61,8 @@ pub struct Row<'a> {
     pub(crate) exercises: BTreeMap<ExerciseId, Points>,
     /// The number of the attempt that counts, from 1.
     pub(crate) attempt: Option<usize>,
+    /// Whether an adjustment sets the student's mark, or the mark of one of their exercises.
+    pub(crate) is_set_by_hand: bool,
     /// The things about this student that need attention, most urgent first.
     pub(crate) attention: Vec<Attention>,
 }
@@ -83,6 +85,7 @@ impl<'a> Row<'a> {
             days_late: 0,
             exercises: BTreeMap::new(),
             attempt: None,
+            is_set_by_hand: false,
             attention: Vec::new(),
         }
     }

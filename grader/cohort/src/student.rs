@@ -95,6 +95,9 @@ pub struct Student {
     /// The names of the uploads that are probably this student's. They are suggested to the
     /// instructor for the roster's `upload` column.
     pub(crate) suggestion: BTreeSet<String>,
+    /// Whether Moodle's worksheet shows a later submission than any that the class has.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_later_submission: bool,
     /// The problems that were found while matching this student with the uploads.
     pub(crate) attention: Vec<Attention>,
 }
@@ -228,6 +231,9 @@ pub struct Upload {
     pub is_current: bool,
     /// The submission times that rosters gave for this upload, by student.
     pub(crate) roster_times: BTreeMap<StudentId, Timestamp>,
+    /// The students whose time in `roster_times` is that of a draft, and not of its submission.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) draft_times: BTreeSet<StudentId>,
 }
 
 /// The uploads that moulinette 1.1 counted as one attempt, because they have the same graded

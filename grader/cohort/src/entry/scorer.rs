@@ -66,7 +66,10 @@ impl<'a> Scorer<'a> {
 
         let rules = self.rules_of(student, free_days);
         let automatic = self.mark_automatically(student, &rules)?;
-        self.add_hand_marks(automatic, &rules)
+
+        let mut entry = self.add_hand_marks(automatic, &rules)?;
+        entry.row.is_set_by_hand = adjustments::sets_mark(student, &self.decisions);
+        Ok(entry)
     }
 
     /// Scores attempt `number` as if it counted, with `free_days` days late that cost nothing.

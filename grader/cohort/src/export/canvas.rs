@@ -113,7 +113,7 @@ impl Gradebook {
     ) -> Recipients<'a> {
         let mut recipients = self.table.recipients(rows, allowed);
         for (recipient, shown) in recipients.rows.iter_mut().zip(&self.table.shown) {
-            if is_one_of(&shown.grade, &["EX"]) {
+            if shown.is_excused() {
                 *recipient = Err(Refusal::Excused);
             }
         }

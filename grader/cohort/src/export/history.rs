@@ -12,9 +12,9 @@ use std::path::Path;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::Dispute;
+use super::disputes::{Cause, Dispute};
 use crate::storage::{self, Format, Remedy};
-use crate::{CohortError, sheet};
+use crate::{CohortError, StudentId, sheet};
 
 /// The exports of one class or term to one LMS.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -41,6 +41,9 @@ pub(super) struct LmsGrade {
     pub(super) is_reopened: bool,
     /// The name of the student's group, or empty.
     pub(super) group: String,
+    /// Whether the grade is locked or overridden in Moodle's gradebook.
+    #[serde(skip)]
+    pub(super) is_locked: bool,
 }
 
 /// The history of the grades that were exported for one student.
@@ -52,7 +55,7 @@ struct LineHistory {
     is_ours: bool,
     /// The grades that were exported and have not been seen in the LMS yet, oldest first.
     sent: Vec<f64>,
-    /// The teacher's grade, for as long as it prevents the export of our mark.
+    /// The fact in the LMS that may contradict the student's mark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     dispute: Option<Dispute>,
 }
@@ -73,6 +76,11 @@ impl LmsGrade {
     /// Returns the grade as a number, or `None` if the student has no grade.
     pub(super) fn number(&self) -> Option<f64> {
         sheet::number(&self.grade)
+    }
+
+    /// Returns whether Canvas shows the student as excused.
+    pub(super) fn is_excused(&self) -> bool {
+        sheet::is_one_of(&self.grade, &["EX"])
     }
 
     pub(super) fn equals(&self, grade: f64) -> bool {
@@ -166,14 +174,6 @@ impl History {
         record.is_ours = agrees || record.accounts_for(shown);
         record.seen = Some(shown.clone());
 
-        // A dispute is a teacher's grade that blocks our export. The dispute ends when our mark is
-        // exported, or when the teacher changes the grade.
-        if let Some(dispute) = &record.dispute
-            && (grade.is_some() || !shown.equals(dispute.grade))
-        {
-            record.dispute = None;
-        }
-
         // `sent` has the exported grades that the LMS has not shown yet, oldest first. Once the LMS
         // shows one of these grades, perhaps rounded, forget that export and all earlier exports.
         // If a forgotten grade appears again, a teacher has chosen it.
@@ -193,9 +193,34 @@ impl History {
         }
     }
 
-    /// Records that the teacher's grade `shown` has prevented the export of our mark.
-    pub(super) fn add_dispute(&mut self, shown: &LmsGrade, dispute: Dispute) {
-        self.lines.entry(shown.key.clone()).or_default().dispute = Some(dispute);
+    /// Returns the fact that `shown`, the grade of `student` in the LMS, holds and that no export
+    /// accounts for. `maximum` is the LMS's grade for full points.
+    pub(super) fn find_dispute(
+        &self,
+        shown: &LmsGrade,
+        student: &StudentId,
+        maximum: f64,
+    ) -> Option<Dispute> {
+        let (cause, grade) = match self.standing(shown) {
+            // An old file says nothing new.
+            Standing::Outdated => return self.lines.get(&shown.key)?.dispute.clone(),
+            // A worksheet has the assignment's grade, and not the grade that overrides it.
+            _ if shown.is_locked => (Cause::Lock, None),
+            _ if shown.is_excused() => (Cause::Excuse, None),
+            Standing::Foreign => (Cause::Grade, shown.number()),
+            Standing::Replaceable => return None,
+        };
+        Some(Dispute {
+            student: student.clone(),
+            cause,
+            grade,
+            maximum,
+        })
+    }
+
+    /// Replaces the dispute of the student whose grade in the LMS is `shown`.
+    pub(super) fn set_dispute(&mut self, shown: &LmsGrade, dispute: Option<Dispute>) {
+        self.lines.entry(shown.key.clone()).or_default().dispute = dispute;
     }
 
     pub(super) fn into_disputes(self) -> impl Iterator<Item = Dispute> {

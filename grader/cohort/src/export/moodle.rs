@@ -73,6 +73,8 @@ pub struct Worksheet {
 struct Entered {
     replaces_grades: bool,
     has_late_work: bool,
+    /// Whether several members of one group get a grade.
+    has_teammates: bool,
 }
 
 impl Worksheet {
@@ -116,6 +118,7 @@ impl Worksheet {
         // grades. Find, for each line, the row whose mark it gets, or the reason why it gets none.
         let mut recipients = self.recipients(rows, allowed);
         self.refuse_locked_lines(&mut recipients);
+        let mut graded_groups = BTreeSet::new();
 
         let mut sheet = table.sheet.clone();
         let mut warnings = Vec::new();
@@ -155,6 +158,9 @@ impl Worksheet {
             if row.days_late > 0 || table.lines[line].is_late_in_moodle() {
                 entered.has_late_work = true;
             }
+            if !shown.group.is_empty() && !graded_groups.insert(&shown.group) {
+                entered.has_teammates = true;
+            }
         }
 
         // Send back only the columns that the import needs. `finish` renders the CSV file, counts
@@ -174,8 +180,8 @@ impl Worksheet {
 
     /// Refuses the marks of students whose grade Moodle does not allow to change.
     fn refuse_locked_lines(&self, recipients: &mut Recipients<'_>) {
-        for (line, recipient) in recipients.rows.iter_mut().enumerate() {
-            if matches!(self.cell(line, EDITABLE), "No" | "Non") {
+        for (recipient, shown) in recipients.rows.iter_mut().zip(&self.table.shown) {
+            if shown.is_locked {
                 *recipient = Err(Refusal::Locked);
             }
         }
@@ -214,6 +220,12 @@ impl Worksheet {
             advice.push(
                 "Moodle's own late penalty, if the assignment has one, comes on top of these grades; turn off \
                  either that or the course's.",
+            );
+        }
+        if entered.has_teammates {
+            advice.push(
+                "If Moodle reopens attempts automatically, each member's grade can use up one of the \
+                 group's attempts. Set \"Grant attempts\" to \"Manually\" before the import.",
             );
         }
         if entered.replaces_grades {

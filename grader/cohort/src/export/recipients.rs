@@ -7,10 +7,11 @@ use std::path::Path;
 
 use jiff::tz::TimeZone;
 
+use super::disputes::Cause;
 use super::history::{History, LmsGrade, Standing};
 use super::{Dispute, Filled, Withheld};
 use crate::matching::{self, NoCertainLine};
-use crate::moodle::{GRADED_AT, GROUP, SUBMITTED_AT, Stage};
+use crate::moodle::{EDITABLE, GRADED_AT, GROUP, SUBMITTED_AT, Stage};
 use crate::roster::{self, Line, RosterError};
 use crate::sheet::{self, Sheet};
 use crate::{
@@ -41,6 +42,10 @@ pub(super) struct Recipients<'a> {
     /// For each student's line in the LMS's file, the row of our grades whose mark the line gets,
     /// or the reason why the line gets no mark.
     pub(super) rows: Vec<Result<&'a Row<'a>, Refusal>>,
+    /// For each line, the row of the only student who matches the line, with or without a mark.
+    owners: Vec<Option<&'a Row<'a>>>,
+    /// For each line, the fact in the LMS that may contradict the student's mark.
+    disputes: Vec<Option<Dispute>>,
     /// Warnings about students who have a mark, but no line in the LMS's file.
     warnings: Vec<String>,
 }
@@ -59,10 +64,15 @@ pub(super) enum Refusal {
     Withheld { kind: Withheld },
     #[error(
         "the LMS has the grade {old:.2}, which was not exported from here, so {new:.2} is not sent; add \
-         `--export-anyway overwrite` to replace it, or, for a single assignment, adjust the mark to it",
-        old = dispute.grade
+         `--export-anyway overwrite` to replace it, or, for a single assignment, adjust the mark to it"
     )]
-    ForeignGrade { dispute: Dispute, new: f64 },
+    ForeignGrade { old: f64, new: f64 },
+    #[error(
+        "Moodle shows a later submission than the graded one, and that submission is late; grade a new \
+         download with this worksheet. If the files are the same, give the worksheet as `--roster` without a \
+         download to use its time, or add `--export-anyway late` to keep the earlier time"
+    )]
+    LaterSubmission { student: StudentId },
     #[error(
         "an earlier run was given a newer worksheet; download it again, or add `--export-anyway overwrite`"
     )]
@@ -124,6 +134,7 @@ impl Table {
                 submitted_at: time(SUBMITTED_AT),
                 is_reopened: stage == Some(Stage::Reopened),
                 group: sheet.cell(cells, GROUP).to_owned(),
+                is_locked: matches!(sheet.cell(cells, EDITABLE), "No" | "Non"),
             });
         }
         Ok(Self {
@@ -164,8 +175,8 @@ impl Table {
         Ok(())
     }
 
-    /// Keeps an export from overwriting grades that a teacher gave in the LMS. Does nothing if
-    /// `allowed` permits overwriting.
+    /// Finds the facts in the LMS that may contradict our marks, and keeps an export from
+    /// overwriting grades that a teacher gave there, unless `allowed` permits that.
     ///
     /// `recipients` has, for each student in the CSV file from the LMS, the row of our grades to
     /// export. That row is replaced with a refusal in two cases:
@@ -183,7 +194,22 @@ impl Table {
         maximum: f64,
         grade_of: impl Fn(&Row<'_>) -> Points,
     ) {
-        if allowed.contains(&Withheld::Overwrite) {
+        let may_overwrite = allowed.contains(&Withheld::Overwrite);
+        for (line, shown) in self.shown.iter().enumerate() {
+            let Some(owner) = recipients.owners[line] else {
+                continue;
+            };
+
+            // A teacher's grade becomes ours once our mark agrees with it or replaces it.
+            let is_taken_over = recipients.rows[line].as_ref().is_ok_and(|row| {
+                !shown.is_locked && (may_overwrite || shown.equals(grade_of(row).number()))
+            });
+            if !is_taken_over {
+                let student = &owner.student.id;
+                recipients.disputes[line] = self.history.find_dispute(shown, student, maximum);
+            }
+        }
+        if may_overwrite {
             return;
         }
 
@@ -197,12 +223,8 @@ impl Table {
             match self.history.standing(shown) {
                 Standing::Outdated => *recipient = Err(Refusal::OutdatedSheet { student }),
                 Standing::Foreign if !shown.equals(new) => {
-                    let dispute = Dispute {
-                        student,
-                        grade: shown.number().unwrap_or_default(),
-                        maximum,
-                    };
-                    *recipient = Err(Refusal::ForeignGrade { dispute, new });
+                    let old = shown.number().unwrap_or_default();
+                    *recipient = Err(Refusal::ForeignGrade { old, new });
                 }
                 Standing::Foreign | Standing::Replaceable => {}
             }
@@ -251,11 +273,18 @@ impl Table {
 
         // A line gets a mark only if exactly one student matches it.
         let mut chosen_rows = Vec::new();
+        let mut owners = Vec::new();
         for (line, matching_rows) in self.lines.iter().zip(&rows_by_line) {
             chosen_rows.push(choose_row(line, matching_rows, allowed));
+            owners.push(match matching_rows[..] {
+                [row] => Some(row),
+                _ => None,
+            });
         }
         Recipients {
             rows: chosen_rows,
+            disputes: vec![None; owners.len()],
+            owners,
             warnings,
         }
     }
@@ -341,6 +370,12 @@ fn choose_row<'a>(
             return Err(Refusal::Withheld { kind });
         }
     }
+
+    let may_lack_deduction = row.student.has_later_submission && line.is_late_in_moodle();
+    if may_lack_deduction && !allowed.contains(&Withheld::Late) {
+        let student = row.student.id.clone();
+        return Err(Refusal::LaterSubmission { student });
+    }
     Ok(row)
 }
 
@@ -368,22 +403,38 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
 }
 
 impl Recipients<'_> {
-    /// Returns a remark for each student whose mark is refused because of a grade or a reopened
-    /// attempt in the LMS. Each remark comes with the index of the student in `rows`.
+    /// Returns a remark for each student whose mark is disputed, or is refused because of the
+    /// student's attempts in the LMS. Each remark comes with the index of the student in `rows`.
     pub(super) fn conflicts(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
         let mut remarks = Vec::new();
-        for recipient in &self.rows {
-            let Err(refusal) = recipient else { continue };
-            let student = match refusal {
-                Refusal::ForeignGrade { dispute, .. } => &dispute.student,
-                Refusal::OutdatedSheet { student } | Refusal::GroupReopened { student } => student,
-                _ => continue,
+        for (line, recipient) in self.rows.iter().enumerate() {
+            let dispute = self.disputes[line].as_ref();
+
+            // The refusal of a teacher's grade says more than its dispute does.
+            let student = match (recipient, dispute) {
+                (Err(Refusal::ForeignGrade { .. }), Some(dispute))
+                    if dispute.cause == Cause::Grade =>
+                {
+                    Some(&dispute.student)
+                }
+                (
+                    Err(
+                        Refusal::OutdatedSheet { student }
+                        | Refusal::GroupReopened { student }
+                        | Refusal::LaterSubmission { student },
+                    ),
+                    _,
+                ) => Some(student),
+                _ => None,
             };
-            if let Some(index) = rows.iter().position(|row| row.student.id == *student) {
-                remarks.push((
-                    index,
-                    Attention::new(Concern::Conflict, refusal.to_string()),
-                ));
+
+            if let Err(refusal) = recipient
+                && let Some(index) = rows.iter().position(|row| Some(&row.student.id) == student)
+            {
+                let remark = Attention::new(Concern::Conflict, refusal.to_string());
+                remarks.push((index, remark));
+            } else if let Some(dispute) = dispute {
+                remarks.extend(dispute.review(rows));
             }
         }
 
@@ -420,17 +471,14 @@ impl Recipients<'_> {
             let name = table.name(line);
             let shown = &table.shown[line];
 
+            // Remember the dispute, so that the student stays listed in later runs.
+            history.set_dispute(shown, self.disputes[line].clone());
+
             // A refused line keeps the grade that it has in the LMS.
             let row = match recipient {
                 Ok(row) => row,
                 Err(refusal) => {
                     history.observe(shown, None);
-
-                    // A teacher's grade that blocks our mark is remembered as a dispute, so that
-                    // the student stays on the attention list.
-                    if let Refusal::ForeignGrade { dispute, .. } = refusal {
-                        history.add_dispute(shown, dispute.clone());
-                    }
                     warnings.push(format!("{name}: grade left as it was: {refusal}"));
                     continue;
                 }

@@ -35,8 +35,7 @@ pub(super) struct Graded {
     /// The course with the rubrics of the recorded marks.
     course: Course,
     decisions: Decisions,
-    /// The grades that teachers gave directly in the LMS, and that kept marks of this class from
-    /// being exported.
+    /// The grades, locks and excuses that teachers entered directly in the LMS.
     disputes: Vec<Dispute>,
     /// The exercises, for scoring late work again. `None` if free late days cannot change a mark.
     catalog: Option<Catalog>,

@@ -138,6 +138,39 @@ fn reopened_attempt_gets_no_grade_and_no_file() {
 }
 
 #[test]
+fn grades_for_several_members_come_with_a_warning_about_attempts() {
+    let worksheet = Worksheet::parse(GROUPS.as_bytes()).unwrap();
+    for (owner, is_warned) in [("Red 1_1", true), ("Blue_2", false)] {
+        let students = students(&moodle(&[owner]), Some(GROUPS));
+        let filled = worksheet.fill(&rows(&students, &[0.0]), &[]).unwrap();
+        assert_eq!(filled.advice.concat().contains("attempts"), is_warned);
+    }
+}
+
+#[test]
+fn late_submission_that_the_class_lacks_holds_back_the_grade() {
+    let text = "Identifier,Full name,Status,Grade,Maximum grade,Last modified (grade)
+Participant 1,Ada,Submitted for grading - 1 day late,,100,-";
+    let worksheet = Worksheet::parse(text.as_bytes()).unwrap();
+    let mut students = students(&moodle(&["Ada_1"]), None);
+    students[0].has_later_submission = true;
+
+    for (allowed, expected) in [(&[][..], ""), (&[Withheld::Late], "50.00")] {
+        let filled = worksheet.fill(&rows(&students, &[50.0]), allowed).unwrap();
+        assert_eq!(column(&filled, "Grade"), [expected]);
+    }
+}
+
+#[test]
+fn excuse_in_canvas_is_listed() {
+    let students = students(&moodle(&["Ada_1"]), None);
+    let rows = rows(&students, &[50.0]);
+    let text = "Student,ID,Section,Lab (5)\nPoints Possible,,,100\nAda,9,S,EX";
+    let gradebook = Gradebook::parse(text.as_bytes(), None).unwrap();
+    assert_eq!(gradebook.recipients(&rows, &[]).conflicts(&rows).len(), 1);
+}
+
+#[test]
 fn old_worksheet_does_not_hide_a_reopened_attempt() {
     let dir = tempfile::tempdir().unwrap();
     let time = |day: u32| format!("\"Friday, {day} March 2027, 9:00 AM\"");

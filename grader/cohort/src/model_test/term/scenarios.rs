@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::{COURSE, Command, Fixture, Term, add, combine, grade, open, read_catalog};
+use super::{
+    COURSE, Command, Fixture, Handed, Term, Work, add, combine, grade, open, read_catalog,
+};
 use crate::Concern;
 use crate::export::tests::column;
 use crate::export::{WORKSHEET, Worksheet};
@@ -188,32 +190,74 @@ fn anonymous_students_give_no_total_beside_named_ones() {
 }
 
 #[test]
-fn grade_of_a_teacher_stays_listed_until_the_mark_agrees() {
-    let sheet = "Identifier,Full name,Grade,Maximum grade,Last modified (grade)
-        Participant 1,Ada Example,18.00,20,-";
-    let fixture = grade(
-        RULES,
-        "b",
-        "id,name,submitted_at\n1,Ada Example,2027-01-01",
-        &[("1", 15)],
-    );
-    let term = open([&fixture]).unwrap();
-    let worksheet = Worksheet::parse(sheet.as_bytes()).unwrap();
-    let filled = worksheet.fill(&term.totals().unwrap().rows, &[]).unwrap();
-    filled
-        .history
-        .save(&fixture.path("class"), WORKSHEET)
-        .unwrap();
-
-    for (mark, expected) in [(80, "conflict"), (90, "")] {
-        let text = format!("adjustment = [{{ student = '1', mark = {mark}, reason = 'Example' }}]");
-        fixture.write("class/adjustments.toml", &text);
-        add(&fixture, RULES, "b", "", &[]);
-        assert_eq!(fixture.columns(&["attention"]), [expected]);
-        assert_eq!(
-            combine([&fixture]).unwrap().columns(&["attention"]),
-            [expected]
+fn facts_in_the_lms_hold_back_the_total_until_they_are_settled() {
+    // Ada has the mark 100, and Bob is absent. Each case has a student's cells in the worksheet,
+    // an adjustment that settles nothing, and one that does.
+    let cases = [
+        ("1,Ada Example,18.00,20,Yes", "mark = 80", "mark = 90"),
+        ("1,Ada Example,20.00,20,No", "points = -5", "mark = 70"),
+        ("2,Bob Example,12.00,20,Yes", "mark = 50", "mark = 60"),
+        ("2,Bob Example,,20,No", "points = 5", "mark = 0"),
+    ];
+    for (cells, unsettling, settling) in cases {
+        let roster = "id,name,submitted_at\n1,Ada Example,2027-01-01\n2,Bob Example,";
+        let fixture = grade(RULES, "b", roster, &[("1", 15)]);
+        let sheet = format!(
+            "Identifier,Full name,Grade,Maximum grade,Grade can be changed,Last modified (grade)
+            Participant {cells},-"
         );
+
+        let term = open([&fixture]).unwrap();
+        let worksheet = Worksheet::parse(sheet.as_bytes()).unwrap();
+        let filled = worksheet.fill(&term.totals().unwrap().rows, &[]).unwrap();
+        let dir = fixture.path("class");
+        filled.history.save(&dir, WORKSHEET).unwrap();
+
+        let id = &cells[..1];
+        let index = usize::from(id == "2");
+        for (change, is_settled) in [("", false), (unsettling, false), (settling, true)] {
+            if !change.is_empty() {
+                let text =
+                    format!("adjustment = [{{ student = '{id}', {change}, reason = 'Example' }}]");
+                fixture.write("class/adjustments.toml", &text);
+            }
+            add(&fixture, RULES, "b", "", &[]);
+
+            let is_listed = fixture.columns(&["attention"])[index].contains("conflict");
+            let status = &combine([&fixture]).unwrap().columns(&["status"])[index];
+            assert_eq!(is_listed, !is_settled, "{cells}: {change}");
+            assert_eq!(status == "pending", !is_settled, "{cells}: {change}");
+        }
+    }
+}
+
+#[test]
+fn a_submitted_draft_gets_the_time_of_its_submission() {
+    let sheet = |status: &str, day: u32| {
+        format!(
+            "Identifier,Full name,Status,Grade,Last modified (submission),Last modified (grade)
+            Participant 1,Ada Example,{status},,\"Friday, {day} January 2027, 1:00 PM\",-"
+        )
+    };
+    let late = sheet("Submitted for grading - 1 day 1 hour late", 21);
+
+    // Work that was submitted on time keeps its time, since the download may be the older file.
+    for (status, days_late) in [
+        ("Draft (not submitted)", "2"),
+        ("Submitted for grading", "0"),
+    ] {
+        let fixture = Fixture::new();
+        for roster in [sheet(status, 15), late.clone()] {
+            let command = Command {
+                handed: vec![Handed::Upload("1", Work { id: 0, passes: 15 })],
+                roster: Some(roster),
+                course: Some(RULES.to_owned()),
+                assignment: Some("b"),
+                ..Command::named("cohort")
+            };
+            fixture.run(&command, &BTreeMap::new(), None).0.unwrap();
+        }
+        assert_eq!(fixture.columns(&["days_late"]), [days_late]);
     }
 }
 

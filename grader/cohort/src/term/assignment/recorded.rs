@@ -6,7 +6,7 @@ use super::{Graded, final_mark, is_replaced};
 use crate::layout::{ADJUSTMENTS, HAND_MARKS};
 use crate::moodle::Stage;
 use crate::outputs::PAGE;
-use crate::{Attention, CohortError, Concern, Outcome, Status, Student};
+use crate::{Attention, CohortError, Concern, Outcome, Row, Status, Student, adjustments};
 use moulinette_model::advise;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
@@ -49,6 +49,8 @@ enum NotFinal {
     Reopened { dir: PathBuf },
     #[error("a hand mark or an adjustment waits; for the reason and the remedy, see `{page}`")]
     WaitingDecision { page: PathBuf },
+    #[error("the LMS has another grade, or a locked, overridden or excused one; see `{page}`")]
+    Disputed { page: PathBuf },
     #[error("the status is `{status}`; see `{page}`")]
     OtherStatus { status: Status, page: PathBuf },
     #[error(transparent)]
@@ -101,20 +103,12 @@ impl Graded {
         (entry, remark)
     }
 
-    /// Returns a remark if the student's mark is questionable: the LMS has another grade, or the
-    /// class's attention list names the student for a reason such as an uncertain submission time.
-    /// The mark still counts.
+    /// Returns a remark if the class's attention list names the student for a reason such as an
+    /// uncertain submission time. The mark still counts.
     fn repeat_doubt(&self, student: &Student) -> Option<Attention> {
         let outcome = self.class.state.marks.get(&student.id)?;
         let page = self.class.dir.join(PAGE);
 
-        if self.is_disputed(student, outcome) {
-            let text = format!(
-                "the class's mark counts, but the LMS has another grade; see `{}`",
-                page.display()
-            );
-            return Some(self.note(Concern::Conflict, &text));
-        }
         if !outcome.status.has_mark() {
             return None;
         }
@@ -126,17 +120,20 @@ impl Graded {
         Some(self.note(most_urgent, &text))
     }
 
-    /// Returns whether a teacher has given the student a grade in the LMS that differs from the
-    /// mark in `outcome`.
+    /// Returns whether the LMS has a grade, a lock or an excuse for the student that the mark in
+    /// `outcome` does not settle.
     fn is_disputed(&self, student: &Student, outcome: &Outcome) -> bool {
-        let Some(mark) = outcome.marks.overall else {
-            return false;
-        };
         let scale = self.rules.scale;
-        let pass_mark = scale.threshold(self.rules.pass_mark);
-        self.disputes.iter().any(|dispute| {
-            dispute.student == student.id && dispute.contradicts(mark, scale, pass_mark)
-        })
+        let row = Row {
+            mark: outcome.marks.overall,
+            scale,
+            pass_mark: scale.threshold(self.rules.pass_mark),
+            is_set_by_hand: adjustments::sets_mark(student, &self.decisions),
+            ..Row::unmarked(student, outcome.status, String::new())
+        };
+
+        let mut disputes = self.disputes.iter();
+        disputes.any(|dispute| dispute.student == student.id && !dispute.is_settled(&row))
     }
 
     /// Returns the work of `student` as the class recorded it: excused, missing or marked. Fails
@@ -169,6 +166,10 @@ impl Graded {
         // A hand mark or an adjustment is not applied yet, so the mark may change.
         if outcome.concerns.contains(&Concern::Decision) {
             return Err(NotFinal::WaitingDecision { page });
+        }
+
+        if self.is_disputed(student, outcome) {
+            return Err(NotFinal::Disputed { page });
         }
 
         // Absence counts as 0, so it is not final while an upload may be this student's, or while
