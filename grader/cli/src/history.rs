@@ -6,8 +6,8 @@ use clap::Args;
 
 use super::export::ExportArgs;
 use super::{CliError, Common, Exit, class_course, output, update};
-use moulinette_cohort::{Class, ClassState, Update, history, state_numbers};
-use moulinette_model::{advise, dates};
+use moulinette_cohort::{Class, Update, history, state_numbers};
+use moulinette_model::advise;
 use moulinette_report::sanitize;
 
 /// The arguments of `moulinette history`.
@@ -34,8 +34,8 @@ pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError>
     }
     let text = match args.state {
         Some(number) => {
-            let state = history::read(&args.dir, number)?;
-            format!("{}\n{}", heading(&state), state.revision.details)
+            let heading = history::read_heading(&args.dir, number)?;
+            format!("{}\n{}", summarize(&heading), heading.revision.details)
         }
         None => list(args)?,
     };
@@ -57,8 +57,8 @@ fn list(args: &HistoryArgs) -> Result<String, CliError> {
     let current = class.ok().map(|class| class.state.revision.number);
     let mut text = String::new();
     for &number in &numbers {
-        text += &match history::read(&args.dir, number) {
-            Ok(state) => heading(&state),
+        text += &match history::read_heading(&args.dir, number) {
+            Ok(heading) => summarize(&heading),
             Err(error) => format!("{number:>3}  {error}"),
         };
         if current == Some(number) {
@@ -76,9 +76,9 @@ fn list(args: &HistoryArgs) -> Result<String, CliError> {
 }
 
 /// Returns a line with the number of a state, its time, and the command and change that made it.
-fn heading(state: &ClassState) -> String {
-    let revision = &state.revision;
-    let time = dates::show(revision.time, &state.time_zone());
+fn summarize(heading: &history::Heading) -> String {
+    let revision = &heading.revision;
+    let time = heading.show_time();
     format!(
         "{:>3}  {time}  {}: {}",
         revision.number, revision.command, revision.summary

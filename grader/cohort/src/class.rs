@@ -324,9 +324,20 @@ fn try_lock(file: &File) -> bool {
 
 /// Reads `class.json` or a copy of it in the history.
 pub(super) fn read_state(path: &Path, remedy: Remedy) -> Result<Option<ClassState>, StorageError> {
-    let Some(state) = storage::read_json::<ClassState>(path, remedy.clone())? else {
-        return Ok(None);
-    };
+    match storage::read(path) {
+        Ok(Some(bytes)) => parse_state(path, &bytes, remedy).map(Some),
+        Ok(None) => Ok(None),
+        Err(source) => Err(StorageError::Unreadable { source, remedy }),
+    }
+}
+
+/// Parses `bytes`, the state that is stored at `path`.
+pub(super) fn parse_state(
+    path: &Path,
+    bytes: &[u8],
+    remedy: Remedy,
+) -> Result<ClassState, StorageError> {
+    let state: ClassState = storage::parse_json(path, bytes, remedy.clone())?;
 
     // The rest of the crate indexes the uploads without checking.
     let upload_count = state.uploads.len();
@@ -339,7 +350,7 @@ pub(super) fn read_state(path: &Path, remedy: Remedy) -> Result<Option<ClassStat
             });
         }
     }
-    Ok(Some(state))
+    Ok(state)
 }
 
 fn encode(key: &str, contents: impl Serialize) -> io::Result<Vec<u8>> {

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
+use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use toml::{Table, Value};
 
@@ -15,6 +16,7 @@ use super::layout::APPLIED_RUBRICS;
 use super::ledger::Ledger;
 use super::storage;
 use moulinette_course::Course;
+use moulinette_model::dates;
 use moulinette_model::ids::{CriterionId, ExerciseId};
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
@@ -91,6 +93,13 @@ impl Rubrics {
         let file = format!("{exercise}.toml");
         let table = self.find_table(&file, "criterion", "id", &criterion.to_string())?;
         table.get("points")?.clone().try_into().ok()
+    }
+
+    /// Returns the `time_zone` that `course.toml` sets, or else UTC.
+    pub(super) fn time_zone(&self) -> TimeZone {
+        let course: Table = self.text("course.toml").parse().unwrap_or_default();
+        let name = course.get("time_zone").and_then(Value::as_str);
+        name.and_then(dates::find_zone).unwrap_or(TimeZone::UTC)
     }
 
     /// Returns the scale that `course.toml` sets, or the default scale if it sets none.

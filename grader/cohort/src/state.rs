@@ -16,7 +16,7 @@ use super::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Uplo
 use moulinette_course::catalog::Catalog;
 use moulinette_course::checks;
 use moulinette_engine::grade::Grader;
-use moulinette_model::dates;
+
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_report::diff::Marks;
@@ -167,9 +167,7 @@ fn is_zero(number: &u32) -> bool {
 impl ClassState {
     /// Returns the `time_zone` of the class's `course.toml`, or else UTC.
     pub fn time_zone(&self) -> TimeZone {
-        let settings: toml::Table = self.rubrics.text("course.toml").parse().unwrap_or_default();
-        let name = settings.get("time_zone").and_then(toml::Value::as_str);
-        name.and_then(dates::find_zone).unwrap_or(TimeZone::UTC)
+        self.rubrics.time_zone()
     }
 
     /// Returns all students of the class, followed by the removed students.

@@ -127,14 +127,24 @@ pub(super) fn read_json<T: DeserializeOwned>(
         Err(source) => return Err(StorageError::Unreadable { source, remedy }),
     };
 
-    let source = match serde_json::from_slice(&bytes) {
-        Ok(contents) => return Ok(Some(contents)),
+    parse_json(path, &bytes, remedy).map(Some)
+}
+
+/// Parses `bytes`, the contents of the JSON file at `path`. `remedy` is the advice to show if the
+/// file is damaged.
+pub(super) fn parse_json<T: DeserializeOwned>(
+    path: &Path,
+    bytes: &[u8],
+    remedy: Remedy,
+) -> Result<T, StorageError> {
+    let source = match serde_json::from_slice(bytes) {
+        Ok(contents) => return Ok(contents),
         Err(error) => error,
     };
 
     // Parsing failed. Tell a file that another release of moulinette wrote from a damaged file.
     let path = path.to_owned();
-    match foreign_format(&bytes) {
+    match foreign_format(bytes) {
         Some(format) => Err(StorageError::ForeignFormat { path, format }),
         None => Err(StorageError::Damaged {
             path,

@@ -20,6 +20,8 @@ pub enum StorageError {
     },
     #[error("`{path}` is damaged (an attempt has no upload); {remedy}")]
     AttemptWithoutUpload { path: PathBuf, remedy: Remedy },
+    #[error("`{path}` builds on an earlier state that is missing or damaged; choose another state")]
+    BrokenHistory { path: PathBuf },
     #[error("`{path}` belongs to another upload; {remedy}")]
     Misplaced { path: PathBuf, remedy: Remedy },
     #[error(

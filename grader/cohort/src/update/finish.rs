@@ -9,9 +9,9 @@ use super::{Update, encode};
 use crate::change::Change;
 use crate::class::ResultsError;
 use crate::entry::{Scorer, stream};
-use crate::layout::{STATE_FILE, history_file};
+use crate::layout::STATE_FILE;
 use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentId, state_numbers};
-use crate::{announce, outputs, review, storage};
+use crate::{announce, history, outputs, review, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
 
@@ -191,7 +191,7 @@ impl Update {
         };
 
         let bytes = encode(state);
-        storage::write(&history_file(dir, number), &bytes)?;
+        history::write(dir, state, &bytes)?;
         storage::write(&dir.join(STATE_FILE), &bytes)
     }
 
