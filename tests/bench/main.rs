@@ -27,6 +27,7 @@ mod program;
 mod stage;
 mod stall;
 mod students;
+mod sync;
 mod table;
 mod trace;
 mod whole;
@@ -60,6 +61,8 @@ enum Command {
     Stall(stall::Stall),
     /// Compare `cohort` on a generated class with a loop of `cargo test` and with other builds
     Cohort(cohort::Cohort),
+    /// Compare what one new upload costs `sync` in a large class with grading it alone
+    Sync(sync::Sync),
     /// Compare the first grading in a new course with another build, and later ones with `cargo test`
     NewCourse(new_course::NewCourse),
     /// Check that independent solutions and their edits get the marks that they deserve
@@ -100,6 +103,7 @@ fn main() -> ExitCode {
         Command::Faults(campaign) => campaign.run(),
         Command::Stall(stall) => stall.run(),
         Command::Cohort(cohort) => cohort.run(),
+        Command::Sync(sync) => sync.run(),
         Command::NewCourse(new_course) => new_course.run(),
         Command::Variants(variants) => variants.run(),
         Command::Budgets(budgets) => budgets.run(),

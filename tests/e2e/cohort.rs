@@ -14,6 +14,7 @@ mod hand_marks;
 mod inputs;
 mod record;
 mod recovery;
+mod sync;
 
 /// A working directory for inputs and class directories.
 struct Site(TempDir);

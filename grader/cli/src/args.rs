@@ -6,7 +6,8 @@ use clap::{CommandFactory, Parser, Subcommand};
 
 use crate::{
     Common, cohort, explain, grade, handout, help, history, init, kit, mark, new, output, replay,
-    report, rescore, rubric, sample, schema, selection, session, similarity, term, verify, watch,
+    report, rescore, rubric, sample, schema, selection, session, similarity, sync, term, verify,
+    watch,
 };
 
 /// Help is wrapped at this width on a wider terminal.
@@ -33,6 +34,8 @@ pub(crate) enum Command {
     Watch(watch::WatchArgs),
     /// Grade a whole class: a folder of submissions, or the download of an LMS
     Cohort(cohort::CohortArgs),
+    /// Fetch uploads from Moodle, grade them, and send back reports and grades
+    Sync(sync::SyncArgs),
     /// Combine the parts of a class graded with `cohort --partition`
     Merge(cohort::MergeArgs),
     /// Grade one task of a Slurm job array (used by `cohort`)
@@ -116,6 +119,7 @@ impl Command {
             self,
             Self::Cohort(_)
                 | Self::CohortTask(_)
+                | Self::Sync(_)
                 | Self::Merge(_)
                 | Self::Mark(_)
                 | Self::Rescore(_)

@@ -23,6 +23,7 @@ mod display;
 mod drafts;
 mod engine;
 
+pub(super) use engine::HostArgs;
 pub use engine::TaskArgs;
 pub(super) use engine::run_task;
 
@@ -152,6 +153,14 @@ fn set_up_class(
 ) -> Result<Grader, CliError> {
     // This is `None` if the run creates the class.
     let existing_class = update.existing();
+
+    let has_files = args.input.is_some() || args.roster.is_some();
+    if has_files && update.class.state.is_synced() {
+        return Err(CliError::Usage(format!(
+            "this class takes its uploads and students from Moodle; run `{}`, or give another `--output`",
+            advise!("sync {}", args.output.display())
+        )));
+    }
 
     // Read the inputs first, so that an invalid one leaves the class unchanged.
     let exercises: Vec<_> = catalog.packages.keys().cloned().collect();
@@ -377,7 +386,7 @@ fn select(
 /// Fails if no assignment is selected, and the catalog lacks some tests because they are not
 /// released yet. A class that was created now would have other tests after the release date, and
 /// could then not be scored again.
-fn require_fixed_tests(catalog: &Catalog) -> Result<(), CliError> {
+pub(super) fn require_fixed_tests(catalog: &Catalog) -> Result<(), CliError> {
     if catalog.rules.selected_assignment.is_some() {
         return Ok(());
     }

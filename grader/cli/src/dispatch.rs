@@ -10,7 +10,7 @@ use crate::args::{self, Cli, Command};
 use crate::{
     CliError, Common, Exit, Program, SandboxArg, catalog, cohort, doctor, explain, grade, handout,
     history, init, kit, mark, new, output, removed_options, replay, report, rescore, rubric,
-    sample, schema, similarity, term, verify, watch,
+    sample, schema, similarity, sync, term, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -78,6 +78,7 @@ fn context_of(matches: &ArgMatches, common: &Common) -> Context {
     if let Some((_, arguments)) = matches.subcommand()
         && let Ok(Some(mode)) = arguments.try_get_one::<SandboxArg>("sandbox")
         && *mode != SandboxArg::Auto
+        && arguments.value_source("sandbox") == Some(ValueSource::CommandLine)
     {
         sandbox = mode.to_possible_value();
     }
@@ -123,6 +124,7 @@ fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
         Command::Grade(args) => grade::run(&args, common),
         Command::Watch(args) => watch::run(&args, common),
         Command::Cohort(args) => cohort::run(&args, common),
+        Command::Sync(args) => sync::run(&args, common),
         Command::Merge(args) => cohort::merge(&args, common),
         Command::CohortTask(args) => cohort::run_task(&args, common),
         Command::Explain(args) => explain::run(&args, common),

@@ -9,6 +9,7 @@ use moulinette_course::catalog::Invalid;
 use moulinette_course::handout::Damaged;
 use moulinette_engine::grade::GradeError;
 use moulinette_engine::run::RunError;
+use moulinette_moodle::SyncError;
 use moulinette_submission::load::LoadError;
 
 /// The outcome of a command.
@@ -104,6 +105,16 @@ impl From<GradeError> for CliError {
 
 impl From<CohortError> for CliError {
     fn from(error: CohortError) -> Self {
+        if error.is_invalid_input() {
+            Self::Usage(error.to_string())
+        } else {
+            Self::Failed(error.to_string())
+        }
+    }
+}
+
+impl From<SyncError> for CliError {
+    fn from(error: SyncError) -> Self {
         if error.is_invalid_input() {
             Self::Usage(error.to_string())
         } else {

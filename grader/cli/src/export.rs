@@ -32,7 +32,7 @@ pub(super) struct ExportArgs {
     canvas_column: Option<String>,
     /// Also export marks of these kinds, which are otherwise left out
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
-    export_anyway: Vec<Withheld>,
+    pub(super) export_anyway: Vec<Withheld>,
 }
 
 /// The requested exports, with their input files validated.
@@ -118,9 +118,9 @@ impl Exports {
     /// Returns advice for each LMS that gets a term's total. Unless the instructor changes a
     /// setting there, the LMS adds the total to the assignments, so that the assignments' marks
     /// count twice.
-    pub(crate) fn advise_on_total(&self) -> Vec<&'static str> {
+    pub(crate) fn advise_on_total(&self, sends_to_moodle: bool) -> Vec<&'static str> {
         let mut advice = Vec::new();
-        if self.worksheet.is_some() {
+        if self.worksheet.is_some() || sends_to_moodle {
             advice.push(
                 "Moodle adds this total to the assignments in its course total, so their work counts twice. In \
                  \"Gradebook setup\", give every other item a weight of 0.",

@@ -31,6 +31,7 @@ pub const ROLES: [(&str, &[&str]); 3] = [
         &[
             "handout",
             "cohort",
+            "sync",
             "merge",
             "mark",
             "rescore",

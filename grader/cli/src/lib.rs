@@ -45,6 +45,7 @@ mod seed;
 mod selection;
 mod session;
 mod similarity;
+mod sync;
 mod term;
 mod update;
 mod verify;

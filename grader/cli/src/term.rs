@@ -10,7 +10,8 @@ use moulinette_cohort::{Concern, Student, Term};
 use moulinette_course::Course;
 use moulinette_course::catalog::read_rules;
 use moulinette_model::ids::ExerciseId;
-use moulinette_report::sanitize;
+use moulinette_moodle::{Address, Connection, Sending, Token};
+use moulinette_report::{escape, sanitize};
 
 #[derive(Debug, Args)]
 pub(super) struct TermArgs {
@@ -24,6 +25,12 @@ pub(super) struct TermArgs {
     /// Go on although marks are pending; the students concerned get no total
     #[arg(long)]
     allow_pending: bool,
+    /// Show the totals that would be sent to the Moodle assignment with this address
+    #[arg(long, value_name = "URL", conflicts_with = "moodle_worksheet")]
+    moodle: Option<Address>,
+    /// Send the totals and the statements to Moodle
+    #[arg(long, requires = "moodle")]
+    apply: bool,
     #[command(flatten)]
     exports: ExportArgs,
 }
@@ -40,6 +47,11 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     // Without `--course`, use the course that the classes were graded with.
     let common = &class_course::recall(&args.classes, common)?;
     let exports = args.exports.open(&args.output)?;
+
+    let moodle = match &args.moodle {
+        Some(address) => Some(Connection::open(address.clone(), Token::find(address)?)?),
+        None => None,
+    };
 
     // Load the course twice. The classes are opened with `course`, which ignores `--rubrics`. The
     // rules of the term come from `edited`, which has the files of `--rubrics` applied.
@@ -98,9 +110,19 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         &read_statement,
         common,
     );
-    for advice in exports.advise_on_total() {
+    let mut sent = Ok(());
+    if let Some(moodle) = moodle {
+        let sending = Sending {
+            applies: args.apply,
+            allowed: args.exports.export_anyway.clone(),
+        };
+        let log = |line: &str| drop(output::print(&escape::line(line)));
+        sent = moulinette_moodle::send_totals(&args.output, moodle, &totals.rows, &sending, &log);
+    }
+    for advice in exports.advise_on_total(args.moodle.is_some()) {
         output::print(advice)?;
     }
     output::print(&update::attention(&totals.attention))?;
+    sent?;
     exported.map(|()| Exit::Done)
 }

@@ -13,7 +13,8 @@ use std::time::Duration;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::layout::{HISTORY, STATE_FILE};
+use super::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS, HISTORY, MARKS, STATE_FILE};
+use super::marker_files::MarkerFiles;
 use super::storage::{self, Format, Remedy, StorageError};
 use super::{ClassState, CohortError, Upload};
 use moulinette_engine::grade::Grading;
@@ -132,18 +133,7 @@ impl Class {
     pub(super) fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
         refuse_foreign_directory(dir)?;
         Self::refuse_version_1_0(dir)?;
-        let file = create_lock_file(dir).map_err(|source| ClassError::CannotLock {
-            dir: dir.to_owned(),
-            source,
-        })?;
-
-        if !try_lock(&file) {
-            on_wait();
-            while !try_lock(&file) {
-                signals::sleep(Duration::from_millis(50))?;
-            }
-        }
-        Ok(file)
+        lock_file(dir, LOCK, on_wait)
     }
 
     /// Returns the IDs of the graded exercises.
@@ -155,6 +145,30 @@ impl Class {
     /// edited.
     pub(super) fn edited_rubrics(&self) -> io::Result<Vec<(&str, String)>> {
         self.state.rubrics.read_edits(&self.dir)
+    }
+
+    /// Returns the files that the instructor has edited since the marks were recorded.
+    pub fn unapplied_edits(&self) -> io::Result<Vec<String>> {
+        let mut files = Vec::new();
+        for (name, _) in self.edited_rubrics()? {
+            files.push(format!("{APPLIED_RUBRICS}/{name}"));
+        }
+
+        let adjustments = storage::read(&self.dir.join(ADJUSTMENTS))?.unwrap_or_default();
+        if adjustments != self.state.adjustments.as_bytes() {
+            files.push(ADJUSTMENTS.to_owned());
+        }
+
+        // A missing `hand-marks.csv` is no edit, because the class then keeps its stored sheet.
+        let sheet = storage::read(&self.dir.join(HAND_MARKS))?;
+        if sheet.is_some_and(|sheet| sheet != self.state.hand_marks.as_bytes()) {
+            files.push(HAND_MARKS.to_owned());
+        }
+
+        if MarkerFiles::read(&self.dir)? != self.state.marks_files {
+            files.push(format!("{MARKS}/"));
+        }
+        Ok(files)
     }
 
     /// Reads the stored results of `upload`. Returns `None` if the upload is not graded yet.
@@ -309,9 +323,30 @@ fn refuse_foreign_directory(dir: &Path) -> Result<(), CohortError> {
     .into())
 }
 
-fn create_lock_file(dir: &Path) -> io::Result<File> {
+/// Locks the file `name` in `dir` until the returned file is closed, and creates both if need be.
+/// If another process holds the lock, calls `on_wait` once and waits.
+pub(super) fn lock_file(
+    dir: &Path,
+    name: &str,
+    on_wait: impl FnOnce(),
+) -> Result<File, CohortError> {
+    let file = create_lock_file(dir, name).map_err(|source| ClassError::CannotLock {
+        dir: dir.to_owned(),
+        source,
+    })?;
+
+    if !try_lock(&file) {
+        on_wait();
+        while !try_lock(&file) {
+            signals::sleep(Duration::from_millis(50))?;
+        }
+    }
+    Ok(file)
+}
+
+fn create_lock_file(dir: &Path, name: &str) -> io::Result<File> {
     DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
-    let file = File::create(dir.join(LOCK))?;
+    let file = File::create(dir.join(name))?;
     storage::share_file(&file, dir)?;
     Ok(file)
 }

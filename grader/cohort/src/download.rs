@@ -386,7 +386,7 @@ impl Upload {
 
     /// Replaces the contents and the description of this upload with `newest`, the same upload as
     /// read from the latest download. The upload stays the same attempt, and keeps its times.
-    fn read_again(&mut self, mut newest: Self) {
+    pub(crate) fn read_again(&mut self, mut newest: Self) {
         // Keep the first fingerprint, because the upload's time belongs to the code it had then.
         if !self.found.fingerprint.is_empty() {
             newest.found.fingerprint.clone_from(&self.found.fingerprint);

@@ -10,6 +10,7 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 use moulinette_model::repetition::RepetitionCause;
+use moulinette_model::rules::CourseRules;
 use moulinette_model::scale::Scale;
 use moulinette_model::verdict::Verdict;
 use moulinette_report::diff::Marks;
@@ -88,6 +89,24 @@ impl<'a> Row<'a> {
             is_set_by_hand: false,
             attention: Vec::new(),
         }
+    }
+
+    /// Returns the student's line with the status and the mark that the class has recorded in
+    /// `outcome`, under these `rules`. The other cells are empty.
+    pub(crate) fn recorded(student: &'a Student, outcome: &Outcome, rules: &CourseRules) -> Self {
+        Self {
+            mark: outcome.marks.overall,
+            scale: rules.scale,
+            pass_mark: rules.scale.threshold(rules.pass_mark),
+            ..Self::unmarked(student, outcome.status, String::new())
+        }
+    }
+
+    /// Returns the kinds of attention for which the student is listed, separated by spaces.
+    pub fn list_concerns(&self) -> String {
+        let mut kinds = Vec::from_iter(self.attention.iter().map(|item| item.concern.to_string()));
+        kinds.dedup();
+        kinds.join(" ")
     }
 
     /// Returns whether this student's work got no mark because of an unsolved problem, which makes

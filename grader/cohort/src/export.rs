@@ -12,6 +12,7 @@ mod disputes;
 mod feedback;
 mod history;
 mod moodle;
+mod online;
 mod recipients;
 
 #[cfg(test)]
@@ -27,6 +28,10 @@ pub(super) use disputes::Dispute;
 pub use feedback::{Report, write_feedback};
 pub use history::History;
 pub use moodle::{Worksheet, WorksheetError};
+pub use online::{Decision, SentGrades, ShownGrade, match_rows};
+
+/// The name under which the history of the grades sent through Moodle's web services is stored.
+const SERVICES: &str = "moodle-grades";
 
 /// The name of the filled copy of Moodle's worksheet.
 pub const WORKSHEET: &str = "moodle-worksheet.csv";
@@ -83,7 +88,7 @@ pub(super) fn read_disputes(
     dir: &Path,
     review: Option<&Review>,
 ) -> Result<Vec<Dispute>, CohortError> {
-    let mut files = Vec::new();
+    let mut files = vec![SERVICES];
     if review.is_none_or(|review| review.worksheet.is_none()) {
         files.push(WORKSHEET);
     }

@@ -35,6 +35,9 @@ pub struct Found {
     /// upload was first read. Empty if the digest is not known.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) fingerprint: String,
+    /// The upload's identity in Moodle, if `sync` fetched the upload.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) stamp: Option<Stamp>,
     /// The files and folders of the download that make up the upload.
     #[serde(skip)]
     pub(crate) parts: Vec<Part>,
@@ -56,6 +59,17 @@ impl Found {
         let is_author = |author: &Author| self.authors.iter().any(|own| own.is_same(author));
         self.authors.len() == other.authors.len() && other.authors.iter().all(is_author)
     }
+}
+
+/// Identifies one upload in Moodle's web services.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Stamp {
+    /// The student or the group, as in `user-5` or `group-2`.
+    pub owner: String,
+    /// Moodle's number of the attempt, from 0. One such attempt can have many uploads.
+    pub attempt: u32,
+    /// A digest of the time of submission, and of the names, sizes and times of the files.
+    pub digest: String,
 }
 
 /// A file or folder at the top level of a download.

@@ -1,5 +1,6 @@
 //! `grades.csv`: one line per student.
 
+use std::collections::BTreeMap;
 use std::io;
 
 use jiff::tz::TimeZone;
@@ -39,14 +40,8 @@ pub(super) fn writer() -> csv::Writer<Vec<u8>> {
 /// Returns two cells for the student: `attention`, with the kinds of attention, and `notes`, with
 /// their texts.
 pub(super) fn attention_cells(row: &Row<'_>) -> [String; 2] {
-    let mut concerns = Vec::new();
-    let mut notes = Vec::new();
-    for item in &row.attention {
-        concerns.push(item.concern.to_string());
-        notes.push(item.text.as_str());
-    }
-    concerns.dedup();
-    [concerns.join(" "), notes.join("; ")]
+    let notes = Vec::from_iter(row.attention.iter().map(|item| item.text.as_str()));
+    [row.list_concerns(), notes.join("; ")]
 }
 
 /// Returns the contents of `grades.csv`, with a column for each of `exercises` and times in `zone`.
@@ -76,6 +71,41 @@ pub(super) fn render(
         csv.write_record(cells.iter().map(|cell| safe_cell(cell)))?;
     }
     csv.into_inner().map_err(csv::IntoInnerError::into_error)
+}
+
+/// Returns the `old` contents of `grades.csv`, in which the lines of `new`, the same file for some
+/// students, replace those students' lines. Returns `None` if `old` lacks a line or a column.
+pub(super) fn replace_lines(old: &[u8], new: &[u8]) -> Option<Vec<u8>> {
+    let mut old_reader = csv::Reader::from_reader(old);
+    let mut new_reader = csv::Reader::from_reader(new);
+    let header = old_reader.headers().ok()?.clone();
+
+    // Only the last column, `automatic_part`, comes and goes.
+    if new_reader.headers().ok()?.len() > header.len() {
+        return None;
+    }
+
+    let mut replacements = BTreeMap::new();
+    for line in new_reader.records() {
+        let mut line = line.ok()?;
+        if line.len() < header.len() {
+            line.push_field("");
+        }
+        replacements.insert(line[0].to_owned(), line);
+    }
+
+    let mut csv = writer();
+    csv.write_record(&header).ok()?;
+    for line in old_reader.records() {
+        let line = line.ok()?;
+        let replacement = replacements.remove(&line[0]);
+        csv.write_record(&replacement.unwrap_or(line)).ok()?;
+    }
+
+    if !replacements.is_empty() {
+        return None;
+    }
+    csv.into_inner().ok()
 }
 
 /// Returns the cells of one student's line in `grades.csv`, in the order of the header. There is a

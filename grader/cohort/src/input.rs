@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
 
@@ -52,6 +52,8 @@ pub struct Input {
     pub(super) ignored: Vec<String>,
     /// The text of Classroom 50's `scores.csv`, which lists the whole class.
     scores: Option<String>,
+    /// The times of an upload's files by name, if the platform gives them apart from the files.
+    file_times: Option<BTreeMap<String, u64>>,
     tree: Tree,
 }
 
@@ -117,6 +119,24 @@ impl From<LoadError> for UploadError {
 }
 
 impl Input {
+    /// Returns an input whose only upload is `found`, and has the files in `folder`. `file_times`
+    /// says in which order the files were handed in.
+    pub(crate) fn of_one_upload(
+        folder: &Path,
+        mut found: Found,
+        file_times: BTreeMap<String, u64>,
+    ) -> Self {
+        found.parts = vec![Part::default()];
+        Self {
+            platform: found.platform,
+            uploads: vec![found],
+            ignored: Vec::new(),
+            scores: None,
+            file_times: Some(file_times),
+            tree: Tree::of_folder(folder),
+        }
+    }
+
     /// Returns the platform that the download is from.
     pub fn platform(&self) -> Platform {
         self.platform
@@ -191,6 +211,9 @@ impl Input {
     /// Returns the order in which the files of an upload were handed in: for each file name, a
     /// number that is larger for later files. Files whose order is unknown are left out.
     fn file_order(&self, found: &Found) -> BTreeMap<String, u64> {
+        if let Some(times) = &self.file_times {
+            return times.clone();
+        }
         if found.platform == Platform::Moodle {
             return self.tree.upload_times(&found.parts);
         }

@@ -22,6 +22,12 @@ const EXPORTS: &str = ".exports.json";
 pub(super) struct Ledger {
     format: Format,
     files: BTreeMap<String, Option<String>>,
+    /// The number of the class's state that the outputs show, or 0 while they are being replaced.
+    #[serde(default)]
+    pub(crate) state: u32,
+    /// The number of changes to students that the class page does not show yet.
+    #[serde(default)]
+    pub(crate) page_lacks: usize,
 }
 
 /// Replaces the outputs of a class or a term with a new set.
@@ -30,6 +36,8 @@ pub(super) struct Writer {
     /// The digests of the outputs that were on disk at the start.
     existing: BTreeMap<String, String>,
     written: Mutex<Ledger>,
+    /// The entries of the ledger for the outputs that stay as they are.
+    untouched: BTreeMap<String, Option<String>>,
     durability: Durability,
     /// The files that the instructor had written or edited, as pairs of the file's path and the
     /// path of its copy.
@@ -111,6 +119,17 @@ impl Writer {
         planned: BTreeSet<String>,
         is_current: impl Fn(&str, &[u8]) -> bool,
     ) -> io::Result<Self> {
+        Self::begin_except(dir, planned, is_current, |_| false)
+    }
+
+    /// Like [`Self::begin`], but neither writes nor removes the files for which `is_untouched` is
+    /// true.
+    pub(crate) fn begin_except(
+        dir: &Path,
+        planned: BTreeSet<String>,
+        is_current: impl Fn(&str, &[u8]) -> bool,
+        is_untouched: impl Fn(&str) -> bool,
+    ) -> io::Result<Self> {
         // The ledger lists the files that the previous run wrote, with their digests.
         let earlier = Ledger::read(dir);
         let mut affected = planned;
@@ -123,6 +142,10 @@ impl Writer {
                 .filter(|file| stays_inside(file))
                 .cloned(),
         );
+
+        affected.retain(|file| !is_untouched(file));
+        let mut untouched = earlier.files.clone();
+        untouched.retain(|file, _| is_untouched(file));
 
         // `existing` gets the digest of each file on disk, and `kept` the path of each copy.
         // `is_ours` is true if the file is still as moulinette wrote it.
@@ -142,7 +165,10 @@ impl Writer {
 
         // Record the files without digests, which marks them as being replaced. If this run is
         // killed, the next one then does not mistake their new contents for the instructor's edits.
-        let mut being_replaced = Ledger::default();
+        let mut being_replaced = Ledger {
+            files: untouched.clone(),
+            ..Ledger::default()
+        };
         for file in affected {
             being_replaced.files.insert(file, None);
         }
@@ -152,6 +178,7 @@ impl Writer {
             dir: dir.to_owned(),
             existing,
             written: Mutex::default(),
+            untouched,
             durability: Durability::Synced,
             kept,
         })
@@ -164,6 +191,14 @@ impl Writer {
             durability: Durability::Unsynced,
             ..self
         }
+    }
+
+    /// Notes that the outputs show the class's state with this `number`, except that the class page
+    /// lacks `page_lacks` changes to students.
+    pub(crate) fn set_state(&self, number: u32, page_lacks: usize) {
+        let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        written.state = number;
+        written.page_lacks = page_lacks;
     }
 
     /// Writes one of the planned files, unless it has these contents already.
@@ -181,7 +216,7 @@ impl Writer {
     /// Removes the outputs of earlier runs that were not written again, and the temporary files
     /// that a killed run left behind. Then saves the ledger.
     pub(crate) fn finish(self) -> io::Result<()> {
-        let written = self
+        let mut written = self
             .written
             .into_inner()
             .unwrap_or_else(PoisonError::into_inner);
@@ -200,6 +235,7 @@ impl Writer {
             remove_temporary_files(&self.dir.join(folder))?;
         }
 
+        written.files.extend(self.untouched);
         written.save(&self.dir.join(LEDGER))
     }
 }

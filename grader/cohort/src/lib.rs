@@ -19,6 +19,8 @@
 //! | Score the class and record its marks | [`Update::finish`] | `entry`, `announce`, [`history`] |
 //! | Write the outputs | [`Published`] | `outputs`, `grades`, `page`, `review` |
 //!
+//! The command `sync` takes the same steps for a few students at a time: see [`synced`].
+//!
 //! Three parts only read graded classes: [`export`] fills in the files that an LMS imports,
 //! [`Term`] combines several assignments, and [`similarity`] looks for copied work.
 
@@ -71,6 +73,8 @@ mod state;
 mod status;
 mod storage;
 mod student;
+mod sync_reports;
+pub mod synced;
 mod term;
 mod time;
 mod update;
@@ -84,9 +88,10 @@ pub use class::{Class, Record, state_numbers};
 pub use course_link::CourseLink;
 pub use download::{Download, MIN_PRIVATE_SEED, random_seed};
 pub use entry::Row;
-pub use found::{Author, Found, Platform};
+pub use found::{Author, Found, Platform, Stamp};
 pub use input::Input;
 pub use local::{Completion, InvalidPartition, Partition};
+pub use moodle::Stage;
 pub use outputs::Published;
 pub use page::SIMILARITY_FOLDER;
 pub use review::AttentionList;
@@ -97,8 +102,9 @@ pub use slurm::Slurm;
 pub use state::{ClassState, Outcome, Revision, Settings};
 pub use status::Status;
 pub use student::{Attempt, Student, StudentId, Upload};
+pub use sync_reports::Reports;
 pub use term::{Term, Totals};
-pub use update::Update;
+pub use update::{News, Update};
 
 /// The reason that is recorded for an upload that made the grader panic.
 const PANICKED: &str = "moulinette failed on this upload; please report this as a bug";

@@ -170,7 +170,7 @@ impl Class {
 
     /// Stores `record` as the results of `upload`, unless the stored results are final or more
     /// complete. If the stored results are damaged, keeps a copy of them first.
-    pub(super) fn improve(&self, upload: &Upload, record: &Record) -> io::Result<()> {
+    pub fn improve(&self, upload: &Upload, record: &Record) -> io::Result<()> {
         let stored = self.completion(upload);
         if stored == Completion::Damaged {
             storage::keep_copy(&self.dir, &self.results_path(upload))?;

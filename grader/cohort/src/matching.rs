@@ -15,6 +15,7 @@ mod ownership;
 mod properties;
 mod remarks;
 pub(super) mod spellings;
+mod synced;
 mod teams;
 #[cfg(test)]
 pub(super) mod tests;
@@ -44,6 +45,7 @@ struct Authorship<'a> {
 /// `uploads` are in order of arrival. Appending an upload changes nobody's ID.
 pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Student> {
     let lines: &[Line] = match roster {
+        Some(roster) if roster.is_synced => return synced::students(uploads, roster),
         Some(roster) => &roster.lines,
         None => &[],
     };

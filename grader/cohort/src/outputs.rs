@@ -5,11 +5,12 @@ use std::io;
 
 use super::entry::{Entry, Scorer, stream};
 use super::layout::APPLIED_RUBRICS;
-use super::ledger::{Writer, describe_copy};
+use super::ledger::{Ledger, Writer, describe_copy};
 use super::{
     Attention, AttentionList, Class, CohortError, Concern, Row, Status, Student, export, grades,
     page, review,
 };
+use super::{StudentId, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::command_line;
 use moulinette_report::class::ClassPage;
@@ -32,11 +33,13 @@ pub struct Published<'a> {
 ///
 /// `notes` are remarks on this run, for the attention list. `export` has the CSV files from the LMS
 /// that this run will fill in with grades, so that conflicts with these files can be listed.
+/// `untouched` has the paths of the files in `applied-rubrics/` to leave as they are.
 pub(super) fn publish<'a>(
     class: &'a Class,
     catalog: &Catalog,
     notes: &[Attention],
     export: Option<&export::Review>,
+    untouched: &[String],
 ) -> Result<Published<'a>, CohortError> {
     // The class has now stored the options `--course` and `--rubrics`, so commands that messages
     // advise need not repeat them.
@@ -44,7 +47,7 @@ pub(super) fn publish<'a>(
 
     // The writer first keeps a copy of each output that the instructor has edited.
     let scorer = Scorer::new(class, catalog)?;
-    let writer = begin_writing(class)?;
+    let writer = begin_writing(class, untouched)?;
 
     let mut rows = Vec::new();
     let mut class_page = ClassPage::default();
@@ -89,8 +92,12 @@ pub(super) fn publish<'a>(
         page::render(class, class_page, &attention)?.as_bytes(),
     )?;
     for (name, text) in class.state.rubrics.files() {
-        writer.write(&format!("{APPLIED_RUBRICS}/{name}"), text.as_bytes())?;
+        let file = format!("{APPLIED_RUBRICS}/{name}");
+        if !untouched.contains(&file) {
+            writer.write(&file, text.as_bytes())?;
+        }
     }
+    writer.set_state(class.state.revision.number, 0);
     writer.finish()?;
 
     Ok(Published {
@@ -98,6 +105,51 @@ pub(super) fn publish<'a>(
         rows,
         attention,
     })
+}
+
+/// Replaces the scorecards, the reports and the lines of `grades.csv` of the students with these
+/// `ids`. The class page then lacks `page_lacks` changes.
+///
+/// Returns `false` if the outputs of the whole class must be written instead, because `grades.csv`
+/// was edited or lacks a line or a column.
+pub(super) fn publish_students(
+    class: &Class,
+    catalog: &Catalog,
+    ids: &BTreeSet<StudentId>,
+    page_lacks: usize,
+) -> Result<bool, CohortError> {
+    let old_grades = storage::read(&class.dir.join(GRADES))?.unwrap_or_default();
+    if !Ledger::read(&class.dir).is_ours(GRADES, &storage::digest(&old_grades)) {
+        return Ok(false);
+    }
+
+    let mut students = Vec::from_iter(&class.state.students);
+    students.retain(|student| ids.contains(&student.id));
+    let mut planned = BTreeSet::from([GRADES.to_owned()]);
+    for student in &students {
+        planned.insert(student.scorecard_path());
+        planned.insert(student.report_path());
+    }
+
+    let scorer = Scorer::new(class, catalog)?;
+    let is_untouched = |file: &str| !planned.contains(file);
+    let writer = Writer::begin_except(&class.dir, planned.clone(), |_, _| false, is_untouched)?;
+
+    let mut rows = Vec::new();
+    for student in students {
+        rows.push(write_student(&scorer, &writer, student)?.row);
+    }
+    add_conflicts_with_lms(class, None, &mut rows)?;
+
+    let new_lines = grades::render(&rows, &class.exercises(), &catalog.rules.time_zone)?;
+    let Some(new_grades) = grades::replace_lines(&old_grades, &new_lines) else {
+        return Ok(false);
+    };
+    writer.write(GRADES, &new_grades)?;
+
+    writer.set_state(class.state.revision.number, page_lacks);
+    writer.finish()?;
+    Ok(true)
 }
 
 /// Adds a remark to each of `rows` whose mark conflicts with a grade or an attempt in the LMS. The
@@ -124,8 +176,8 @@ fn add_conflicts_with_lms(
     Ok(())
 }
 
-/// Returns a writer that is prepared for all the outputs of `class`.
-fn begin_writing(class: &Class) -> io::Result<Writer> {
+/// Returns a writer that is prepared for all the outputs of `class`, except the `untouched` files.
+fn begin_writing(class: &Class, untouched: &[String]) -> io::Result<Writer> {
     let state = &class.state;
 
     let mut planned = BTreeSet::from([GRADES, PAGE].map(str::to_owned));
@@ -146,7 +198,8 @@ fn begin_writing(class: &Class) -> io::Result<Writer> {
         Some((APPLIED_RUBRICS, name)) => state.rubrics.text(name).as_bytes() == bytes,
         _ => false,
     };
-    Writer::begin(&class.dir, planned, is_applied_rubric)
+    let is_untouched = |file: &str| untouched.iter().any(|it| it == file);
+    Writer::begin_except(&class.dir, planned, is_applied_rubric, is_untouched)
 }
 
 /// Scores `student`, and writes their scorecard and their report.

@@ -54,7 +54,7 @@ pub struct Roster {
     /// date is not kept as a student's personal due date. It is stored here to detect that the
     /// course's due date has since been moved earlier.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    course_due: Option<Timestamp>,
+    pub(crate) course_due: Option<Timestamp>,
     /// Whether the teams are the groups of a Moodle worksheet, and not from the instructor's `team`
     /// column.
     #[serde(default)]
@@ -62,6 +62,9 @@ pub struct Roster {
     /// Whether the roster came with a download. The roster of the next download then replaces it.
     #[serde(default)]
     pub is_from_download: bool,
+    /// Whether the roster comes from Moodle's web services.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_synced: bool,
 }
 
 /// One student of a roster.
@@ -74,6 +77,9 @@ pub(super) struct Line {
     pub(crate) upload: String,
     /// The status and the times of the student's submission, if a Moodle worksheet gave them.
     pub(crate) moodle: Option<Status>,
+    /// Moodle's ID of the user, in a synced class.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) moodle_user: Option<u64>,
     /// The student as the instructor wrote them, if a worksheet has since filled in parts of
     /// `student`.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -116,7 +122,7 @@ impl Roster {
 
     /// Returns whether a Moodle worksheet has served as this roster, or has completed it.
     pub(crate) fn has_worksheet(&self) -> bool {
-        self.lines.iter().any(|line| line.moodle.is_some())
+        !self.is_synced && self.lines.iter().any(|line| line.moodle.is_some())
     }
 
     /// Returns Moodle's status of the student's latest attempt, if a worksheet gave that status.
@@ -162,6 +168,7 @@ impl Roster {
             course_due: None,
             has_moodle_groups: sheet.column(&["team"]).is_none() && sheet.column(GROUP).is_some(),
             is_from_download: false,
+            is_synced: false,
         })
     }
 }

@@ -132,7 +132,7 @@ impl Rubrics {
     /// Puts the class's stored copies of all rubric files into `course`. These are the files that
     /// the marks were computed with. Unlike [`Self::apply_own`], this also overrides later edits of
     /// the course's files. `dir` is the class directory.
-    pub(super) fn apply_all(&self, course: &mut Course, dir: &Path) {
+    pub fn apply_all(&self, course: &mut Course, dir: &Path) {
         for (name, text) in self.files() {
             if course.original_rubric(name) != text {
                 course.offer_rubric(name, text, dir.join(APPLIED_RUBRICS).join(name));

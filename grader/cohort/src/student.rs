@@ -95,6 +95,12 @@ pub struct Student {
     /// The names of the uploads that are probably this student's. They are suggested to the
     /// instructor for the roster's `upload` column.
     pub(crate) suggestion: BTreeSet<String>,
+    /// Whether `sync` found a reason not to trust the student's mark, which `attention` gives.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_held_back: bool,
+    /// In a synced class, the index of the student's last upload, even if it could not be read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) last_synced_upload: Option<usize>,
     /// Whether Moodle's worksheet shows a later submission than any that the class has.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_later_submission: bool,

@@ -19,8 +19,10 @@ mod merge;
 mod prepare;
 mod restore;
 mod suggestions;
+mod synced;
 
 pub(super) use error::UpdateError;
+pub use synced::News;
 
 /// A change to a class that is under way.
 pub struct Update {

@@ -38,13 +38,13 @@ pub(super) struct EngineArgs {
 }
 
 #[derive(Debug, Args)]
-struct HostArgs {
+pub(crate) struct HostArgs {
     /// Number of parallel jobs [default: the number of CPUs, or 2 per Slurm task]
     #[arg(long, short, value_name = "N", value_parser = value_parser!(u16).range(1..))]
-    jobs: Option<u16>,
+    pub(crate) jobs: Option<u16>,
     /// How to isolate submissions
     #[arg(long, value_name = "MODE", default_value = "auto")]
-    sandbox: SandboxArg,
+    pub(crate) sandbox: SandboxArg,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -174,7 +174,12 @@ impl EngineArgs {
 
 impl HostArgs {
     /// Creates a grader for a class, and warns if this host isolates submissions only weakly.
-    fn grader(&self, course: Course, seed: u64, common: &Common) -> Result<Grader, CliError> {
+    pub(crate) fn grader(
+        &self,
+        course: Course,
+        seed: u64,
+        common: &Common,
+    ) -> Result<Grader, CliError> {
         let machine = session::Machine::new(common, self.sandbox.into())?.with_optimised_judges();
         let options = RunOptions {
             seed,

@@ -192,7 +192,7 @@ impl<'a> Scorer<'a> {
     }
 
     /// Returns the course's rules with the student's own due dates and `free_days` free late days.
-    fn rules_of(&self, student: &Student, free_days: u32) -> CourseRules {
+    pub(crate) fn rules_of(&self, student: &Student, free_days: u32) -> CourseRules {
         let mut rules = self.catalog.rules.clone();
         for id in self.catalog.packages.keys() {
             if let Some(due) = student.due_date(&self.catalog.rules, id) {

@@ -44,6 +44,9 @@ pub(super) struct LmsGrade {
     /// Whether the grade is locked or overridden in Moodle's gradebook.
     #[serde(skip)]
     pub(super) is_locked: bool,
+    /// Whether another account than ours saved the grade last. No sheet shows that.
+    #[serde(skip)]
+    pub(super) is_by_other: bool,
 }
 
 /// The history of the grades that were exported for one student.
@@ -218,9 +221,13 @@ impl History {
         })
     }
 
-    /// Replaces the dispute of the student whose grade in the LMS is `shown`.
-    pub(super) fn set_dispute(&mut self, shown: &LmsGrade, dispute: Option<Dispute>) {
-        self.lines.entry(shown.key.clone()).or_default().dispute = dispute;
+    /// Replaces the dispute of the student whose grade in the LMS is `shown`. Returns whether the
+    /// dispute has changed.
+    pub(super) fn set_dispute(&mut self, shown: &LmsGrade, dispute: Option<Dispute>) -> bool {
+        let record = self.lines.entry(shown.key.clone()).or_default();
+        let has_changed = record.dispute != dispute;
+        record.dispute = dispute;
+        has_changed
     }
 
     pub(super) fn into_disputes(self) -> impl Iterator<Item = Dispute> {
@@ -251,6 +258,9 @@ impl LineHistory {
     /// - The grade was exported, and has not been seen in the LMS before.
     /// - The previous file from the LMS had the same grade, and that grade came from an export.
     fn accounts_for(&self, shown: &LmsGrade) -> bool {
+        if shown.is_by_other {
+            return false;
+        }
         if self.sent.iter().any(|&sent| shown.may_stand_for(sent)) {
             return true;
         }

@@ -135,6 +135,7 @@ impl Table {
                 is_reopened: stage == Some(Stage::Reopened),
                 group: sheet.cell(cells, GROUP).to_owned(),
                 is_locked: matches!(sheet.cell(cells, EDITABLE), "No" | "Non"),
+                is_by_other: false,
             });
         }
         Ok(Self {
@@ -343,7 +344,7 @@ fn describe_unowned_upload(author: &Student) -> String {
 ///
 /// Three kinds of marks are withheld unless they are in `allowed`: provisional marks, marks of
 /// unsubmitted uploads, and marks of work that is late only by the course's due date.
-fn choose_row<'a>(
+pub(super) fn choose_row<'a>(
     line: &Line,
     matching_rows: &[&'a Row<'a>],
     allowed: &[Withheld],

@@ -103,6 +103,7 @@ impl Input {
                 .collect(),
             ignored,
             scores,
+            file_times: None,
             tree,
         })
     }

@@ -55,14 +55,22 @@ struct ZipEntry {
 }
 
 impl Tree {
+    /// Returns the tree of a folder on disk.
+    pub(super) fn of_folder(path: &Path) -> Self {
+        Self {
+            root: path.to_owned(),
+            zip: None,
+            output: None,
+            _scratch: None,
+        }
+    }
+
     /// Opens a folder or an archive. The class directory `output` is left out of all listings.
     pub(super) fn open(path: &Path, output: &Path) -> Result<Self, ArchiveError> {
         if path.is_dir() {
             return Ok(Self {
-                root: path.to_owned(),
-                zip: None,
                 output: output.canonicalize().ok(),
-                _scratch: None,
+                ..Self::of_folder(path)
             });
         }
 

@@ -121,6 +121,7 @@ impl Cells<'_> {
             _ => None,
         };
         Ok(Line {
+            moodle_user: None,
             student,
             upload: self.text(Column::Upload).to_owned(),
             moodle,

@@ -52,6 +52,9 @@ pub enum Remedy {
     /// Give `--course`, because the file that says where the course is cannot be used.
     #[display("give `--course`")]
     GiveCourse,
+    /// Delete the file in which `sync` remembers its assignment, because the file is unusable.
+    #[display("delete it, and give `--moodle` again")]
+    GiveAddress,
     /// Delete the list of exported grades, because the list is unusable.
     #[display("delete it, and the LMS's grades count as given by hand")]
     ForgetExports,

@@ -1,7 +1,6 @@
 //! One class as a part of a term: its recorded marks, and the effect of free late days on them.
 
 use std::error::Error;
-use std::io;
 use std::path::Path;
 
 use jiff::Timestamp;
@@ -9,9 +8,7 @@ use jiff::Timestamp;
 use super::TermError;
 use crate::adjustments;
 use crate::export::{self, Dispute};
-use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS, MARKS};
-use crate::marker_files::MarkerFiles;
-use crate::{Attention, Class, CohortError, Concern, Status, Student, storage};
+use crate::{Attention, Class, CohortError, Concern, Status, Student};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_model::adjustment::{Adjustment, Decisions};
@@ -94,7 +91,7 @@ impl Graded {
     pub(super) fn review(&self) -> Result<Vec<Attention>, CohortError> {
         let rescore = advise!("rescore {} --apply", self.class.dir.display());
         let mut notes = Vec::new();
-        for file in self.unapplied_edits()? {
+        for file in self.class.unapplied_edits()? {
             let text = format!("your edits of `{file}` are not in the marks; run `{rescore}`");
             notes.push(self.note(Concern::Pending, &text));
         }
@@ -111,29 +108,6 @@ impl Graded {
             }
         }
         Ok(notes)
-    }
-
-    /// Returns the files that the instructor has edited since the marks were recorded.
-    fn unapplied_edits(&self) -> io::Result<Vec<String>> {
-        let mut files = Vec::new();
-        for (name, _) in self.class.edited_rubrics()? {
-            files.push(format!("{APPLIED_RUBRICS}/{name}"));
-        }
-
-        let adjustments = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
-        if adjustments != self.class.state.adjustments.as_bytes() {
-            files.push(ADJUSTMENTS.to_owned());
-        }
-
-        // A missing `hand-marks.csv` is no edit, because the class then keeps its stored sheet.
-        let sheet = storage::read(&self.class.dir.join(HAND_MARKS))?;
-        if sheet.is_some_and(|sheet| sheet != self.class.state.hand_marks.as_bytes()) {
-            files.push(HAND_MARKS.to_owned());
-        }
-        if MarkerFiles::read(&self.class.dir)? != self.class.state.marks_files {
-            files.push(format!("{MARKS}/"));
-        }
-        Ok(files)
     }
 
     /// Returns the adjustments that apply to an attempt of `student`. `attempt` is the number of

@@ -88,6 +88,7 @@ impl Update {
             catalog,
             &self.notes,
             self.export_review.as_ref(),
+            &[],
         )
     }
 
@@ -103,7 +104,17 @@ impl Update {
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<(), CohortError> {
         let (marks, _) = self.compute_marks(catalog)?;
+        self.record_marks(marks, catalog, command, announce)
+    }
 
+    /// Like [`Self::record`], but takes `marks` as the outcomes of all students.
+    pub(super) fn record_marks(
+        &mut self,
+        marks: Outcomes,
+        catalog: &Catalog,
+        command: &str,
+        announce: impl FnOnce(&str) -> io::Result<()>,
+    ) -> Result<(), CohortError> {
         // Record nothing if the user has interrupted the run, as with Ctrl-C.
         if signals::received().is_some() {
             return Err(CohortError::Host(io::ErrorKind::Interrupted.into()));

@@ -51,6 +51,8 @@ enum NotFinal {
     WaitingDecision { page: PathBuf },
     #[error("the LMS has another grade, or a locked, overridden or excused one; see `{page}`")]
     Disputed { page: PathBuf },
+    #[error("Moodle shows something that the mark may not reflect; see `{page}`")]
+    HeldBack { page: PathBuf },
     #[error("the status is `{status}`; see `{page}`")]
     OtherStatus { status: Status, page: PathBuf },
     #[error(transparent)]
@@ -123,13 +125,9 @@ impl Graded {
     /// Returns whether the LMS has a grade, a lock or an excuse for the student that the mark in
     /// `outcome` does not settle.
     fn is_disputed(&self, student: &Student, outcome: &Outcome) -> bool {
-        let scale = self.rules.scale;
         let row = Row {
-            mark: outcome.marks.overall,
-            scale,
-            pass_mark: scale.threshold(self.rules.pass_mark),
             is_set_by_hand: adjustments::sets_mark(student, &self.decisions),
-            ..Row::unmarked(student, outcome.status, String::new())
+            ..Row::recorded(student, outcome, &self.rules)
         };
 
         let mut disputes = self.disputes.iter();
@@ -170,6 +168,10 @@ impl Graded {
 
         if self.is_disputed(student, outcome) {
             return Err(NotFinal::Disputed { page });
+        }
+
+        if student.is_held_back && !adjustments::sets_mark(student, &self.decisions) {
+            return Err(NotFinal::HeldBack { page });
         }
 
         // Absence counts as 0, so it is not final while an upload may be this student's, or while

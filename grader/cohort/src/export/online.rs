@@ -1,0 +1,189 @@
+//! Decides which grades are sent through Moodle's web services.
+//!
+//! The rules and the history are those of a worksheet. The services show more, so two rules are
+//! stricter: a grade that a teacher entered never becomes ours, and is never overwritten.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use super::disputes::Cause;
+use super::history::{History, LmsGrade};
+use super::recipients::{self, Refusal};
+use super::{Dispute, SERVICES, Withheld};
+use crate::moodle::Stage;
+use crate::roster::Line;
+use crate::synced::Participant;
+use crate::{CohortError, Concern, Row, Student, StudentId, matching};
+
+/// The grades that a class or a term has sent to one assignment in Moodle.
+#[derive(Debug)]
+pub struct SentGrades {
+    dir: PathBuf,
+    history: History,
+    /// Moodle's grade for full points.
+    maximum: f64,
+}
+
+/// A student's grade as Moodle shows it.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct ShownGrade {
+    /// Moodle's ID of the user.
+    pub user: u64,
+    /// The grade of the latest attempt that has one.
+    pub grade: Option<f64>,
+    /// Whether a later attempt follows the attempt that has the grade.
+    pub is_of_earlier_attempt: bool,
+    /// Whether another account than ours saved the grade last.
+    pub is_by_other: bool,
+    /// Whether the gradebook has a lock or an override.
+    pub is_locked: bool,
+    /// The grade in the gradebook.
+    pub gradebook: Option<f64>,
+}
+
+/// What to do about one student's grade.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Decision {
+    /// Send this grade.
+    Send(f64),
+    /// Moodle has this grade already.
+    Keep(f64),
+    /// Leave Moodle as it is, for this reason.
+    Refuse(String),
+}
+
+impl ShownGrade {
+    fn to_lms_grade(&self) -> LmsGrade {
+        LmsGrade {
+            key: self.user.to_string(),
+            grade: self.grade.map(|it| format!("{it:.5}")).unwrap_or_default(),
+            is_locked: self.is_locked,
+            is_by_other: self.is_by_other,
+            ..LmsGrade::default()
+        }
+    }
+}
+
+impl SentGrades {
+    /// Reads the grades that were sent from the class or term in `dir`. `maximum` is Moodle's grade
+    /// for full points.
+    pub fn open(dir: &Path, maximum: f64) -> Result<Self, CohortError> {
+        Ok(Self {
+            dir: dir.to_owned(),
+            history: History::read(dir, SERVICES)?.unwrap_or_default(),
+            maximum,
+        })
+    }
+
+    /// Stores the history.
+    pub fn save(&self) -> io::Result<()> {
+        self.history.save(&self.dir, SERVICES)
+    }
+
+    /// Takes note of what Moodle shows for `student`. Returns whether the student's dispute has
+    /// changed, and with it the student's items on the attention list.
+    pub fn observe(&mut self, student: &StudentId, shown: &ShownGrade) -> bool {
+        let lms_grade = shown.to_lms_grade();
+        let dispute = self.find_dispute(student, shown);
+        self.history.observe(&lms_grade, None);
+        self.history.set_dispute(&lms_grade, dispute)
+    }
+
+    /// Records that `grade` is about to be sent to `user`. Save the history before sending it.
+    pub fn add(&mut self, user: u64, grade: f64) {
+        self.history.add(&user.to_string(), grade);
+    }
+
+    /// Returns the mark of `row` as a grade in Moodle, which is at most the maximum.
+    pub fn grade_of(&self, row: &Row<'_>) -> Option<f64> {
+        let mark = row.mark?.min(row.scale.maximum());
+        Some(recipients::scale(row, mark, self.maximum).number())
+    }
+
+    /// Decides whether `participant` gets the mark of `row`, given the grade that Moodle has
+    /// `shown`. `allowed` lists the kinds of marks that are sent although they are normally
+    /// withheld.
+    pub fn decide(
+        &self,
+        participant: &Participant,
+        row: &Row<'_>,
+        shown: &ShownGrade,
+        allowed: &[Withheld],
+    ) -> Decision {
+        // A grade stays with its attempt, so grading a later attempt erases nothing.
+        let may_pass_over = shown.is_of_earlier_attempt && allowed.contains(&Withheld::Overwrite);
+        if let Some(dispute) = self.find_dispute(&row.student.id, shown)
+            && !dispute.is_settled(row)
+            && !(may_pass_over && dispute.cause == Cause::Grade)
+        {
+            let mut reason = dispute.describe();
+            if shown.is_of_earlier_attempt && dispute.cause == Cause::Grade {
+                reason +=
+                    ". It is for an earlier attempt; `--export-anyway overwrite` grades the latest";
+            }
+            return Decision::Refuse(reason);
+        }
+
+        let has_unread_upload = row.student.has_concern(Concern::Failed);
+        if (row.student.is_held_back || has_unread_upload) && !row.is_set_by_hand {
+            let remarks = row.student.attention.iter().map(|it| it.text.as_str());
+            return Decision::Refuse(Vec::from_iter(remarks).join("; "));
+        }
+        if let Err(refusal) = recipients::choose_row(&participant.to_line(None), &[row], allowed) {
+            return Decision::Refuse(refusal.to_string());
+        }
+
+        let grade = self.grade_of(row).expect("the row has a mark");
+        let is_reopened = participant.stage == Stage::Reopened;
+        let is_for_this_work = is_reopened || !shown.is_of_earlier_attempt;
+        if shown.is_locked {
+            return match shown.gradebook {
+                Some(kept) if kept == grade => Decision::Keep(grade),
+                _ => Decision::Refuse(Refusal::Locked.to_string()),
+            };
+        }
+        if shown.grade == Some(grade) && is_for_this_work {
+            return Decision::Keep(grade);
+        }
+        if is_reopened {
+            return Decision::Refuse(Refusal::Reopened.to_string());
+        }
+        Decision::Send(grade)
+    }
+
+    fn find_dispute(&self, student: &StudentId, shown: &ShownGrade) -> Option<Dispute> {
+        let lms_grade = shown.to_lms_grade();
+        let mut dispute = self
+            .history
+            .find_dispute(&lms_grade, student, self.maximum)?;
+
+        // Unlike a worksheet, the services show the grade that overrides the assignment's.
+        if dispute.cause == Cause::Lock {
+            dispute.grade = shown.gradebook;
+        }
+        Some(dispute)
+    }
+}
+
+/// Returns the row of each of `participants` who certainly has one among the `rows` of a term, by
+/// Moodle's ID of the user.
+pub fn match_rows<'r, 'a>(
+    rows: &'r [Row<'a>],
+    participants: &[Participant],
+) -> BTreeMap<u64, &'r Row<'a>> {
+    let lines: Vec<Line> = participants.iter().map(|it| it.to_line(None)).collect();
+    let students: Vec<&Student> = rows.iter().map(|row| row.student).collect();
+
+    let mut rows_by_user: BTreeMap<u64, Vec<&Row<'_>>> = BTreeMap::new();
+    for (row, matched) in rows.iter().zip(matching::find_lines(&students, &lines)) {
+        for line in matched.unwrap_or_default() {
+            let user = participants[line].user;
+            rows_by_user.entry(user).or_default().push(row);
+        }
+    }
+
+    rows_by_user.retain(|_, rows| rows.len() == 1);
+    let certain = rows_by_user.into_iter();
+    certain.map(|(user, rows)| (user, rows[0])).collect()
+}

@@ -1,0 +1,253 @@
+//! The update with which `sync` records what Moodle shows.
+//!
+//! Nobody watches this update, so it applies none of the instructor's edits and asks for no
+//! confirmation. It scores only the students whom the news concerns.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::Update;
+use crate::entry::Scorer;
+use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
+use crate::ledger::Ledger;
+use crate::roster::Line;
+use crate::synced::Participant;
+use crate::{Class, ClassState, CohortError, Outcome, Status, StudentId, Upload};
+use crate::{adjustments, changes, outputs, review, storage};
+use moulinette_course::catalog::Catalog;
+
+/// The command's name in the history.
+const COMMAND: &str = "sync";
+
+/// The class page needs the scorecards of all students. It is written again once one student in
+/// this many has changed, so that its cost per upload does not grow with the class.
+const STUDENTS_PER_CHANGE: usize = 20;
+
+/// What Moodle shows now, and what `sync` has done since its last update.
+#[derive(Debug, Default)]
+pub struct News {
+    /// All students of the assignment.
+    pub participants: Vec<Participant>,
+    /// The uploads that the class lacks, oldest first.
+    pub uploads: Vec<Upload>,
+    /// The students to score even if nothing else about them has changed.
+    pub concerned: BTreeSet<StudentId>,
+    /// Whether the class page must be brought up to date.
+    pub needs_page: bool,
+}
+
+impl Update {
+    /// Records `news` in a synced class, and writes the outputs that change. `catalog` must have
+    /// the rubrics that the class has recorded.
+    pub fn follow_moodle(&mut self, news: &News, catalog: &Catalog) -> Result<(), CohortError> {
+        // Results that are lost give the status `pending`, and are then graded again.
+        self.confirmed = true;
+        self.judge_unapplied_adjustments(catalog)?;
+        self.take_in_news(&news.participants, news.uploads.clone(), catalog);
+
+        let saved = self.saved.as_ref().expect("`sync` creates the class first");
+        let state = &self.class.state;
+        self.changes = saved.unannounced.clone().unwrap_or_default();
+        self.changes.extend(changes::between(saved, state));
+
+        let (marks, changed) = self.score_news(saved, news.concerned.clone(), catalog)?;
+
+        // The ledger is for another state if a run was killed while it wrote the outputs.
+        let ledger = Ledger::read(&self.class.dir);
+        let is_interrupted = saved.unannounced.is_some() || ledger.state != saved.revision.number;
+        let page_lacks = ledger.page_lacks + changed.len();
+        let is_page_due = news.needs_page || page_lacks * STUDENTS_PER_CHANGE >= marks.len();
+
+        if is_interrupted || (page_lacks > 0 && is_page_due) {
+            self.record(catalog, COMMAND, |_| Ok(()))?;
+            return self.publish_all(catalog);
+        }
+        if changed.is_empty() && !self.has_unsaved_changes() {
+            return Ok(());
+        }
+
+        self.record_marks(marks, catalog, COMMAND, |_| Ok(()))?;
+        if !outputs::publish_students(&self.class, catalog, &changed, page_lacks)? {
+            self.publish_all(catalog)?;
+        }
+        Ok(())
+    }
+
+    /// Records which work the new adjustments in `adjustments.toml` are for, without applying them.
+    /// Otherwise they would later be taken for decisions about the uploads that arrive now.
+    fn judge_unapplied_adjustments(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
+        let state = &self.class.state;
+        let bytes = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
+        let text = String::from_utf8_lossy(&bytes);
+        if text == state.adjustments {
+            return Ok(());
+        }
+
+        let mut edited = self.class.clone();
+        edited.state.adjustments = text.into_owned();
+
+        // `rescore` will tell the instructor of a mistake in the file.
+        if let Ok(judgements) = adjustments::import(&edited, state, catalog.rules.scale) {
+            self.class.state.judgements.extend(judgements);
+        }
+        Ok(())
+    }
+
+    /// Replaces the roster with `participants`, and adds `uploads`.
+    fn take_in_news(
+        &mut self,
+        participants: &[Participant],
+        uploads: Vec<Upload>,
+        catalog: &Catalog,
+    ) {
+        let state = &mut self.class.state;
+        let roster = state.roster.as_mut().expect("a synced class has a roster");
+
+        let mut earlier = BTreeMap::new();
+        for line in roster.lines.drain(..) {
+            earlier.insert(line.moodle_user.unwrap_or_default(), line);
+        }
+
+        // A student whom Moodle no longer lists keeps their line.
+        let mut lines = BTreeMap::new();
+        for participant in participants {
+            let line = participant.to_line(earlier.get(&participant.user));
+            lines.insert(participant.user, line);
+        }
+        state.unlisted.clear();
+        for (user, line) in &earlier {
+            if !lines.contains_key(user) {
+                state.unlisted.insert(line.student.id.clone());
+                lines.insert(*user, line.clone());
+            }
+        }
+
+        state.add_synced_uploads(uploads, &lines);
+        state.replace_lines(&lines);
+
+        // A decision becomes invalid if the team or the attempt that it names is gone. That must
+        // not stop the class, so the students who moved stay in their earlier teams.
+        let mut moved = earlier;
+        moved.retain(|user, line| {
+            let new = &lines[user];
+            line.student.team != new.student.team || line.upload != new.upload
+        });
+        if moved.is_empty() || Scorer::new(&self.class, catalog).is_ok() {
+            return;
+        }
+        for (user, mut line) in moved {
+            line.student.hold_back(
+                "the student's group has changed in Moodle, but an adjustment or a hand mark needs \
+                 an earlier group or its attempts; take that decision out, and apply the change",
+            );
+            lines.insert(user, line);
+        }
+        self.class.state.replace_lines(&lines);
+    }
+
+    /// Scores the students who differ from the `saved` state, who lack results, or who are
+    /// `concerned`. Returns the outcomes of all students, and the students whose outputs change.
+    fn score_news(
+        &self,
+        saved: &ClassState,
+        concerned: BTreeSet<StudentId>,
+        catalog: &Catalog,
+    ) -> Result<(BTreeMap<StudentId, Outcome>, BTreeSet<StudentId>), CohortError> {
+        let class: &Class = &self.class;
+        let scorer = Scorer::new(class, catalog)?;
+        let earlier: BTreeMap<_, _> = saved.students.iter().map(|it| (&it.id, it)).collect();
+
+        let mut marks = saved.marks.clone();
+        let mut changed = concerned;
+        for student in &class.state.students {
+            let id = &student.id;
+            let is_unlisted_now = class.state.unlisted.contains(id) != saved.unlisted.contains(id);
+            if is_unlisted_now || earlier.get(id) != Some(&student) {
+                changed.insert(id.clone());
+            }
+
+            let recorded = saved.marks.get(id);
+            let may_have_new_results = recorded.is_none_or(|outcome| {
+                matches!(
+                    outcome.status,
+                    Status::Pending | Status::Failed | Status::Provisional
+                )
+            });
+            if !changed.contains(id) && !may_have_new_results {
+                continue;
+            }
+
+            let mut entry = scorer.mark(student)?;
+            review::review(&scorer, &mut entry);
+            let outcome = entry.outcome(class);
+            if recorded != Some(&outcome) {
+                changed.insert(id.clone());
+            }
+            marks.insert(id.clone(), outcome);
+        }
+
+        changed.retain(|id| marks.contains_key(id));
+        Ok((marks, changed))
+    }
+
+    /// Writes all outputs, except for the rubrics that the instructor has edited.
+    fn publish_all(&self, catalog: &Catalog) -> Result<(), CohortError> {
+        let mut edited = Vec::new();
+        for (name, _) in self.class.edited_rubrics()? {
+            edited.push(format!("{APPLIED_RUBRICS}/{name}"));
+        }
+        outputs::publish(&self.class, catalog, &self.notes, None, &edited)?;
+        Ok(())
+    }
+}
+
+impl ClassState {
+    /// Appends `uploads`, and names each after its owner among `lines`. The uploads with one stamp
+    /// count as one download.
+    fn add_synced_uploads(&mut self, uploads: Vec<Upload>, lines: &BTreeMap<u64, Line>) {
+        let mut download = self.next_download() - 1;
+        let mut last_stamp = None;
+        for mut upload in uploads {
+            let stamp = upload.stamp().cloned().expect("the upload is from Moodle");
+
+            // A single student's upload is named by the student's ID, which blind marking may show.
+            let author = lines.values().find(|line| line.upload == stamp.owner);
+            upload.name = match author {
+                Some(line) if line.student.team.is_empty() => line.student.id.to_string(),
+                _ => stamp.owner.clone(),
+            };
+            upload.found.name.clone_from(&upload.name);
+            upload.found.authors[0].name.clone_from(&upload.name);
+
+            // An upload is fetched again after an exercise was added, and stays the same attempt.
+            let is_same = |old: &&mut Upload| {
+                old.stamp() == Some(&stamp) && old.found.version == upload.found.version
+            };
+            if let Some(known) = self.uploads.iter_mut().find(is_same) {
+                let is_current = known.is_current;
+                known.read_again(upload);
+                known.is_current = is_current;
+                continue;
+            }
+
+            if last_stamp.as_ref() != Some(&stamp) {
+                download += 1;
+                for old in &mut self.uploads {
+                    old.is_current &= old.stamp().is_none_or(|it| it.owner != stamp.owner);
+                }
+            }
+            upload.download = download;
+            upload.is_current = true;
+
+            self.uploads.push(upload);
+            last_stamp = Some(stamp);
+        }
+    }
+
+    /// Replaces the lines of the roster, and gives the students their uploads again.
+    fn replace_lines(&mut self, lines: &BTreeMap<u64, Line>) {
+        if let Some(roster) = &mut self.roster {
+            roster.lines = lines.values().cloned().collect();
+        }
+        self.take_in(None, None);
+    }
+}

@@ -1,0 +1,39 @@
+//! Reads everything about the assignment, including the grades that teachers have entered.
+
+use super::{Depth, Exchange, Round};
+use crate::SyncError;
+
+use crate::snapshot::Snapshot;
+use moulinette_cohort::export::SentGrades;
+
+impl Exchange<'_> {
+    /// Replaces the snapshot, and takes note of each student's grade, lock and override.
+    pub(super) fn read_everything(&mut self, round: &mut Round) -> Result<(), SyncError> {
+        round.depth = Depth::Everything;
+        self.snapshot = Snapshot::read(&mut self.moodle)?;
+        self.moodle.settings.check_for_class(&round.catalog)?;
+
+        // The whole list can be too much for a large site, and has only one of several separate
+        // groups. The missing entries are read one by one.
+        let gradebook = self.moodle.client.read_gradebook(&self.moodle.settings, 0);
+        self.snapshot.gradebook = gradebook.unwrap_or_default();
+
+        let ids = round.class.state.ids_by_user();
+        let mut sent = SentGrades::open(&self.dir, self.moodle.settings.grade)?;
+        for (user, participant) in self.snapshot.participants(&self.moodle, None) {
+            let id = match ids.get(&user) {
+                Some(&id) => id.clone(),
+                None => participant.new_id(),
+            };
+
+            let shown = self.snapshot.read_grade(&self.moodle, user);
+            if let Some(shown) = self.excuse(id.as_str(), "the grade is not read", shown)?
+                && sent.observe(&id, &shown)
+            {
+                (self.log)(&format!("{id}: the grade has changed in Moodle"));
+                round.concerned.insert(id);
+            }
+        }
+        Ok(sent.save()?)
+    }
+}

@@ -1,0 +1,50 @@
+//! Fetches uploads from Moodle's web services, and sends reports and grades back.
+//!
+//! `docs/sync.md` describes the same from an instructor's point of view. Moodle's obvious calls
+//! erase grades and use up attempts, so every write is in `feedback.rs` or `grades.rs`, which say
+//! why they make the calls that they make.
+//!
+//! # Where to start
+//!
+//! Read `exchange.rs`: one *round* of an [`Exchange`] takes these steps.
+//!
+//! | Step | Modules |
+//! |---|---|
+//! | Ask what is new, or read everything | `snapshot`, `assignment` |
+//! | Download the uploads that the class lacks | `fetch` |
+//! | Grade and record them | the [`Host`], and the crate `moulinette-cohort` |
+//! | Send the reports | `reports`, `feedback`, `record` |
+//!
+//! `unattended.rs` repeats rounds, `grades.rs` sends grades, and `totals.rs` those of a term.
+//! Below all of them, `client.rs` speaks HTTP, and `api.rs` has one function for each call.
+
+mod address;
+mod answers;
+mod api;
+mod assignment;
+mod client;
+mod error;
+mod exchange;
+mod feedback;
+mod fetch;
+mod grades;
+mod host;
+mod memory;
+mod record;
+mod snapshot;
+pub mod testing;
+mod token;
+mod totals;
+
+#[cfg(test)]
+mod tests;
+
+pub use address::Address;
+pub use assignment::Connection;
+pub use error::SyncError;
+pub use exchange::Exchange;
+pub use grades::Sending;
+pub use host::{Host, Log};
+pub use memory::remembered_address;
+pub use token::Token;
+pub use totals::send_totals;

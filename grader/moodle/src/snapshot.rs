@@ -1,0 +1,240 @@
+//! The assignment's students and their latest attempts, as Moodle last showed them.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::{SignedDuration, Timestamp};
+
+use crate::answers::{self, Flags, GradeItem, Person, Submission};
+use crate::record::{self, Grades, OVERLAP, Record};
+use crate::{Connection, SyncError};
+use moulinette_cohort::export::ShownGrade;
+use moulinette_cohort::synced::Participant;
+use moulinette_cohort::{Stage, Stamp};
+
+/// The owner of the work of all students who are in no group, or in several.
+pub(crate) const DEFAULT_GROUP: &str = "group-0";
+
+/// The lists of one assignment. Students are given by Moodle's ID of the user, and the owners of
+/// attempts as in [`Stamp::owner`].
+#[derive(Debug, Default)]
+pub(crate) struct Snapshot {
+    pub(crate) people: BTreeMap<u64, Person>,
+    /// The students of each owner.
+    pub(crate) members: BTreeMap<String, Vec<u64>>,
+    /// The latest attempt of each owner.
+    pub(crate) submissions: BTreeMap<String, Submission>,
+    pub(crate) flags: BTreeMap<u64, Flags>,
+    pub(crate) grades: Grades,
+    /// The entries of the gradebook, as far as they could be read.
+    pub(crate) gradebook: BTreeMap<u64, GradeItem>,
+    /// The due dates with overrides, or the reasons why they cannot be read. They take a request
+    /// each, so only those that can matter are read.
+    pub(crate) due_dates: BTreeMap<u64, Result<i64, String>>,
+    has_groups: bool,
+    /// The time from which the next poll lists changes.
+    since: i64,
+}
+
+impl Snapshot {
+    /// Reads all lists but the gradebook.
+    pub(crate) fn read(moodle: &mut Connection) -> Result<Self, SyncError> {
+        moodle.refresh()?;
+        let mut snapshot = Self {
+            has_groups: moodle.settings.has_groups(),
+            ..Self::default()
+        };
+
+        // The students are listed last, so that every upload has its author.
+        snapshot.poll(moodle)?;
+        snapshot.grades.refresh(moodle)?;
+        snapshot.flags = moodle.client.list_flags(moodle.settings.id)?;
+        snapshot.people = moodle.client.list_people(moodle.settings.id)?;
+
+        for person in snapshot.people.values() {
+            let members = snapshot
+                .members
+                .entry(owner_of(person, snapshot.has_groups));
+            members.or_default().push(person.id);
+        }
+        Ok(snapshot)
+    }
+
+    /// Asks with one request which attempts have changed. Returns their owners.
+    pub(crate) fn poll(&mut self, moodle: &Connection) -> Result<BTreeSet<String>, SyncError> {
+        let asked_at = moodle.client.time();
+        let listed = moodle
+            .client
+            .list_submissions(moodle.settings.id, self.since)?;
+        self.since = asked_at - OVERLAP;
+
+        let mut owners = BTreeSet::new();
+        for submission in listed {
+            // The members of a group have entries of their own, which hold nothing.
+            let owner = submission.owner();
+            let is_work = self.has_groups == (submission.userid == 0);
+            if is_work && self.submissions.get(&owner) != Some(&submission) {
+                self.submissions.insert(owner.clone(), submission);
+                owners.insert(owner);
+            }
+        }
+        Ok(owners)
+    }
+
+    /// Returns the owner of the work of `user`.
+    pub(crate) fn owner(&self, user: u64) -> String {
+        owner_of(&self.people[&user], self.has_groups)
+    }
+
+    /// Returns the latest attempt of `user`, or of their group.
+    pub(crate) fn submission(&self, user: u64) -> Option<&Submission> {
+        self.submissions.get(&self.owner(user))
+    }
+
+    /// Returns the end of the extension of `user`, or 0.
+    pub(crate) fn extension(&self, user: u64) -> i64 {
+        self.flags.get(&user).map_or(0, |it| it.extensionduedate)
+    }
+
+    pub(crate) fn workflow_state(&self, user: u64) -> &str {
+        let flags = self.flags.get(&user);
+        flags
+            .and_then(|it| it.workflowstate.as_deref())
+            .unwrap_or_default()
+    }
+
+    /// Returns the grade that counts for `user`, and reads whatever the lists lack for that.
+    pub(crate) fn read_grade(
+        &mut self,
+        moodle: &Connection,
+        user: u64,
+    ) -> Result<ShownGrade, SyncError> {
+        let attempt = self.submission(user).map_or(0, |it| it.attemptnumber);
+        let entry = match self.gradebook.entry(user) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => entry.insert(moodle.read_entry(user)?),
+        };
+
+        let shown = record::show_grade(moodle, user, self.grades.get(user, attempt), entry);
+        let may_be_unlisted = attempt > 0 || entry.graderaw.is_some();
+        if shown.grade.is_some() || !may_be_unlisted {
+            return Ok(shown);
+        }
+
+        // The list lacks earlier attempts, and students who joined a group after its upload.
+        let record = Record::read_status(moodle, &self.grades, user)?;
+        Ok(record.shown_grade(moodle, entry))
+    }
+
+    /// Describes all students, by user. `course_due` is the course's earliest due date.
+    pub(crate) fn participants(
+        &self,
+        moodle: &Connection,
+        course_due: Option<i64>,
+    ) -> BTreeMap<u64, Participant> {
+        // Two groups may have one name, but two teams must not.
+        let mut groups_by_name: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
+        for person in self.people.values() {
+            let groups = groups_by_name.entry(&person.groupname).or_default();
+            groups.insert(person.groupid);
+        }
+
+        let mut participants = BTreeMap::new();
+        for (&user, person) in &self.people {
+            let mut participant = Participant {
+                user,
+                owner: self.owner(user),
+                stage: self
+                    .submission(user)
+                    .map_or(Stage::Missing, Submission::stage),
+                ..Participant::default()
+            };
+
+            if moodle.settings.is_blind() {
+                participant.anonymous_number = Some(person.recordid.unsigned_abs());
+            } else {
+                participant.name.clone_from(&person.fullname);
+                participant.email.clone_from(&person.email);
+            }
+
+            if self.has_groups && person.groupid != 0 {
+                let name = &person.groupname;
+                let is_unique = !name.is_empty() && groups_by_name[name.as_str()].len() == 1;
+                participant.team = match is_unique {
+                    true => name.clone(),
+                    false => format!("{name} ({})", participant.owner),
+                };
+            }
+
+            self.add_dates(&mut participant, moodle.settings.duedate, course_due);
+            participants.insert(user, participant);
+        }
+        participants
+    }
+
+    /// Sets the due date and the delay of `participant`. `general_due` is the assignment's due date
+    /// in Moodle.
+    fn add_dates(&self, participant: &mut Participant, general_due: i64, course_due: Option<i64>) {
+        let user = participant.user;
+        let due = match self.due_dates.get(&user) {
+            Some(Ok(due)) => *due,
+            Some(Err(reason)) => {
+                participant.doubt = Some(format!(
+                    "the student's due date cannot be read ({reason}); clear the filters on the \
+                     assignment's page of submissions, as the token's account"
+                ));
+                general_due
+            }
+            None => general_due,
+        };
+        let due = due.max(self.extension(user));
+
+        if course_due.is_some_and(|course_due| due > course_due) {
+            participant.due = Timestamp::from_second(due).ok();
+        }
+        if let Some(submission) = self.submission(user)
+            && due != 0
+            && submission.timemodified > due
+        {
+            participant.delay = Some(SignedDuration::from_secs(submission.timemodified - due));
+        }
+    }
+
+    /// Returns the reason why the uploads that the class has for `user` may not be the work that
+    /// Moodle shows. `stored` has the stamps of these uploads.
+    pub(crate) fn find_doubt(&self, user: u64, stored: &[&Stamp]) -> Option<&'static str> {
+        let submission = self.submission(user);
+        let stage = submission.map_or(Stage::Missing, Submission::stage);
+        let attempt = submission.map_or(0, |it| it.attemptnumber);
+
+        if self.owner(user) == DEFAULT_GROUP {
+            let has_work = stage != Stage::Missing;
+            return has_work.then_some(
+                "in no group or in several, and Moodle shares one upload among all such students; \
+                 put the student in one group, or set the mark with an adjustment",
+            );
+        }
+
+        let stamp = submission.and_then(Submission::stamp);
+        let has_this_attempt = stored.iter().any(|it| it.attempt >= attempt);
+        match stage {
+            Stage::Submitted if !stored.iter().any(|it| Some(*it) == stamp.as_ref()) => {
+                Some("Moodle has an upload that is not fetched yet")
+            }
+            Stage::Unsubmitted if stored.is_empty() => Some(
+                "uploaded to Moodle, but never submitted; submit the draft for the student, or set \
+                 the mark with an adjustment",
+            ),
+            Stage::Missing | Stage::Reopened if has_this_attempt => Some(
+                "the upload was removed in Moodle; wait for the next, or set the mark with an \
+                 adjustment",
+            ),
+            _ => None,
+        }
+    }
+}
+
+fn owner_of(person: &Person, has_groups: bool) -> String {
+    let user = if has_groups { 0 } else { person.id };
+    answers::name_owner(user, person.groupid)
+}

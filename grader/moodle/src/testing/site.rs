@@ -1,0 +1,334 @@
+//! The stand-in's data, and what students and teachers do with it.
+
+use std::collections::BTreeMap;
+
+/// The token that the stand-in accepts.
+pub const TOKEN: &str = "0123456789abcdef0123456789abcdef";
+
+/// The user whose token that is, a non-editing teacher.
+pub const ACCOUNT: u64 = 3;
+
+/// A teacher who works in the browser.
+pub const TEACHER: u64 = 2;
+
+/// The time and the contents of each file, by its path from `/`.
+pub type Files = BTreeMap<String, (i64, Vec<u8>)>;
+
+/// A course with one assignment. Times are in seconds since 1970, and 0 means none.
+#[derive(Debug, Clone, Default)]
+pub struct Site {
+    pub now: i64,
+    pub maximum: f64,
+    pub due: i64,
+    pub cutoff: i64,
+    pub has_groups: bool,
+    pub has_drafts: bool,
+    pub is_blind: bool,
+    pub has_workflow: bool,
+    pub has_rubric: bool,
+    pub has_penalty: bool,
+    pub takes_feedback_files: bool,
+    /// `manual`, `automatic` or `untilpass`. Half of the maximum passes.
+    pub reopen_method: &'static str,
+    pub max_attempts: u32,
+    pub is_token_expired: bool,
+    /// Whether the token's owner has a filter on the page of submissions.
+    pub has_filter: bool,
+    /// Whether this is a future Moodle that stores an invalid grade as "no grade".
+    pub stores_invalid_grades: bool,
+    pub users: BTreeMap<u64, User>,
+    pub(super) submissions: Vec<Submission>,
+    /// The grades and the feedback, by user and attempt.
+    pub grades: BTreeMap<(u64, u32), GradeRow>,
+    pub(super) drafts: Vec<Files>,
+    /// What teachers have entered, by user and attempt. The services never change this.
+    pub entered: BTreeMap<(u64, u32), Entered>,
+    /// The name of each request so far.
+    pub requests: Vec<String>,
+    /// A line for each report and each grade that the services have stored.
+    pub writes: Vec<String>,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct User {
+    /// The group in which the student hands in, or 0 for none.
+    pub group: u64,
+    /// Whether the student joined the group after its upload, and so has no entry of their own.
+    pub is_latecomer: bool,
+    pub is_suspended: bool,
+    pub extension: i64,
+    pub overridden_due: i64,
+    pub workflow_state: String,
+    pub gradebook: Option<f64>,
+    pub is_overridden: bool,
+    pub is_hidden: bool,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Submission {
+    pub(super) user: u64,
+    pub(super) group: u64,
+    pub(super) attempt: u32,
+    pub(super) time: i64,
+    pub(super) status: &'static str,
+    pub(super) files: Files,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct GradeRow {
+    /// The grade, or -1.
+    pub grade: f64,
+    pub grader: i64,
+    pub time: i64,
+    pub comment: String,
+    pub files: Files,
+}
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Entered {
+    pub grade: Option<f64>,
+    pub comment: Option<String>,
+    pub files: BTreeMap<String, Vec<u8>>,
+}
+
+/// The fields of one grading. `None` leaves a field as it is.
+#[derive(Clone, Default)]
+pub(super) struct Grading {
+    pub(super) grade: Option<f64>,
+    pub(super) comment: Option<String>,
+    pub(super) files: Option<Files>,
+    pub(super) workflow_state: Option<String>,
+}
+
+impl Site {
+    /// Returns a site with `count` students, whose IDs start at 11. The work is out of 20.
+    pub fn new(count: u64) -> Self {
+        Self {
+            now: 1_800_000_000,
+            maximum: 20.0,
+            takes_feedback_files: true,
+            reopen_method: "manual",
+            max_attempts: 3,
+            users: (11..11 + count).map(|id| (id, User::default())).collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the user and the group under which the work of `user` is filed.
+    fn owner(&self, user: u64) -> (u64, u64) {
+        match self.has_groups {
+            true => (0, self.users.get(&user).map_or(0, |it| it.group)),
+            false => (user, 0),
+        }
+    }
+
+    /// Returns the indices of the attempts of `user`, oldest first.
+    pub(super) fn attempts(&self, user: u64) -> Vec<usize> {
+        let owner = self.owner(user);
+        let indices = 0..self.submissions.len();
+        let is_theirs = |&index: &usize| {
+            let submission = &self.submissions[index];
+            (submission.user, submission.group) == owner
+        };
+        indices.filter(is_theirs).collect()
+    }
+
+    /// Returns the number of the latest attempt of `user`, from 0.
+    pub fn attempt(&self, user: u64) -> u32 {
+        let latest = self.attempts(user).pop();
+        latest.map_or(0, |index| self.submissions[index].attempt)
+    }
+
+    /// Returns the attempt and the files of the last upload of `user` that is submitted.
+    pub fn last_upload(&self, user: u64) -> Option<(u32, &Files)> {
+        let mut attempts = self
+            .attempts(user)
+            .into_iter()
+            .map(|it| &self.submissions[it]);
+        let last = attempts.rfind(|it| it.status == "submitted")?;
+        Some((last.attempt, &last.files))
+    }
+
+    /// Returns the status of the latest attempt of `user`.
+    pub fn status(&self, user: u64) -> &'static str {
+        let latest = self.attempts(user).pop();
+        latest.map_or("new", |index| self.submissions[index].status)
+    }
+
+    /// Returns the attempt of `user` with this number, and creates it if need be.
+    pub(super) fn submission(&mut self, user: u64, attempt: u32) -> &mut Submission {
+        let mut indices = self.attempts(user).into_iter();
+        let found = indices.find(|&index| self.submissions[index].attempt == attempt);
+        let index = found.unwrap_or_else(|| {
+            let (user, group) = self.owner(user);
+            self.submissions.push(Submission {
+                user,
+                group,
+                attempt,
+                time: self.now,
+                status: "new",
+                files: Files::new(),
+            });
+            self.submissions.len() - 1
+        });
+        &mut self.submissions[index]
+    }
+
+    pub fn can_upload(&self, user: u64) -> bool {
+        let extension = self.users.get(&user).map_or(0, |it| it.extension);
+        let is_cut_off = self.cutoff != 0 && self.now > self.cutoff.max(extension);
+        let is_final = self.has_drafts && self.status(user) == "submitted";
+        !is_cut_off && !is_final
+    }
+
+    /// Replaces the files of the latest attempt of `user`. The clock does not move.
+    pub fn upload(&mut self, user: u64, files: &[(&str, &str)]) {
+        let now = self.now;
+        let status = if self.has_drafts {
+            "draft"
+        } else {
+            "submitted"
+        };
+        let submission = self.submission(user, self.attempt(user));
+
+        submission.files.clear();
+        for (path, text) in files {
+            let file = (now, text.as_bytes().to_vec());
+            submission.files.insert(format!("/{path}"), file);
+        }
+        submission.time = now;
+        submission.status = status;
+    }
+
+    /// Submits the draft of `user`.
+    pub fn submit(&mut self, user: u64) {
+        let now = self.now;
+        let submission = self.submission(user, self.attempt(user));
+        submission.time = now;
+        submission.status = "submitted";
+    }
+
+    /// Removes the upload of `user`, which does not change the attempt's time.
+    pub fn remove_upload(&mut self, user: u64) {
+        let submission = self.submission(user, self.attempt(user));
+        submission.files.clear();
+        submission.status = if submission.attempt == 0 {
+            "new"
+        } else {
+            "reopened"
+        };
+    }
+
+    /// Opens the next attempt of `user`, if there is one.
+    pub fn reopen(&mut self, user: u64) {
+        let next = self.attempt(user) + 1;
+        if next < self.max_attempts && !self.attempts(user).is_empty() {
+            self.submission(user, next).status = "reopened";
+        }
+    }
+
+    /// Lets a teacher save the grading form for the latest attempt of `user`.
+    pub fn enter(&mut self, user: u64, entered: Entered) {
+        self.now += 1;
+        let attempt = self.attempt(user);
+        let mut files = self.row(user, attempt).files.clone();
+        for (path, contents) in &entered.files {
+            files.insert(path.clone(), (self.now, contents.clone()));
+        }
+
+        // The form has no field for a grade that the gradebook overrides.
+        let grade = entered.grade.filter(|_| !self.users[&user].is_overridden);
+        let known = self.entered.entry((user, attempt)).or_default();
+        known.grade = grade.or(known.grade);
+        known.comment = entered.comment.clone().or(known.comment.take());
+        known.files.extend(entered.files);
+
+        let grading = Grading {
+            grade,
+            comment: entered.comment,
+            files: Some(files),
+            workflow_state: None,
+        };
+        self.apply(TEACHER, user, attempt, attempt, grading);
+    }
+
+    /// Returns the grade and the feedback of an attempt, and creates both if need be.
+    pub(super) fn row(&mut self, user: u64, attempt: u32) -> &mut GradeRow {
+        let time = self.submission(user, attempt).time;
+        self.grades.entry((user, attempt)).or_insert(GradeRow {
+            grade: -1.0,
+            grader: -1,
+            time,
+            comment: String::new(),
+            files: Files::new(),
+        })
+    }
+
+    /// Stores `grading` for an `attempt` of `user`, with all side effects. `latest` was the latest
+    /// attempt when the request began.
+    pub(super) fn apply(
+        &mut self,
+        grader: u64,
+        user: u64,
+        attempt: u32,
+        latest: u32,
+        grading: Grading,
+    ) {
+        let old = self.row(user, attempt).clone();
+        let is_overridden = self.users.get(&user).is_some_and(|it| it.is_overridden);
+        let mut grade = match grading.grade {
+            _ if is_overridden => old.grade,
+            _ if self.has_rubric => -1.0,
+            Some(grade) => grade,
+            None => old.grade,
+        };
+        if self.stores_invalid_grades {
+            grade = grade.max(-1.0);
+        }
+        if let (Some(state), Some(student), false) = (
+            grading.workflow_state,
+            self.users.get_mut(&user),
+            is_overridden,
+        ) {
+            student.workflow_state = state;
+        }
+
+        // The feedback is stored first, whatever becomes of the grade.
+        let now = self.now;
+        let maximum = self.maximum;
+        let row = self.row(user, attempt);
+        row.comment = grading.comment.unwrap_or(old.comment.clone());
+        row.files = grading.files.unwrap_or(old.files.clone());
+
+        let is_valid = grade == -1.0 || (0.0..=maximum).contains(&grade);
+        if !is_valid || (grade == -1.0 && old.grade == -1.0 && *row == old) {
+            return;
+        }
+        row.grade = grade;
+        row.grader = grader as i64;
+        row.time = now;
+        if attempt == latest {
+            self.pass_to_gradebook(user, attempt, grade);
+        }
+    }
+
+    /// Puts `grade` into the gradebook, and reopens the `attempt` if the settings say so.
+    fn pass_to_gradebook(&mut self, user: u64, attempt: u32, grade: f64) {
+        let Some(student) = self.users.get_mut(&user) else {
+            return;
+        };
+        let is_released = !self.has_workflow || student.workflow_state == "released";
+        if !self.is_blind && !student.is_overridden {
+            student.gradebook = Some(grade).filter(|grade| *grade >= 0.0 && is_released);
+        }
+
+        let reopens = match self.reopen_method {
+            "automatic" => true,
+            "untilpass" => student.gradebook.is_some_and(|it| it < self.maximum / 2.0),
+            _ => false,
+        };
+        if reopens && self.attempt(user) == attempt {
+            self.reopen(user);
+        }
+    }
+}

@@ -1,0 +1,7 @@
+//! Runs `sync` against the stand-in, on real class directories. Only the grading is stubbed out.
+
+mod fixture;
+mod histories;
+mod safety;
+mod scenarios;
+mod unattended;

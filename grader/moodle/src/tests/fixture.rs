@@ -1,0 +1,348 @@
+//! A course, a class and a stand-in, with a grader that reads its verdicts from the upload.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, LazyLock};
+use std::time::Duration;
+use std::{fs, io};
+
+use tempfile::TempDir;
+
+use crate::testing::{Site, StandIn, TOKEN};
+use crate::{Connection, Exchange, Host, Sending, SyncError, Token};
+use moulinette_cohort::export::Withheld;
+use moulinette_cohort::{Class, Record, Settings, Term, Update, Upload};
+use moulinette_course::Course;
+use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::listing::{Listed, Listing, TargetKind};
+use moulinette_engine::grade::{ExerciseRun, Grading};
+use moulinette_model::check::CheckInfo;
+use moulinette_model::result::ExerciseDigests;
+use moulinette_model::run_results::{CheckRecord, RunResults};
+use moulinette_model::verdict::Verdict;
+use moulinette_score::testing::{check_id, exercise_id, record, session};
+use moulinette_submission::load::LoadOutcome;
+
+/// The course's due date, a day after the stand-in's clock starts.
+pub const DUE: i64 = 1_800_086_400;
+
+/// The checks, which are worth a quarter each. `spec/c` is secret.
+const CHECKS: [&str; 4] = ["spec/a", "spec/b", "spec/c", "hidden/d"];
+
+/// The detail of a failed hidden check.
+pub const PRIVATE_INPUT: &str = "an input from the private seed";
+
+static COURSE: LazyLock<Course> = LazyLock::new(|| {
+    let dir = tempfile::tempdir().unwrap();
+    let tests = ["a", "b", "c", "d"];
+    let specs = tests.map(|name| format!("/// R1: it works.\n#[test]\nfn {name}() {{}}\n"));
+    for (path, text) in [
+        (
+            "exercises/ex/exercise.toml",
+            "id = 'ex'\ntitle = 'Example'\nsummary = 'Example'\nentry = 'src/lib.rs'\ncrates = []\n\
+             network = 'none'\n[[requirement]]\nid = 'R1'\ntitle = 'Example'\ntext = 'It works.'\n",
+        ),
+        ("exercises/ex/spec.rs", &specs.concat()),
+        ("reference/ex/src/lib.rs", ""),
+        ("Cargo.toml", ""),
+        ("grader/runner/Cargo.toml", ""),
+        (
+            "rubrics/course.toml",
+            "scale = 20\ntime_zone = 'UTC'\npass_mark = 50\nletter = [{ letter = 'A', from = 0 }]\n\
+             [late]\ngrace_minutes = 0\npercent_per_day = 10\nmax_days = 99\nfloor = 0\n\
+             due = 2027-01-16T08:00:00Z\n",
+        ),
+        (
+            "rubrics/ex.toml",
+            "exercise = 'ex'\n[[criterion]]\nid = 'all'\ntitle = 'All'\npoints = 100\nchecks = ['*']\n",
+        ),
+    ] {
+        write(&dir.path().join(path), text);
+    }
+
+    let mut course = Course::read(dir.path(), Default::default()).unwrap();
+    let id = exercise_id("ex");
+    let mut listing = Package::unlisted(&course, &id).unwrap().suite.listing;
+    listing.programs.push(Listed {
+        kind: TargetKind::Test,
+        target: "spec".to_owned(),
+        tests: tests.map(str::to_owned).into(),
+        ..Listed::default()
+    });
+    course.insert(Listing::path(&id), listing.to_toml());
+    course
+});
+
+/// The course's catalog, in which one test is secret and another has become a hidden check.
+pub static CATALOG: LazyLock<Arc<Catalog>> = LazyLock::new(|| {
+    let mut catalog = Catalog::read(&COURSE, &[]).unwrap();
+    let package = catalog.packages.values_mut().next().unwrap();
+    let criterion = moulinette_score::testing::criterion("all", 100.0, &CHECKS);
+    package.rubric = moulinette_score::testing::subject("ex", vec![criterion]).rubric;
+
+    let describe = |id| CheckInfo::new(check_id(id), vec!["R1".to_owned()], String::new());
+    package.checks = CHECKS.map(describe).into();
+    package.checks[2].is_secret = true;
+    Arc::new(catalog)
+});
+
+pub fn write(path: &Path, text: &str) {
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(path, text).unwrap();
+}
+
+/// Lets `user` upload work that passes the checks whose bits are set in `passes`. Each report on
+/// the work shows `work ID.`
+pub fn upload(site: &mut Site, user: u64, id: u32, passes: u8) {
+    let source = format!("// work {id}. passes {passes:02}\n");
+    site.upload(user, &[("ex/src/lib.rs", &source)]);
+}
+
+/// A working directory with a synced class in `class`.
+pub struct Fixture {
+    root: TempDir,
+    pub moodle: StandIn,
+    pub log: RefCell<Vec<String>>,
+}
+
+/// The grader and the clock. Sleeping moves the stand-in's clock.
+pub struct Stub<'a> {
+    pub fixture: &'a Fixture,
+    /// The first line of each work that was graded, in order.
+    pub graded: Vec<String>,
+    /// Runs before each grading, and may fail it.
+    pub on_grade: Box<dyn FnMut() -> io::Result<()> + 'a>,
+    /// Runs before each wait between rounds, and may end the run.
+    pub on_wait: Box<dyn FnMut() -> bool + 'a>,
+    is_stopped: bool,
+}
+
+impl Fixture {
+    pub fn new(mut site: Site) -> Self {
+        site.due = DUE;
+
+        // Syncing costs nothing in memory.
+        let root = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir());
+        let fixture = Self {
+            root: root.unwrap(),
+            moodle: StandIn::start(site),
+            log: RefCell::default(),
+        };
+
+        let mut settings = Settings::default();
+        for (id, package) in &CATALOG.packages {
+            settings.exercises.insert(id.clone(), package.key.clone());
+        }
+        let mut update = Update::begin(&fixture.dir(), || {}).unwrap();
+        update.set_settings(settings).unwrap();
+        update.class.state.start_syncing();
+        update.prepare(&COURSE, &CATALOG).unwrap();
+        update.finish(&CATALOG, "sync", |_| Ok(())).unwrap();
+        fixture
+    }
+
+    pub fn dir(&self) -> PathBuf {
+        self.path("class")
+    }
+
+    pub fn path(&self, relative: &str) -> PathBuf {
+        self.root.path().join(relative)
+    }
+
+    pub fn connect(&self) -> Result<Connection, SyncError> {
+        let address = self.moodle.address().parse().unwrap();
+        let token = Token::parse(TOKEN, "the test", &address)?;
+        Connection::open(address, token)
+    }
+
+    pub fn stub(&self) -> Stub<'_> {
+        Stub {
+            fixture: self,
+            graded: Vec::new(),
+            on_grade: Box::new(|| Ok(())),
+            on_wait: Box::new(|| true),
+            is_stopped: false,
+        }
+    }
+
+    /// Runs `command` as one process would.
+    pub fn run(
+        &self,
+        stub: &mut Stub<'_>,
+        command: impl FnOnce(&mut Exchange<'_>) -> Result<(), SyncError>,
+    ) -> Result<(), SyncError> {
+        let log = |line: &str| self.log.borrow_mut().push(line.to_owned());
+        command(&mut Exchange::new(
+            &self.dir(),
+            self.connect()?,
+            stub,
+            &log,
+        )?)
+    }
+
+    #[track_caller]
+    pub fn sync(&self) {
+        self.run(&mut self.stub(), |it| it.run_once()).unwrap();
+    }
+
+    /// Runs `sync --grades`, and returns what it printed.
+    pub fn grades(&self, applies: bool, allowed: &[Withheld]) -> Result<String, SyncError> {
+        self.log.take();
+        let allowed = allowed.to_vec();
+        self.run(&mut self.stub(), |it| {
+            it.send_grades(&Sending { applies, allowed })
+        })?;
+        Ok(self.log.take().join("\n"))
+    }
+
+    /// Writes `adjustments.toml`, and runs `rescore --apply`.
+    pub fn adjust(&self, adjustments: &str) {
+        write(&self.path("class/adjustments.toml"), adjustments);
+        self.rescore();
+    }
+
+    pub fn rescore(&self) {
+        let mut update = Update::begin(&self.dir(), || {}).unwrap();
+        update.confirmed = true;
+        update.prepare(&COURSE, &CATALOG).unwrap();
+        update.finish(&CATALOG, "rescore", |_| Ok(())).unwrap();
+    }
+
+    pub fn term(&self) -> Term {
+        let read = |_: &Course, _: &[_]| Ok(Catalog::clone(&CATALOG));
+        Term::open(&[self.dir()], &COURSE, &COURSE, &read).unwrap()
+    }
+
+    /// Returns each student's total for a term of this class alone.
+    pub fn totals(&self) -> Vec<Option<f64>> {
+        let term = self.term();
+        let rows = term.totals().unwrap().rows;
+        rows.iter()
+            .map(|row| row.mark.map(|it| it.number()))
+            .collect()
+    }
+
+    /// Returns the cells of one column of `grades.csv`.
+    pub fn column(&self, name: &str) -> Vec<String> {
+        let mut reader = csv::Reader::from_path(self.path("class/grades.csv")).unwrap();
+        let lines = reader.deserialize::<BTreeMap<String, String>>();
+        lines.map(|line| line.unwrap()[name].clone()).collect()
+    }
+
+    /// Returns the report on an attempt of `user` in Moodle, or an empty text.
+    #[track_caller]
+    pub fn report(&self, user: u64, attempt: u32) -> String {
+        let site = self.moodle.site();
+        let mut reports = Vec::new();
+        for (path, (_, contents)) in site
+            .grades
+            .get(&(user, attempt))
+            .iter()
+            .flat_map(|it| &it.files)
+        {
+            if path.starts_with("/report-") {
+                reports.push(String::from_utf8(contents.clone()).unwrap());
+            }
+        }
+        assert!(reports.len() <= 1, "user {user} has several reports");
+        reports.concat()
+    }
+
+    /// Returns each student's grade in the gradebook.
+    pub fn gradebook(&self) -> Vec<Option<f64>> {
+        self.moodle
+            .site()
+            .users
+            .values()
+            .map(|user| user.gradebook)
+            .collect()
+    }
+
+    pub fn has_logged(&self, text: &str) -> bool {
+        self.log.borrow().iter().any(|line| line.contains(text))
+    }
+}
+
+impl Host for Stub<'_> {
+    fn catalog(&mut self, _: &Class) -> Result<Arc<Catalog>, SyncError> {
+        Ok(Arc::clone(&CATALOG))
+    }
+
+    fn grade(
+        &mut self,
+        class: &Class,
+        uploads: &[&Upload],
+        _: &Arc<Catalog>,
+    ) -> Result<(), SyncError> {
+        for upload in uploads {
+            (self.on_grade)()?;
+            let source = match class
+                .submission(&upload.key)?
+                .exercises
+                .into_values()
+                .next()
+            {
+                Some(LoadOutcome::Received(sources)) => sources.files["src/lib.rs"].clone(),
+                _ => String::new(),
+            };
+            class.improve(upload, &grade(&source))?;
+            self.graded.push(source.trim().to_owned());
+        }
+        Ok(())
+    }
+
+    fn sleep(&mut self, duration: Duration) -> io::Result<()> {
+        self.fixture.moodle.site().now += duration.as_secs() as i64;
+        self.is_stopped |= duration.as_secs() >= 30 && !(self.on_wait)();
+        match self.is_stopped {
+            true => Err(io::ErrorKind::Interrupted.into()),
+            false => Ok(()),
+        }
+    }
+}
+
+/// Returns the results of the work with this `source`. Work that passes `99` fails the grader.
+fn grade(source: &str) -> Record {
+    let results = match source
+        .trim()
+        .rsplit(' ')
+        .next()
+        .and_then(|it| it.parse::<u8>().ok())
+    {
+        Some(99) => return Record::Failed(format!("the judge panicked on {PRIVATE_INPUT}")),
+        Some(passes) => RunResults::Graded {
+            checks: records(passes),
+            findings: Vec::new(),
+        },
+        None => RunResults::Missing,
+    };
+
+    let run = ExerciseRun {
+        folder: "ex".to_owned(),
+        results,
+        digests: ExerciseDigests::default(),
+        wall_ms: 0.0,
+        cached: false,
+    };
+    Record::Graded(Box::new(Grading {
+        exercises: [(exercise_id("ex"), run)].into(),
+        session: session(),
+    }))
+}
+
+fn records(passes: u8) -> Vec<CheckRecord> {
+    let mut records = Vec::new();
+    for (bit, id) in CHECKS.into_iter().enumerate() {
+        let mut record = record(&check_id(id), Verdict::Passed);
+        if passes >> bit & 1 == 0 {
+            record.verdict = Verdict::Failed;
+            record.detail = match id {
+                "hidden/d" => PRIVATE_INPUT.to_owned(),
+                _ => format!("the message of {id}"),
+            };
+        }
+        records.push(record);
+    }
+    records
+}

@@ -1,0 +1,356 @@
+//! Random histories of an assignment, with uploads, teachers' edits, faults and kills.
+//!
+//! `MOULINETTE_TESTS_HISTORIES=0..1000` chooses the seeds.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use std::{env, fs, io};
+
+use super::fixture::{DUE, Fixture, PRIVATE_INPUT, upload};
+use super::safety::assert_entries_are_intact;
+use crate::testing::{Entered, Fault, Site};
+use crate::{Sending, SyncError};
+
+const USERS: [u64; 3] = [11, 12, 13];
+
+/// A source of random numbers (SplitMix64).
+struct Dice(u64);
+
+impl Dice {
+    fn below(&mut self, bound: u64) -> u64 {
+        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        (mixed ^ (mixed >> 31)) % bound
+    }
+
+    fn one_in(&mut self, count: u64) -> bool {
+        self.below(count) == 0
+    }
+
+    fn pick<T: Copy>(&mut self, values: &[T]) -> T {
+        values[self.below(values.len() as u64) as usize]
+    }
+}
+
+/// The people, and the troubles of the current run. The stand-in's thread shares them.
+struct World {
+    dice: Dice,
+    /// The number of works and teachers' entries so far.
+    count: u32,
+    /// The requests left until the process is killed.
+    kill_in: Option<u64>,
+    is_killed: bool,
+    has_faults: bool,
+    /// The attempts after the last request, if only people may have opened one since.
+    attempts: Option<[u32; 3]>,
+    /// How often each kind of event has happened, over all histories.
+    events: BTreeMap<&'static str, u32>,
+}
+
+impl World {
+    fn note(&mut self, event: &'static str) {
+        *self.events.entry(event).or_default() += 1;
+    }
+
+    /// Lets a student or a teacher do something.
+    fn act(&mut self, site: &mut Site) {
+        self.count += 1;
+        let count = self.count;
+        let user = self.dice.pick(&USERS);
+        site.now += self.dice.pick(&[0, 0, 1, 100, 30_000]);
+
+        match self.dice.below(16) {
+            0..=7 if site.can_upload(user) => {
+                upload(site, user, count, self.dice.below(16) as u8);
+                if site.has_drafts && !self.dice.one_in(4) {
+                    site.submit(user);
+                }
+            }
+            8..=10 => {
+                let file = (
+                    format!("/notes-{}.txt", count % 2),
+                    count.to_string().into(),
+                );
+                let entered = Entered {
+                    grade: self.dice.one_in(2).then(|| self.dice.below(5) as f64 * 5.0),
+                    comment: self
+                        .dice
+                        .one_in(2)
+                        .then(|| format!("<p>Comment {count}</p>")),
+                    files: self.dice.one_in(2).then_some(file).into_iter().collect(),
+                };
+                site.enter(user, entered);
+            }
+            11 => site.reopen(user),
+            12 if site.can_upload(user) => site.remove_upload(user),
+            13 => site.users.get_mut(&user).unwrap().extension = site.now + 50_000,
+            14 => {
+                let student = site.users.get_mut(&user).unwrap();
+                student.is_overridden = true;
+                student.gradebook = Some(13.0);
+            }
+            _ if site.has_workflow => {
+                site.users.get_mut(&user).unwrap().workflow_state = "released".to_owned()
+            }
+            _ if site.has_groups => {
+                site.users.get_mut(&user).unwrap().group = 1 + self.dice.below(2)
+            }
+            _ => {}
+        }
+    }
+
+    /// Decides the fate of `request`. A kill copies the class in `root`, to be put back later.
+    fn intercept(&mut self, site: &mut Site, request: &str, root: &Path) -> Option<Fault> {
+        if self.is_killed {
+            return Some(Fault::Overloaded);
+        }
+        self.check_attempts(site);
+
+        // People act at any time but between the last read and the write.
+        if matches!(request, "upload" | "download" | "mod_assign_get_user_flags")
+            && self.has_faults
+            && self.dice.one_in(8)
+        {
+            self.note("act during a round");
+            self.act(site);
+        }
+        let may_reopen = request == "mod_assign_submit_grading_form";
+        self.attempts = (!may_reopen).then(|| USERS.map(|user| site.attempt(user)));
+
+        let is_write = request == "mod_assign_save_grade" || may_reopen;
+        self.kill_in = self
+            .kill_in
+            .map(|left| left.saturating_sub(if is_write { 15 } else { 1 }));
+        if self.kill_in == Some(0) {
+            self.note(if is_write { "kill at a write" } else { "kill" });
+            self.is_killed = true;
+            copy(&root.join("class"), &root.join("killed"));
+            return Some(self.dice.pick(&[Fault::NoAnswer, Fault::Overloaded]));
+        }
+
+        if !self.has_faults || !self.dice.one_in(if is_write { 6 } else { 60 }) {
+            return None;
+        }
+        self.note(if is_write {
+            "fault at a write"
+        } else {
+            "fault"
+        });
+        Some(self.dice.pick(&[
+            Fault::Maintenance,
+            Fault::Overloaded,
+            Fault::NoAnswer,
+            Fault::HalfAnswer,
+        ]))
+    }
+
+    fn check_attempts(&mut self, site: &Site) {
+        if self
+            .attempts
+            .take()
+            .is_some_and(|it| it != USERS.map(|user| site.attempt(user)))
+        {
+            self.note("VIOLATION: a report used up an attempt");
+        }
+    }
+}
+
+fn copy(from: &Path, to: &Path) {
+    for entry in walkdir::WalkDir::new(from).into_iter().flatten() {
+        let target = to.join(entry.path().strip_prefix(from).unwrap());
+        match entry.file_type().is_dir() {
+            true => fs::create_dir_all(target).unwrap(),
+            false => drop(fs::copy(entry.path(), target).unwrap()),
+        }
+    }
+}
+
+fn draw_site(dice: &mut Dice) -> Site {
+    let mut site = Site::new(3);
+    site.has_groups = dice.one_in(3);
+    site.has_drafts = dice.one_in(4);
+    site.is_blind = dice.one_in(4);
+    site.has_workflow = dice.one_in(8);
+    site.cutoff = dice.pick(&[0, DUE]);
+    site.reopen_method = dice.pick(&["manual", "automatic", "untilpass"]);
+    for (user, group) in site.users.values_mut().zip([1, 1, 2]) {
+        user.group = group;
+    }
+    site
+}
+
+/// Runs one process of `sync`, with its troubles. Returns whether it was told to send grades.
+fn run_process(fixture: &Fixture, world: &Mutex<World>) -> bool {
+    let mut state = world.lock().unwrap();
+    state.has_faults = state.dice.one_in(2);
+    state.kill_in = state.dice.one_in(3).then(|| state.dice.below(70) + 1);
+    state.attempts = None;
+    let kind = state.dice.below(3);
+    drop(state);
+
+    let mut rounds = 0;
+    let mut stub = fixture.stub();
+    stub.on_grade = Box::new(|| {
+        let mut world = world.lock().unwrap();
+        match world.has_faults && world.dice.one_in(10) {
+            true => Err(io::ErrorKind::StorageFull.into()),
+            false => Ok(()),
+        }
+    });
+    stub.on_wait = Box::new(|| {
+        let mut site = fixture.moodle.site();
+        let mut world = world.lock().unwrap();
+        world.check_attempts(&site);
+        world.act(&mut site);
+        rounds += 1;
+        rounds < 3 && !world.is_killed
+    });
+
+    let result = fixture.run(&mut stub, |exchange| match kind {
+        0 => exchange.run_once(),
+        1 => exchange.run_every(Duration::from_secs(30)),
+        _ => exchange.send_grades(&Sending {
+            applies: true,
+            allowed: Vec::new(),
+        }),
+    });
+    assert!(
+        result.as_ref().err().is_none_or(SyncError::may_pass),
+        "{result:?}"
+    );
+
+    let mut world = world.lock().unwrap();
+    world.check_attempts(&fixture.moodle.site());
+    if std::mem::take(&mut world.is_killed) {
+        fs::remove_dir_all(fixture.dir()).unwrap();
+        fs::rename(fixture.path("killed"), fixture.dir()).unwrap();
+    }
+    kind == 2
+}
+
+/// Asserts what must hold at any time. Grades may have been sent only if `was_told`.
+fn check_safety(fixture: &Fixture, was_told: bool) {
+    let site = fixture.moodle.site().clone();
+    assert_entries_are_intact(&site);
+    assert!(was_told || !site.writes.iter().any(|it| it.starts_with("grade")));
+
+    // No write repeats the last write of its kind, unless a group's grade came between them.
+    let mut last = BTreeMap::new();
+    for write in &site.writes {
+        let (subject, _) = write.rsplit_once(' ').unwrap();
+        assert_ne!(last.insert(subject, write), Some(write), "sent twice");
+        if site.has_groups && write.starts_with("grade") {
+            last.retain(|subject, _| subject.starts_with("grade"));
+        }
+    }
+
+    for &(user, attempt) in site.grades.keys() {
+        let report = fixture.report(user, attempt);
+        let is_final = report.contains("spec/c") || report.contains(PRIVATE_INPUT);
+        assert!(was_told || !is_final, "user {user} has a final report");
+    }
+}
+
+/// Asserts that each student has the report on their last upload, unless Moodle rules that out.
+fn check_reports(fixture: &Fixture, world: &mut World) {
+    let site = fixture.moodle.site().clone();
+    for (&id, user) in &site.users {
+        let Some((attempt, files)) = site.last_upload(id) else {
+            continue;
+        };
+        let is_unreleased = site.has_workflow && user.workflow_state != "released";
+        let could_reopen = user.is_overridden && site.reopen_method != "manual";
+        if is_unreleased || could_reopen {
+            continue;
+        }
+
+        let source = String::from_utf8_lossy(&files["/ex/src/lib.rs"].1).into_owned();
+        let report = fixture.report(id, attempt);
+        assert!(
+            report.contains(source.trim()),
+            "user {id} lacks the report on {source}"
+        );
+        world.note(if report.contains("interim report") {
+            "interim report"
+        } else {
+            "final report"
+        });
+    }
+}
+
+fn run_history(seed: u64, events: BTreeMap<&'static str, u32>) -> BTreeMap<&'static str, u32> {
+    let mut dice = Dice(seed);
+    let fixture = Fixture::new(draw_site(&mut dice));
+    let world = Arc::new(Mutex::new(World {
+        dice,
+        count: 0,
+        kill_in: None,
+        is_killed: false,
+        has_faults: false,
+        attempts: None,
+        events,
+    }));
+
+    let shared = Arc::clone(&world);
+    let root = fixture.path("");
+    fixture
+        .moodle
+        .intercept(Some(Box::new(move |site, request| {
+            shared.lock().unwrap().intercept(site, request, &root)
+        })));
+
+    let mut was_told = false;
+    for _ in 0..3 {
+        for _ in 0..3 {
+            world.lock().unwrap().act(&mut fixture.moodle.site());
+        }
+        was_told |= run_process(&fixture, &world);
+        check_safety(&fixture, was_told);
+    }
+
+    fixture.moodle.intercept(None);
+    fixture.sync();
+    check_safety(&fixture, was_told);
+    let mut world = world.lock().unwrap();
+    check_reports(&fixture, &mut world);
+    assert!(
+        !world
+            .events
+            .keys()
+            .any(|event| event.starts_with("VIOLATION")),
+        "{:?}",
+        world.events
+    );
+
+    // The outputs are those of an ordinary class, whatever was interrupted.
+    let marks = fixture.column("mark");
+    fixture.rescore();
+    assert_eq!(fixture.column("mark"), marks);
+    std::mem::take(&mut world.events)
+}
+
+#[test]
+fn random_histories_do_no_damage_and_end_with_all_reports() {
+    let range = env::var("MOULINETTE_TESTS_HISTORIES").unwrap_or_else(|_| "0..100".to_owned());
+    let (start, end) = range.split_once("..").expect("a range such as `0..1000`");
+    let seeds: std::ops::Range<u64> = start.parse().unwrap()..end.parse().unwrap();
+
+    let mut events = BTreeMap::new();
+    for seed in seeds.clone() {
+        println!("seed {seed}");
+        events = run_history(seed, events);
+    }
+    println!("{events:?}");
+
+    if seeds.count() >= 100 {
+        let kinds = BTreeSet::from_iter(events.into_keys());
+        assert_eq!(
+            kinds.len(),
+            7,
+            "some kind of event never happened: {kinds:?}"
+        );
+    }
+}
