@@ -1,13 +1,13 @@
 //! Sends marks as grades, without replacing anything that a person entered.
 //!
-//! The grading form is used, because it keeps the comment, the files and the workflow state that it
-//! is not given. Each grade is recorded before it is sent, so that it is known as ours after a
-//! crash. Each write names its attempt, so that a repeated write opens no further attempt.
+//! The grading form is used, because it keeps the files and the workflow state that it is not
+//! given. Each grade is recorded before it is sent, so that it is known as ours after a crash. Each
+//! write names its attempt, so that a repeated write opens no further attempt.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use crate::answers::Submission;
+use crate::answers::{self, Submission};
 use crate::record::Record;
 use crate::snapshot::Snapshot;
 use crate::{Connection, Log, SyncError, feedback};
@@ -298,13 +298,27 @@ impl Sender<'_> {
         }
         sent.save()?;
 
-        let form = format!(
+        let mut form = format!(
             "attemptnumber={}&grade={}&applytoall={}&sendstudentnotifications={}",
             write.attempt,
             write.grade,
             u8::from(write.users.len() > 1),
             self.moodle.settings.sendstudentnotifications
         );
+
+        // A comment that the form is not given is stored again after Moodle's cleaning of HTML,
+        // which turns `Vec<u8>` into `Vec`. Without a draft area, its images stay as they are.
+        let comment = answers::comment_of(records[0].plugins(write.attempt));
+        if let Some(comment) = comment.filter(|comment| !comment.text.is_empty()) {
+            let field = "assignfeedbackcomments_editor";
+            let text: String = comment
+                .text
+                .bytes()
+                .map(|it| format!("%{it:02X}"))
+                .collect();
+            let format = comment.format;
+            form += &format!("&{field}[text]={text}&{field}[format]={format}&{field}[itemid]=0");
+        }
         if !self.moodle.submit_form(write.users[0], &form)? {
             let problem = "Moodle's grading form refused the grade";
             return Err(SyncError::Answer(problem.to_owned()));

@@ -358,7 +358,11 @@ impl Services<'_> {
         // The form is filled with this student's feedback, and is for the group by default.
         let grading = Grading {
             grade,
-            comment: Some(row.comment),
+            comment: Some(match fields.get("assignfeedbackcomments_editor[text]") {
+                Some(text) => text.clone(),
+                // Moodle cleans the HTML with which it fills the form.
+                None => row.comment.replace("<u8>", ""),
+            }),
             files: Some(row.files),
             workflow_state: None,
         };

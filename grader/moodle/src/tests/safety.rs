@@ -98,6 +98,24 @@ fn teachers_entries_stay_and_hold_back_the_total() {
 }
 
 #[test]
+fn grade_leaves_a_comment_byte_for_byte() {
+    let mut site = with_upload();
+    let comment = Some("Use a Vec<u8> & 100 % + é".to_owned());
+    site.enter(
+        11,
+        Entered {
+            comment,
+            ..Entered::default()
+        },
+    );
+    let fixture = Fixture::new(site);
+
+    fixture.grades(true, &[]).unwrap();
+    assert_eq!(fixture.gradebook()[0], Some(10.0));
+    assert_entries_are_intact(&fixture.moodle.site());
+}
+
+#[test]
 fn grade_of_a_student_who_joined_a_group_late_stays() {
     for has_workflow in [false, true] {
         let mut site = Site::new(2);
