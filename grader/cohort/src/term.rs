@@ -1,4 +1,4 @@
-//! Combines graded classes into the marks of a term. See `docs/term-reference.md`.
+//! Combines graded classes into the marks of a term. See `docs/term.md`.
 //!
 //! Classes are only read. Their recorded marks count, except that work on which free late days are
 //! spent is scored again from its stored results.
