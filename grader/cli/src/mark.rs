@@ -43,7 +43,6 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
         None => login()?,
     };
     let options = Options {
-        marker: marker.clone(),
         hides_names: args.hide_names,
     };
     let dir = args.dir.clone();
@@ -52,7 +51,7 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
     let session = Session::new(marking, move || reopen(&dir, &common), options)?;
 
     // With port 0, the system chooses a free port.
-    let server = Server::bind(args.port.unwrap_or(0)).map_err(|error| {
+    let server = Server::bind(args.port.unwrap_or(0), marker.clone()).map_err(|error| {
         CliError::Usage(format!(
             "cannot listen on 127.0.0.1: {error}; give another `--port`"
         ))

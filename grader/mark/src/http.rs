@@ -21,6 +21,8 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::access::{self, Refusal, Token};
 use crate::assets;
+use crate::marker::{Marker, Role};
+use moulinette_cohort::marking::MarkerName;
 
 /// The largest body of a call, in bytes.
 const MAX_BODY_BYTES: usize = 1 << 20;
@@ -42,9 +44,9 @@ const HEADERS: [(&str, &str); 6] = [
     ("x-content-type-options", "nosniff"),
 ];
 
-/// A function that takes the body of an authorised API request, and returns the status and the JSON
-/// of the response. The function may block.
-pub(crate) type Handler = dyn Fn(&[u8]) -> (StatusCode, String) + Send + Sync;
+/// A function that takes the sender and the body of an authorised API request, and returns the
+/// status and the JSON of the response. The function may block.
+pub(crate) type Handler = dyn Fn(&Marker, &[u8]) -> (StatusCode, String) + Send + Sync;
 
 type Reply = Response<Full<Bytes>>;
 
@@ -52,24 +54,30 @@ type Reply = Response<Full<Bytes>>;
 pub struct Server {
     listener: std::net::TcpListener,
     address: SocketAddr,
+    instructor: Marker,
     token: Token,
 }
 
 /// The state that all connections share.
 struct Site {
+    instructor: Marker,
     token: Token,
     handler: Box<Handler>,
 }
 
 impl Server {
     /// Listens on `port` of 127.0.0.1, or on a free port if it is 0.
-    pub fn bind(port: u16) -> io::Result<Self> {
+    pub fn bind(port: u16, instructor: MarkerName) -> io::Result<Self> {
         let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port))?;
         listener.set_nonblocking(true)?;
 
         Ok(Self {
             address: listener.local_addr()?,
             listener,
+            instructor: Marker {
+                name: instructor,
+                role: Role::Instructor,
+            },
             token: Token::generate()?,
         })
     }
@@ -88,8 +96,11 @@ impl Server {
     /// Accepts connections until the future is dropped.
     pub(crate) async fn accept(self, handler: Box<Handler>) -> io::Result<()> {
         let listener = TcpListener::from_std(self.listener)?;
-        let token = self.token;
-        let site = Arc::new(Site { token, handler });
+        let site = Arc::new(Site {
+            instructor: self.instructor,
+            token: self.token,
+            handler,
+        });
 
         loop {
             match listener.accept().await {
@@ -151,7 +162,7 @@ async fn call(body: Incoming, site: Arc<Site>) -> Reply {
         return failure(StatusCode::PAYLOAD_TOO_LARGE, "the text is too long");
     };
 
-    let work = move || (site.handler)(&body.to_bytes());
+    let work = move || (site.handler)(&site.instructor, &body.to_bytes());
     match tokio::task::spawn_blocking(work).await {
         Ok((status, json)) => reply(status, "application/json", json),
         Err(panic) => failure(StatusCode::INTERNAL_SERVER_ERROR, panic),

@@ -1,4 +1,4 @@
-//! Serves the page on which one marker reads and marks the work of a class.
+//! Serves the page on which markers read and mark the work of a class.
 //!
 //! The marks themselves are kept by [`moulinette_cohort::marking`]. A request passes through:
 //!
@@ -14,6 +14,7 @@
 mod access;
 mod assets;
 mod http;
+mod marker;
 mod roster;
 mod session;
 mod views;

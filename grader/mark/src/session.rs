@@ -1,6 +1,7 @@
-//! Answers the calls of the page, for one marker and one class.
+//! Answers the calls of the page, for all markers of one class.
 
 use std::io;
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use hyper::StatusCode;
@@ -8,15 +9,14 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::http::{Server, describe_failure};
+use crate::marker::Marker;
 use crate::roster::{self, Keys};
 use crate::views;
 use moulinette_cohort::CohortError;
-use moulinette_cohort::marking::{DeductionEdit, Edit, MarkerName, Marking};
+use moulinette_cohort::marking::{DeductionEdit, Edit, Marking};
 
 /// The settings of a [`Session`].
 pub struct Options {
-    /// The marker under whose name all points and comments are saved.
-    pub marker: MarkerName,
     /// Whether the names of students are withheld from the page.
     pub hides_names: bool,
 }
@@ -26,13 +26,12 @@ type Open = dyn Fn() -> Result<Marking, OpenError> + Send + Sync;
 /// The reason why the class or its course cannot be read again.
 type OpenError = Box<dyn std::error::Error + Send + Sync>;
 
-/// One marker's view of a class. The session reads the class again whenever it has been graded or
+/// A class that is being marked. The session reads the class again whenever it has been graded or
 /// scored again.
 pub struct Session {
     options: Options,
-    /// A digest of the class's path and the marker's name. The page sends it with each edit, so
-    /// that a tab that was opened for another class or marker cannot write here.
-    owner: String,
+    /// The canonical path of the class directory.
+    dir: PathBuf,
     open: Box<Open>,
     current: Mutex<Arc<OpenClass>>,
 }
@@ -109,11 +108,8 @@ impl Session {
         open: impl Fn() -> Result<Marking, OpenError> + Send + Sync + 'static,
         options: Options,
     ) -> Result<Self, CohortError> {
-        let dir = fs_err::canonicalize(&marking.class().dir)?;
-        let identity = format!("{} {}", options.marker, dir.display());
-
         Ok(Self {
-            owner: blake3::hash(identity.as_bytes()).to_string(),
+            dir: fs_err::canonicalize(&marking.class().dir)?,
             open: Box::new(open),
             current: Mutex::new(Arc::new(OpenClass::new(marking, 0, &options)?)),
             options,
@@ -122,7 +118,7 @@ impl Session {
 
     /// Serves the page until the future is dropped. Needs a tokio runtime.
     pub async fn serve(self, server: Server) -> io::Result<()> {
-        let handler = move |body: &[u8]| match self.answer(body) {
+        let handler = move |sender: &Marker, body: &[u8]| match self.answer(sender, body) {
             Ok(reply) => (StatusCode::OK, reply.to_string()),
             Err(error) => (error.status(), describe_failure(error)),
         };
@@ -132,14 +128,14 @@ impl Session {
     /// Carries out one API call of the marking page, whose JSON is in `body`, and returns the JSON
     /// of the reply. In a call, `student` is the key by which the page knows a student or team.
     /// Most calls return the *review*: that student's current hand marks and comments.
-    fn answer(&self, body: &[u8]) -> Result<Value, CallError> {
+    fn answer(&self, sender: &Marker, body: &[u8]) -> Result<Value, CallError> {
         let call = serde_json::from_slice(body)?;
 
         // Here, `owner` is a digest of the class's path and the marker's name, which the page sends
         // with each edit. Refuse an edit from a browser tab that was opened for another class or
         // marker.
         if let Call::Save { owner, .. } | Call::SaveDeduction { owner, .. } = &call
-            && *owner != self.owner
+            && *owner != self.owner(sender)
         {
             return Err(CallError::OtherOwner);
         }
@@ -147,11 +143,11 @@ impl Session {
         // Read the class again if it has been graded or scored since the last call.
         let class = self.refresh().map_err(CallError::Reopening)?;
         let OpenClass { marking, keys, .. } = &*class;
-        let marker = &self.options.marker;
+        let marker = &sender.name;
 
         let reply = match call {
             // The page loads the assignment, the criteria and the list of students first.
-            Call::Class => self.describe(&class)?,
+            Call::Class => self.describe(&class, sender)?,
             Call::Student { student } => {
                 let work = marking.work(keys.id(&student)?)?;
                 json!({ "work": views::work(&student, &work), "review": class.review(&student)? })
@@ -180,6 +176,13 @@ impl Session {
         Ok(reply)
     }
 
+    /// Returns a digest of the class's path and the marker's name. The page sends the digest with
+    /// each edit, so that a tab that was opened for another class or marker cannot write here.
+    fn owner(&self, marker: &Marker) -> String {
+        let identity = format!("{} {}", marker.name, self.dir.display());
+        blake3::hash(identity.as_bytes()).to_string()
+    }
+
     /// Returns the class, after reading it again if it has changed.
     fn refresh(&self) -> Result<Arc<OpenClass>, OpenError> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
@@ -191,7 +194,7 @@ impl Session {
     }
 
     /// Returns the data that the page loads first: the assignment, the criteria and the students.
-    fn describe(&self, class: &OpenClass) -> Result<Value, CohortError> {
+    fn describe(&self, class: &OpenClass, marker: &Marker) -> Result<Value, CohortError> {
         let marking = &class.marking;
         let exercises = Vec::from_iter(marking.class().exercises().iter().map(ToString::to_string));
         let assignment = marking.class().state.assignment.clone();
@@ -200,8 +203,9 @@ impl Session {
         Ok(json!({
             "assignment": assignment.unwrap_or_else(|| exercises.join(", ")),
             "version": class.version,
-            "owner": self.owner,
-            "marker": self.options.marker,
+            "owner": self.owner(marker),
+            "marker": marker.name,
+            "role": marker.role,
             "hides_names": hides_names,
             "exercises": exercises,
             "criteria": marking.criteria(),
