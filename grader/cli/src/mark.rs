@@ -1,4 +1,4 @@
-//! The command `mark`, which serves a graded class to a marker's browser.
+//! The command `mark`, which serves a graded class to the markers' browsers.
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -7,17 +7,21 @@ use clap::Args;
 use nix::unistd::{Uid, User};
 
 use super::{CliError, Common, Exit, class_course, output, update};
-use moulinette_cohort::marking::{MarkerName, Marking};
+use moulinette_cohort::marking::{Links, MarkerName, Marking};
 use moulinette_cohort::{Class, Update};
 use moulinette_host::{scheduler, signals};
 use moulinette_mark::{Options, Server, Session};
 use moulinette_model::advise;
 
+mod links;
+
+use links::LinkArgs;
+
 #[derive(Debug, Args)]
 pub(super) struct MarkArgs {
     /// The class directory that `cohort` wrote
     dir: PathBuf,
-    /// The port on 127.0.0.1 to listen on [default: a free one]
+    /// The port on 127.0.0.1 to listen on [default: that of the links, or else a free one]
     #[arg(long, value_name = "N")]
     port: Option<u16>,
     /// Your name as a marker; each marker needs a different name [default: your login]
@@ -26,12 +30,18 @@ pub(super) struct MarkArgs {
     /// Never send the students' names to the page
     #[arg(long)]
     hide_names: bool,
+    #[command(flatten)]
+    links: LinkArgs,
 }
 
 /// Runs the command `mark`: prints the address of the page for marking a class by hand, and serves
 /// the page until a signal arrives.
 pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
     let class = Class::open(&args.dir)?;
+    if args.links.changes_links() {
+        args.links.change_links(&args.dir, args.port)?;
+        return Ok(Exit::Done);
+    }
 
     // Without `--course`, use the course that the class was graded with. Then load the course and
     // the rubrics.
@@ -45,24 +55,15 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
     let options = Options {
         hides_names: args.hide_names,
     };
-    let dir = args.dir.clone();
 
     // The session calls the closure to read the class again when another command has changed it.
-    let session = Session::new(marking, move || reopen(&dir, &common), options)?;
+    let dir = args.dir.clone();
+    let global_options = common.clone();
+    let session = Session::new(marking, move || reopen(&dir, &global_options), options)?;
 
-    // With port 0, the system chooses a free port.
-    let server = Server::bind(args.port.unwrap_or(0), marker.clone()).map_err(|error| {
-        CliError::Usage(format!(
-            "cannot listen on 127.0.0.1: {error}; give another `--port`"
-        ))
-    })?;
-    let url = server.url();
-    let port = server.port();
-    output::print(&format!(
-        "Marking as {marker}. Open this address, and keep it to yourself:\n\n  {url}\n\n\
-        From another machine, first run: ssh -N -L {port}:127.0.0.1:{port} THIS-HOST\n\
-        Press Ctrl-C to stop."
-    ))?;
+    let server = bind(args, &marker)?;
+    let links = args.links.remember_url(&args.dir, server.port())?;
+    announce(&server, &marker, &links, &common)?;
 
     let stop = signals::token();
     let served = scheduler::block_on(stop.run_until_cancelled(session.serve(server)));
@@ -73,6 +74,60 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
         "\nStopped. To bring the marks into the grades, run `{command}`"
     ))?;
     Ok(Exit::Done)
+}
+
+/// Listens on `--port`, or else on the port of the class's links, or else on a free port.
+fn bind(args: &MarkArgs, marker: &MarkerName) -> Result<Server, CliError> {
+    let port_of_links = Links::read(&args.dir)?.port;
+
+    // On a shared disk, another marker's server may have the port of the links already.
+    if args.port.is_none()
+        && let Some(port) = port_of_links
+        && let Ok(server) = Server::bind(port, marker.clone())
+    {
+        return Ok(server);
+    }
+
+    // With port 0, the system chooses a free port.
+    Server::bind(args.port.unwrap_or(0), marker.clone()).map_err(|error| {
+        CliError::Usage(format!(
+            "cannot listen on 127.0.0.1: {error}; give another `--port`"
+        ))
+    })
+}
+
+/// Prints the address that `marker` opens, and says whether the `links` reach this `server`.
+fn announce(
+    server: &Server,
+    marker: &MarkerName,
+    links: &Links,
+    common: &Common,
+) -> Result<(), CliError> {
+    let port = server.port();
+    let url = server.url(None);
+    let mut text =
+        format!("Marking as {marker}. Open this address, and keep it to yourself:\n\n  {url}\n\n");
+
+    let serves_links = links.port == Some(port);
+    if let Some(public_url) = links.url.as_deref().filter(|_| serves_links) {
+        let url = server.url(Some(public_url));
+        text += &format!("From another machine, open this one:\n\n  {url}\n\n");
+    } else {
+        text += &format!(
+            "From another machine, first run: ssh -N -L {port}:127.0.0.1:{port} THIS-HOST\n"
+        );
+    }
+
+    if serves_links {
+        text += &format!("{}\n", links::describe_served(links, port));
+    } else if let Some(other) = links.port.filter(|_| !links.digests.is_empty()) {
+        let warning = format!(
+            "the personal links lead to port {other}, so they do not reach this server; unless \
+             another server of this class has that port, free it and give `--port {other}`"
+        );
+        output::warn(&warning, common);
+    }
+    output::print(&format!("{text}Press Ctrl-C to stop."))
 }
 
 /// Loads the course and the rubrics of `class`, and opens the class for marking. The class is not

@@ -1,68 +1,97 @@
-//! Decides whether a request comes from the marker's own page.
+//! Decides whether a request comes from the marking page, and from which marker.
 //!
-//! Every user of the machine can connect to the loopback interface, and every web page can make the
-//! marker's browser do so. The token is therefore required in a header. It is never in a cookie,
+//! Every user of the machine can connect to the loopback interface, and every web page can make a
+//! marker's browser do so. A token is therefore required in a header. It is never in a cookie,
 //! which browsers send to all ports of a host, and never on a command line, which others can read.
 
-use std::io::{self, Read};
+use hyper::header::{HOST, ORIGIN};
+use hyper::{HeaderMap, Method, StatusCode};
 
-use hyper::header::{AUTHORIZATION, HOST, ORIGIN};
-use hyper::{HeaderMap, Method};
+use crate::links;
+use crate::marker::{Marker, Role};
+use crate::public_url::PublicUrl;
+use crate::token::Token;
+use moulinette_cohort::marking::{Links, MarkerName};
 
-/// The names under which a browser may reach the server.
+/// The names under which a browser may reach the server without a proxy.
 const LOOPBACK_HOSTS: [&str; 3] = ["127.0.0.1", "localhost", "[::1]"];
 
-/// The secret of one run of the server: 256 random bits.
-///
-/// It is held as a [`blake3::Hash`], whose comparison takes constant time.
-pub(crate) struct Token(blake3::Hash);
+/// The header in which a reverse proxy names the scheme that the browser used.
+const FORWARDED_SCHEME: &str = "x-forwarded-proto";
 
-/// The reason why a request is refused.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Refusal {
-    #[error("this server answers only as 127.0.0.1 or localhost")]
-    Host,
-    #[error("this server answers only its own page")]
-    Origin,
-    #[error("the token is missing or out of date; open the address that the server printed")]
-    Token,
+/// The person who started the server. The token is new at every start, and is never stored.
+pub(crate) struct Instructor {
+    pub(crate) name: MarkerName,
+    pub(crate) token: Token,
 }
 
-impl Token {
-    /// Draws a token from the kernel's random generator.
-    pub(crate) fn generate() -> io::Result<Self> {
-        let mut bytes = [0; blake3::OUT_LEN];
-        fs_err::File::open("/dev/urandom")?.read_exact(&mut bytes)?;
-        Ok(Self(bytes.into()))
-    }
+/// The reason why a request is refused before its body is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum Refusal {
+    #[error(
+        "this server answers only as 127.0.0.1, as localhost, or at its `--url`; a proxy must pass \
+         on the header `Host`"
+    )]
+    Host,
+    #[error("this server answers only its own page; a proxy must pass on the header `Host`")]
+    Origin,
+    #[error(
+        "the token is missing, out of date or revoked; open the address that the server printed, \
+         or your personal link"
+    )]
+    Token,
+    #[error("there are too many requests; wait a moment")]
+    TooManyRequests,
+    #[error("the server cannot read its `links.json`; tell the instructor")]
+    UnreadableLinks,
+}
 
-    /// Returns the token as 64 hexadecimal digits.
-    pub(crate) fn to_hex(&self) -> String {
-        self.0.to_string()
-    }
-
-    /// Fails unless `headers` has this token as `Authorization: Bearer TOKEN`.
-    pub(crate) fn require(&self, headers: &HeaderMap) -> Result<(), Refusal> {
-        let header = headers.get(AUTHORIZATION).ok_or(Refusal::Token)?;
-        let digits = header.as_bytes().strip_prefix(b"Bearer ");
-
-        match blake3::Hash::from_hex(digits.unwrap_or_default()) {
-            Ok(given) if given == self.0 => Ok(()),
-            _ => Err(Refusal::Token),
+impl Refusal {
+    pub(crate) fn status(self) -> StatusCode {
+        match self {
+            Self::Host | Self::Origin => StatusCode::FORBIDDEN,
+            Self::Token => StatusCode::UNAUTHORIZED,
+            Self::TooManyRequests => StatusCode::TOO_MANY_REQUESTS,
+            Self::UnreadableLinks => StatusCode::SERVICE_UNAVAILABLE,
         }
     }
 }
 
-/// Fails if the request names another host, or was made by a page of another origin.
-pub(crate) fn require_same_origin(method: &Method, headers: &HeaderMap) -> Result<(), Refusal> {
+/// Returns the marker whose token is in `headers`, or `None` if no valid token is there.
+pub(crate) fn identify(
+    headers: &HeaderMap,
+    instructor: &Instructor,
+    links: &Links,
+) -> Option<Marker> {
+    let token = Token::from_headers(headers)?;
+    if token.digest() == instructor.token.digest() {
+        return Some(Marker {
+            name: instructor.name.clone(),
+            role: Role::Instructor,
+        });
+    }
+
+    let name = links::find_assistant(links, &token)?;
+    Some(Marker {
+        name: name.clone(),
+        role: Role::Assistant,
+    })
+}
+
+/// Fails if the request names another host, or was made by a page of another origin. `public` is
+/// the URL of the reverse proxy, if there is one.
+pub(crate) fn require_same_origin(
+    method: &Method,
+    headers: &HeaderMap,
+    public: Option<&PublicUrl>,
+) -> Result<(), Refusal> {
     // Refuse DNS rebinding: a site can point its own name at 127.0.0.1, and its requests would then
     // have the same origin.
-    let host = headers.get(HOST).and_then(|host| host.to_str().ok());
-    let host = host.filter(|host| is_loopback(host)).ok_or(Refusal::Host)?;
+    let own_origin = find_own_origin(headers, public).ok_or(Refusal::Host)?;
 
     // Browsers leave out the `Origin` header only from requests that read.
     let is_allowed = match headers.get(ORIGIN) {
-        Some(origin) => *origin == format!("http://{host}"),
+        Some(origin) => *origin == own_origin,
         None => method == Method::GET,
     };
     if is_allowed {
@@ -70,6 +99,26 @@ pub(crate) fn require_same_origin(method: &Method, headers: &HeaderMap) -> Resul
     } else {
         Err(Refusal::Origin)
     }
+}
+
+/// Returns the origin that the page has at the host in `headers`, or `None` if the page is not
+/// served at that host.
+fn find_own_origin(headers: &HeaderMap, public: Option<&PublicUrl>) -> Option<String> {
+    let host = headers.get(HOST)?.to_str().ok()?;
+
+    if let Some(public) = public {
+        let scheme = headers.get(FORWARDED_SCHEME);
+        let is_unencrypted = scheme.is_some_and(|scheme| scheme != "https");
+        if host.eq_ignore_ascii_case(public.host()) && !is_unencrypted {
+            return Some(public.origin());
+        }
+
+        // The loopback names are only for clients that connect directly.
+        if scheme.is_some() {
+            return None;
+        }
+    }
+    is_loopback(host).then(|| format!("http://{host}"))
 }
 
 /// Returns whether the `Host` header `host` names the loopback interface. Any port is accepted,

@@ -6,11 +6,12 @@
 
 use std::convert::Infallible;
 use std::io;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::Ipv4Addr;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use http_body_util::{BodyExt, Full, Limited};
+use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper::body::{Bytes, Incoming};
 use hyper::header::{CONTENT_TYPE, HeaderValue};
 use hyper::server::conn::http1;
@@ -19,13 +20,20 @@ use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::access::{self, Refusal, Token};
-use crate::assets;
-use crate::marker::{Marker, Role};
-use moulinette_cohort::marking::MarkerName;
+use crate::access::{self, Instructor, Refusal};
+use crate::connections::{Activity, Connections};
+use crate::marker::Marker;
+use crate::rate_limit::{OpenCall, RateLimiter};
+use crate::token::Token;
+use crate::{assets, links};
+use moulinette_cohort::marking::{Links, MarkerName};
 
+/// The largest head of a request, in bytes. It leaves room for the cookies of other applications.
+const MAX_HEAD_BYTES: usize = 64 << 10;
 /// The largest body of a call, in bytes.
 const MAX_BODY_BYTES: usize = 1 << 20;
+/// The time that a client has for sending the head of a request, and again for its body.
+const READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// The time to wait after a connection could not be accepted, as when no file descriptor is free.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
@@ -50,86 +58,97 @@ pub(crate) type Handler = dyn Fn(&Marker, &[u8]) -> (StatusCode, String) + Send 
 
 type Reply = Response<Full<Bytes>>;
 
-/// A socket on the loopback interface, with the token that admits requests.
+/// A socket on the loopback interface, with the token that admits the instructor.
 pub struct Server {
     listener: std::net::TcpListener,
-    address: SocketAddr,
-    instructor: Marker,
-    token: Token,
+    port: u16,
+    instructor: Instructor,
 }
 
 /// The state that all connections share.
 struct Site {
-    instructor: Marker,
-    token: Token,
+    instructor: Instructor,
+    /// The class directory, which has the links of the assistants.
+    dir: PathBuf,
+    rate_limiter: RateLimiter,
     handler: Box<Handler>,
 }
 
 impl Server {
-    /// Listens on `port` of 127.0.0.1, or on a free port if it is 0.
+    /// Listens on `port` of 127.0.0.1, or on a free port if it is 0. `instructor` is the marker's
+    /// name of the person who starts the server.
     pub fn bind(port: u16, instructor: MarkerName) -> io::Result<Self> {
         let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port))?;
         listener.set_nonblocking(true)?;
 
         Ok(Self {
-            address: listener.local_addr()?,
+            port: listener.local_addr()?.port(),
             listener,
-            instructor: Marker {
+            instructor: Instructor {
                 name: instructor,
-                role: Role::Instructor,
+                token: Token::generate()?,
             },
-            token: Token::generate()?,
         })
     }
 
     /// Returns the port that the server listens on.
     pub fn port(&self) -> u16 {
-        self.address.port()
+        self.port
     }
 
-    /// Returns the URL that the marker opens. The token follows the `#`, in the part of a URL that
-    /// browsers never send to a server.
-    pub fn url(&self) -> String {
-        format!("http://{}/#token={}", self.address, self.token.to_hex())
+    /// Returns the address that the instructor opens, which has the instructor's token. It leads
+    /// through the reverse proxy at `public_url`, if that is given.
+    pub fn url(&self, public_url: Option<&str>) -> String {
+        let local_url = links::local_url(self.port);
+        let page = public_url.unwrap_or(&local_url);
+        self.instructor.token.append_to(page)
     }
 
-    /// Accepts connections until the future is dropped.
-    pub(crate) async fn accept(self, handler: Box<Handler>) -> io::Result<()> {
+    /// Accepts connections for the class in `dir`, until the future is dropped.
+    pub(crate) async fn accept(self, dir: &Path, handler: Box<Handler>) -> io::Result<()> {
         let listener = TcpListener::from_std(self.listener)?;
         let site = Arc::new(Site {
             instructor: self.instructor,
-            token: self.token,
+            dir: dir.to_owned(),
+            rate_limiter: RateLimiter::default(),
             handler,
         });
 
+        let mut connections = Connections::default();
         loop {
-            match listener.accept().await {
-                Ok((stream, _)) => drop(tokio::spawn(serve_connection(stream, Arc::clone(&site)))),
-                Err(_) => tokio::time::sleep(ACCEPT_PAUSE).await,
-            }
+            let Ok((stream, _)) = listener.accept().await else {
+                tokio::time::sleep(ACCEPT_PAUSE).await;
+                continue;
+            };
+            let serve = |activity| serve_connection(stream, Arc::clone(&site), activity);
+            connections.add(serve).await;
         }
     }
 }
 
 /// Answers the requests of one connection. A broken connection concerns only the client, so its
 /// error is ignored.
-async fn serve_connection(stream: TcpStream, site: Arc<Site>) {
+async fn serve_connection(stream: TcpStream, site: Arc<Site>, activity: Activity) {
     let _ = stream.set_nodelay(true);
-    let service = service_fn(|request| respond(request, Arc::clone(&site)));
+    let service = service_fn(|request| respond(request, Arc::clone(&site), activity.clone()));
 
-    // With a timer, hyper closes connections that send no request.
     let mut builder = http1::Builder::new();
     builder.timer(TokioTimer::new());
+    builder.header_read_timeout(READ_TIMEOUT);
+    builder.max_buf_size(MAX_HEAD_BYTES);
     let _ = builder
         .serve_connection(TokioIo::new(stream), service)
         .await;
 }
 
-async fn respond(request: Request<Incoming>, site: Arc<Site>) -> Result<Reply, Infallible> {
-    let mut response = match route(request, site).await {
+async fn respond(
+    request: Request<Incoming>,
+    site: Arc<Site>,
+    activity: Activity,
+) -> Result<Reply, Infallible> {
+    let mut response = match route(request, site, activity).await {
         Ok(response) => response,
-        Err(refusal @ Refusal::Token) => failure(StatusCode::UNAUTHORIZED, refusal),
-        Err(refusal) => failure(StatusCode::FORBIDDEN, refusal),
+        Err(refusal) => failure(refusal.status(), refusal),
     };
 
     for (name, value) in HEADERS {
@@ -139,30 +158,61 @@ async fn respond(request: Request<Incoming>, site: Arc<Site>) -> Result<Reply, I
     Ok(response)
 }
 
-async fn route(request: Request<Incoming>, site: Arc<Site>) -> Result<Reply, Refusal> {
-    access::require_same_origin(request.method(), request.headers())?;
+async fn route(
+    request: Request<Incoming>,
+    site: Arc<Site>,
+    activity: Activity,
+) -> Result<Reply, Refusal> {
+    // The links are read for each request, so that a revoked link stops working at once.
+    let links = Links::read(&site.dir).map_err(|_| Refusal::UnreadableLinks)?;
+    let public_url = links::public_url(&links);
+    access::require_same_origin(request.method(), request.headers(), public_url.as_ref())?;
+
+    let path = match &public_url {
+        Some(url) => url.strip_prefix(request.uri().path()),
+        None => request.uri().path(),
+    };
 
     // These files are the same for every class, so they need no token.
-    let path = request.uri().path();
     if request.method() == Method::GET
         && let Some((media_type, text)) = assets::find(path)
     {
         return Ok(reply(StatusCode::OK, media_type, text));
     }
 
-    site.token.require(request.headers())?;
+    let sender = access::identify(request.headers(), &site.instructor, &links);
+    let name = sender.as_ref().map(|marker| &marker.name);
+    let admitted = site.rate_limiter.admit(name, Instant::now());
+    let open_call = admitted.ok_or(Refusal::TooManyRequests)?;
+    let sender = sender.ok_or(Refusal::Token)?;
+
     if request.method() != Method::POST || path != "/api" {
         return Ok(failure(StatusCode::NOT_FOUND, "there is no such page"));
     }
-    Ok(call(request.into_body(), site).await)
+
+    activity.begin_call();
+    let response = call(request.into_body(), sender, open_call, site).await;
+    activity.end_call();
+    Ok(response)
 }
 
-async fn call(body: Incoming, site: Arc<Site>) -> Reply {
-    let Ok(body) = Limited::new(body, MAX_BODY_BYTES).collect().await else {
-        return failure(StatusCode::PAYLOAD_TOO_LARGE, "the text is too long");
+/// Reads the `body` of a call, and passes it to the handler.
+async fn call(body: Incoming, sender: Marker, open_call: OpenCall, site: Arc<Site>) -> Reply {
+    let reading = Limited::new(body, MAX_BODY_BYTES).collect();
+    let body = match tokio::time::timeout(READ_TIMEOUT, reading).await {
+        Ok(Ok(body)) => body.to_bytes(),
+        Ok(Err(error)) if error.is::<LengthLimitError>() => {
+            return failure(StatusCode::PAYLOAD_TOO_LARGE, "the text is too long");
+        }
+        _ => return failure(StatusCode::REQUEST_TIMEOUT, "the request is incomplete"),
     };
 
-    let work = move || (site.handler)(&site.instructor, &body.to_bytes());
+    // The work goes on if the client disconnects, so the work owns the permits.
+    let turn = open_call.wait_for_turn().await;
+    let work = move || {
+        let _permits = (open_call, turn);
+        (site.handler)(&sender, &body)
+    };
     match tokio::task::spawn_blocking(work).await {
         Ok((status, json)) => reply(status, "application/json", json),
         Err(panic) => failure(StatusCode::INTERNAL_SERVER_ERROR, panic),

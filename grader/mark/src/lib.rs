@@ -4,8 +4,9 @@
 //!
 //! | Step | Module |
 //! |---|---|
-//! | Accept it, and serve the page's own files | `http`, `assets` |
-//! | Check its host, origin and token | `access` |
+//! | Accept it, and serve the page's own files | `http`, `connections`, `assets` |
+//! | Check its host and origin, and find its marker | `access`, `public_url`, `token`, `links` |
+//! | Limit each marker's calls | `rate_limit` |
 //! | Read or save marks | `session` |
 //! | Name the students, and render their work | `roster`, `views` |
 //!
@@ -13,11 +14,18 @@
 
 mod access;
 mod assets;
+mod connections;
 mod http;
+mod links;
 mod marker;
+mod public_url;
+mod rate_limit;
 mod roster;
 mod session;
+mod token;
 mod views;
 
 pub use http::Server;
+pub use links::invite;
+pub use public_url::{InvalidUrl, PublicUrl};
 pub use session::{Options, Session};

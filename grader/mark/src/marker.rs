@@ -18,4 +18,6 @@ pub(crate) struct Marker {
 pub(crate) enum Role {
     /// The person who started the server, and who can therefore change any file of the class.
     Instructor,
+    /// A person with a personal link, who can only mark.
+    Assistant,
 }

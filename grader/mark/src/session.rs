@@ -9,7 +9,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::http::{Server, describe_failure};
-use crate::marker::Marker;
+use crate::marker::{Marker, Role};
 use crate::roster::{self, Keys};
 use crate::views;
 use moulinette_cohort::CohortError;
@@ -90,6 +90,15 @@ enum CallError {
 }
 
 impl CallError {
+    /// Returns the message for `marker`. The details of a fault of the server may name or quote
+    /// any file, so only the instructor gets them.
+    fn describe_for(&self, marker: &Marker) -> String {
+        if marker.role == Role::Assistant && self.status().is_server_error() {
+            return "the server cannot use a file of the class; tell the instructor".to_owned();
+        }
+        self.to_string()
+    }
+
     fn status(&self) -> StatusCode {
         match self {
             Self::Malformed(_) => StatusCode::BAD_REQUEST,
@@ -118,11 +127,12 @@ impl Session {
 
     /// Serves the page until the future is dropped. Needs a tokio runtime.
     pub async fn serve(self, server: Server) -> io::Result<()> {
+        let dir = self.dir.clone();
         let handler = move |sender: &Marker, body: &[u8]| match self.answer(sender, body) {
             Ok(reply) => (StatusCode::OK, reply.to_string()),
-            Err(error) => (error.status(), describe_failure(error)),
+            Err(error) => (error.status(), describe_failure(error.describe_for(sender))),
         };
-        server.accept(Box::new(handler)).await
+        server.accept(&dir, Box::new(handler)).await
     }
 
     /// Carries out one API call of the marking page, whose JSON is in `body`, and returns the JSON

@@ -55,6 +55,9 @@ pub enum Remedy {
     /// Delete the file in which `sync` remembers its assignment, because the file is unusable.
     #[display("delete it, and give `--moodle` again")]
     GiveAddress,
+    /// Delete the file with the assistants' links, because the file is unusable.
+    #[display("delete it, and make new links with `--invite`")]
+    InviteAgain,
     /// Delete the list of exported grades, because the list is unusable.
     #[display("delete it, and the LMS's grades count as given by hand")]
     ForgetExports,
