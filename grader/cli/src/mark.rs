@@ -1,21 +1,22 @@
 //! The command `mark`, which serves a graded class to the markers' browsers.
 
-use std::error::Error;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::Args;
 use nix::unistd::{Uid, User};
 
-use super::{CliError, Common, Exit, class_course, output, update};
-use moulinette_cohort::marking::{Links, MarkerName, Marking};
-use moulinette_cohort::{Class, Update};
+use super::{CliError, Common, Exit, output};
+use moulinette_cohort::Class;
+use moulinette_cohort::marking::{Links, MarkerName};
 use moulinette_host::{scheduler, signals};
 use moulinette_mark::{Options, Server, Session};
 use moulinette_model::advise;
 
 mod links;
+mod open;
 
 use links::LinkArgs;
+use open::{Opened, open};
 
 #[derive(Debug, Args)]
 pub(super) struct MarkArgs {
@@ -37,16 +38,17 @@ pub(super) struct MarkArgs {
 /// Runs the command `mark`: prints the address of the page for marking a class by hand, and serves
 /// the page until a signal arrives.
 pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
-    let class = Class::open(&args.dir)?;
     if args.links.changes_links() {
+        // This fails unless the directory is a class.
+        Class::open(&args.dir)?;
         args.links.change_links(&args.dir, args.port)?;
         return Ok(Exit::Done);
     }
 
-    // Without `--course`, use the course that the class was graded with. Then load the course and
-    // the rubrics.
-    let common = class_course::recall(&[&args.dir], common)?;
-    let marking = open(class, &common)?;
+    let Opened { marking, warning } = open(&args.dir, common)?;
+    if let Some(warning) = warning {
+        output::warn(&warning, common);
+    }
 
     let marker = match &args.marker {
         Some(name) => name.clone(),
@@ -59,11 +61,15 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
     // The session calls the closure to read the class again when another command has changed it.
     let dir = args.dir.clone();
     let global_options = common.clone();
-    let session = Session::new(marking, move || reopen(&dir, &global_options), options)?;
+    let reopen = move || match open(&dir, &global_options) {
+        Ok(opened) => Ok(opened.marking),
+        Err(error) => Err(error.message().into()),
+    };
+    let session = Session::new(marking, reopen, options)?;
 
     let server = bind(args, &marker)?;
     let links = args.links.remember_url(&args.dir, server.port())?;
-    announce(&server, &marker, &links, &common)?;
+    announce(&server, &marker, &links, common)?;
 
     let stop = signals::token();
     let served = scheduler::block_on(stop.run_until_cancelled(session.serve(server)));
@@ -128,22 +134,6 @@ fn announce(
         output::warn(&warning, common);
     }
     output::print(&format!("{text}Press Ctrl-C to stop."))
-}
-
-/// Loads the course and the rubrics of `class`, and opens the class for marking. The class is not
-/// locked, so other commands can change it meanwhile.
-fn open(class: Class, common: &Common) -> Result<Marking, CliError> {
-    let assignment = class.state.assignment.clone();
-    let preview = Update::begin_preview(class);
-    let (course, catalog) = update::catalog(&preview, &[], assignment, common)?;
-    Ok(Marking::open(preview.into_class(), &course, catalog)?)
-}
-
-/// Reads the class in `dir` again. The server calls this when another command has changed the
-/// class.
-fn reopen(dir: &Path, common: &Common) -> Result<Marking, Box<dyn Error + Send + Sync>> {
-    let marking = open(Class::open(dir)?, common);
-    marking.map_err(|error| error.message().into())
 }
 
 /// Returns the user's login as the name of the marker. Fails if the login is unknown, or is no

@@ -148,7 +148,7 @@ fn create_class(
     update.class.state.language = common.language();
     update.class.state.start_syncing();
     update.prepare(&course, &catalog)?;
-    update.remember_course(common.course.as_deref())?;
+    update::remember_course(&update, &course, &catalog, common)?;
     update.finish(&catalog, "sync", |_| Ok(()))?;
     Ok(update.into_class())
 }

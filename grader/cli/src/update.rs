@@ -7,9 +7,12 @@ use clap::Args;
 
 use super::export::{ExportArgs, Exports};
 use super::{CliError, Common, Exit, output, selection, session};
-use moulinette_cohort::{AttentionList, Class, Roster, RosterFiles, Row, Student, Update};
+use moulinette_authoring::statement;
+use moulinette_cohort::{
+    AttentionList, Class, Materials, Roster, RosterFiles, Row, Student, Update,
+};
 use moulinette_course::Course;
-use moulinette_course::catalog::{Catalog, read_rules};
+use moulinette_course::catalog::{Catalog, Package, read_rules};
 use moulinette_model::advise;
 use moulinette_model::points::Points;
 use moulinette_report::{escape, sanitize};
@@ -56,8 +59,31 @@ impl UpdateArgs {
         state.language = common.lang.unwrap_or(state.language);
         state.enrol(&self.remove, &self.reinstate)?;
         update.prepare(course, catalog)?;
-        Ok(update.remember_course(common.course.as_deref())?)
+        remember_course(update, course, catalog, common)
     }
+}
+
+/// Makes the class remember the folder of its course, and the materials with which it can be marked
+/// without that folder.
+pub(super) fn remember_course(
+    update: &Update,
+    course: &Course,
+    catalog: &Catalog,
+    common: &Common,
+) -> Result<(), CliError> {
+    update.remember_course(common.course.as_deref())?;
+    let materials = collect_materials(&update.class, course, catalog)?;
+    Ok(update.remember_materials(&materials)?)
+}
+
+/// Returns the materials for marking `class`, with the statements in the language of its reports.
+pub(super) fn collect_materials(
+    class: &Class,
+    course: &Course,
+    catalog: &Catalog,
+) -> Result<Materials, CliError> {
+    let render = |package: &Package| statement::render(course, package, class.state.language);
+    Ok(Materials::new(class, course, catalog, render)?)
 }
 
 /// Tells the user that another run has locked the class in `dir`.

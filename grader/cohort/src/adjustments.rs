@@ -12,7 +12,7 @@ use super::judged_work::{View, name_work};
 use super::judgement::{Judgements, Recorder};
 use super::layout::ADJUSTMENTS;
 use super::work::NO_UPLOAD;
-use super::{Attention, Class, ClassState, CohortError, Concern, Student};
+use super::{Attention, Class, ClassState, CohortError, Concern, Student, storage};
 use moulinette_course::catalog::Invalid;
 use moulinette_course::config::{self, Member};
 use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
@@ -27,6 +27,12 @@ pub enum AdjustmentsError {
     NotUtf8,
     #[error(transparent)]
     Invalid(Invalid),
+}
+
+/// Reads the text of `adjustments.toml` in the class in `dir`. A missing file counts as empty.
+pub(super) fn read_file(dir: &Path) -> Result<String, CohortError> {
+    let bytes = storage::read(&dir.join(ADJUSTMENTS))?.unwrap_or_default();
+    String::from_utf8(bytes).map_err(|_| AdjustmentsError::NotUtf8.into())
 }
 
 /// Parses the copy of `adjustments.toml` in the state of `class`, and validates it against the

@@ -26,7 +26,7 @@
 
 use std::io;
 
-use moulinette_course::translation::TranslationError;
+use moulinette_course::catalog::Invalid;
 
 mod adjustments;
 mod announce;
@@ -58,6 +58,7 @@ mod manual_criterion;
 mod marker_files;
 pub mod marking;
 mod matching;
+mod materials;
 mod moodle;
 mod outputs;
 mod page;
@@ -69,6 +70,7 @@ mod rubrics;
 mod sheet;
 pub mod similarity;
 mod slurm;
+mod so_far;
 mod state;
 mod status;
 mod storage;
@@ -91,6 +93,7 @@ pub use entry::Row;
 pub use found::{Author, Found, Platform, Stamp};
 pub use input::Input;
 pub use local::{Completion, InvalidPartition, Partition};
+pub use materials::Materials;
 pub use moodle::Stage;
 pub use outputs::Published;
 pub use page::SIMILARITY_FOLDER;
@@ -99,6 +102,7 @@ pub use roster::Roster;
 pub use roster_files::RosterFiles;
 pub use sheet::safe_cell;
 pub use slurm::Slurm;
+pub use so_far::{AdjustmentEdit, MarkSoFar, ScoreSoFar};
 pub use state::{ClassState, Outcome, Revision, Settings};
 pub use status::Status;
 pub use student::{Attempt, Student, StudentId, Upload};
@@ -133,9 +137,9 @@ pub enum CohortError {
     /// A marker's request is invalid.
     #[error(transparent)]
     Marking(#[from] marking::RequestError),
-    /// The translation of a starter is invalid.
+    /// A rubric in `applied-rubrics/` is invalid.
     #[error(transparent)]
-    Translation(#[from] TranslationError),
+    Rubrics(#[from] Invalid),
     /// The classes and files of a term do not fit together.
     #[error(transparent)]
     Term(#[from] term::TermError),

@@ -23,11 +23,11 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 use super::hand_marks::{self, HandSheet};
-use super::layout::{HAND_MARKS, STATE_FILE};
+use super::layout::{ADJUSTMENTS, HAND_MARKS, STATE_FILE};
 use super::marker_files::MarkerFiles;
 use super::matching::spellings::is_placeholder;
-use super::{Class, CohortError, Student};
-use moulinette_course::Course;
+use super::materials::Materials;
+use super::{Class, CohortError, Student, adjustments, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
 
@@ -64,27 +64,34 @@ pub use views::{
 };
 pub use work::{ExerciseFiles, File, LeftOut, Work};
 
+type ModificationTimes = [Option<SystemTime>; 3];
+
 /// A class that is open for marking. No lock is held, so the class can be graded meanwhile.
 ///
 /// The methods that take a student read only that student's files, however large the class is.
 pub struct Marking {
     class: Class,
-    catalog: Catalog,
+    pub(super) catalog: Catalog,
     criteria: Vec<ManualCriterion>,
     sheet: Arc<HandSheet>,
-    starters: BTreeMap<ExerciseId, work::Starter>,
-    /// The modification times of `class.json` and of the sheet when the class was opened.
-    modification_times: [Option<SystemTime>; 2],
+    pub(super) materials: Materials,
+    /// The modification times of `class.json`, the sheet and `adjustments.toml` when the class was
+    /// opened.
+    modification_times: ModificationTimes,
 }
 
 impl Marking {
     /// Opens `class` for the marking page. `catalog` has the class's exercises and rubrics, and
-    /// `course` supplies the starters, which the page tells apart from the students' own lines.
+    /// `materials` has their statements and starters.
     ///
     /// # Errors
     ///
-    /// Fails if `hand-marks.csv` cannot be read, or if a translation of a starter is invalid.
-    pub fn open(mut class: Class, course: &Course, catalog: Catalog) -> Result<Self, CohortError> {
+    /// Fails if `hand-marks.csv` cannot be read.
+    pub fn open(
+        mut class: Class,
+        catalog: Catalog,
+        materials: Materials,
+    ) -> Result<Self, CohortError> {
         // `is_outdated` later compares these times, to notice a change to `class.json` or the
         // sheet.
         let modification_times = read_modification_times(&class.dir);
@@ -96,10 +103,12 @@ impl Marking {
         let sheet = HandSheet::of(&class, &catalog)?;
         class.state.judgements = sheet.import(&class, &saved)?;
 
-        let mut starters = BTreeMap::new();
-        for id in class.exercises() {
-            let starter = work::read_starter(course, &id)?;
-            starters.insert(id, starter);
+        // Do the same for the adjustments. A mistake in their file must not stop the markers, so it
+        // is only reported when a mark is asked for.
+        let text = storage::read(&class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
+        class.state.adjustments = String::from_utf8_lossy(&text).into_owned();
+        if let Ok(judgements) = adjustments::import(&class, &saved, catalog.rules.scale) {
+            class.state.judgements = judgements;
         }
 
         Ok(Self {
@@ -107,7 +116,7 @@ impl Marking {
             class,
             catalog,
             sheet: Arc::new(sheet),
-            starters,
+            materials,
             modification_times,
         })
     }
@@ -120,6 +129,11 @@ impl Marking {
     /// Returns the class that is being marked.
     pub fn class(&self) -> &Class {
         &self.class
+    }
+
+    /// Returns the statement of each exercise, in Markdown.
+    pub fn statements(&self) -> &BTreeMap<ExerciseId, String> {
+        &self.materials.statements
     }
 
     /// Returns the criteria that are marked by hand.
@@ -227,11 +241,11 @@ impl Marking {
     }
 
     /// Returns all hand marks of the class: the entries of the markers' `files` and of the sheet.
-    fn store<'a>(&'a self, files: &'a MarkerFiles) -> Store<'a> {
+    pub(super) fn store<'a>(&'a self, files: &'a MarkerFiles) -> Store<'a> {
         Store::new(&self.class, &self.catalog, files, Arc::clone(&self.sheet))
     }
 
-    fn student(&self, id: &str) -> Result<&Student, RequestError> {
+    pub(super) fn student(&self, id: &str) -> Result<&Student, RequestError> {
         let students = &self.class.state.students;
         match students.binary_search_by(|student| student.id.as_str().cmp(id)) {
             Ok(index) => Ok(&students[index]),
@@ -258,13 +272,14 @@ fn has_handed_in(student: &Student, exercise: &ExerciseId) -> bool {
 }
 
 /// Returns the name of the student's team, which is empty for a placeholder such as `none`.
-fn team_of(student: &Student) -> String {
+pub(super) fn team_of(student: &Student) -> String {
     if is_placeholder(&student.team) {
         return String::new();
     }
     student.team.clone()
 }
 
-fn read_modification_times(dir: &Path) -> [Option<SystemTime>; 2] {
-    [STATE_FILE, HAND_MARKS].map(|name| dir.join(name).metadata().ok()?.modified().ok())
+fn read_modification_times(dir: &Path) -> ModificationTimes {
+    [STATE_FILE, HAND_MARKS, ADJUSTMENTS]
+        .map(|name| dir.join(name).metadata().ok()?.modified().ok())
 }

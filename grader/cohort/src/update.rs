@@ -9,6 +9,7 @@ use std::path::Path;
 
 use super::change::Change;
 use super::layout::{APPLIED_RUBRICS, STATE_FILE};
+use super::materials::Materials;
 use super::{Attention, Class, ClassState, CohortError, Concern, CourseLink, Settings, export};
 use moulinette_course::Course;
 
@@ -154,6 +155,15 @@ impl Update {
             && self.lock.is_some()
         {
             CourseLink::write(&self.class.dir, course)?;
+        }
+        Ok(())
+    }
+
+    /// Stores the `materials` with which the class can be marked without its course. Does nothing
+    /// in a preview.
+    pub fn remember_materials(&self, materials: &Materials) -> Result<(), CohortError> {
+        if self.lock.is_some() {
+            materials.write(&self.class.dir)?;
         }
         Ok(())
     }

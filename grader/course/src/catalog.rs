@@ -15,6 +15,7 @@ mod inputs;
 mod key;
 mod package;
 mod release;
+mod snapshot;
 
 pub use crate::assignment_part::{Part, Parts};
 pub use crate::exercise_key::exercise_key;
@@ -22,6 +23,7 @@ pub use assignments::PartError;
 use inputs::{required_text, workspace_crates};
 pub use package::Package;
 pub use release::NothingReleased;
+pub use snapshot::{RubricFile, Snapshot};
 
 /// All exercises, and the rules of the course.
 #[derive(Debug, Clone)]

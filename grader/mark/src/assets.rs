@@ -8,6 +8,7 @@ macro_rules! embed {
 }
 
 const FILES: &[(&str, &str)] = embed![
+    "adjustment.js",
     "alerts.js",
     "api.js",
     "code.css",
@@ -18,18 +19,22 @@ const FILES: &[(&str, &str)] = embed![
     "earlier.js",
     "editor.js",
     "edits.js",
+    "first-exercise.js",
     "icon.svg",
     "index.html",
     "keys.js",
     "listing.js",
     "main.js",
+    "mark-so-far.js",
     "navigation.js",
     "outbox.js",
     "page.css",
     "points.js",
     "selection.js",
     "state.js",
+    "statement.js",
     "students.js",
+    "summary.css",
     "typeahead.js",
     "undo.js",
 ];

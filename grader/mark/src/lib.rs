@@ -8,7 +8,7 @@
 //! | Check its host and origin, and find its marker | `access`, `public_url`, `token`, `links` |
 //! | Limit each marker's calls | `rate_limit` |
 //! | Read or save marks | `session` |
-//! | Name the students, and render their work | `roster`, `views` |
+//! | Name the students, and render their work | `roster`, `views`, `summary` |
 //!
 //! The page is in `page/`, as JavaScript modules that need no build. Start at `main.js`.
 
@@ -22,6 +22,7 @@ mod public_url;
 mod rate_limit;
 mod roster;
 mod session;
+mod summary;
 mod token;
 mod views;
 

@@ -11,9 +11,9 @@ use serde_json::{Value, json};
 use crate::http::{Server, describe_failure};
 use crate::marker::{Marker, Role};
 use crate::roster::{self, Keys};
-use crate::views;
-use moulinette_cohort::CohortError;
+use crate::{summary, views};
 use moulinette_cohort::marking::{DeductionEdit, Edit, Marking};
+use moulinette_cohort::{AdjustmentEdit, CohortError};
 
 /// The settings of a [`Session`].
 pub struct Options {
@@ -73,6 +73,19 @@ enum Call {
     PreviewDeduction {
         edit: DeductionEdit,
     },
+    Statements,
+    MarkSoFar {
+        student: String,
+    },
+    PreviewAdjustment {
+        student: String,
+        edit: AdjustmentEdit,
+    },
+    SaveAdjustment {
+        owner: String,
+        student: String,
+        edit: AdjustmentEdit,
+    },
 }
 
 /// The reason why a call failed. The page drops an edit only if the edit is invalid, and otherwise
@@ -83,6 +96,8 @@ enum CallError {
     Malformed(#[from] serde_json::Error),
     #[error("this server is for another class or marker than the one that this tab was opened for")]
     OtherOwner,
+    #[error("only the instructor can make adjustments")]
+    NotInstructor,
     #[error("{0}")]
     Reopening(OpenError),
     #[error("{0}")]
@@ -90,10 +105,14 @@ enum CallError {
 }
 
 impl CallError {
-    /// Returns the message for `marker`. The details of a fault of the server may name or quote
-    /// any file, so only the instructor gets them.
+    /// Returns the message for `marker`. An error about a file may quote that file, so only the
+    /// instructor gets the details.
     fn describe_for(&self, marker: &Marker) -> String {
-        if marker.role == Role::Assistant && self.status().is_server_error() {
+        let is_about_files = match self {
+            Self::Class(error) => !matches!(error, CohortError::Marking(_)),
+            other => other.status().is_server_error(),
+        };
+        if is_about_files && marker.role == Role::Assistant {
             return "the server cannot use a file of the class; tell the instructor".to_owned();
         }
         self.to_string()
@@ -104,6 +123,7 @@ impl CallError {
             Self::Malformed(_) => StatusCode::BAD_REQUEST,
             Self::Class(error) if error.is_invalid_input() => StatusCode::BAD_REQUEST,
             Self::OtherOwner => StatusCode::CONFLICT,
+            Self::NotInstructor => StatusCode::FORBIDDEN,
             Self::Reopening(_) | Self::Class(_) => StatusCode::INTERNAL_SERVER_ERROR,
         }
     }
@@ -141,10 +161,20 @@ impl Session {
     fn answer(&self, sender: &Marker, body: &[u8]) -> Result<Value, CallError> {
         let call = serde_json::from_slice(body)?;
 
+        let is_adjustment = matches!(
+            call,
+            Call::PreviewAdjustment { .. } | Call::SaveAdjustment { .. }
+        );
+        if is_adjustment && sender.role != Role::Instructor {
+            return Err(CallError::NotInstructor);
+        }
+
         // Here, `owner` is a digest of the class's path and the marker's name, which the page sends
         // with each edit. Refuse an edit from a browser tab that was opened for another class or
         // marker.
-        if let Call::Save { owner, .. } | Call::SaveDeduction { owner, .. } = &call
+        if let Call::Save { owner, .. }
+        | Call::SaveDeduction { owner, .. }
+        | Call::SaveAdjustment { owner, .. } = &call
             && *owner != self.owner(sender)
         {
             return Err(CallError::OtherOwner);
@@ -182,6 +212,18 @@ impl Session {
                 class.review(&student)?
             }
             Call::PreviewDeduction { edit } => class.preview(&edit)?,
+            Call::Statements => summary::statements(marking),
+            Call::MarkSoFar { student } => {
+                summary::mark_so_far(marking.mark_so_far(keys.id(&student)?)?, sender.role)
+            }
+            Call::PreviewAdjustment { student, edit } => {
+                let mark = marking.preview_adjustment(keys.id(&student)?, &edit)?;
+                summary::mark_so_far(mark, sender.role)
+            }
+            Call::SaveAdjustment { student, edit, .. } => {
+                let mark = marking.save_adjustment(keys.id(&student)?, &edit)?;
+                summary::mark_so_far(mark, sender.role)
+            }
         };
         Ok(reply)
     }

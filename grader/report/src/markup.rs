@@ -19,6 +19,16 @@ const KEYWORDS: &str = "as async await break const continue crate dyn else enum 
 /// shown as text. Images, and links to anything but the web or an email address, are replaced by
 /// their text.
 pub fn comment(markdown: &str) -> Markup {
+    render(markdown, &Event::HardBreak)
+}
+
+/// Like [`comment`], but for a Markdown document whose paragraphs are wrapped, such as a statement.
+pub fn document(markdown: &str) -> Markup {
+    render(markdown, &Event::SoftBreak)
+}
+
+/// Renders `markdown` as safe HTML. A line break within a paragraph becomes `line_break`.
+fn render(markdown: &str, line_break: &Event<'static>) -> Markup {
     let markdown = Vec::from_iter(escape::lines(markdown)).join("\n");
 
     let mut events = Vec::new();
@@ -30,7 +40,7 @@ pub fn comment(markdown: &str) -> Markup {
             Event::Start(Tag::HtmlBlock) => events.push(Event::Html("<pre>".into())),
             Event::End(TagEnd::HtmlBlock) => events.push(Event::Html("</pre>".into())),
             Event::Start(Tag::Image { .. }) | Event::End(TagEnd::Image) => {}
-            Event::SoftBreak => events.push(Event::HardBreak),
+            Event::SoftBreak => events.push(line_break.clone()),
             Event::Start(Tag::Link { ref dest_url, .. }) => {
                 let is_safe = is_safe_address(dest_url);
                 open_links.push(is_safe);

@@ -14,6 +14,7 @@ use moulinette_model::rules::CourseRules;
 use moulinette_score::scorecard::Scorecard;
 
 mod manual;
+mod so_far;
 
 /// Scores the students of a class. Nothing is compiled or written.
 pub(crate) struct Scorer<'a> {
@@ -26,11 +27,20 @@ pub(crate) struct Scorer<'a> {
 impl<'a> Scorer<'a> {
     /// Creates a scorer for `class`. Fails if its adjustments or its sheet are invalid.
     pub(crate) fn new(class: &'a Class, catalog: &'a Catalog) -> Result<Self, CohortError> {
+        Self::with_hand_marks(class, catalog, Store::of(class, catalog)?)
+    }
+
+    /// Creates a scorer with `hand_marks` in place of the hand marks in the state of `class`.
+    pub(crate) fn with_hand_marks(
+        class: &'a Class,
+        catalog: &'a Catalog,
+        hand_marks: Store<'a>,
+    ) -> Result<Self, CohortError> {
         Ok(Self {
             class,
             catalog,
             decisions: adjustments::parse(class, catalog.rules.scale)?,
-            hand_marks: Store::of(class, catalog)?,
+            hand_marks,
         })
     }
 

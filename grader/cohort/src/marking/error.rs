@@ -42,4 +42,10 @@ pub enum RequestError {
     LongText { max_bytes: usize },
     #[error("give points from 0 to {maximum}")]
     TooManyPoints { maximum: Points },
+    #[error("give more than 0 points, and at most {maximum}")]
+    InvalidAdjustmentPoints { maximum: Points },
+    #[error("give a reason on one line, of at most {max_bytes} bytes")]
+    InvalidReason { max_bytes: usize },
+    #[error("an earlier adjustment with these points was made for other work; give other points")]
+    IneffectiveAdjustment,
 }

@@ -2,6 +2,7 @@
 //! far each criterion is marked.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 
 use super::tally::{Assessment, Rules, Tally};
 use super::views::{CriterionMarks, Stage};
@@ -14,6 +15,8 @@ use moulinette_model::points::Points;
 
 /// The hand marks of one student, as they stand for one upload: the *current* upload.
 pub(crate) struct Standing<'a> {
+    /// The class directory, for the commands that messages advise.
+    pub(super) dir: PathBuf,
     pub(super) rules: &'a Rules,
     pub(super) history: &'a History,
     /// The version of the current upload.
@@ -50,6 +53,7 @@ impl<'a> Standing<'a> {
         version: &str,
     ) -> Result<Self, CohortError> {
         let mut standing = Self {
+            dir: class.dir.clone(),
             rules,
             history,
             version: version.to_owned(),

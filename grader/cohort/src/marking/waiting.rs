@@ -11,6 +11,7 @@ use crate::marker_files::entry::{Action, Entry, SheetOrigin};
 use crate::work::NO_UPLOAD;
 use crate::{Attention, Concern};
 use moulinette_model::adjustment::Adjustment;
+use moulinette_model::advise;
 
 impl<'a> Standing<'a> {
     /// Returns the names of the criteria that are at this `stage`, leaving out each exercise whose
@@ -36,7 +37,9 @@ impl<'a> Standing<'a> {
         }
         for group in &self.others {
             let waiting = self.list_waiting(group, attempt);
-            texts.extend(waiting.iter().map(|it| it.describe(group, attempt)));
+            for marks in waiting {
+                texts.insert(marks.describe(group, attempt, &self.mark_command()));
+            }
         }
         texts.extend(self.describe_unknown_criteria());
 
@@ -71,17 +74,21 @@ impl<'a> Standing<'a> {
 
         if distinct_points.len() > 1 {
             // Only points from the sheet have a `row`.
-            let remedy = if counting.iter().any(|given| given.row.is_some()) {
-                "settle it on the marking page or in the sheet"
-            } else {
-                "settle it on the marking page"
-            };
+            let mut remedy = format!("settle it with `{}`", self.mark_command());
+            if counting.iter().any(|given| given.row.is_some()) {
+                remedy += " or in the sheet";
+            }
             texts.push(format!(
                 "{criterion} has {}; {remedy}",
                 opinions.join(" and ")
             ));
         }
         texts
+    }
+
+    /// Returns the command that serves the marking page of the class.
+    fn mark_command(&self) -> String {
+        advise!("mark {}", self.dir.display()).to_string()
     }
 
     /// Returns a message for each row of the sheet that is for one member of a team, and that
@@ -92,7 +99,7 @@ impl<'a> Standing<'a> {
         for group in &self.others {
             for waiting in self.list_waiting(group, attempt) {
                 if waiting.origin.is_some_and(|row| row.is_for_one_member) {
-                    let reason = waiting.describe(group, attempt);
+                    let reason = waiting.describe(group, attempt, &self.mark_command());
                     texts.push(format!("One member has a row of their own: {reason}."));
                 }
             }
@@ -181,7 +188,13 @@ impl<'a> Waiting<'a> {
 
     /// Says which marks wait, which work they are for, and what to do. The marks are in `group`.
     /// `current_attempt` is the number of the attempt that counts, if the student has one.
-    fn describe(&self, group: &OtherWork<'_>, current_attempt: Option<usize>) -> String {
+    /// `mark_command` is the command that serves the marking page.
+    fn describe(
+        &self,
+        group: &OtherWork<'_>,
+        current_attempt: Option<usize>,
+        mark_command: &str,
+    ) -> String {
         let marks = match (self.has_points, self.has_comments) {
             (true, true) => "points and comments",
             (true, false) => "points",
@@ -189,7 +202,7 @@ impl<'a> Waiting<'a> {
         };
         let Some(origin) = self.origin else {
             return format!(
-                "{} has changed since it was marked, so its {marks} wait; on the marking page, \
+                "{} has changed since it was marked, so its {marks} wait; with `{mark_command}`, \
                  carry the marks over or mark it afresh",
                 group.exercise
             );

@@ -1,24 +1,16 @@
 //! A student's files as a marker sees them: with the starter's lines and the automatic results.
 
-use std::collections::BTreeMap;
 use std::io;
 
 use serde::Serialize;
 
 use super::{Marking, lines};
 use crate::files::Files;
+use crate::materials::{Starter, digest_lines};
 use crate::{CohortError, StudentId, storage};
-use moulinette_course::Course;
-use moulinette_course::catalog::Package;
-use moulinette_course::translation::Translation;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::language::Language;
 use moulinette_report::notes::{self, Note};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
-
-/// The files that students were given for one exercise. Each path has the original text, followed
-/// by its translations.
-pub(super) type Starter = BTreeMap<String, Vec<String>>;
 
 /// The upload that counts for one student, with its files and automatic results.
 #[derive(Debug, Clone, Serialize)]
@@ -94,7 +86,7 @@ impl Marking {
         let mut exercises = Vec::new();
         for (id, files) in self.class.files(&upload)? {
             let score = card.as_ref().and_then(|card| card.exercise(&id));
-            let starter = &self.starters[&id];
+            let starter = self.materials.starters.get(&id);
             exercises.push(describe(id, files, starter, score));
         }
 
@@ -114,12 +106,12 @@ impl Marking {
 /// Returns the `stored` files of a student's `exercise` in the form that the marking page shows.
 /// `score` is the exercise's part of the scorecard, if the student has one.
 ///
-/// `starter` has, for each path, the starter's text in each language that the course is translated
-/// into.
+/// `starter` has, for each path, the digests of the starter's lines in each language that the
+/// course is translated into.
 fn describe(
     exercise: ExerciseId,
     stored: Files,
-    starter: &Starter,
+    starter: Option<&Starter>,
     score: Option<&ExerciseScore>,
 ) -> ExerciseFiles {
     let mut files = Vec::new();
@@ -129,9 +121,10 @@ fn describe(
         // `is_starter` has a flag for each line, which is true if the line is unchanged from the
         // starter. The language of the student's starter is not recorded, so take the language with
         // which the file shares the most lines.
-        let originals = starter.get(&path).into_iter().flatten();
+        let digests = digest_lines(&text);
+        let originals = starter.and_then(|it| it.get(&path)).into_iter().flatten();
         let is_starter = originals
-            .map(|original| lines::find_unchanged(original, &text))
+            .map(|original| lines::find_unchanged(original, &digests))
             .max_by_key(|lines| lines.iter().filter(|&&is_same| is_same).count())
             .unwrap_or_else(|| vec![false; text.lines().count()]);
 
@@ -161,30 +154,4 @@ fn describe(
             .map(|(path, reason)| LeftOut { path, reason })
             .collect(),
     }
-}
-
-/// Reads the starter of `exercise`, with the course's tests, which uploads often contain.
-pub(super) fn read_starter(course: &Course, exercise: &ExerciseId) -> Result<Starter, CohortError> {
-    let mut original = course.texts(&format!("reference/{exercise}"));
-    original.retain(|path, _| path.starts_with("tests/"));
-
-    // The solution's code in a test file was not given to students.
-    if let Ok(package) = Package::unlisted(course, exercise) {
-        original.retain(|path, _| !package.suite.test_work.contains(path));
-    }
-    if let Some(spec) = course.text(&format!("exercises/{exercise}/spec.rs")) {
-        original.insert("tests/spec.rs".to_owned(), spec.into_owned());
-    }
-    original.extend(course.texts(&format!("templates/{exercise}")));
-
-    let mut starter = Starter::new();
-    for language in Language::ALL {
-        let translation = Translation::read(course, exercise.as_str(), language)?;
-        for (path, text) in translation.apply_all(original.clone()) {
-            let texts = starter.entry(path).or_default();
-            texts.push(text);
-            texts.dedup();
-        }
-    }
-    Ok(starter)
 }

@@ -119,7 +119,8 @@ impl Site {
     fn open(&self) -> Marking {
         let class = Class::open(&self.fixture.path("class")).unwrap();
         let catalog = (*fixture::read_catalog(&self.course)).clone();
-        Marking::open(class, &self.course, catalog).unwrap()
+        let materials = crate::Materials::new(&class, &self.course, &catalog, |_| String::new());
+        Marking::open(class, catalog, materials.unwrap()).unwrap()
     }
 
     fn try_save(

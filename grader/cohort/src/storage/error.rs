@@ -46,6 +46,9 @@ pub enum Remedy {
         advise!("cohort --output {}", class.display())
     )]
     GradeAgain { class: PathBuf },
+    /// Score the class again, because a file that every update writes is unusable.
+    #[display("`{}` writes it again", advise!("rescore {} --apply", class.display()))]
+    Rescore { class: PathBuf },
     /// Give the download again, because the stored copy of an upload is unusable.
     #[display("grade a download that has this upload into the class")]
     GiveDownloadAgain,

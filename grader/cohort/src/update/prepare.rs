@@ -3,12 +3,11 @@
 
 use super::Update;
 use super::error::{Unconfirmed, UpdateError};
-use crate::adjustments::AdjustmentsError;
 use crate::change::Change;
 use crate::hand_marks::HandSheet;
-use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
+use crate::layout::APPLIED_RUBRICS;
 use crate::marking;
-use crate::{Attention, CohortError, Concern, announce, changes, renumbering, storage};
+use crate::{Attention, CohortError, Concern, adjustments, announce, changes, renumbering};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 
@@ -48,7 +47,7 @@ impl Update {
         self.class.state.assignment = catalog.rules.selected_assignment.clone();
         self.take_over_rubrics(course);
         if !self.is_restoring() {
-            self.read_adjustments()?;
+            self.class.state.adjustments = adjustments::read_file(&self.class.dir)?;
         }
         self.read_marker_files()?;
         let sheet = self.read_sheet(catalog)?;
@@ -145,16 +144,6 @@ impl Update {
             );
             self.notes.push(Attention::new(Concern::Ignored, text));
         }
-    }
-
-    /// Copies the text of `adjustments.toml` into the state. A missing file counts as empty.
-    fn read_adjustments(&mut self) -> Result<(), CohortError> {
-        let bytes = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
-        let Ok(text) = String::from_utf8(bytes) else {
-            return Err(AdjustmentsError::NotUtf8.into());
-        };
-        self.class.state.adjustments = text;
-        Ok(())
     }
 
     /// Compares the class's new settings with those that are saved in `class.json`.

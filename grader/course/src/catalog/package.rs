@@ -55,6 +55,8 @@ pub struct Package {
     /// of its checks were removed from this package. The map is empty if all assignments count the
     /// whole exercise.
     pub parts: Parts,
+    /// The checks that the rubric's text covers, but that were removed from `checks`.
+    pub(super) dropped_checks: Vec<CheckInfo>,
     /// Whether the package was read from a handout.
     pub(super) is_published: bool,
 }
@@ -99,6 +101,7 @@ impl Package {
             driver: Vec::new(),
             workload: None,
             parts: Parts::new(),
+            dropped_checks: Vec::new(),
             is_published: false,
             exercise,
             suite,
@@ -190,6 +193,7 @@ impl Package {
             rubric,
             rubric_digest,
             parts: Parts::new(),
+            dropped_checks: Vec::new(),
             is_published: published.is_some(),
         };
         // The parts come last, because they are selected from the package's checks.
@@ -198,6 +202,43 @@ impl Package {
             None => parts::read(course, &package, rules)?,
         };
         Ok(package)
+    }
+
+    /// Returns a package that can only score results. `course` needs only the exercise's rubric,
+    /// which is scaled so that the `dropped_checks` do not count.
+    pub(super) fn for_scoring(
+        course: &Course,
+        exercise: &Exercise,
+        checks: &[CheckInfo],
+        dropped_checks: &[CheckInfo],
+        rules: &CourseRules,
+    ) -> Result<Self, Invalid> {
+        let all_checks = [checks, dropped_checks].concat();
+        let (rubric, rubric_digest) =
+            read_rubric(course, exercise, &all_checks, rules).map_err(Invalid)?;
+
+        let dropped = Vec::from_iter(dropped_checks.iter().map(|check| check.id.clone()));
+        let Some(rubric) = rubric.without(&dropped) else {
+            return Err(Invalid(vec![Diagnostic::about(
+                course.label(&format!("rubrics/{}.toml", exercise.id)),
+                "the graded checks carry no points",
+                "give points to a check that is neither voided nor a bonus",
+            )]));
+        };
+
+        Ok(Self {
+            exercise: exercise.clone(),
+            checks: checks.to_vec(),
+            suite: Suite::default(),
+            driver: Vec::new(),
+            workload: None,
+            key: String::new(),
+            rubric,
+            rubric_digest,
+            parts: Parts::new(),
+            dropped_checks: dropped_checks.to_vec(),
+            is_published: false,
+        })
     }
 
     /// Removes every check that names an extension requirement, and rescales the rubric.
@@ -237,7 +278,10 @@ impl Package {
     /// Removes the `dropped` checks, and the settings of any budget among them. The caller must
     /// scale the rubric.
     pub(super) fn drop_checks(&mut self, dropped: &[CheckId]) {
-        self.checks.retain(|check| !dropped.contains(&check.id));
+        let removed = self
+            .checks
+            .extract_if(.., |check| dropped.contains(&check.id));
+        self.dropped_checks.extend(removed);
 
         // The workload is the code that budgets measure, so it is not needed without them.
         retain_listed_budgets(&mut self.exercise, &self.checks);

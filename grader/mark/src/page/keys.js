@@ -7,6 +7,7 @@ import { closeEditor, startComment } from "./editor.js";
 import { openNeighbour, openNextUnmarked } from "./navigation.js";
 import { goToNextFile, goToNextRemark, moveCursor } from "./selection.js";
 import { activeCriterion, changeSettings, deductionsOf, state } from "./state.js";
+import { showStatement } from "./statement.js";
 import { undo } from "./undo.js";
 
 const LABELS = { ArrowDown: "↓", ArrowUp: "↑", ArrowLeft: "←", ArrowRight: "→", Escape: "Esc" };
@@ -30,6 +31,7 @@ const SHORTCUTS = {
     [["k", "ArrowUp"], "Line up", (event) => moveCursor(-1, event.shiftKey)],
     [["e"], "Next finding or comment", goToNextRemark],
     [["o"], "Next file", goToNextFile],
+    [["i"], "Show the statement", showStatement],
     [["s"], "Unfold or fold the starter", () => toggle("showStarter")],
   ],
   Comments: [

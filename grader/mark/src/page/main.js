@@ -1,7 +1,9 @@
 // Starts the page. Each module draws one part of it, and listens to the events of `state.js`.
 
+import "./adjustment.js";
 import { takeToken } from "./api.js";
 import { byId } from "./dom.js";
+import "./first-exercise.js";
 import "./keys.js";
 import { openNeighbour, openNextUnmarked, refreshClass, refreshStudent, start } from "./navigation.js";
 import { flush } from "./outbox.js";

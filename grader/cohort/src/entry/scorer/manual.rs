@@ -119,7 +119,7 @@ impl Scorer<'_> {
     /// Reads the stored results of the attempt that counts in `row`, a student's line in the table
     /// of grades. Returns the scorecard for these results with the hand marks `marks` and the
     /// `adjustments`.
-    fn score_attempt_again(
+    pub(super) fn score_attempt_again(
         &self,
         row: &Row<'_>,
         rules: &CourseRules,
@@ -201,7 +201,8 @@ fn describe_awaited(unmarked: &[String], outdated: &[&str], dir: &Path) -> Strin
     if !unmarked.is_empty() {
         let names = unmarked.join(", ");
         tasks.push(format!(
-            "fill in {names} on the marking page or in {HAND_MARKS}"
+            "fill in {names} with `{}` or in {HAND_MARKS}",
+            advise!("mark {}", dir.display())
         ));
     }
     if !outdated.is_empty() {

@@ -1,0 +1,96 @@
+//! Opens a class for marking, with its course or without.
+
+use std::path::Path;
+
+use crate::{CliError, Common, class_course, update};
+use moulinette_cohort::marking::Marking;
+use moulinette_cohort::{Class, CourseLink, Materials, Update};
+use moulinette_course::catalog::Catalog;
+use moulinette_model::advise;
+
+/// A class that is open for marking.
+pub(super) struct Opened {
+    pub(super) marking: Marking,
+    /// The reason why the course was not used, unless the course is simply absent.
+    pub(super) warning: Option<String>,
+}
+
+/// Opens the class in `dir` for marking. The class is not locked, so other commands can change it
+/// meanwhile.
+///
+/// The course is used if it has the checks that graded the class, so that an edit of a rubric shows
+/// at once. Otherwise the materials that the class has stored are used.
+pub(super) fn open(dir: &Path, common: &Common) -> Result<Opened, CliError> {
+    let class = Class::open(dir)?;
+    let is_course_given = common.course.is_some() || common.rubrics.is_some();
+    let is_other_assignment =
+        common.assignment.is_some() && common.assignment != class.state.assignment;
+
+    let of_course = match read_course(&class, common) {
+        Ok((catalog, materials)) if is_course_given || materials.fit(&class) => {
+            return open_with(class, catalog, materials, None);
+        }
+        Err(error) if is_course_given || is_other_assignment => return Err(error),
+        other => other,
+    };
+
+    let Some(stored) = Materials::read(&class)? else {
+        let (catalog, materials) = of_course.map_err(|error| require_course(dir, &error))?;
+        return open_with(class, catalog, materials, None);
+    };
+
+    let problem = match &of_course {
+        Ok(_) => "it has other checks or exercises than the class was graded with",
+        Err(error) => error.message(),
+    };
+    let warning = has_course_folder(dir).then(|| {
+        format!(
+            "marking with the class's own rubrics and statements, because its course cannot be \
+             used: {problem}"
+        )
+    });
+
+    let catalog = stored.catalog(&class)?;
+    open_with(class, catalog, stored, warning)
+}
+
+fn open_with(
+    class: Class,
+    catalog: Catalog,
+    materials: Materials,
+    warning: Option<String>,
+) -> Result<Opened, CliError> {
+    let marking = Marking::open(class, catalog, materials)?;
+    Ok(Opened { marking, warning })
+}
+
+/// Reads the catalog and the materials of `class` from `--course`, or else from the course that the
+/// class was graded with.
+fn read_course(class: &Class, common: &Common) -> Result<(Catalog, Materials), CliError> {
+    let common = class_course::recall(&[&class.dir], common)?;
+    let preview = Update::begin_preview(class.clone());
+    let assignment = class.state.assignment.clone();
+
+    let (course, catalog) = update::catalog(&preview, &[], assignment, &common)?;
+    let materials = update::collect_materials(class, &course, &catalog)?;
+    Ok((catalog, materials))
+}
+
+/// Returns the error for a class in `dir` that has no materials. `error` says why its course cannot
+/// be read.
+fn require_course(dir: &Path, error: &CliError) -> CliError {
+    CliError::Usage(format!(
+        "{}\nThe class needs its course, because it has no current `materials.json`, which version \
+         1.1 did not write. Run `{}` once with the course; the class can then be marked without it.",
+        error.message(),
+        advise!("rescore {} --apply", dir.display())
+    ))
+}
+
+/// Returns whether the folder of the course that graded the class in `dir` exists.
+fn has_course_folder(dir: &Path) -> bool {
+    match CourseLink::read(dir) {
+        Ok(Some(link)) => link.find_course(dir).is_ok(),
+        Ok(None) | Err(_) => false,
+    }
+}

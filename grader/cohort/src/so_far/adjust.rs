@@ -1,0 +1,162 @@
+//! Gives points back to a student, by adding an `[[adjustment]]` to `adjustments.toml`.
+//!
+//! The adjustment is like one that the instructor typed. The next update announces and records it.
+
+use serde::Deserialize;
+use toml::Value;
+
+use super::MarkSoFar;
+use crate::layout::ADJUSTMENTS;
+use crate::marking::{Marking, RequestError, team_of};
+use crate::{Class, CohortError, Student, adjustments, class, storage};
+use moulinette_model::adjustment::{Adjustment, Change};
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::points::Points;
+
+const LOCK: &str = ".adjustments.lock";
+const MAX_REASON_BYTES: usize = 1000;
+
+/// Points that the instructor adds to one exercise of a student or a team.
+#[derive(Debug, Clone, Deserialize)]
+pub struct AdjustmentEdit {
+    /// The [version](crate::marking::Work::upload) of the upload that the instructor saw.
+    upload: String,
+    exercise: ExerciseId,
+    /// The number to add to the exercise's mark, on the course's scale.
+    points: Points,
+    /// The explanation, which the student sees.
+    reason: String,
+}
+
+impl Marking {
+    /// Returns the mark that the student with this ID would have after `edit`. Nothing is saved.
+    pub fn preview_adjustment(
+        &self,
+        student: &str,
+        edit: &AdjustmentEdit,
+    ) -> Result<MarkSoFar, CohortError> {
+        let student = self.student(student)?;
+        self.score_in(&self.apply_adjustment(student, edit)?, student)
+    }
+
+    /// Adds `edit` to `adjustments.toml`, for the student with this ID and any team mates. Returns
+    /// the student's new mark. The rest of the file stays as it is.
+    ///
+    /// Does nothing if the same adjustment applies already, so a caller may safely retry.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the edit or the file is invalid, or if the student has another upload by now.
+    pub fn save_adjustment(
+        &self,
+        student: &str,
+        edit: &AdjustmentEdit,
+    ) -> Result<MarkSoFar, CohortError> {
+        let student = self.student(student)?;
+        let _lock = class::lock_file(&self.class().dir, LOCK, || {})?;
+        let adjusted = self.apply_adjustment(student, edit)?;
+        let mark = self.score_in(&adjusted, student)?;
+
+        // If the file is a symbolic link, replace its target.
+        let path = self.class().dir.join(ADJUSTMENTS);
+        let path = path.canonicalize().unwrap_or(path);
+        storage::write(&path, adjusted.state.adjustments.as_bytes())?;
+        Ok(mark)
+    }
+
+    /// Returns a copy of the class whose adjustments are those of the file, followed by `edit`.
+    fn apply_adjustment(
+        &self,
+        student: &Student,
+        edit: &AdjustmentEdit,
+    ) -> Result<Class, CohortError> {
+        self.validate_adjustment(student, edit)?;
+        let number = self.shown_attempt(student);
+        let text = adjustments::read_file(&self.class().dir)?;
+
+        // An adjustment without `attempt` is listed for attention when a new upload replaces the
+        // work, so it is preferred. But it would also be for any later attempt that exists now, and
+        // it would share the judgement of an equal adjustment that was made for earlier work.
+        let mut candidates = vec![text.clone()];
+        if number.is_none_or(|number| number == student.attempts.len()) {
+            candidates.push(append_table(&text, student, edit, None));
+        }
+        candidates.push(append_table(&text, student, edit, number));
+
+        let scale = self.catalog.rules.scale;
+        for candidate in candidates {
+            let mut class = self.class().clone();
+            class.state.adjustments = candidate;
+            class.state.judgements = adjustments::import(&class, &self.class().state, scale)?;
+
+            let decisions = adjustments::parse(&class, scale)?;
+            let (applied, _) = adjustments::select(&class, &decisions, student, number)?;
+            if applied.iter().any(|adjustment| edit.matches(adjustment)) {
+                return Ok(class);
+            }
+        }
+        Err(RequestError::IneffectiveAdjustment.into())
+    }
+
+    fn validate_adjustment(
+        &self,
+        student: &Student,
+        edit: &AdjustmentEdit,
+    ) -> Result<(), RequestError> {
+        if edit.upload != student.counted_version() {
+            return Err(RequestError::ForeignUpload);
+        }
+        if !self.catalog.packages.contains_key(&edit.exercise) {
+            return Err(RequestError::UnknownExercise);
+        }
+
+        let maximum = self.catalog.rules.scale.maximum();
+        if edit.points == Points::ZERO || edit.points > maximum {
+            return Err(RequestError::InvalidAdjustmentPoints { maximum });
+        }
+
+        let reason = edit.reason.trim();
+        let is_one_line = !reason.contains(char::is_control);
+        if !is_one_line || !(1..=MAX_REASON_BYTES).contains(&reason.len()) {
+            return Err(RequestError::InvalidReason {
+                max_bytes: MAX_REASON_BYTES,
+            });
+        }
+        Ok(())
+    }
+}
+
+impl AdjustmentEdit {
+    fn matches(&self, adjustment: &Adjustment) -> bool {
+        adjustment.exercise.as_ref() == Some(&self.exercise)
+            && adjustment.change == Change::Add(self.points)
+            && adjustment.reason == self.reason.trim()
+    }
+}
+
+/// Returns `text`, the contents of `adjustments.toml`, followed by a table for `edit`.
+fn append_table(
+    text: &str,
+    student: &Student,
+    edit: &AdjustmentEdit,
+    attempt: Option<usize>,
+) -> String {
+    let quote = |text: &str| Value::from(text).to_string();
+
+    let mut lines = vec!["[[adjustment]]".to_owned()];
+    lines.push(match team_of(student).as_str() {
+        "" => format!("student = {}", quote(student.id.as_str())),
+        team => format!("team = {}", quote(team)),
+    });
+    lines.push(format!("exercise = {}", quote(edit.exercise.as_str())));
+    lines.extend(attempt.map(|number| format!("attempt = {number}")));
+    lines.push(format!("points = {}", edit.points.number()));
+    lines.push(format!("reason = {}", quote(edit.reason.trim())));
+
+    let separator = match text {
+        "" => "",
+        _ if text.ends_with('\n') => "\n",
+        _ => "\n\n",
+    };
+    format!("{text}{separator}{}\n", lines.join("\n"))
+}

@@ -1,0 +1,22 @@
+// Opens each student at the first exercise that needs marking.
+
+import { byId } from "./dom.js";
+import { summaryOf } from "./listing.js";
+import { activeCriterion, on, state } from "./state.js";
+
+let shownStudent = null;
+
+on("work", () => {
+  // A student whose work is only loaded again stays where the marker has scrolled to.
+  if (state.work.student === shownStudent) return;
+  shownStudent = state.work.student;
+
+  // When a student is opened, the active criterion is the first that needs points.
+  const exercise = activeCriterion()?.exercise;
+  const section = summaryOf(exercise)?.parentElement;
+  if (!section || exercise === state.work.exercises[0].id) return;
+
+  const listing = byId("listing");
+  listing.scrollTop += section.getBoundingClientRect().top - listing.getBoundingClientRect().top;
+  byId("criteria").querySelector(".active")?.scrollIntoView({ block: "nearest" });
+});

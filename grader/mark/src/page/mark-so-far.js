@@ -1,0 +1,91 @@
+// Shows the open student's mark with the points that are saved so far, and the adjustments in it.
+
+import { callNow } from "./api.js";
+import { byId, count, h } from "./dom.js";
+import { emit, on, state } from "./state.js";
+
+const RETRY_MS = 3000;
+
+/** The reason why a student has no mark, by the student's status. */
+const REASONS = {
+  absent: "no upload",
+  awaiting: "no upload",
+  excused: "excused",
+  pending: "not graded yet",
+  failed: "could not be graded",
+  conflict: "no attempt is chosen",
+};
+
+/** The open student's mark, as the server last gave it, or null. Event: "mark-so-far". */
+export let markSoFar = null;
+
+/** The student and the review for which the mark was last requested. */
+let requested = {};
+let isLoading = false;
+
+/** Returns a mark as text, such as "46.67 to 76.67". */
+export function formatMark({ mark, mark_at_most }) {
+  return mark === mark_at_most ? `${mark}` : `${mark} to ${mark_at_most}`;
+}
+
+/** Requests the mark again if the student or the student's marks have changed. */
+async function update() {
+  if (!state.work) return;
+  const wanted = { student: state.work.student, review: JSON.stringify(state.review) };
+  if (wanted.student === requested.student && wanted.review === requested.review) return;
+
+  // An outdated mark is dimmed, and another student's mark is never shown.
+  if (wanted.student !== requested.student) show(null);
+  byId("mark-so-far").ariaBusy = "true";
+  if (isLoading) return;
+
+  requested = wanted;
+  isLoading = true;
+  const reply = await callNow({ call: "mark_so_far", student: wanted.student }).catch((error) => ({ error }));
+  isLoading = false;
+
+  const isCurrent = wanted.student === state.work.student && wanted.review === JSON.stringify(state.review);
+  if (!isCurrent) return update();
+
+  byId("mark-so-far").ariaBusy = "false";
+  show(reply.error ? null : reply, reply.error);
+  if (reply.error) setTimeout(reloadMark, RETRY_MS);
+}
+
+/** Requests the mark again, even if the student's marks are unchanged. */
+export function reloadMark() {
+  requested.review = null;
+  update();
+}
+
+function show(mark, error) {
+  markSoFar = mark;
+  const isFinal = mark?.kind === "scored" && !mark.is_awaiting;
+  byId("mark-so-far").replaceChildren(h("h3", {}, isFinal ? "Mark" : "Mark so far"), describe(mark, error));
+
+  const remarks = mark?.kind === "scored" ? [...describeLateness(mark), ...mark.adjustments.map(describeAdjustment)] : [];
+  if (error) remarks.push(h("li.bad", {}, `The mark is unknown: ${error.message}.`));
+  byId("mark-remarks").replaceChildren(...remarks);
+  emit("mark-so-far");
+}
+
+function describe(mark, error) {
+  if (!mark) return h("span.faint", {}, error ? "unknown" : "…");
+  if (mark.kind === "other_checks") return h("span.faint", {}, "the course's checks have changed");
+  if (mark.kind === "unscored") return h("span.faint", {}, REASONS[mark.status] ?? mark.status);
+
+  const title = mark.is_awaiting && "From no points to full points for the criteria that are not marked yet";
+  return h("span.score", { title }, h("strong", {}, formatMark(mark)), ` / ${mark.scale}`);
+}
+
+function describeLateness({ exercises }) {
+  const late = exercises.filter((exercise) => exercise.days_late > 0);
+  return late.map(({ id, days_late }) => h("li", {}, `${id} is ${count(days_late, "day")} late.`));
+}
+
+function describeAdjustment({ exercise, before, after, reason }) {
+  const change = `${exercise ?? "The mark"} is adjusted from ${before} to ${after}`;
+  return h("li", {}, reason ? `${change}: ${reason}` : `${change}.`);
+}
+
+on("marks", update);
