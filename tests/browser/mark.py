@@ -58,13 +58,15 @@ class Server:
 class PageTest(unittest.TestCase):
     """Gives each test a copy of the class that `write_example` describes."""
 
+    browser_arguments = []
+
     @classmethod
     def setUpClass(cls):
         cls.root = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         cls.write_example(cls.root)
         example.grade(cls.root, cls.root / "graded")
         playwright = cls.enterClassContext(sync_playwright())
-        cls.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"))
+        cls.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=cls.browser_arguments)
         cls.addClassCleanup(cls.browser.close)
 
     def setUp(self):

@@ -3,6 +3,8 @@
 import os
 import subprocess
 
+SEED = "7350918264401"
+
 MANIFEST = '[package]\nname = "stock"\nversion = "0.1.0"\nedition = "2021"\n'
 
 STARTER = """\
@@ -198,5 +200,5 @@ def write_two_exercises(root):
 
 
 def grade(root, output):
-    options = ["--course", root / "course", "--roster", root / "roster.csv", "--seed", "1"]
+    options = ["--course", root / "course", "--roster", root / "roster.csv", "--seed", SEED]
     moulinette("cohort", root / "uploads", "--output", output, *options)
