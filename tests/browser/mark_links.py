@@ -76,6 +76,11 @@ class Links(mark.PageTest):
     def key_of(self, name):
         return next(it["key"] for it in self.call(self.kim, "class")["students"] if name in it["name"])
 
+    def subject(self, name):
+        """Returns the arguments by which a call names the present upload of `name`."""
+        student = self.key_of(name)
+        return {"student": student, "upload": self.call(self.kim, "student", student=student)["work"]["upload"]}
+
     def show(self, page, name):
         page.locator("#students button", has_text=name).click()
         expect(page.locator("#student")).to_contain_text(name)
@@ -85,8 +90,7 @@ class Links(mark.PageTest):
 
     def adjustment(self, link, name, **changes):
         """Returns the call with which the page of `link` would give points back to `name`."""
-        student = self.key_of(name)
-        upload = self.call(link, "student", student=student)["work"]["upload"]
+        student, upload = self.subject(name).values()
         edit = {"upload": upload, "exercise": "stock", "points": 5, "reason": "Kind", **changes}
         return {"call": "save_adjustment", "owner": self.call(link, "class")["owner"], "student": student, "edit": edit}
 
@@ -158,7 +162,8 @@ class Links(mark.PageTest):
         self.expect_mark(page, "37.18")
 
         page.click("#give-back")
-        page.keyboard.type('10\tOne "typo" only\n')
+        self.press(page, "1", "0", "Tab")
+        page.keyboard.type('One "typo" only\n')
         expect(page.locator("#adjustment-effect")).to_contain_text("37.18 → 42.18")
         self.assertEqual((self.folder / "adjustments.toml").read_text(), "# My notes")
         self.screenshot(page, "adjustment")
@@ -178,7 +183,7 @@ class Links(mark.PageTest):
         ]
         self.assertEqual(tomllib.loads(text)["adjustment"], expected)
 
-        self.assertNotIn("typo", json.dumps(self.call(self.kim, "mark_so_far", student=self.key_of("Ada"))))
+        self.assertNotIn("typo", json.dumps(self.call(self.kim, "mark_so_far", **self.subject("Ada"))))
         self.assertEqual(self.rescore()["ada"], "42.18")
         self.assertIn("typo", (self.folder / "reports/ada.html").read_text())
 
@@ -192,16 +197,19 @@ class Links(mark.PageTest):
 
         outdated = self.adjustment(self.server.url, "Ada")
         self.assertEqual(save(outdated), 200)
+        first_upload = self.subject("Ada")
 
         self.addCleanup(example.write_crate, self.root / "uploads/ada", example.CLUMSY)
         example.write_crate(self.root / "uploads/ada", {**example.CLUMSY, "ADD": example.TIDY["ADD"]})
         example.grade(self.root, self.folder)
         self.assertEqual(save(outdated), 400)
 
-        ada = self.key_of("Ada")
-        self.assertEqual(self.call(self.kim, "mark_so_far", student=ada)["mark"], 25.64)
+        self.assertEqual(self.call(self.kim, "mark_so_far", **first_upload), {"kind": "other_upload"})
+
+        ada = self.subject("Ada")
+        self.assertEqual(self.call(self.kim, "mark_so_far", **ada)["mark"], 25.64)
         self.assertEqual(save(self.adjustment(self.server.url, "Ada")), 200)
-        self.assertEqual(self.call(self.kim, "mark_so_far", student=ada)["mark"], 28.14)
+        self.assertEqual(self.call(self.kim, "mark_so_far", **ada)["mark"], 28.14)
 
     def test_link_survives_a_restart_and_ends_when_it_is_revoked_or_replaced(self):
         self.server.kill()
@@ -231,17 +239,17 @@ class Links(mark.PageTest):
             self.assertEqual(self.proxy.request(token, {**self.adjustment(self.kim, "Ada"), "call": name})[0], 403)
         self.assertFalse((self.folder / "adjustments.toml").exists())
 
-        ada = self.key_of("Ada")
+        ada = self.subject("Ada")
         calls = ["class", "student", "review", "mark_so_far", "statements"]
-        replies = json.dumps([self.call(self.kim, call, student=ada) for call in calls])
+        replies = json.dumps([self.call(self.kim, call, **ada) for call in calls])
         self.assertNotRegex(replies, f"{example.SEED}|or_default|{self.root}")
 
         # A mistake in the instructor's file hides the mark, but does not stop the marking.
         (self.folder / "adjustments.toml").write_text("private words\n")
-        request = {"call": "mark_so_far", "student": ada}
+        request = {"call": "mark_so_far", **ada}
         self.assertIn("private words", self.server.request(request)[1])
         self.assertIn("tell the instructor", self.proxy.request(token, request)[1])
-        self.call(self.kim, "student", student=ada)
+        self.call(self.kim, "student", **ada)
 
     def test_refusals_hold_behind_the_proxy(self):
         token = token_of(self.kim)

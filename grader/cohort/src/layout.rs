@@ -13,6 +13,8 @@ pub(super) const ADJUSTMENTS: &str = "adjustments.toml";
 pub(super) const HAND_MARKS: &str = "hand-marks.csv";
 /// The folder in which each marker has a folder of points and comments.
 pub(super) const MARKS: &str = "marks";
+/// The list of the outputs that moulinette wrote.
+pub(super) const LEDGER: &str = ".outputs.json";
 /// The folder with a copy of the rubrics, which the instructor may edit.
 pub(super) const APPLIED_RUBRICS: &str = "applied-rubrics";
 

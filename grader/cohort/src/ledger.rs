@@ -8,10 +8,9 @@ use std::sync::{Mutex, PoisonError};
 use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
+use super::layout::LEDGER;
 use super::storage::{self, Durability, Format};
 
-/// The ledger of the outputs that every run writes.
-const LEDGER: &str = ".outputs.json";
 /// The name of the file that lists the exports which moulinette wrote. Exports have a ledger of
 /// their own because only some runs write an export, and the other runs must not remove it.
 const EXPORTS: &str = ".exports.json";

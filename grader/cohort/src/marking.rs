@@ -18,12 +18,10 @@
 //! | Save an edit from the marking page | `edit`, `deduction_edit`, `validation` |
 
 use std::collections::BTreeMap;
-use std::path::Path;
 use std::sync::Arc;
-use std::time::SystemTime;
 
 use super::hand_marks::{self, HandSheet};
-use super::layout::{ADJUSTMENTS, HAND_MARKS, STATE_FILE};
+use super::layout::ADJUSTMENTS;
 use super::marker_files::MarkerFiles;
 use super::matching::spellings::is_placeholder;
 use super::materials::Materials;
@@ -37,6 +35,7 @@ mod deductions;
 mod earlier;
 mod edit;
 mod error;
+mod file_times;
 mod lines;
 mod links;
 mod scoring;
@@ -54,6 +53,7 @@ pub(super) use changes::list_changes;
 pub use deduction_edit::DeductionEdit;
 pub use edit::{CommentEdit, Edit};
 pub use error::RequestError;
+pub use file_times::FileTimes;
 pub use links::Links;
 pub use moulinette_model::comment::Place;
 pub use moulinette_report::notes::{Note, NoteKind};
@@ -64,8 +64,6 @@ pub use views::{
 };
 pub use work::{ExerciseFiles, File, LeftOut, Work};
 
-type ModificationTimes = [Option<SystemTime>; 3];
-
 /// A class that is open for marking. No lock is held, so the class can be graded meanwhile.
 ///
 /// The methods that take a student read only that student's files, however large the class is.
@@ -75,14 +73,14 @@ pub struct Marking {
     criteria: Vec<ManualCriterion>,
     sheet: Arc<HandSheet>,
     pub(super) materials: Materials,
-    /// The modification times of `class.json`, the sheet and `adjustments.toml` when the class was
-    /// opened.
-    modification_times: ModificationTimes,
+    /// The times that the class's files had before the class was read.
+    file_times: FileTimes,
 }
 
 impl Marking {
     /// Opens `class` for the marking page. `catalog` has the class's exercises and rubrics, and
-    /// `materials` has their statements and starters.
+    /// `materials` has their statements and starters. `file_times` must have been read
+    /// before `class`.
     ///
     /// # Errors
     ///
@@ -91,11 +89,8 @@ impl Marking {
         mut class: Class,
         catalog: Catalog,
         materials: Materials,
+        file_times: FileTimes,
     ) -> Result<Self, CohortError> {
-        // `is_outdated` later compares these times, to notice a change to `class.json` or the
-        // sheet.
-        let modification_times = read_modification_times(&class.dir);
-
         // Read the sheet and record which work its new cells are for, as the next run would, but
         // only in memory.
         let saved = class.state.clone();
@@ -117,13 +112,13 @@ impl Marking {
             catalog,
             sheet: Arc::new(sheet),
             materials,
-            modification_times,
+            file_times,
         })
     }
 
     /// Returns whether the class or its sheet has changed, so that the class must be opened again.
     pub fn is_outdated(&self) -> bool {
-        read_modification_times(&self.class.dir) != self.modification_times
+        FileTimes::read(&self.class.dir) != self.file_times
     }
 
     /// Returns the class that is being marked.
@@ -277,9 +272,4 @@ pub(super) fn team_of(student: &Student) -> String {
         return String::new();
     }
     student.team.clone()
-}
-
-fn read_modification_times(dir: &Path) -> ModificationTimes {
-    [STATE_FILE, HAND_MARKS, ADJUSTMENTS]
-        .map(|name| dir.join(name).metadata().ok()?.modified().ok())
 }

@@ -29,6 +29,8 @@ pub enum MarkSoFar {
     },
     /// The course has other checks than the class was graded with.
     OtherChecks,
+    /// The marker is looking at an upload that no longer counts.
+    OtherUpload,
 }
 
 /// A mark in which the criteria that await points have none. All numbers are on `scale`.
@@ -54,13 +56,18 @@ struct ExerciseSoFar {
 }
 
 impl Marking {
-    /// Returns the mark of the student with this ID, for the upload that [`Self::work`] returns.
+    /// Returns the mark of the student with this ID. `upload` is the
+    /// [version](crate::marking::Work::upload) of the work that the marker sees.
     ///
     /// # Errors
     ///
     /// Fails if `adjustments.toml` is invalid, or if the student's results cannot be read.
-    pub fn mark_so_far(&self, student: &str) -> Result<MarkSoFar, CohortError> {
-        self.score_in(self.class(), self.student(student)?)
+    pub fn mark_so_far(&self, student: &str, upload: &str) -> Result<MarkSoFar, CohortError> {
+        let student = self.student(student)?;
+        if upload != student.counted_version() {
+            return Ok(MarkSoFar::OtherUpload);
+        }
+        self.score_in(self.class(), student)
     }
 
     /// Scores `student` with the adjustments of `class`, which is this class or a changed copy.

@@ -135,7 +135,7 @@ async fn serve_connection(stream: TcpStream, site: Arc<Site>, activity: Activity
     let mut builder = http1::Builder::new();
     builder.timer(TokioTimer::new());
     builder.header_read_timeout(READ_TIMEOUT);
-    builder.max_buf_size(MAX_HEAD_BYTES);
+    builder.max_header_size(MAX_HEAD_BYTES);
     let _ = builder
         .serve_connection(TokioIo::new(stream), service)
         .await;

@@ -76,6 +76,7 @@ enum Call {
     Statements,
     MarkSoFar {
         student: String,
+        upload: String,
     },
     PreviewAdjustment {
         student: String,
@@ -213,8 +214,9 @@ impl Session {
             }
             Call::PreviewDeduction { edit } => class.preview(&edit)?,
             Call::Statements => summary::statements(marking),
-            Call::MarkSoFar { student } => {
-                summary::mark_so_far(marking.mark_so_far(keys.id(&student)?)?, sender.role)
+            Call::MarkSoFar { student, upload } => {
+                let mark = marking.mark_so_far(keys.id(&student)?, &upload)?;
+                summary::mark_so_far(mark, sender.role)
             }
             Call::PreviewAdjustment { student, edit } => {
                 let mark = marking.preview_adjustment(keys.id(&student)?, &edit)?;

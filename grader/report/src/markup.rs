@@ -19,16 +19,23 @@ const KEYWORDS: &str = "as async await break const continue crate dyn else enum 
 /// shown as text. Images, and links to anything but the web or an email address, are replaced by
 /// their text.
 pub fn comment(markdown: &str) -> Markup {
-    render(markdown, &Event::HardBreak)
+    render(markdown, |event| match event {
+        Event::SoftBreak => Event::HardBreak,
+        other => other,
+    })
 }
 
 /// Like [`comment`], but for a Markdown document whose paragraphs are wrapped, such as a statement.
 pub fn document(markdown: &str) -> Markup {
-    render(markdown, &Event::SoftBreak)
+    // An aligned column would get an inline style, which the marking page forbids.
+    render(markdown, |event| match event {
+        Event::Start(Tag::Table(_)) => Event::Start(Tag::Table(Vec::new())),
+        other => other,
+    })
 }
 
-/// Renders `markdown` as safe HTML. A line break within a paragraph becomes `line_break`.
-fn render(markdown: &str, line_break: &Event<'static>) -> Markup {
+/// Renders `markdown` as safe HTML. `adapt` can replace each event of the parser.
+fn render(markdown: &str, adapt: fn(Event<'_>) -> Event<'_>) -> Markup {
     let markdown = Vec::from_iter(escape::lines(markdown)).join("\n");
 
     let mut events = Vec::new();
@@ -40,7 +47,6 @@ fn render(markdown: &str, line_break: &Event<'static>) -> Markup {
             Event::Start(Tag::HtmlBlock) => events.push(Event::Html("<pre>".into())),
             Event::End(TagEnd::HtmlBlock) => events.push(Event::Html("</pre>".into())),
             Event::Start(Tag::Image { .. }) | Event::End(TagEnd::Image) => {}
-            Event::SoftBreak => events.push(line_break.clone()),
             Event::Start(Tag::Link { ref dest_url, .. }) => {
                 let is_safe = is_safe_address(dest_url);
                 open_links.push(is_safe);
@@ -50,7 +56,7 @@ fn render(markdown: &str, line_break: &Event<'static>) -> Markup {
                 let is_kept = open_links.pop() == Some(true);
                 events.extend(is_kept.then_some(event));
             }
-            other => events.push(other),
+            other => events.push(adapt(other)),
         }
     }
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::{CliError, Common, class_course, update};
-use moulinette_cohort::marking::Marking;
+use moulinette_cohort::marking::{FileTimes, Marking};
 use moulinette_cohort::{Class, CourseLink, Materials, Update};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
@@ -15,65 +15,67 @@ pub(super) struct Opened {
     pub(super) warning: Option<String>,
 }
 
+/// The parts of a course that marking needs.
+struct CourseParts {
+    catalog: Catalog,
+    materials: Materials,
+}
+
 /// Opens the class in `dir` for marking. The class is not locked, so other commands can change it
 /// meanwhile.
-///
-/// The course is used if it has the checks that graded the class, so that an edit of a rubric shows
-/// at once. Otherwise the materials that the class has stored are used.
 pub(super) fn open(dir: &Path, common: &Common) -> Result<Opened, CliError> {
+    let file_times = FileTimes::read(dir);
     let class = Class::open(dir)?;
+
+    let (parts, warning) = choose_parts(&class, common)?;
+    let marking = Marking::open(class, parts.catalog, parts.materials, file_times)?;
+    Ok(Opened { marking, warning })
+}
+
+/// Returns the parts of the course if that has the checks which graded `class`, so that an edit of a
+/// rubric needs no rescoring. Otherwise returns the parts that the class has stored, with a warning
+/// if the course exists.
+fn choose_parts(class: &Class, common: &Common) -> Result<(CourseParts, Option<String>), CliError> {
     let is_course_given = common.course.is_some() || common.rubrics.is_some();
     let is_other_assignment =
         common.assignment.is_some() && common.assignment != class.state.assignment;
 
-    let of_course = match read_course(&class, common) {
-        Ok((catalog, materials)) if is_course_given || materials.fit(&class) => {
-            return open_with(class, catalog, materials, None);
-        }
+    let of_course = match read_course(class, common) {
+        Ok(parts) if is_course_given || parts.materials.fit(class) => return Ok((parts, None)),
         Err(error) if is_course_given || is_other_assignment => return Err(error),
-        other => other,
+        unusable => unusable,
     };
 
-    let Some(stored) = Materials::read(&class)? else {
-        let (catalog, materials) = of_course.map_err(|error| require_course(dir, &error))?;
-        return open_with(class, catalog, materials, None);
+    let Some(materials) = Materials::read(class)? else {
+        let parts = of_course.map_err(|error| require_course(&class.dir, &error))?;
+        return Ok((parts, None));
     };
 
     let problem = match &of_course {
         Ok(_) => "it has other checks or exercises than the class was graded with",
         Err(error) => error.message(),
     };
-    let warning = has_course_folder(dir).then(|| {
+    let warning = has_course_folder(&class.dir).then(|| {
         format!(
             "marking with the class's own rubrics and statements, because its course cannot be \
              used: {problem}"
         )
     });
 
-    let catalog = stored.catalog(&class)?;
-    open_with(class, catalog, stored, warning)
-}
-
-fn open_with(
-    class: Class,
-    catalog: Catalog,
-    materials: Materials,
-    warning: Option<String>,
-) -> Result<Opened, CliError> {
-    let marking = Marking::open(class, catalog, materials)?;
-    Ok(Opened { marking, warning })
+    let catalog = materials.catalog(class)?;
+    Ok((CourseParts { catalog, materials }, warning))
 }
 
 /// Reads the catalog and the materials of `class` from `--course`, or else from the course that the
 /// class was graded with.
-fn read_course(class: &Class, common: &Common) -> Result<(Catalog, Materials), CliError> {
+fn read_course(class: &Class, common: &Common) -> Result<CourseParts, CliError> {
     let common = class_course::recall(&[&class.dir], common)?;
     let preview = Update::begin_preview(class.clone());
     let assignment = class.state.assignment.clone();
 
     let (course, catalog) = update::catalog(&preview, &[], assignment, &common)?;
     let materials = update::collect_materials(class, &course, &catalog)?;
-    Ok((catalog, materials))
+    Ok(CourseParts { catalog, materials })
 }
 
 /// Returns the error for a class in `dir` that has no materials. `error` says why its course cannot

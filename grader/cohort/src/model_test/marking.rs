@@ -120,7 +120,8 @@ impl Site {
         let class = Class::open(&self.fixture.path("class")).unwrap();
         let catalog = (*fixture::read_catalog(&self.course)).clone();
         let materials = crate::Materials::new(&class, &self.course, &catalog, |_| String::new());
-        Marking::open(class, catalog, materials.unwrap()).unwrap()
+        let file_times = crate::marking::FileTimes::read(&class.dir);
+        Marking::open(class, catalog, materials.unwrap(), file_times).unwrap()
     }
 
     fn try_save(

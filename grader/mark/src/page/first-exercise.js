@@ -4,6 +4,8 @@ import { byId } from "./dom.js";
 import { summaryOf } from "./listing.js";
 import { activeCriterion, on, state } from "./state.js";
 
+const MARGIN_PX = 12;
+
 let shownStudent = null;
 
 on("work", () => {
@@ -17,6 +19,6 @@ on("work", () => {
   if (!section || exercise === state.work.exercises[0].id) return;
 
   const listing = byId("listing");
-  listing.scrollTop += section.getBoundingClientRect().top - listing.getBoundingClientRect().top;
+  listing.scrollTop += section.getBoundingClientRect().top - listing.getBoundingClientRect().top - MARGIN_PX;
   byId("criteria").querySelector(".active")?.scrollIntoView({ block: "nearest" });
 });
