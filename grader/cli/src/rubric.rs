@@ -141,6 +141,13 @@ fn describe(rubric: &Rubric) -> String {
             let tag = if is_critical { " (critical)" } else { "" };
             text += &format!("{:14.2}  {id}{tag}\n", share.number());
         }
+
+        for deduction in &criterion.deductions {
+            let points = criterion.factor.times(&deduction.points.into()).round();
+            let sign = if deduction.bonus { '+' } else { '-' };
+            let signed_points = format!("{sign}{:.2}", points.number());
+            text += &format!("{signed_points:>14}  {}\n", deduction.id);
+        }
     }
 
     if !critical.checks.is_empty() {

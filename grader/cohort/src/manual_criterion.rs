@@ -5,7 +5,7 @@ use serde::Serialize;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::{CriterionId, ExerciseId};
 use moulinette_model::points::Points;
-use moulinette_model::rubric::Visibility;
+use moulinette_model::rubric::{PreparedDeduction, Visibility};
 
 /// A criterion with `manual = true`. `Display` writes the criterion's name, such as `ex00/design`.
 #[derive(Debug, Clone, Serialize, derive_more::Display)]
@@ -23,6 +23,11 @@ pub struct ManualCriterion {
     pub(crate) maximum: Points,
     /// Whether the criterion and its comments are hidden from students.
     pub(crate) is_hidden: bool,
+    /// The rubric's advice for markers, in Markdown.
+    pub note: Option<String>,
+    /// The deductions that the rubric prepares.
+    #[serde(skip)]
+    pub(crate) deductions: Vec<PreparedDeduction>,
 }
 
 impl ManualCriterion {
@@ -41,6 +46,8 @@ impl ManualCriterion {
                     title: criterion.title.base().to_owned(),
                     maximum: criterion.points,
                     is_hidden: criterion.visibility != Visibility::Public,
+                    note: criterion.note.clone(),
+                    deductions: criterion.deductions.clone(),
                 });
             }
         }

@@ -21,6 +21,10 @@ pub struct Comment {
     /// The points that the comment takes from the criterion, if it is a deduction.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deducted: Option<Points>,
+    /// The points that the comment adds to the criterion, if it is a bonus. The criterion never
+    /// earns more than its maximum.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub added: Option<Points>,
 }
 
 /// A range of lines in a student's file.

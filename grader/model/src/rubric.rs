@@ -68,6 +68,28 @@ pub struct Criterion {
     pub per_finding: Option<Points>,
     /// The criterion's checks and their weights.
     pub checks: Vec<(CheckId, Weight)>,
+    /// Advice for the markers of a manual criterion, in Markdown. Students never see the note.
+    pub note: Option<String>,
+    /// The deductions that the rubric prepares for the markers of a manual criterion.
+    pub deductions: Vec<PreparedDeduction>,
+}
+
+/// A comment with a cost in points, which markers can apply to any student.
+#[derive(Debug, Clone, PartialEq, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+pub struct PreparedDeduction {
+    /// A name that is unique in the criterion. The markers' files refer to the deduction by this
+    /// name.
+    pub id: String,
+    /// The points that the deduction costs, from 0 to the criterion's `points`.
+    pub points: Points,
+    /// Whether the points are added, up to the criterion's `points`.
+    #[serde(default)]
+    pub bonus: bool,
+    /// The explanation for the student, in Markdown.
+    pub text: Text,
+    /// Advice for the markers, in Markdown. Students never see the note.
+    pub note: Option<String>,
 }
 
 /// How passed checks become points.

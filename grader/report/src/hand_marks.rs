@@ -101,12 +101,17 @@ fn describe_comment(exercise: &ExerciseScore, comment: &Comment) -> String {
     heading.trim_end().to_owned()
 }
 
-/// Returns a phrase with the criterion and the points that a comment deducts. Returns `None` if the
-/// comment is no deduction.
+/// Returns a phrase with the criterion and the points that a comment deducts or adds. Returns
+/// `None` if the comment changes no points.
 pub(super) fn cost(exercise: &ExerciseScore, comment: &Comment) -> Option<String> {
-    let points = view::points(comment.deducted?);
     let id = comment.criterion.as_ref()?;
     let criterion = exercise.criteria.iter().find(|it| it.id == *id)?;
+
+    if let Some(added) = comment.added {
+        let points = view::points(added);
+        return Some(tr!("hand-bonus", title = criterion.title, points = points));
+    }
+    let points = view::points(comment.deducted?);
     Some(tr!("hand-cost", title = criterion.title, points = points))
 }
 

@@ -46,6 +46,8 @@ pub fn criterion(id: &str, worth: f64, checks: &[&str]) -> Criterion {
         visibility: Visibility::Public,
         rule: Rule::Proportional,
         per_finding: None,
+        note: None,
+        deductions: Vec::new(),
         checks: checks
             .iter()
             .map(|check| (check_id(check), Weight::ONE))

@@ -81,6 +81,8 @@ fn merge(id: &str, group: &[&Criterion]) -> Criterion {
         rule: Rule::Proportional,
         per_finding: None,
         checks: checks.into_iter().collect(),
+        note: None,
+        deductions: Vec::new(),
     }
 }
 
@@ -115,7 +117,7 @@ pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String,
 }
 
 /// Returns the `[[criterion]]` table that describes `criterion` in a rubric file of a handout, with
-/// each check listed by its ID.
+/// each check listed by its ID. The note and the deductions are for markers, and are left out.
 fn to_table(criterion: &Criterion) -> serde_json::Value {
     let mut checks = Vec::new();
     let mut weights = BTreeMap::new();
@@ -190,6 +192,24 @@ mod tests {
             Exact::from(80)
         );
         assert!(parse(&text.replace("80", "80, bonus = true").replace("20", "100")).is_err());
+    }
+
+    #[test]
+    fn notes_and_deductions_are_never_published() {
+        let id = "ex00".parse().unwrap();
+        let course = moulinette_course::testing::built_in_course();
+        let catalog = Catalog::read(&course, std::slice::from_ref(&id)).unwrap();
+        let text = "exercise = 'ex00'
+            [[criterion]]\nid = 'all'\ntitle = 'All'\npoints = 80\nchecks = ['*']
+            [[criterion]]\nid = 'design'\ntitle = 'Design'\npoints = 20\nmanual = true\nnote = 'Secret'
+            deduction = [{ id = 'names', points = 3, text = 'Secret', note = 'Secret' }]";
+        let checks = &catalog.packages[&id].checks;
+        let rubric = config::rubric("", text, &id, checks, &CourseRules::default()).unwrap();
+
+        for criteria in [rubric.criteria(), &redact(rubric.criteria())] {
+            let published = to_toml(&rubric, criteria).unwrap();
+            assert!(published.contains("Design") && !published.contains("Secret"));
+        }
     }
 
     #[test]

@@ -75,6 +75,9 @@ fn check_settings(package: &Package, rules: &CourseRules) -> Vec<Problem> {
     checker.file = format!("rubrics/{}.toml", exercise.id);
     for criterion in package.rubric.criteria() {
         checker.check(&criterion.id.to_string(), "title", &criterion.title);
+        for deduction in &criterion.deductions {
+            checker.check(&deduction.id, "text", &deduction.text);
+        }
     }
     for (id, reason) in package.rubric.voided() {
         checker.check(&id.to_string(), "reason", reason);

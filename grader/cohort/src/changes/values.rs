@@ -177,10 +177,10 @@ fn describe_effect(entry: &Value) -> String {
 }
 
 /// Adds all values of `table` and of its nested tables to `values`, under dotted keys that start
-/// with `prefix`. Titles are left out, because they change no mark.
+/// with `prefix`. Titles and notes for markers are left out, because they change no mark.
 fn flatten(prefix: &str, table: &Table, values: &mut Values) {
     for (key, value) in table {
-        if key == "title" {
+        if key == "title" || key == "note" {
             continue;
         }
         match value {

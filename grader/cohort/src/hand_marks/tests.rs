@@ -33,6 +33,8 @@ fn parse(text: &str, criterion_ids: &[&str]) -> Result<HandSheet, Vec<String>> {
             id: id.parse().unwrap(),
             title: String::new(),
             is_hidden: false,
+            note: None,
+            deductions: Vec::new(),
             maximum: Points::from_hundredths(2000),
         });
     }

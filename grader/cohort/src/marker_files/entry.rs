@@ -143,6 +143,11 @@ pub(crate) enum Action {
     Reopen,
     /// Creates a deduction, or replaces its definitions in [`Entry::replaces`].
     Deduction(Definition),
+    /// Like `Deduction`, but the points are added. Bonuses and deletions are kinds of their own, so
+    /// that version 1.1 rejects these entries, and does not subtract their points.
+    Bonus(Definition),
+    /// Deletes a deduction, and replaces its definitions in [`Entry::replaces`].
+    Deletion(Definition),
 }
 
 /// The contents of a comment.

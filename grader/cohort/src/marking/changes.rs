@@ -10,6 +10,7 @@ use crate::hand_marks::HandSheet;
 use crate::layout::{HAND_MARKS, MARKS};
 use crate::marker_files::{DEDUCTIONS_FILE, MarkerFiles};
 use crate::{Class, ClassState};
+use moulinette_model::language::Language;
 use moulinette_report::count;
 
 /// Returns the changes from the hand marks of the `saved` state to those of `class`, whose parsed
@@ -22,7 +23,8 @@ pub(crate) fn list_changes(saved: &ClassState, class: &Class, sheet: &HandSheet)
 
     let old_files = &saved.marks_files;
     let new_files = &class.state.marks_files;
-    changes.extend(compare_deductions(old_files, new_files));
+    let language = class.state.language;
+    changes.extend(compare_deductions(old_files, new_files, language));
     changes.extend(compare_files(old_files, new_files));
     changes
 }
@@ -65,10 +67,15 @@ fn compare_sheets(saved: &ClassState, class: &Class, sheet: &HandSheet) -> Vec<C
     changes
 }
 
-/// Returns a change for each deduction that is new, or has other points or another text.
-fn compare_deductions(old_files: &MarkerFiles, new_files: &MarkerFiles) -> Vec<Change> {
-    let old_deductions = Deductions::new(old_files.deduction_history());
-    let new_deductions = Deductions::new(new_files.deduction_history());
+/// Returns a change for each deduction that a marker has created, changed or deleted. A change to a
+/// rubric's deductions is announced with the rubric's other settings.
+fn compare_deductions(
+    old_files: &MarkerFiles,
+    new_files: &MarkerFiles,
+    language: Language,
+) -> Vec<Change> {
+    let old_deductions = Deductions::new(old_files.deduction_history(), &[], language);
+    let new_deductions = Deductions::new(new_files.deduction_history(), &[], language);
 
     let mut changes = Vec::new();
     for deduction in &new_deductions.list {

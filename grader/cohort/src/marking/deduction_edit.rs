@@ -1,4 +1,4 @@
-//! Creates and changes deductions, and previews whose points a change would move.
+//! Creates, changes and deletes deductions, and previews whose points a change would move.
 
 use serde::Deserialize;
 
@@ -22,6 +22,12 @@ pub struct DeductionEdit {
     criterion: String,
     /// The points that the deduction costs.
     points: Points,
+    /// Whether the points are added.
+    #[serde(default)]
+    is_bonus: bool,
+    /// Whether the edit deletes the deduction.
+    #[serde(default)]
+    is_deleted: bool,
     /// The criterion's maximum, as the marker saw it.
     maximum: Points,
     /// The explanation for the student, in Markdown.
@@ -50,7 +56,7 @@ impl Marking {
 
         let _lock = marker_files::lock(dir, marker)?;
         let files = MarkerFiles::read_for(dir, None)?;
-        let deductions = Deductions::new(files.deduction_history());
+        let deductions = self.store(&files).rules.deductions;
         if deductions.history.find(marker, id).is_some() {
             return Ok(());
         }
@@ -76,7 +82,7 @@ impl Marking {
         edited_history.entries.push(entry);
         let edited_rules = Rules {
             criteria: self.criteria.clone(),
-            deductions: Deductions::new(edited_history),
+            deductions: Deductions::new(edited_history, &self.criteria, self.class.state.language),
         };
 
         let mut effects = Vec::new();
@@ -117,22 +123,29 @@ impl Marking {
         known: &Deductions,
     ) -> Result<Entry, RequestError> {
         let criterion = self.criterion(&edit.criterion)?;
-        require_id(&edit.deduction)?;
         require_text(&edit.text)?;
         require_at_most(edit.points, edit.maximum)?;
-        if let Some(existing) = known.get(&edit.deduction)
-            && existing.criterion != edit.criterion
-        {
-            return Err(RequestError::MovedDeduction);
+        match known.get(&edit.deduction) {
+            Some(existing) if existing.criterion == edit.criterion => {}
+            Some(_) => return Err(RequestError::MovedDeduction),
+            None if edit.is_deleted => return Err(RequestError::UnknownDeduction),
+            None => require_id(&edit.deduction)?,
         }
 
-        let action = Action::Deduction(Definition {
+        let definition = Definition {
             deduction: edit.deduction,
             criterion: criterion.id.clone(),
             points: edit.points,
             maximum: edit.maximum,
             text: edit.text.trim_end().to_owned(),
-        });
+        };
+        let action = if edit.is_deleted {
+            Action::Deletion(definition)
+        } else if edit.is_bonus {
+            Action::Bonus(definition)
+        } else {
+            Action::Deduction(definition)
+        };
 
         // `replaces` names the earlier definitions that the marker saw. The entry's version is
         // empty, because a deduction belongs to no upload.

@@ -204,6 +204,9 @@ impl<'a> Standing<'a> {
             if !is_part_of_points {
                 copy.text = self.full_text(remark);
                 copy.deduction = None;
+                if copy.text.is_empty() {
+                    continue;
+                }
             }
             copies.push(copy);
         }

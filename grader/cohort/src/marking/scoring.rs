@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::standing::Standing;
+use super::views::Deduction;
 use crate::manual_criterion::ManualCriterion;
 use crate::marker_files::entry::{Entry, Remark};
 use moulinette_model::adjustment::{HandMark, HandMarks};
@@ -69,8 +70,9 @@ impl Standing<'_> {
             };
 
             // A deduction costs its points once, however many comments apply it.
-            if comment.deducted.is_some() && !charged_deductions.insert(&remark.deduction) {
+            if has_points(&comment) && !charged_deductions.insert(&remark.deduction) {
                 comment.deducted = None;
+                comment.added = None;
             }
             add_unless_repeated(&mut comments, comment);
         }
@@ -91,7 +93,13 @@ impl Standing<'_> {
             place: remark.place.clone(),
             text: self.full_text(remark),
             deducted: None,
+            added: None,
         };
+
+        // The comment only applied a deduction, which has been deleted.
+        if comment.text.is_empty() {
+            return None;
+        }
         let Some(id) = &remark.criterion else {
             return Some(comment);
         };
@@ -114,37 +122,46 @@ impl Standing<'_> {
         // Show the cost of the comment's deduction, if any. When several markers agree on the
         // points, only one marker's deductions get a cost. The scorecard scales the rubric's points
         // so that they add up to 100, so scale the cost likewise.
-        if let Some(cost) = self.find_charged_cost(criterion, entry, remark) {
-            let share = cost.number() / criterion.maximum.number();
-            comment.deducted = Some(Points::rounded(share * score.points.possible.number()));
+        if let Some(deduction) = self.find_charged_deduction(criterion, entry, remark)
+            && let Some(points) = deduction.points.filter(|&points| points > Points::ZERO)
+        {
+            let share = points.number() / criterion.maximum.number();
+            let scaled = Points::rounded(share * score.points.possible.number());
+            if deduction.is_bonus {
+                comment.added = Some(scaled);
+            } else {
+                comment.deducted = Some(scaled);
+            }
         }
         Some(comment)
     }
 
-    /// Returns the points that the report shows as deducted for `remark`, the comment in `entry`.
-    /// Returns `None` if the comment applies no deduction, or if the deduction costs nothing.
+    /// Returns the deduction whose points the report shows for `remark`, the comment in `entry`.
+    /// Returns `None` if the comment applies no deduction.
     ///
     /// Several markers may reach the same points for `criterion` with different deductions. The
     /// report explains the points with the deductions of only one marker, so the result is `None`
     /// for the other markers' comments.
-    fn find_charged_cost(
+    fn find_charged_deduction(
         &self,
         criterion: &ManualCriterion,
         entry: &Entry,
         remark: &Remark,
-    ) -> Option<Points> {
+    ) -> Option<&Deduction> {
         let deduction = self.rules.deductions.get(remark.deduction.as_ref()?)?;
         let (assessment, _) = self.agreed(criterion)?;
-        if *assessment.marker() != entry.marker {
-            return None;
-        }
-        deduction.points.filter(|&cost| cost > Points::ZERO)
+        (*assessment.marker() == entry.marker).then_some(deduction)
     }
 }
 
 /// Returns whether `remark` is about no particular lines, and applies no deduction.
 fn is_general(remark: &Remark) -> bool {
     remark.place.is_none() && remark.deduction.is_none()
+}
+
+/// Returns whether `comment` deducts or adds points.
+fn has_points(comment: &Comment) -> bool {
+    comment.deducted.is_some() || comment.added.is_some()
 }
 
 /// Adds `comment` to `comments`, unless `comments` already has one with the same text, place and
@@ -156,8 +173,8 @@ fn add_unless_repeated(comments: &mut Vec<Comment>, comment: Comment) {
             && other.text == comment.text
     });
     match repeated {
-        Some(other) if other.deducted.is_none() => other.deducted = comment.deducted,
-        Some(_) if comment.deducted.is_none() => {}
+        Some(other) if !has_points(other) => *other = comment,
+        Some(_) if !has_points(&comment) => {}
         _ => comments.push(comment),
     }
 }

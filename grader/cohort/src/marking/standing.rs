@@ -277,10 +277,11 @@ impl<'a> Standing<'a> {
     }
 
     /// Returns the text of the deduction that `remark` applies, if any, followed by the remark's
-    /// own text.
+    /// own text. A deleted deduction has no text, so the result may be empty.
     pub(super) fn full_text(&self, remark: &Remark) -> String {
         let id = remark.deduction.as_deref();
-        match id.and_then(|id| self.rules.deductions.get(id)) {
+        let deduction = id.and_then(|id| self.rules.deductions.get(id));
+        match deduction.filter(|deduction| !deduction.is_deleted) {
             Some(deduction) if remark.text.is_empty() => deduction.text.clone(),
             Some(deduction) => format!("{}\n\n{}", deduction.text, remark.text),
             None => remark.text.clone(),

@@ -35,9 +35,11 @@ impl<'a> Store<'a> {
         files: &'a MarkerFiles,
         sheet: Arc<HandSheet>,
     ) -> Self {
+        let criteria = ManualCriterion::list(catalog);
+        let history = files.deduction_history();
         let rules = Rules {
-            criteria: ManualCriterion::list(catalog),
-            deductions: Deductions::new(files.deduction_history()),
+            deductions: Deductions::new(history, &criteria, class.state.language),
+            criteria,
         };
         Self {
             class,

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::deductions::Deductions;
-use super::views::{Given, Stage};
+use super::deductions::{Deductions, is_prepared};
+use super::views::{Deduction, Given, Stage};
 use crate::manual_criterion::ManualCriterion;
 use crate::marker_files::entry::{Action, Entry, MarkerName, Remark};
 use moulinette_model::ids::CriterionId;
@@ -72,6 +72,13 @@ pub(super) enum Obstacle {
     },
     #[error("two markers gave the deduction {name} different points; save it again")]
     DisputedDeduction { name: String },
+    #[error("the rubric and a marker have both changed the deduction {name}; save it again")]
+    DisputedPreparedDeduction { name: String },
+    #[error(
+        "the rubric no longer has the deduction `{id}`; put it back, and then delete it on the \
+         marking page if nobody should have it"
+    )]
+    UnknownPreparedDeduction { id: String },
     #[error("a deduction is in no marker's file; copy the folder of the marker who made it")]
     UnknownDeduction,
     #[error("{0}")]
@@ -227,18 +234,28 @@ impl<'a> Assessment<'a> {
         self.entries[0].is_for_one_member()
     }
 
-    /// Returns the marker's points for the criterion: the starting points minus all deductions,
-    /// but at least 0. The starting points default to the criterion's maximum.
+    /// Returns the marker's points for the criterion: the starting points plus all bonuses and
+    /// minus all other deductions, but from 0 to the criterion's maximum. The starting points
+    /// default to that maximum.
     pub(super) fn points(
         &self,
         criterion: &ManualCriterion,
         rules: &Rules,
     ) -> Result<Points, Obstacle> {
-        let mut points = self.starting_points(criterion.maximum)?;
+        let mut earned = self.starting_points(criterion.maximum)?;
+        let mut lost = Points::ZERO;
         for id in &self.deductions {
-            points = points.less(find_cost(id, criterion.maximum, &rules.deductions)?);
+            let deduction = find_deduction(id, &rules.deductions)?;
+            let points = usable_points(deduction, criterion.maximum)?;
+            if deduction.is_bonus {
+                earned = earned.plus(points);
+            } else {
+                lost = lost.plus(points);
+            }
         }
-        Ok(points)
+
+        // The limits apply only to the result, so that the order of the deductions does not matter.
+        Ok(earned.less(lost).min(criterion.maximum))
     }
 
     /// Returns the points from which the marker's deductions are subtracted. They default to
@@ -286,30 +303,39 @@ impl<'a> Assessment<'a> {
     }
 }
 
-/// Returns the points that the deduction `id` costs. `current_maximum` is the maximum that its
-/// criterion has in the rubric now. Fails if the deduction is unknown, has disputed points, or was
-/// saved for another maximum.
-fn find_cost(
-    id: &str,
-    current_maximum: Points,
-    deductions: &Deductions,
-) -> Result<Points, Obstacle> {
+/// Returns the deduction with this `id`. Fails if the deduction is unknown, or may have changed.
+fn find_deduction<'d>(id: &str, deductions: &'d Deductions) -> Result<&'d Deduction, Obstacle> {
     // A damaged line of any marker may be a change to this deduction.
     if let Some(problem) = deductions.history.problems.first() {
         return Err(Obstacle::DamagedDeductions(problem.clone()));
     }
 
-    let deduction = deductions.get(id).ok_or(Obstacle::UnknownDeduction)?;
+    match deductions.get(id) {
+        Some(deduction) => Ok(deduction),
+        None if is_prepared(id) => Err(Obstacle::UnknownPreparedDeduction { id: id.to_owned() }),
+        None => Err(Obstacle::UnknownDeduction),
+    }
+}
+
+/// Returns the points that `deduction` costs or adds. `current_maximum` is the maximum that its
+/// criterion has in the rubric now. Fails if the deduction has disputed points, or was saved for
+/// another maximum.
+fn usable_points(deduction: &Deduction, current_maximum: Points) -> Result<Points, Obstacle> {
+    if deduction.is_deleted {
+        return Ok(Points::ZERO);
+    }
+
     let name = deduction.name();
-    let Some(cost) = deduction.points else {
-        return Err(Obstacle::DisputedDeduction { name });
-    };
-    if deduction.maximum != current_maximum {
-        return Err(Obstacle::DeductionForOtherMaximum {
+    match deduction.points {
+        None if deduction.has_version_of_rubric() => {
+            Err(Obstacle::DisputedPreparedDeduction { name })
+        }
+        None => Err(Obstacle::DisputedDeduction { name }),
+        Some(points) if deduction.maximum == current_maximum => Ok(points),
+        Some(_) => Err(Obstacle::DeductionForOtherMaximum {
             name,
             marked_maximum: deduction.maximum,
             current_maximum,
-        });
+        }),
     }
-    Ok(cost)
 }

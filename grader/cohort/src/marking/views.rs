@@ -170,12 +170,20 @@ pub struct Deduction {
     pub(super) criterion: String,
     /// The cost in points, or `None` if two markers gave it different costs at the same time.
     pub(super) points: Option<Points>,
+    /// Whether the points are added.
+    pub(super) is_bonus: bool,
+    /// Whether the deduction was deleted. The comments that apply it then cost nothing.
+    pub(super) is_deleted: bool,
+    /// Whether the rubric has the deduction.
+    pub(super) is_prepared: bool,
+    /// The rubric's advice for markers, in Markdown.
+    pub note: Option<String>,
     /// The criterion's maximum when the deduction was saved.
     pub(super) maximum: Points,
     /// The explanation in Markdown. If two markers changed it at the same time, it has both texts.
     pub text: String,
-    /// The entries that currently define the deduction, each as `MARKER/ID`. An edit must name
-    /// these entries in order to replace them.
+    /// The references of the deduction's current definitions, such as `MARKER/ID`. An edit must
+    /// name these definitions in order to replace them.
     pub(super) versions: Vec<String>,
 }
 

@@ -13,6 +13,8 @@ use moulinette_course::Course;
 use moulinette_score::testing::exercise_id;
 use moulinette_submission::load::{LoadOutcome, Sources, Submission};
 
+mod deductions;
+
 const CODE: &str = "fn one() {}\nfn two() {}\n";
 /// Stands in place of the code for an upload that lacks the exercise.
 const MISSING: &str = "";
@@ -29,12 +31,17 @@ struct Site {
 }
 
 fn course(maximum: u32, visibility: &str) -> Course {
+    course_with(maximum, visibility, "")
+}
+
+/// Returns the course, with `more_lines` at the end of its manual criterion.
+fn course_with(maximum: u32, visibility: &str, more_lines: &str) -> Course {
     let rules = "pass_mark = 50\nletter = [{ letter = 'A', from = 0 }]\n\
         penalties = { warning = { each = 0, cap = 0 }, missing_docs = { each = 0, cap = 0 } }\n";
     let rubric = format!(
         "exercise = 'ex'\n[[criterion]]\nid = 'tests'\ntitle = 'Tests'\npoints = 80\nchecks = ['*']\n\
          [[criterion]]\nid = 'design'\ntitle = 'Design'\npoints = {maximum}\nmanual = true\n\
-         visibility = '{visibility}'\n"
+         visibility = '{visibility}'\n{more_lines}"
     );
     fixture::course(
         &["ex"],

@@ -13,10 +13,11 @@ use crate::diagnostic::Diagnostic;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, CheckKind, CriterionId, ExerciseId};
-use moulinette_model::language::Text;
+use moulinette_model::language::{Language, Text};
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::rubric::{
-    Criterion, Critical, Penalties, Penalty, Rubric, RubricError, Rule, Visibility,
+    Criterion, Critical, Penalties, Penalty, PreparedDeduction, Rubric, RubricError, Rule,
+    Visibility,
 };
 use moulinette_model::rules::CourseRules;
 
@@ -77,6 +78,11 @@ struct CriterionTable {
     /// Whether the criterion is marked by hand, in place of `checks`.
     #[serde(default)]
     manual: bool,
+    /// Advice for the markers of a manual criterion, in Markdown. Students never see the note.
+    note: Option<String>,
+    /// The deductions that the markers of a manual criterion can apply.
+    #[serde(default)]
+    deduction: Vec<PreparedDeduction>,
     /// The rule that turns passed checks into points.
     #[serde(default)]
     rule: Rule,
@@ -152,6 +158,9 @@ pub(crate) fn rubric_with_skipped(
             // The points of a manual criterion are given by hand, not by checks.
             if table.manual {
                 validate_manual(index, table, source);
+                validate_prepared_deductions(index, table, source);
+            } else {
+                validate_automatic(index, table, source);
             }
         }
 
@@ -190,6 +199,49 @@ fn validate_manual(index: usize, table: &CriterionTable, source: &mut Source<'_>
     }
 }
 
+/// Reports the keys of a criterion with checks that make sense only for markers. `index` is the
+/// position of the criterion in the file.
+fn validate_automatic(index: usize, table: &CriterionTable, source: &mut Source<'_>) {
+    let keys = [
+        ("note", table.note.is_some()),
+        ("deduction", !table.deduction.is_empty()),
+    ];
+    for (key, is_given) in keys {
+        if is_given {
+            let path = format!("criterion.{index}.{key}");
+            let message = format!("only a criterion that is marked by hand has a `{key}`");
+            let remedy = "move it to a criterion with `manual = true`";
+            source.report(&path, message, remedy);
+        }
+    }
+}
+
+/// Validates the `[[criterion.deduction]]` tables of the criterion with this index.
+fn validate_prepared_deductions(index: usize, table: &CriterionTable, source: &mut Source<'_>) {
+    let ids = table.deduction.iter().map(|deduction| &deduction.id);
+    source.require_unique(&format!("criterion.{index}.deduction.*.id"), ids);
+
+    for (position, deduction) in table.deduction.iter().enumerate() {
+        let path = |key: &str| format!("criterion.{index}.deduction.{position}.{key}");
+
+        // The IDs of deductions have the same form as the IDs of criteria.
+        if deduction.id.parse::<CriterionId>().is_err() {
+            let message = format!("invalid deduction ID `{}`", deduction.id);
+            let remedy = "write lower-case letters, digits and `-`, as in `unclear-names`";
+            source.report(&path("id"), message, remedy);
+        }
+
+        let valid_points = Points::ZERO..=table.points;
+        source.require_range(&path("points"), deduction.points, valid_points);
+
+        let wordings = Language::ALL.map(|language| deduction.text.get(language));
+        if wordings.iter().any(|wording| wording.trim().is_empty()) {
+            let remedy = "write the explanation that the student reads";
+            source.report(&path("text"), "the text is empty", remedy);
+        }
+    }
+}
+
 /// Turns the `[[criterion]]` tables of a rubric file into criteria, each with the checks that it
 /// selects and their weights.
 ///
@@ -209,7 +261,7 @@ fn build_criteria(
         let members = &checks_by_criterion[index];
 
         // Validate `per_finding`, the points that each finding of a lint costs.
-        validate_deduction(index, &table, members, source);
+        validate_per_finding(index, &table, members, source);
         criteria.push(Criterion {
             checks: assign_weights(index, &table, members, known, source),
             id: table.id,
@@ -224,6 +276,8 @@ fn build_criteria(
             visibility: table.visibility,
             rule: table.rule,
             per_finding: table.per_finding,
+            note: table.note,
+            deductions: table.deduction,
         });
     }
     criteria
@@ -231,7 +285,7 @@ fn build_criteria(
 
 /// Validates `per_finding`, the points that each finding costs, of the criterion with this index.
 /// The key is allowed only if all the criterion's checks, the `members`, are lints.
-fn validate_deduction(
+fn validate_per_finding(
     index: usize,
     table: &CriterionTable,
     members: &[&CheckInfo],

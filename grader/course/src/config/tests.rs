@@ -153,6 +153,27 @@ fn assert_rejected<T>(
 }
 
 #[test]
+fn invalid_prepared_deductions_are_rejected() {
+    let text = "exercise = 'ex07'
+        [[criterion]]\nid = 'all'\ntitle = 'All'\npoints = 80\nchecks = ['*']\n# Checks only
+        [[criterion]]\nid = 'design'\ntitle = 'Design'\npoints = 20\nmanual = true
+        [[criterion.deduction]]\nid = 'names'\npoints = 3\ntext = 'Unclear'\nnote = 'Once'
+        [[criterion.deduction]]\nid = 'tests'\npoints = 2\ntext = 'Good'\nbonus = true";
+    assert!(read_rubric(text).unwrap().criteria()[1].deductions[1].bonus);
+
+    let edits = [
+        ("id = 'tests'", "id = 'names'", "duplicate value"),
+        ("id = 'tests'", "id = 'a/b'", "invalid deduction ID"),
+        ("points = 3", "points = 21", "from 0 to 20"),
+        ("points = 3", "points = -3", "negative"),
+        ("text = 'Good'", "text = ' '", "the text is empty"),
+        ("note = 'Once'", "notes = 'Once'", "did you mean `note`"),
+        ("# Checks only", "note = 'No'", "marked by hand"),
+    ];
+    assert_rejected(text, read_rubric, &edits);
+}
+
+#[test]
 fn an_exercise_is_read_as_it_is_written() {
     let read = read_exercise(EXERCISE).expect("valid");
     assert_eq!(read.network, Network::Loopback);

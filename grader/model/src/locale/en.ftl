@@ -48,6 +48,7 @@ hand-marked = Marked by hand: { $exercise } { $title }: { $points }
 hand-awaited = To be marked by hand: { $exercise } { $title } ({ $points })
 hand-comment = { $place }: { $text }
 hand-cost = { $title }: −{ $points }
+hand-bonus = { $title }: +{ $points }
 hand-notice = Marks here count only the automatic part, rescaled to the maximum. The final mark includes the hand marks.
 adjusted-mark = Adjusted the mark from { $before } to { $after }: { $reason }
 adjusted-exercise = Adjusted { $exercise } from { $before } to { $after }: { $reason }

@@ -52,6 +52,7 @@ hand-marked = Corrigé à la main : { $exercise } { $title } : { $points }
 hand-awaited = À corriger à la main : { $exercise } { $title } ({ $points })
 hand-comment = { $place } : { $text }
 hand-cost = { $title } : −{ $points }
+hand-bonus = { $title } : +{ $points }
 hand-notice = Ces notes ne comptent que la partie automatique, ramenée au maximum. La note finale inclut la correction manuelle.
 adjusted-mark = Note ajustée de { $before } à { $after } : { $reason }
 adjusted-exercise = Exercice { $exercise } ajusté de { $before } à { $after } : { $reason }

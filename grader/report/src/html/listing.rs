@@ -74,9 +74,13 @@ fn file(exercise: &ExerciseScore, path: &str, source: &str) -> Markup {
 
 /// Renders a marker's comment for display between the lines of the student's code.
 fn inline(exercise: &ExerciseScore, comment: &Comment) -> Markup {
+    let is_bonus = comment.added.is_some();
+    let colour = if is_bonus { "good" } else { "bad" };
     html! {
         aside.comment {
-            @if let Some(cost) = hand_marks::cost(exercise, comment) { b.bad { (prose(&cost)) } }
+            @if let Some(cost) = hand_marks::cost(exercise, comment) {
+                b class=(colour) { (prose(&cost)) }
+            }
             div.markdown { (markup::comment(&comment.text)) }
         }
     }

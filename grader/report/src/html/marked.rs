@@ -83,6 +83,7 @@ fn row(exercise: &ExerciseScore, comment: &Comment, options: &Options) -> Markup
                 div.markdown { (markup::comment(&comment.text)) }
             }
             @if let Some(points) = comment.deducted { b.bad { "−" (view::points(points)) } }
+            @if let Some(points) = comment.added { b.good { "+" (view::points(points)) } }
         }
     }
 }

@@ -14,6 +14,7 @@ fn commented() -> Scorecard {
         }),
         text: "Use **pop**:\n\n- one\n  - two".to_owned(),
         deducted: None,
+        added: None,
     });
     card
 }

@@ -59,6 +59,8 @@ fn criterion(id: &str, title: &str, points: f64, checks: &[&str]) -> Criterion {
         visibility: Visibility::Public,
         rule: Rule::Proportional,
         per_finding: None,
+        note: None,
+        deductions: Vec::new(),
         checks: checks
             .iter()
             .map(|check| (check.parse().expect("a check id"), Weight::ONE))
