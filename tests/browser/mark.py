@@ -10,6 +10,7 @@ import shutil
 import subprocess
 import tempfile
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from playwright.sync_api import expect, sync_playwright
@@ -17,6 +18,9 @@ from playwright.sync_api import expect, sync_playwright
 import mark_example as example
 
 expect.set_options(timeout=20_000)
+
+# This build of Chromium needs far less CPU time than the full browser.
+BROWSER = "chromium-headless-shell"
 
 LOOKUP = "let x = *self.units.get(item).unwrap();"
 
@@ -66,7 +70,7 @@ class PageTest(unittest.TestCase):
         cls.write_example(cls.root)
         example.grade(cls.root, cls.root / "graded")
         playwright = cls.enterClassContext(sync_playwright())
-        cls.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=cls.browser_arguments)
+        cls.browser = playwright.chromium.launch(executable_path=shutil.which(BROWSER), args=cls.browser_arguments)
         cls.addClassCleanup(cls.browser.close)
 
     def setUp(self):
@@ -138,14 +142,15 @@ class PageTest(unittest.TestCase):
         self.addCleanup(example.write_uploads, self.root)
         example.write_crate(self.root / "uploads/ada", {**example.CLUMSY, "ADD": example.TIDY["ADD"]})
         example.grade(self.root, self.folder)
+        page.click("#open-upload")
         expect(page.locator(".earlier .added")).to_contain_text("or_default()")
 
     @contextlib.contextmanager
-    def holding_calls(self, page, ending="resolve"):
-        """Holds back the page's calls until the block ends. They then fail if `ending` is "reject"."""
+    def holding_calls(self, page):
+        """Holds back the page's calls until the block ends."""
         page.evaluate(HOLD_CALLS)
         yield
-        page.evaluate(f"held.{ending}()")
+        page.evaluate("held.resolve()")
 
 
 class Marking(PageTest):
@@ -197,6 +202,7 @@ class Marking(PageTest):
 
     def test_two_markers_keep_their_comments_and_settle_their_points(self):
         kim, lee = self.open(self.serve("kim")), self.open(self.serve("lee"))
+        self.go_to(lee, "Ada")
         self.comment(kim, LOOKUP, "Return an error here.")
         self.comment(lee, LOOKUP, "Name this variable.")
         self.give(kim, 12)
@@ -273,8 +279,9 @@ class Marking(PageTest):
         expect(page.locator(".earlier")).to_have_count(1)
 
         lee = self.open(self.serve("lee"))
-        self.press(lee, "r")
-        expect(self.scores(lee)).to_have_text(["14", "–"])
+        self.go_to(lee, "Ada")
+        self.press(lee, "r", "f", "f")
+        expect(self.scores(lee)).to_have_text(["14", "10"])
         expect(lee.locator(".line.commented")).to_contain_text("v.sort();")
         expect(lee.locator(".comment header")).to_contain_text(re.compile("^kim.*carried over by lee"))
         expect(lee.locator(".comment button")).to_have_text(["Remove"])
@@ -295,15 +302,114 @@ class Marking(PageTest):
         self.go_to(page, "Ada")
         expect(self.scores(page)).to_have_text(["–", "–"])
 
-    def test_keys_do_nothing_if_the_next_student_fails_to_load(self):
+    def test_keys_wait_through_an_outage_and_a_reload(self):
         page = self.open(self.serve())
-        with self.holding_calls(page, "reject"):
-            page.keyboard.type("ncA bit")
-        expect(page.locator("#unused-keys")).to_have_text("cA bit")
+        self.give(page, 20)
+        page.route("**/api", lambda route: route.abort())
+        self.press(page, "n")
+        expect(page.locator("#alerts")).to_contain_text("does not answer")
+
+        page.keyboard.type("p3\n")
+        expect(page.locator("#saving")).to_have_text("Not saved")
+        self.screenshot(page, "waiting-keys")
+        page.on("dialog", lambda dialog: dialog.accept())
+        page.reload()
+        page.unroute("**/api")
+
+        expect(page.locator("#student")).to_have_text("Bob Example")
+        expect(self.scores(page).first).to_have_text("3")
+        self.go_to(page, "Ada")
+        expect(self.scores(page).first).to_have_text("20")
+
+    def test_waiting_keys_stop_at_a_field_that_rejects_its_text(self):
+        page = self.open(self.serve())
+        with self.holding_calls(page):
+            self.press(page, "n", "d", "9", "9", "Tab", "x", "Control+Enter", "n", "Escape", "f")
+        expect(page.locator("#unused-keys")).to_have_text("n [Escape] f")
+
+    def test_copy_of_a_tab_does_not_play_its_waiting_keys(self):
+        page = self.open(self.serve())
+        with self.holding_calls(page):
+            page.keyboard.type("np3\n")
+            with page.expect_popup() as popup:
+                page.evaluate("window.open(location.href)")
+            expect(popup.value.locator("#unused-keys")).to_have_text("p3 [Enter]")
+            expect(self.scores(popup.value).first).to_have_text("–")
+        expect(self.scores(page).first).to_have_text("3")
+
+    def test_waiting_keys_do_not_mark_an_upload_that_the_marker_has_not_seen(self):
+        page = self.open(self.serve())
+        self.go_to(page, "Bob")
+        self.addCleanup(example.write_uploads, self.root)
+        example.write_crate(self.root / "uploads/ada", example.CLUMSY, {"NOTES.md": "New."})
+        example.grade(self.root, self.folder)
+
+        with self.holding_calls(page):
+            self.press(page, "ArrowLeft", "f")
+        expect(page.locator("#alerts")).to_contain_text("The student has a new upload")
+        self.press(page, "f")
+        expect(page.locator("#unused-keys")).to_have_text("ff")
         self.screenshot(page, "unused-keys")
 
-        page.keyboard.type(" off")
-        expect(page.locator("#saving")).to_have_text("All saved")
+        self.press(page, "F2", "t", "f")
+        expect(self.scores(page)).to_have_text(["–", "10"])
+
+    def test_next_unmarked_skips_a_student_whom_another_marker_has_open(self):
+        kim, lee = self.open(self.serve("kim")), self.open(self.serve("lee"))
+        expect(lee.locator("#student")).to_have_text("Bob Example")
+        expect(kim.locator("#students li:has(.others)")).to_have_text("Bob Examplelee")
+
+        self.press(kim, "f", "f", "n")
+        expect(kim.locator("#student")).to_have_text("Cleo Example")
+        self.press(kim, "f", "f", "n", "f", "f", "n")
+        expect(kim.locator("#listing")).to_contain_text("Other markers have 1 unmarked student open")
+        self.screenshot(kim, "nobody")
+
+        self.go_to(lee, "Dev")
+        self.press(kim, "ArrowLeft")
+        expect(kim.locator("#others")).to_have_text("Also open for lee")
+        self.screenshot(kim, "presence")
+
+        self.go_to(lee, "Bob")
+        expect(kim.locator("#students li:has(.others)")).to_have_text("Bob Examplelee")
+        lee.goto("about:blank")
+        expect(kim.locator("#students .others")).to_have_count(0)
+        self.press(kim, "n")
+        expect(kim.locator("#student")).to_have_text("Bob Example")
+
+    def test_markers_who_ask_at_the_same_moment_get_different_students(self):
+        servers = [self.serve(marker) for marker in ["kim", "lee", "max", "nia"]]
+
+        def ask(server):
+            request = {"call": "next", "order": [], "number": {"page": 1, "sequence": 1}}
+            return json.loads(server.request(request)[1])["work"]["student"]
+
+        with ThreadPoolExecutor(len(servers)) as pool:
+            for _ in range(10):
+                (self.folder / "marks/.presence.json").unlink(missing_ok=True)
+                self.assertEqual(len(set(pool.map(ask, servers))), len(servers))
+
+    def test_prepared_deduction_is_applied_and_deleted_after_a_preview(self):
+        page = self.open(self.serve())
+        expect(page.locator(".marker-note")).to_contain_text(["Judge the names", "in a short loop"])
+        page.keyboard.type("f12nf1")
+        expect(page.locator("#student")).to_have_text("Bob Example")
+        expect(self.scores(page)).to_have_text(["20", "7"])
+        self.assertEqual(float(self.rescore()["bob"]), 97)
+        report = (self.folder / "reports/ada.html").read_text()
+        self.assertEqual(("Good tests" in report, "Judge the" in report, "short loop" in report), (True, False, False))
+
+        page.locator("button.change").first.click()
+        page.click("#delete-deduction")
+        expect(page.locator("#effects li")).to_have_text(["Ada Example9 → 10", "Bob Example7 → 10"])
+        expect(self.scores(page)).to_have_text(["20", "7"])
+        self.screenshot(page, "deletion")
+
+        page.click("button:text('Delete for 2 students')")
+        expect(self.scores(page)).to_have_text(["20", "10"])
+        expect(page.locator(".deduction kbd")).to_have_text(["2"])
+        self.press(page, "u")
+        expect(self.scores(page)).to_have_text(["20", "7"])
 
     def test_status_is_saved_only_if_all_that_was_typed_is(self):
         server = self.serve()
@@ -357,10 +463,10 @@ class Marking(PageTest):
         self.go_to(page, "Bob")
         page.locator(".line", has_text="self.units.clone()").click()
         self.screenshot(page, "editor")
-        page.click(".chips button")
+        page.locator(".chips button").first.click()
         self.saved(page)
 
-        page.click("button.change")
+        page.locator("button.change").first.click()
         page.keyboard.type("5\n")
         expect(page.locator("#effects li")).to_have_text(["Ada Example17 → 15", "Bob Example17 → 15"])
         expect(self.scores(page).first).to_have_text("17")
@@ -382,19 +488,10 @@ class Marking(PageTest):
         expect(page.locator("#tabs")).to_contain_text("<b>notes.txt")
         expect(page.locator("body :is(i, b, script)")).to_have_count(0)
 
-    def test_shares_divide_the_class_and_names_can_be_hidden(self):
+    def test_one_criterion_can_be_chosen_and_names_can_be_hidden(self):
         page = self.open(self.serve())
-        page.click("#part summary")
-        page.select_option("#only-criterion", label="Readability")
+        page.select_option("#only-criterion", label="Only Readability")
         expect(page.locator(".criterion h3")).to_have_text(["Readability"])
-
-        names = []
-        page.fill("#shares", "2")
-        for share in "12":
-            page.fill("#share", share)
-            page.press("#share", "Enter")
-            names += page.locator("#students button").all_text_contents()
-        self.assertEqual((len(names), len(set(names))), (4, 4))
 
         page.check("#hide-names")
         expect(page.locator("body")).not_to_contain_text("Example")

@@ -136,6 +136,22 @@ points = 10
 manual = true
 """
 
+PREPARED = """\
+note = "Judge the names, not the formatting."
+
+[[criterion.deduction]]
+id = "names"
+points = 3
+text = "The names do not say what the values are."
+note = "Not for `i` in a short loop."
+
+[[criterion.deduction]]
+id = "tests"
+points = 2
+bonus = true
+text = "Good tests of your own."
+"""
+
 MARKUP = '</td></pre><i id="injected">slanted</i><script>document.title = "changed"</script>'
 
 
@@ -160,13 +176,13 @@ def write_crate(folder, bodies, others=(), exercise="stock"):
         path.write_bytes(text if isinstance(text, bytes) else text.encode())
 
 
-def write_course(root):
+def write_course(root, prepared=PREPARED):
     write_crate(root / "starters", dict.fromkeys(TIDY, "todo!()"))
     write_crate(root / "solutions", TIDY, {"tests/orders.rs": TESTS})
     moulinette("new", "course", root / "course", "--starters", root / "starters", "--solutions", root / "solutions")
 
     rubric = root / "course/rubrics/stock.toml"
-    rubric.write_text(rubric.read_text().replace("points = 100", "points = 70") + CRITERIA)
+    rubric.write_text(rubric.read_text().replace("points = 100", "points = 70") + CRITERIA + prepared)
 
 
 def write_uploads(root):

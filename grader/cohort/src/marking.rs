@@ -16,6 +16,7 @@
 //! | Announce changes, and notice lost marks | `changes` |
 //! | Show a student's files, and what a resubmission changed | `work`, `earlier`, `lines` |
 //! | Save an edit from the marking page | `edit`, `deduction_edit`, `validation` |
+//! | Record which student each marker has open | `presence` |
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -38,6 +39,7 @@ mod error;
 mod file_times;
 mod lines;
 mod links;
+mod presence;
 mod scoring;
 mod standing;
 mod store;
@@ -57,6 +59,7 @@ pub use file_times::FileTimes;
 pub use links::Links;
 pub use moulinette_model::comment::Place;
 pub use moulinette_report::notes::{Note, NoteKind};
+pub use presence::{MarkersByStudent, Presence, RequestNumber};
 pub(super) use standing::Standing;
 pub(super) use store::Store;
 pub use views::{
@@ -136,7 +139,8 @@ impl Marking {
         &self.criteria
     }
 
-    /// Reads the deductions, and returns them in the order of their creation.
+    /// Reads the deductions. Those of the rubrics come first, and the others follow in the order of
+    /// their creation.
     pub fn deductions(&self) -> Result<Vec<Deduction>, CohortError> {
         let files = MarkerFiles::read_for(&self.class.dir, None)?;
         Ok(self.store(&files).rules.deductions.list)
@@ -189,17 +193,44 @@ impl Marking {
     /// Reads all markers' points and comments for the student with this ID.
     pub fn marks(&self, student: &str) -> Result<Marks, CohortError> {
         let student = self.student(student)?;
+        self.read_marks(student, &student.counted_version())
+    }
+
+    /// Reads the points and comments on `upload`, if another upload of the student counts now. A
+    /// marker may still have the replaced upload open. Returns `None` if `upload` counts.
+    ///
+    /// # Errors
+    ///
+    /// Fails with [`CohortError::Marking`] if `upload` is not one of the student's uploads.
+    pub fn marks_on_replaced_upload(
+        &self,
+        student: &str,
+        upload: &str,
+    ) -> Result<Option<Marks>, CohortError> {
+        let student = self.student(student)?;
+        if upload == student.counted_version() {
+            return Ok(None);
+        }
+        self.require_own_upload(student, upload)?;
+
+        // Marks are carried over only to the upload that counts.
+        let mut marks = self.read_marks(student, upload)?;
+        marks.earlier.clear();
+        Ok(Some(marks))
+    }
+
+    /// Reads the marks of `student` as they stand for the upload with this `version`.
+    fn read_marks(&self, student: &Student, version: &str) -> Result<Marks, CohortError> {
         let files = MarkerFiles::read_for(&self.class.dir, Some(student))?;
         let store = self.store(&files);
 
-        let version = student.counted_version();
         let history = store.history(student);
-        let standing = store.standing(student, &history, &version)?;
+        let standing = store.standing(student, &history, version)?;
 
         // The page can carry over marks on earlier work only for a whole team, so `shared_history`
         // leaves out the sheet's rows for single members.
         let shared_history = store.shared_history(student);
-        let shared = store.standing(student, &shared_history, &version)?;
+        let shared = store.standing(student, &shared_history, version)?;
 
         let outcome = self.class.state.marks.get(&student.id);
         let attempt = outcome.and_then(|outcome| outcome.attempt);

@@ -14,6 +14,7 @@ const FILES: &[(&str, &str)] = embed![
     "code.css",
     "comments.js",
     "criteria.js",
+    "deduction-list.js",
     "deductions.js",
     "dom.js",
     "earlier.js",
@@ -22,6 +23,7 @@ const FILES: &[(&str, &str)] = embed![
     "first-exercise.js",
     "icon.svg",
     "index.html",
+    "keyboard.js",
     "keys.js",
     "listing.js",
     "main.js",
@@ -30,13 +32,16 @@ const FILES: &[(&str, &str)] = embed![
     "outbox.js",
     "page.css",
     "points.js",
+    "refresh.js",
     "selection.js",
     "state.js",
     "statement.js",
+    "storage.js",
     "students.js",
     "summary.css",
     "typeahead.js",
     "undo.js",
+    "work.js",
 ];
 
 /// Returns the media type and the text of the file at the URL `path`.

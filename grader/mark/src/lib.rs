@@ -8,6 +8,7 @@
 //! | Check its host and origin, and find its marker | `access`, `public_url`, `token`, `links` |
 //! | Limit each marker's calls | `rate_limit` |
 //! | Read or save marks | `session` |
+//! | Choose the next student to mark | `next` |
 //! | Name the students, and render their work | `roster`, `views`, `summary` |
 //!
 //! The page is in `page/`, as JavaScript modules that need no build. Start at `main.js`.
@@ -18,6 +19,7 @@ mod connections;
 mod http;
 mod links;
 mod marker;
+mod next;
 mod public_url;
 mod rate_limit;
 mod roster;

@@ -68,6 +68,13 @@ impl Keys {
         members.ok_or(RequestError::UnknownStudentKey.into())
     }
 
+    /// Returns all keys in ascending order.
+    pub(crate) fn sorted(&self) -> Vec<&str> {
+        let mut keys = Vec::from_iter(self.members_by_key.keys().map(String::as_str));
+        keys.sort_unstable();
+        keys
+    }
+
     /// Returns the ID of the student who has `key`. For a team, returns the ID of the first member,
     /// who stands for all members because they share their work and their hand marks.
     pub(crate) fn id(&self, key: &str) -> Result<&str, CohortError> {

@@ -3,6 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use hyper::StatusCode;
 use serde::Deserialize;
@@ -10,9 +11,11 @@ use serde_json::{Value, json};
 
 use crate::http::{Server, describe_failure};
 use crate::marker::{Marker, Role};
+use crate::next::{Choice, Search};
 use crate::roster::{self, Keys};
 use crate::{summary, views};
-use moulinette_cohort::marking::{DeductionEdit, Edit, Marking};
+use moulinette_cohort::marking::{DeductionEdit, Edit, MarkerName, Marking};
+use moulinette_cohort::marking::{MarkersByStudent, Presence, RequestNumber};
 use moulinette_cohort::{AdjustmentEdit, CohortError};
 
 /// The settings of a [`Session`].
@@ -40,13 +43,22 @@ pub struct Session {
 struct OpenClass {
     marking: Marking,
     keys: Keys,
-    /// The number of times that the class has been read again. When this number changes, the page
-    /// reloads all its data.
+    /// The time at which the class was read, in microseconds since 1970. When this number changes,
+    /// as it also does with a restart, the page reloads its data.
     version: u64,
 }
 
-/// The body of a request from the page. `student` is a student's key. `id` identifies an edit, so
-/// that an edit that is sent twice is saved once.
+/// The body of a request from the page.
+#[derive(Deserialize)]
+struct Body {
+    /// The position of the request among the page's requests. A request that only reads needs none.
+    number: Option<RequestNumber>,
+    #[serde(flatten)]
+    call: Call,
+}
+
+/// The subject of a request. `student` is a student's key, and `upload` is the version of the work
+/// that the page shows. `id` identifies an edit, so that an edit that is sent twice is saved once.
 #[derive(Deserialize)]
 #[serde(tag = "call", rename_all = "snake_case")]
 enum Call {
@@ -54,9 +66,13 @@ enum Call {
     Student {
         student: String,
     },
+    Next(Search),
     Review {
         student: String,
+        upload: Option<String>,
     },
+    /// The page shows no student, or is being closed.
+    Leave,
     Save {
         owner: String,
         id: String,
@@ -68,6 +84,7 @@ enum Call {
         owner: String,
         id: String,
         student: String,
+        upload: Option<String>,
         edit: DeductionEdit,
     },
     PreviewDeduction {
@@ -99,6 +116,8 @@ enum CallError {
     OtherOwner,
     #[error("only the instructor can make adjustments")]
     NotInstructor,
+    #[error("the request arrived twice, or after a later request")]
+    OutOfOrder,
     #[error("{0}")]
     Reopening(OpenError),
     #[error("{0}")]
@@ -123,7 +142,7 @@ impl CallError {
         match self {
             Self::Malformed(_) => StatusCode::BAD_REQUEST,
             Self::Class(error) if error.is_invalid_input() => StatusCode::BAD_REQUEST,
-            Self::OtherOwner => StatusCode::CONFLICT,
+            Self::OtherOwner | Self::OutOfOrder => StatusCode::CONFLICT,
             Self::NotInstructor => StatusCode::FORBIDDEN,
             Self::Reopening(_) | Self::Class(_) => StatusCode::INTERNAL_SERVER_ERROR,
         }
@@ -141,7 +160,7 @@ impl Session {
         Ok(Self {
             dir: fs_err::canonicalize(&marking.class().dir)?,
             open: Box::new(open),
-            current: Mutex::new(Arc::new(OpenClass::new(marking, 0, &options)?)),
+            current: Mutex::new(Arc::new(OpenClass::new(marking, &options)?)),
             options,
         })
     }
@@ -158,9 +177,10 @@ impl Session {
 
     /// Carries out one API call of the marking page, whose JSON is in `body`, and returns the JSON
     /// of the reply. In a call, `student` is the key by which the page knows a student or team.
-    /// Most calls return the *review*: that student's current hand marks and comments.
+    /// Most calls return the *review*: that student's current hand marks and comments. The reply to
+    /// a numbered request also has `others`: the students whom other markers have open.
     fn answer(&self, sender: &Marker, body: &[u8]) -> Result<Value, CallError> {
-        let call = serde_json::from_slice(body)?;
+        let Body { number, call } = serde_json::from_slice(body)?;
 
         let is_adjustment = matches!(
             call,
@@ -186,14 +206,18 @@ impl Session {
         let OpenClass { marking, keys, .. } = &*class;
         let marker = &sender.name;
 
-        let reply = match call {
+        let (choice, others) = class.record_presence(marker, number, &call)?;
+
+        let mut reply = match call {
             // The page loads the assignment, the criteria and the list of students first.
             Call::Class => self.describe(&class, sender)?,
-            Call::Student { student } => {
-                let work = marking.work(keys.id(&student)?)?;
-                json!({ "work": views::work(&student, &work), "review": class.review(&student)? })
-            }
-            Call::Review { student } => class.review(&student)?,
+            Call::Student { student } => class.open_student(&student)?,
+            Call::Next(_) => match choice.student {
+                Some(student) => class.open_student(&student)?,
+                None => json!({ "skipped": choice.skipped }),
+            },
+            Call::Review { student, upload } => class.review(&student, upload.as_deref())?,
+            Call::Leave => json!({}),
             Call::Save {
                 id,
                 student,
@@ -204,15 +228,19 @@ impl Session {
                 // `id` identifies the edit, so that an edit that is sent twice is saved once.
                 // `upload` is the version of the work that the marker saw.
                 marking.save(marker, &id, keys.id(&student)?, &upload, edit)?;
-                class.review(&student)?
+                class.review(&student, Some(&upload))?
             }
             Call::SaveDeduction {
-                id, student, edit, ..
+                id,
+                student,
+                upload,
+                edit,
+                ..
             } => {
                 marking.save_deduction(marker, &id, edit)?;
-                class.review(&student)?
+                class.review(&student, upload.as_deref())?
             }
-            Call::PreviewDeduction { edit } => class.preview(&edit)?,
+            Call::PreviewDeduction { edit } => json!({ "effects": class.preview(&edit)? }),
             Call::Statements => summary::statements(marking),
             Call::MarkSoFar { student, upload } => {
                 let mark = marking.mark_so_far(keys.id(&student)?, &upload)?;
@@ -227,6 +255,10 @@ impl Session {
                 summary::mark_so_far(mark, sender.role)
             }
         };
+
+        if number.is_some() {
+            reply["others"] = json!(others);
+        }
         Ok(reply)
     }
 
@@ -241,7 +273,7 @@ impl Session {
     fn refresh(&self) -> Result<Arc<OpenClass>, OpenError> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         if current.marking.is_outdated() {
-            let class = OpenClass::new((self.open)()?, current.version + 1, &self.options)?;
+            let class = OpenClass::new((self.open)()?, &self.options)?;
             *current = Arc::new(class);
         }
         Ok(Arc::clone(&current))
@@ -269,7 +301,10 @@ impl Session {
 }
 
 impl OpenClass {
-    fn new(marking: Marking, version: u64, options: &Options) -> Result<Self, CohortError> {
+    fn new(marking: Marking, options: &Options) -> Result<Self, CohortError> {
+        let now = SystemTime::now().duration_since(UNIX_EPOCH);
+        let version = now.unwrap_or_default().as_micros() as u64;
+
         Ok(Self {
             keys: Keys::new(&marking.overview()?, options.hides_names),
             marking,
@@ -277,14 +312,76 @@ impl OpenClass {
         })
     }
 
-    /// Returns the current hand marks and comments of the student or team with `key`.
-    fn review(&self, key: &str) -> Result<Value, CohortError> {
-        let mut marks = Vec::new();
-        for member in self.keys.members(key)? {
-            marks.push((member, self.marking.marks(&member.id)?));
+    /// Records which student the page of `marker` shows after `call`. Returns the student whom
+    /// [`Call::Next`] opens, and the students whom other markers have open.
+    ///
+    /// Fails if the request was repeated, or was overtaken by a later request of the page.
+    fn record_presence(
+        &self,
+        marker: &MarkerName,
+        number: Option<RequestNumber>,
+        call: &Call,
+    ) -> Result<(Choice, MarkersByStudent), CallError> {
+        let mut presence = Presence::lock(&self.marking.class().dir, marker);
+        if number.is_some_and(|number| !presence.admit(number)) {
+            return Err(CallError::OutOfOrder);
         }
+
+        // The lock is held from the choice until the student is recorded, so two markers who ask at
+        // the same moment get different students.
+        let others = presence.others();
+        let mut choice = Choice::default();
+        let shown = match call {
+            Call::Next(search) => {
+                choice = search.run(&self.marking, &self.keys, &others)?;
+                choice.student.as_deref()
+            }
+            Call::Student { student } | Call::Review { student, .. } => {
+                self.keys.members(student)?;
+                Some(student.as_str())
+            }
+            Call::Leave => None,
+            _ => return Ok((choice, others)),
+        };
+
+        if let Some(number) = number {
+            presence.show(number, shown);
+        }
+        Ok((choice, others))
+    }
+
+    /// Returns the files, the results and the hand marks of the student or team with `key`.
+    fn open_student(&self, key: &str) -> Result<Value, CohortError> {
+        let work = self.marking.work(self.keys.id(key)?)?;
+        let review = self.review(key, None)?;
+        Ok(json!({ "work": views::work(key, &work), "review": review }))
+    }
+
+    /// Returns the hand marks and comments of the student or team with `key`. The marks are those
+    /// on `upload`, which defaults to the upload that counts.
+    fn review(&self, key: &str, upload: Option<&str>) -> Result<Value, CohortError> {
+        let members = self.keys.members(key)?;
+        let first = &members[0];
+        let on_replaced_upload = match upload {
+            Some(upload) => self.marking.marks_on_replaced_upload(&first.id, upload)?,
+            None => None,
+        };
+        let is_replaced = on_replaced_upload.is_some();
+
+        let mut marks = Vec::new();
+        if let Some(old_marks) = on_replaced_upload {
+            marks.push((first, old_marks));
+        } else {
+            for member in members {
+                marks.push((member, self.marking.marks(&member.id)?));
+            }
+        }
+
         let deductions = self.marking.deductions()?;
-        Ok(views::review(key, self.version, &marks, &deductions))
+        let criteria = self.marking.criteria();
+        let mut review = views::review(key, self.version, &marks, &deductions, criteria);
+        review["is_replaced"] = is_replaced.into();
+        Ok(review)
     }
 
     /// Returns each student's points before and after `edit`, without saving the edit.

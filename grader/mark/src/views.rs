@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::roster::Member;
 use moulinette_cohort::marking::{
-    CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, Marks, Work,
+    CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, ManualCriterion, Marks, Work,
 };
 use moulinette_report::{escape, markup, results};
 use moulinette_score::scorecard::Scorecard;
@@ -97,15 +97,16 @@ fn file(file: &File) -> Value {
 }
 
 /// Returns the JSON with the hand marks and comments of one student or team, and the shared
-/// `deductions`. Its field `html` maps the Markdown text of each comment and deduction to HTML.
+/// `deductions`. Its field `html` maps the Markdown of each comment, deduction and note to HTML.
 ///
 /// `key` identifies the student or team on the page, and `members` has each member's marks.
-/// `version` counts how often the class has been read again, which tells the page when to reload.
+/// `version` changes when the class is read again, which tells the page when to reload.
 pub(crate) fn review(
     key: &str,
     version: u64,
     members: &[(&Member, Marks)],
     deductions: &[Deduction],
+    criteria: &[ManualCriterion],
 ) -> Value {
     let mut marks = combine(members);
 
@@ -121,7 +122,11 @@ pub(crate) fn review(
     let earlier_comments = marks.earlier.iter().flat_map(|earlier| &earlier.comments);
     let comments = marks.comments.iter().chain(earlier_comments);
     let mut texts = Vec::from_iter(comments.map(|comment| comment.text.as_str()));
-    texts.extend(deductions.iter().map(|deduction| deduction.text.as_str()));
+    for deduction in deductions {
+        texts.push(&deduction.text);
+        texts.extend(deduction.note.as_deref());
+    }
+    texts.extend(criteria.iter().filter_map(|it| it.note.as_deref()));
 
     let mut html = BTreeMap::new();
     for text in texts {

@@ -126,7 +126,11 @@ impl Marking {
     }
 
     /// Fails unless `version` is, or once was, the version of one of the student's attempts.
-    fn require_own_upload(&self, student: &Student, version: &str) -> Result<(), RequestError> {
+    pub(super) fn require_own_upload(
+        &self,
+        student: &Student,
+        version: &str,
+    ) -> Result<(), RequestError> {
         let (key, _) = work::split_version(version);
         let mut attempts = student.attempts.iter();
         let is_theirs = attempts.any(|attempt| self.class.state.upload_of(attempt).has_key(key));
@@ -274,10 +278,18 @@ impl Editor<'_> {
         Ok(())
     }
 
+    /// Returns an entry that removes the marker's comment with this `id`. The marker may already
+    /// have removed the comment in another tab.
     fn remove_comment(&self, id: String) -> Result<Entry, RequestError> {
-        let mut comments = self.standing.current_comments().into_iter();
-        let own = comments.find(|(entry, it)| entry.marker == *self.marker && it.comment == id);
-        let (entry, _) = own.ok_or(RequestError::RemovalOfForeignComment)?;
+        let is_own_comment = |entry: &&Entry| {
+            let has_id = matches!(&entry.action, Action::Comment(remark) if remark.comment == id);
+            has_id && entry.marker == *self.marker
+        };
+        let tallies = self.standing.current.values();
+        let mut entries = tallies.flat_map(|tally| &tally.entries).copied();
+        let own = entries.find(is_own_comment);
+
+        let entry = own.ok_or(RequestError::RemovalOfForeignComment)?;
         Ok(self.new_entry(&entry.exercise, Action::Remove { comment: id }))
     }
 

@@ -1,6 +1,7 @@
 // Shows whether everything is saved, and what to do if it is not.
 
-import { byId, count, h, keepingFocus } from "./dom.js";
+import { byId, count, h, kbd, keepingFocus } from "./dom.js";
+import { RESUME_KEY, keyboard, resumeKeyboard } from "./keyboard.js";
 import { forgetRefusal, outbox } from "./outbox.js";
 import { nameOf, on, state } from "./state.js";
 
@@ -13,35 +14,61 @@ export function showReadError(error) {
   render();
 }
 
-function render() {
+function describeStatus() {
   const { pending, refused, error, unsentText } = outbox;
-  const isLost = Boolean(error) || refused.length > 0 || unsentText === "invalid";
-  const status = byId("saving");
-  status.className = isLost ? "bad" : "faint";
-  status.textContent = isLost ? "Not saved" : pending.length > 0 || unsentText ? "Saving…" : "All saved";
+  const areKeysStuck = keyboard.waiting && readError;
+  if (error || refused.length > 0 || unsentText === "invalid" || keyboard.reason || areKeysStuck) return "Not saved";
+  return pending.length > 0 || unsentText || keyboard.waiting ? "Saving…" : "All saved";
+}
+
+function render() {
+  const { pending, refused, error } = outbox;
+  const status = describeStatus();
+  byId("saving").className = status === "Not saved" ? "bad" : "faint";
+  byId("saving").textContent = status;
 
   // The alert is drawn only when it changes. Otherwise each retry would clear a selection of its
   // text, and screen readers would read it out again.
   const trouble = error ?? readError;
-  const contents = JSON.stringify([trouble?.message, error && pending.length, refused.length]);
+  const waiting = trouble && keyboard.waiting;
+  const contents = JSON.stringify([trouble?.message, error && pending.length, refused, waiting, keyboard.reason && keyboard]);
   if (contents === shown) return;
   shown = contents;
 
-  const alerts = refused.map(describeRefusal);
-  if (trouble) alerts.unshift(describeError(trouble));
-  keepingFocus(() => byId("alerts").replaceChildren(...alerts));
+  const alerts = [
+    trouble && describeError(trouble),
+    waiting && h("div", {}, h("p", {}, "These keys wait for the student to open:"), h("pre", {}, waiting)),
+    keyboard.reason && describeUnusedKeys(),
+    ...refused.map(describeRefusal),
+  ];
+  keepingFocus(() => byId("alerts").replaceChildren(...alerts.filter(Boolean)));
+}
+
+function describeUnusedKeys() {
+  const { reason, isStopped, unused } = keyboard;
+  const resume = { "onclick": resumeKeyboard, "data-focus": "resume" };
+  return h("div", {},
+    h("p", {},
+      h("strong", {}, `${reason}, so these keys did nothing. `),
+      isStopped && "Further keys do nothing until you continue. ",
+      h("button", resume, "Continue ", kbd(RESUME_KEY))),
+    h("pre", { id: "unused-keys" }, unused));
 }
 
 function describeError(error) {
   const waiting = outbox.error ? outbox.pending.length : 0;
   const headline = waiting > 0 ? `${count(waiting, "change")} not saved` : "Cannot read the class";
   const kept = waiting > 0 ? "Keep this tab open: it holds your changes, and keeps trying. " : "";
-  const restart = [
-    "If the server has stopped, start it again with ",
-    h("code", {}, `--port ${location.port}`),
-    " and paste its new address into this tab.",
-  ];
-  return h("p", {}, h("strong", {}, `${headline}: `), `${error.message}. `, kept, error.status === 0 && restart);
+  return h("p", {}, h("strong", {}, `${headline}: `), `${error.message}. `, kept, error.status === 0 && adviseRestart());
+}
+
+function adviseRestart() {
+  if (state.class?.role !== "instructor") return "If this lasts, tell the instructor.";
+
+  // Behind a reverse proxy, the page does not know the server's port.
+  const isDirect = location.protocol === "http:";
+  const port = isDirect ? [" with ", h("code", {}, `--port ${location.port}`)] : [];
+  return ["If the server has stopped, start it again", ...port, " and paste its new address into this tab."];
 }
 
 function describeRefusal(refusal) {
@@ -57,3 +84,8 @@ function describeRefusal(refusal) {
 
 on("outbox", render);
 on("unsent-text", render);
+on("keyboard", render);
+
+addEventListener("beforeunload", (event) => {
+  if (outbox.pending.length > 0 || outbox.unsentText || keyboard.waiting) event.preventDefault();
+});

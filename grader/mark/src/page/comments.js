@@ -1,17 +1,39 @@
 // Shows the comments of all markers, at their lines or above the files.
 
+import { describeCost, findDeduction } from "./deduction-list.js";
 import { byId, formatTime, h, keepingFocus, markup } from "./dom.js";
 import { containerOf, describePlace, editComment, editedComment } from "./editor.js";
 import { comments, keyOf, remove } from "./edits.js";
 import { findLine, unfold } from "./listing.js";
-import { describeMember, findCriterion, findDeduction, isMine, isOverruled, on, state } from "./state.js";
+import { describeMember, findCriterion, isMine, isOverruled, on, state } from "./state.js";
 
 /** The card of each comment, with the data from which the card was drawn. */
 let cards = new Map();
 
+/** Returns the element that shows Markdown. Text that the server has not rendered yet is shown as it is. */
+export function renderMarkdown(text) {
+  const { html } = state.review;
+  return Object.hasOwn(html, text) ? markup("div.prose", html[text]) : h("div.prose.plain", {}, text);
+}
+
+/** Returns the element that shows the cost of a deduction. `isVoid` says that the cost does not count. */
+export function renderCost(deduction, isVoid) {
+  const cost = h("strong.cost", {}, describeCost(deduction));
+  cost.classList.toggle("bonus", deduction.is_bonus);
+  cost.classList.toggle("overruled", isVoid);
+  return cost;
+}
+
+/** Returns the element that shows the deduction of a comment, if the comment has a deduction. */
+function renderDeduction(comment) {
+  const deduction = findDeduction(comment.deduction);
+  if (!comment.deduction || deduction?.is_deleted) return null;
+  if (!deduction) return h("p.bad", {}, `The deduction ${comment.deduction} no longer exists.`);
+  return h("div.deducted", {}, renderCost(deduction, costsNothing(comment)), renderMarkdown(deduction.text));
+}
+
 /** Returns the element that shows a comment. `actions` are the card's buttons, if any. */
 export function renderCard(comment, actions = []) {
-  const deduction = findDeduction(comment.deduction);
   const criterion = findCriterion(comment.criterion);
   const { place } = comment;
 
@@ -21,16 +43,14 @@ export function renderCard(comment, actions = []) {
   const member = comment.is_for_one_member && describeMember(comment.id);
   const carrier = comment.author && `carried over by ${comment.marker}`;
   const facts = [member, criterion?.title, criterion?.is_hidden && "hidden from students", where, carrier, when];
-  const cost = h(costsNothing(comment) ? "strong.cost.overruled" : "strong.cost", {}, `−${deduction?.points ?? "?"}`);
 
-  const text = comment.isPending ? h("p.plain", {}, comment.text) : markup("div.prose", state.review.html[comment.text]);
   return h(isMine(comment) ? "article.card.comment.mine" : "article.card.comment", {},
     h("header", {},
       h("strong", {}, comment.author ?? comment.marker),
       h("span.faint", {}, facts.filter(Boolean).join(" · ")),
       actions),
-    deduction && h("div.deducted", {}, cost, markup("div.prose", state.review.html[deduction.text])),
-    comment.text && text);
+    renderDeduction(comment),
+    comment.text && renderMarkdown(comment.text));
 }
 
 function costsNothing(comment) {
@@ -62,15 +82,17 @@ function render() {
   const earlier = cards;
   cards = new Map();
   for (const comment of comments()) {
+    const deduction = findDeduction(comment.deduction);
+    if (deduction?.is_deleted && !comment.text) continue;
     if (comment.place) markLines(comment);
 
     // A bare deduction shows in the panel of its criterion.
-    const isBare = comment.deduction && !comment.place && !comment.text;
+    const isBare = deduction && !comment.place && !comment.text;
     const key = keyOf(comment);
     const isEdited = editedComment() && key === keyOf(editedComment());
     if (isBare || isEdited) continue;
 
-    const data = JSON.stringify([comment, findDeduction(comment.deduction), costsNothing(comment)]);
+    const data = JSON.stringify([comment, deduction, costsNothing(comment)]);
     const old = earlier.get(key);
     earlier.delete(key);
     if (old?.data === data) {

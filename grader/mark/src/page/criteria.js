@@ -1,12 +1,15 @@
 // The panel of manual criteria: points, deductions and disagreements.
 
+import { renderCost, renderMarkdown } from "./comments.js";
+import { deductionsOf } from "./deduction-list.js";
 import { changeDeduction, createDeduction } from "./deductions.js";
-import { byId, formatTime, h, kbd, keepingFocus, markup, toast } from "./dom.js";
+import { byId, formatTime, h, kbd, keepingFocus, toast } from "./dom.js";
 import { closeEditor, startCriterionComment } from "./editor.js";
-import { comments, save, savePoints, startOf, toggleDeduction, usesOf, withdraw } from "./edits.js";
+import { comments, pointsEdit, savePoints, startOf, toggleDeduction, usesOf, withdraw } from "./edits.js";
+import { save } from "./outbox.js";
 import { isTypingPoints, renderPointsField } from "./points.js";
 import { selection } from "./selection.js";
-import { activeCriterion, deductionsOf, describeMember, findCriterion, isMine, isOverruled, marksOf, on, state, takenCriteria, titleOf } from "./state.js";
+import { activeCriterion, describeMember, findCriterion, isMine, isOverruled, marksOf, on, state, takenCriteria, titleOf } from "./state.js";
 import { offerUndo, remember } from "./undo.js";
 
 const isMissing = (criterion) => marksOf(criterion).stage === "missing";
@@ -40,7 +43,7 @@ function giveFullMarks(criterion) {
   savePoints(criterion, criterion.maximum);
 
   const record = start === null ? remember : offerUndo;
-  record(`Gave full marks for ${titleOf(criterion)}`, () => savePoints(criterion, start));
+  record(`Gave full marks for ${titleOf(criterion)}`, [pointsEdit(criterion, start)]);
   activate(criterion);
   activateNext((next) => !isMissing(next));
 }
@@ -63,7 +66,6 @@ export function fillInFullMarks() {
 }
 
 export function applyDeduction(deduction) {
-  if (!deduction) return;
   const lines = selection();
   closeEditor();
   toggleDeduction(deduction, lines);
@@ -79,7 +81,12 @@ function renderPoints(criterion) {
     !isDeducted && !isMissing(criterion) && h("button", full, "Full marks ", startOf(criterion) === null && kbd("f")));
 }
 
-function renderDeduction(deduction, at) {
+/** Returns the element that shows a note of the rubric, if there is a note. */
+function renderNote(note) {
+  return note && h("div.marker-note", { title: "A note for markers. Students do not see it." }, renderMarkdown(note));
+}
+
+function renderDeduction(deduction) {
   const uses = comments().filter((comment) => comment.deduction === deduction.id);
   const others = new Set(uses.filter((use) => !isMine(use)).map((use) => use.marker));
   const isVoid = uses.length > 0 && uses.every((use) => isOverruled(findCriterion(deduction.criterion), use.marker));
@@ -96,12 +103,13 @@ function renderDeduction(deduction, at) {
   };
   return h("li", {},
     h("button.deduction", toggle,
-      h("span.key", {}, at < 9 && kbd(`${at + 1}`)),
-      h(isVoid ? "strong.cost.overruled" : "strong.cost", {}, `−${deduction.points ?? "?"}`),
+      h("span.key", {}, deduction.number <= 9 && kbd(`${deduction.number}`)),
+      renderCost(deduction, isVoid),
       h("div", {},
-        markup("div.prose", state.review.html[deduction.text]),
+        renderMarkdown(deduction.text),
+        renderNote(deduction.note),
         others.size > 0 && h("small.faint", {}, `Applied by ${[...others].join(", ")}`),
-        deduction.points === null && h("small.bad", {}, "Two markers changed this at once. Edit it to settle its points."))),
+        deduction.points === null && h("small.bad", {}, "This was changed in two places at once. Edit it to settle its points."))),
     h("button.quiet.change", change, "Edit"));
 }
 
@@ -165,6 +173,7 @@ function renderCriterion(criterion) {
       h("h3", {}, titleOf(criterion), criterion.is_hidden && h("small.faint", {}, " hidden from students")),
       h("span.score", {}, h("strong", {}, describeScore(marks)), ` / ${criterion.maximum}`)),
     isMissing(criterion) ? h("small.faint", {}, "Not handed in, so it needs no points.") : renderScale(criterion),
+    renderNote(criterion.note),
     renderGiven(criterion, marks),
     h("ul.deductions", {}, deductionsOf(criterion).map(renderDeduction)),
     renderPoints(criterion),
@@ -198,6 +207,8 @@ let isPressed = false;
 let isStale = false;
 
 function renderUnlessInUse() {
+  if (!state.work) return;
+
   isStale = isPressed || isTypingPoints();
   if (isStale) {
     updateScores();
@@ -208,7 +219,7 @@ function renderUnlessInUse() {
 
 function updateScores() {
   for (const section of byId("criteria").querySelectorAll(".criterion")) {
-    const marks = marksOf(findCriterion(section.dataset.name));
+    const marks = marksOf({ name: section.dataset.name });
     section.dataset.stage = marks.stage;
     section.querySelector(".score strong").textContent = describeScore(marks);
   }

@@ -1,27 +1,28 @@
-// The dialog that creates a deduction, or changes one for everyone after a preview.
+// The dialog that creates a deduction, or changes or deletes it for everyone after a preview.
 
 import { call } from "./api.js";
 import { byId, count, h, readPoints } from "./dom.js";
-import { saveComment } from "./edits.js";
-import { newId, send } from "./outbox.js";
+import { commentEdit, removalEdit, saveComment } from "./edits.js";
+import { newId, save, whenSaved } from "./outbox.js";
 import { activeCriterion, findCriterion, nameOf, state, titleOf } from "./state.js";
 import { findStudent } from "./students.js";
+import { offerUndo, remember } from "./undo.js";
 
 const dialog = byId("deduction");
 const form = dialog.querySelector("form");
 const fields = form.elements;
 
 /**
- * The subject of the dialog: `{ deduction }` to change a deduction, or `{ comment, work }` to turn
- * a comment into a deduction.
+ * The subject of the dialog: `{ deduction, isDeleting }` to change or delete a deduction, or
+ * `{ comment }` to turn a comment into a deduction. Any input makes a new object.
  */
 let subject = null;
-/** The change whose effects are shown, as JSON. */
-let previewed = null;
+/** The effects that are shown, as JSON, or null if no preview is shown. */
+let shownEffects = null;
 
 /** Opens the dialog for a new deduction on one of `criteria`. The deduction replaces `comment`. */
 export function createDeduction(criteria, comment) {
-  subject = { comment, work: state.work };
+  subject = { comment };
   const chosen = [findCriterion(comment.criterion), activeCriterion()].find((it) => criteria.includes(it)) ?? criteria[0];
   show("New deduction", criteria, { criterion: chosen.name, text: comment.text });
 }
@@ -31,7 +32,7 @@ export function changeDeduction(deduction) {
   show("Change a deduction", [findCriterion(deduction.criterion)], deduction);
 }
 
-function show(title, criteria, { criterion, points, text }) {
+function show(title, criteria, { criterion, points, text, is_bonus }) {
   byId("deduction-title").textContent = title;
   fields.criterion.replaceChildren(...criteria.map((criterion) => new Option(titleOf(criterion), criterion.name)));
   fields.criterion.value = criterion;
@@ -39,6 +40,7 @@ function show(title, criteria, { criterion, points, text }) {
   fields.points.value = points ?? "";
   fields.points.setCustomValidity("");
   fields.text.value = text;
+  fields.bonus.checked = Boolean(is_bonus);
 
   forgetPreview();
   dialog.showModal();
@@ -46,45 +48,115 @@ function show(title, criteria, { criterion, points, text }) {
   fields.points.select();
 }
 
+function describeSubject({ deduction }) {
+  if (!deduction) return "All markers can then apply it with one key. It counts once for a student, however many lines have it.";
+
+  const scope = deduction.is_prepared ? " The rubric stays as it is for other classes." : "";
+  return `This changes it for everyone who has it. You see the effect first.${scope}`;
+}
+
 function forgetPreview() {
-  previewed = null;
-  const hint = subject.deduction
-    ? "This changes it for everyone who has it. You see the effect first."
-    : "All markers can then apply it with one key. It counts once for a student, however many lines have it.";
-  byId("effects").replaceChildren(h("p.faint", {}, hint));
+  subject = { ...subject, isDeleting: false };
+  shownEffects = null;
+  form.noValidate = false;
+  byId("delete-deduction").hidden = !subject.deduction;
+  byId("effects").replaceChildren(h("p.faint", {}, describeSubject(subject)));
   byId("submit-deduction").textContent = subject.deduction ? "Preview" : "Create and apply";
 }
 
-/** Returns the edit that the fields describe, or null if they are invalid. */
+/** Returns an edit that defines `deduction` again as it is, and replaces its current definitions. */
+function redefine({ id, criterion, points, is_bonus, text, versions }) {
+  const { maximum } = findCriterion(criterion);
+  return {
+    kind: "deduction",
+    deduction: id,
+    criterion,
+    points: Math.min(points ?? 0, maximum),
+    maximum,
+    is_bonus,
+    is_deleted: false,
+    text,
+    replaces: versions,
+  };
+}
+
+/** Returns the edit that the dialog describes, or null if its fields are invalid. */
 function readEdit() {
+  if (subject.isDeleting) return { ...redefine(subject.deduction), is_deleted: true };
+
   const { name, maximum } = findCriterion(fields.criterion.value);
   const points = readPoints(fields.points, maximum);
   if (points === null) return null;
 
   const { id = newId(), versions = [] } = subject.deduction ?? {};
-  return { deduction: id, criterion: name, points, maximum, text: fields.text.value.trim(), replaces: versions };
+  const text = fields.text.value.trim();
+  return redefine({ id, criterion: name, points, is_bonus: fields.bonus.checked, text, versions });
 }
 
-async function preview(edit) {
+function close() {
+  dialog.close();
+  byId("listing").focus({ preventScroll: true });
+}
+
+/** Saves a new deduction, and applies it in place of the marker's comment. */
+function create(edit, comment) {
+  const { criterion, deduction } = edit;
+  const id = comment.id ?? newId();
+  save(edit);
+  saveComment({ ...comment, id, criterion, deduction, text: "" });
+
+  remember("Applied a deduction", [comment.text.trim() ? commentEdit(comment) : removalEdit({ id })]);
+  close();
+}
+
+/**
+ * Saves a change or a deletion if its effects are shown, and otherwise shows them. The effects are
+ * loaded each time, because another marker may have applied the deduction since the preview.
+ */
+async function previewOrChange(edit) {
+  const asked = subject;
+  const confirmedEffects = shownEffects;
+  const isStillAsked = () => dialog.open && subject === asked;
+
   let effects;
   try {
-    effects = await call({ call: "preview_deduction", edit });
+    await whenSaved();
+    ({ effects } = await call({ call: "preview_deduction", edit }));
   } catch (error) {
-    byId("effects").replaceChildren(h("p.bad", {}, `No preview: ${error.message}.`));
+    if (!isStillAsked()) return;
+    forgetPreview();
+    byId("effects").replaceChildren(h("p.bad", {}, `Nothing was changed: ${error.message}.`));
+    return;
+  }
+  if (!isStillAsked()) return;
+
+  if (JSON.stringify(effects) !== confirmedEffects) {
+    showEffects(effects, edit.is_deleted);
     return;
   }
 
+  const id = save(edit);
+  close();
+  if (edit.is_deleted && asked.deduction.points !== null) {
+    const versions = [`${state.class.marker}/${id}`];
+    offerUndo("Deleted a deduction", [redefine({ ...asked.deduction, versions })]);
+  }
+}
+
+function showEffects(effects, isDeletion) {
   const rows = effects.map(({ student, before, after }) => {
     const known = findStudent(student);
     const name = known ? nameOf(known) : "A new student";
     return h("li", {}, h("span", {}, name), h("span", {}, `${before ?? "–"} → `, h("strong", {}, `${after ?? "–"}`)));
   });
-  const students = count(effects.length, "student");
-  const summary = effects.length > 0 ? `This changes it for ${students}:` : "Nobody has this deduction yet.";
 
-  previewed = JSON.stringify(edit);
+  const students = count(effects.length, "student");
+  const action = isDeletion ? "Delete" : "Change";
+  const summary = effects.length > 0 ? `This ${action.toLowerCase()}s it for ${students}:` : "Nobody has this deduction.";
+
+  shownEffects = JSON.stringify(effects);
   byId("effects").replaceChildren(h("p", {}, summary), h("ul", {}, rows));
-  byId("submit-deduction").textContent = effects.length > 0 ? `Change for ${students}` : "Change";
+  byId("submit-deduction").textContent = effects.length > 0 ? `${action} for ${students}` : action;
 }
 
 form.addEventListener("submit", (event) => {
@@ -92,23 +164,27 @@ form.addEventListener("submit", (event) => {
   const edit = readEdit();
   if (!edit) return;
 
-  if (subject.deduction && previewed !== JSON.stringify(edit)) {
-    preview(edit);
-    return;
+  if (subject.deduction) {
+    previewOrChange(edit);
+  } else {
+    create(edit, subject.comment);
   }
+});
 
-  const { comment, work = state.work } = subject;
-  send({ call: "save_deduction", student: work.student, edit });
-  if (comment) {
-    const { criterion, deduction } = edit;
-    saveComment({ id: newId(), ...comment, criterion, deduction, text: "" }, work);
-  }
-  dialog.close();
-  byId("listing").focus({ preventScroll: true });
+byId("delete-deduction").addEventListener("click", () => {
+  forgetPreview();
+  subject.isDeleting = true;
+  form.noValidate = true;
+  byId("delete-deduction").hidden = true;
+  byId("submit-deduction").focus();
+  previewOrChange(readEdit());
 });
 
 form.addEventListener("input", forgetPreview);
-byId("cancel-deduction").addEventListener("click", () => dialog.close());
+byId("cancel-deduction").addEventListener("click", close);
 fields.text.addEventListener("keydown", (event) => {
-  if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) form.requestSubmit();
+  if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) {
+    event.preventDefault();
+    form.requestSubmit();
+  }
 });

@@ -48,8 +48,10 @@ let toastTimer;
 export function toast(...children) {
   byId("toast").replaceChildren(h("p", {}, ...children));
   clearTimeout(toastTimer);
-  toastTimer = setTimeout(() => byId("toast").replaceChildren(), TOAST_MS);
+  toastTimer = setTimeout(clearToast, TOAST_MS);
 }
+
+export const clearToast = () => byId("toast").replaceChildren();
 
 export const count = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
 

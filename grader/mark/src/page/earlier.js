@@ -2,8 +2,10 @@
 
 import { renderCard } from "./comments.js";
 import { count, h, kbd, keepingFocus } from "./dom.js";
-import { pendingEdits, save } from "./edits.js";
+import { pendingEdits } from "./edits.js";
 import { summaryOf } from "./listing.js";
+import { awaitMarks } from "./navigation.js";
+import { save } from "./outbox.js";
 import { findCriterion, on, state } from "./state.js";
 import { offerUndo } from "./undo.js";
 
@@ -21,12 +23,18 @@ function undecided() {
 /** Carries the marks on earlier work over to the current work, for the first exercise that has such marks. */
 export function carryOver() {
   const [first] = undecided();
-  if (first) save({ kind: "carry_over", exercise: first.exercise });
+  if (first) carryExerciseOver(first.exercise);
+}
+
+// Later keys must know the carried points: `f` keeps them, and a digit takes a deduction back.
+function carryExerciseOver(exercise) {
+  save({ kind: "carry_over", exercise });
+  awaitMarks();
 }
 
 function dismiss(exercise) {
   const dismissal = save({ kind: "dismiss", exercise });
-  offerUndo("Set the earlier marks aside", () => save({ kind: "reopen", dismissal }));
+  offerUndo("Set the earlier marks aside", [{ kind: "reopen", dismissal }]);
 }
 
 function renderChange({ path, diff }) {
@@ -42,7 +50,7 @@ function renderNotice({ exercise, points, comments, changes }, at) {
   if (comments.length > 0) given.push(count(comments.length, "comment"));
 
   const afresh = { "onclick": () => dismiss(exercise), "data-focus": `dismiss ${exercise}` };
-  const carry = { "onclick": () => save({ kind: "carry_over", exercise }), "data-focus": `carry ${exercise}` };
+  const carry = { "onclick": () => carryExerciseOver(exercise), "data-focus": `carry ${exercise}` };
   return h("section.earlier", {},
     h("header", {},
       h("div", {}, h("h3", {}, "Resubmitted since it was marked"), h("p", {}, `Earlier: ${given.join(", ")}`)),

@@ -1,16 +1,18 @@
 // The field in which a comment is written. It saves after each pause in typing, and when it closes.
 
+import { deductionsOf, describeCost, findDeduction } from "./deduction-list.js";
 import { createDeduction } from "./deductions.js";
 import { byId, h, kbd } from "./dom.js";
 import { remove, saveComment, toggleDeduction } from "./edits.js";
+import { stopKeyboard } from "./keyboard.js";
 import { findLine, summaryOf, threadOf } from "./listing.js";
 import { newId, setUnsentText } from "./outbox.js";
 import { clearSelection, selection } from "./selection.js";
-import { activeCriterion, deductionsOf, emit, findCriterion, findDeduction, on, state, takenCriteria } from "./state.js";
+import { activeCriterion, emit, findCriterion, on, state, takenCriteria } from "./state.js";
 
 const PAUSE_MS = 1000;
 
-/** The open editor: `{ comment, work, element, field, isSaved, timer }`. `comment` is as last saved. */
+/** The open editor: `{ comment, element, field, isSaved, timer }`. `comment` is as last saved. */
 let editor = null;
 
 export const editedComment = () => editor?.comment;
@@ -50,7 +52,11 @@ export function editComment(comment) {
 function open(comment, isSaved) {
   finish();
   const container = containerOf(comment);
-  if (!container) return;
+  if (!container) {
+    // The text of the comment would otherwise run as shortcuts.
+    stopKeyboard("The student has no work to comment on", "");
+    return;
+  }
 
   const subject = comment.place ? describePlace(comment.place) : (findCriterion(comment.criterion)?.title ?? "the whole work");
   const label = comment.deduction ? `Add to “${findDeduction(comment.deduction)?.text}”` : `Comment on ${subject}`;
@@ -66,7 +72,7 @@ function open(comment, isSaved) {
       h("span.faint", {}, renderReaders(comment) || "Saved as you type"),
       h("button", { onclick: closeEditor }, "Done ", kbd("Esc"))));
 
-  editor = { comment, work: state.work, element, field, isSaved };
+  editor = { comment, element, field, isSaved };
   container.append(element);
   emit("marks");
   fitField();
@@ -89,7 +95,7 @@ function renderReaders(comment) {
 
   const onchange = (event) => {
     editor.comment = { ...editor.comment, criterion: event.target.value || null };
-    if (editor.isSaved) saveComment(editor.comment, editor.work);
+    if (editor.isSaved) saveComment(editor.comment);
     editor.field.focus();
   };
   return h("select", { "aria-label": "Readers", onchange }, shown, others);
@@ -105,7 +111,7 @@ function renderChips(comment) {
       closeEditor();
       toggleDeduction(deduction, comment);
     };
-    return h("button", { onclick, title: deduction.text }, h("strong", {}, `−${deduction.points ?? "?"} `), deduction.text);
+    return h("button", { onclick, title: deduction.text }, h("strong", {}, `${describeCost(deduction)} `), deduction.text);
   });
   return chips.length > 0 && h("div.chips", {}, chips);
 }
@@ -137,9 +143,11 @@ function saveText() {
   if (text !== editor.comment.text && !isBlank()) {
     editor.comment = { ...editor.comment, text };
     editor.isSaved = true;
-    saveComment(editor.comment, editor.work);
+    saveComment(editor.comment);
   }
-  setUnsentText(null);
+
+  // A comment whose text was deleted is removed only when the editor closes.
+  setUnsentText(editor.isSaved && isBlank() ? "waiting" : null);
 }
 
 /** Saves the text and closes the editor. If the marker deleted the text, the comment is removed. */
@@ -147,11 +155,12 @@ function finish() {
   if (!editor) return;
   saveText();
 
-  const { comment, work, element, isSaved } = editor;
+  const { comment, element, isSaved } = editor;
   const isDeleted = isSaved && isBlank();
   editor = null;
   element.remove();
-  if (isDeleted) remove([comment], work);
+  if (isDeleted) remove([comment]);
+  setUnsentText(null);
 }
 
 export function closeEditor() {
@@ -169,21 +178,16 @@ function keepAsDeduction() {
   createDeduction(criteria, comment);
 }
 
-/**
- * Moves the editor into the listing after the listing was drawn again. Closes the editor if the
- * listing now shows other work.
- */
+on("leaving", () => editor && closeEditor());
+
+// The same files were drawn again, so the editor moves into the new listing.
 on("listing", () => {
   if (!editor) return;
-  if (editor.work.student !== state.work.student || editor.work.upload !== state.work.upload) {
-    finish();
-    return;
-  }
   containerOf(editor.comment).append(editor.element);
   editor.field.focus();
 });
 
 on("comment", startComment);
 
-// This listener must precede the one of the outbox, which warns of edits that are not sent.
+// This listener must precede the listener that warns of edits that are not sent.
 addEventListener("beforeunload", () => editor && saveText(), { capture: true });

@@ -1,22 +1,22 @@
 // The changes that a marker makes to the open student's marks.
 
 import { toast } from "./dom.js";
-import { newId, outbox, send } from "./outbox.js";
+import { newId, outbox, save } from "./outbox.js";
 import { findCriterion, isMine, isOutside, marksOf, state, titleOf } from "./state.js";
 import { offerUndo, remember } from "./undo.js";
 
-/** Saves an edit, and returns the edit's ID. `work` names the student and the upload that the marker saw. */
-export function save(edit, work = state.work) {
-  return send({ call: "save", student: work.student, upload: work.upload, edit });
+export function commentEdit({ id, exercise, criterion, place, text, deduction }) {
+  return { kind: "comment", comment: id, exercise, criterion, place, text, deduction };
 }
 
-export function saveComment({ id, exercise, criterion, place, text, deduction }, work) {
-  save({ kind: "comment", comment: id, exercise, criterion, place, text, deduction }, work);
+export const removalEdit = ({ id }) => ({ kind: "remove", comment: id });
+
+export function pointsEdit(criterion, start) {
+  return { kind: "points", criterion: criterion.name, start, maximum: criterion.maximum };
 }
 
-export function savePoints(criterion, start, work) {
-  save({ kind: "points", criterion: criterion.name, start, maximum: criterion.maximum }, work);
-}
+export const saveComment = (comment) => save(commentEdit(comment));
+export const savePoints = (criterion, start) => save(pointsEdit(criterion, start));
 
 /**
  * Returns the marker's starting points for the criterion, from which deductions are subtracted.
@@ -76,15 +76,13 @@ export function toggleDeduction(deduction, selection) {
   const { exercise, name } = criterion;
   const id = newId();
   saveComment({ id, exercise, criterion: name, place, text: "", deduction: deduction.id });
-  remember("Applied a deduction", () => save({ kind: "remove", comment: id }));
+  remember("Applied a deduction", [removalEdit({ id })]);
 }
 
 /** Removes comments of the marker, and offers to bring them back. */
-export function remove(own, work = state.work) {
-  for (const comment of own) save({ kind: "remove", comment: comment.id }, work);
-
-  const restore = () => own.forEach((comment) => saveComment(comment));
-  offerUndo(own[0].deduction ? "Removed a deduction" : "Removed a comment", restore, work);
+export function remove(own) {
+  for (const comment of own) save(removalEdit(comment));
+  offerUndo(own[0].deduction ? "Removed a deduction" : "Removed a comment", own.map(commentEdit));
 }
 
 /** Removes the marker's points and deductions for a criterion. Text that the marker wrote is kept. */
@@ -95,13 +93,11 @@ export function withdraw(criterion) {
     if (comment.text) {
       saveComment({ ...comment, deduction: null });
     } else {
-      save({ kind: "remove", comment: comment.id });
+      save(removalEdit(comment));
     }
   }
   savePoints(criterion, null);
 
-  offerUndo(`Withdrew your points for ${titleOf(criterion)}`, () => {
-    uses.forEach((comment) => saveComment(comment));
-    savePoints(criterion, start);
-  });
+  const restoring = [...uses.map(commentEdit), pointsEdit(criterion, start)];
+  offerUndo(`Withdrew your points for ${titleOf(criterion)}`, restoring);
 }

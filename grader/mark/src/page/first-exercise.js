@@ -6,13 +6,7 @@ import { activeCriterion, on, state } from "./state.js";
 
 const MARGIN_PX = 12;
 
-let shownStudent = null;
-
 on("work", () => {
-  // A student whose work is only loaded again stays where the marker has scrolled to.
-  if (state.work.student === shownStudent) return;
-  shownStudent = state.work.student;
-
   // When a student is opened, the active criterion is the first that needs points.
   const exercise = activeCriterion()?.exercise;
   const section = summaryOf(exercise)?.parentElement;

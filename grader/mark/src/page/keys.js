@@ -1,12 +1,14 @@
 // The keyboard shortcuts, and the dialog that lists them.
 
 import { activateNext, applyDeduction, fillInFullMarks, focusPoints, startDeduction } from "./criteria.js";
-import { byId, h, isField, kbd } from "./dom.js";
+import { deductionsOf } from "./deduction-list.js";
+import { byId, h, isField, kbd, toast } from "./dom.js";
 import { carryOver } from "./earlier.js";
 import { closeEditor, startComment } from "./editor.js";
+import { describeKey, stopKeyboard } from "./keyboard.js";
 import { openNeighbour, openNextUnmarked } from "./navigation.js";
 import { goToNextFile, goToNextRemark, moveCursor } from "./selection.js";
-import { activeCriterion, changeSettings, deductionsOf, state } from "./state.js";
+import { activeCriterion, changeSettings, state } from "./state.js";
 import { showStatement } from "./statement.js";
 import { undo } from "./undo.js";
 
@@ -15,6 +17,15 @@ const DIGITS = [..."123456789"];
 
 const toggle = (name) => changeSettings({ [name]: !state.settings[name] });
 const showKeys = () => byId("keys").showModal();
+
+function applyNumber(number) {
+  const deduction = deductionsOf(activeCriterion()).find((deduction) => deduction.number === number);
+  if (deduction) {
+    applyDeduction(deduction);
+  } else {
+    toast(`There is no deduction ${number}.`);
+  }
+}
 
 /** The shortcuts by subject: keys, description and action. */
 const SHORTCUTS = {
@@ -41,7 +52,7 @@ const SHORTCUTS = {
     [["r"], "Carry marks over to a resubmission", carryOver],
   ],
   Criteria: [
-    [DIGITS, "Apply a deduction, or take it back", (_, key) => applyDeduction(deductionsOf(activeCriterion())[key - 1])],
+    [DIGITS, "Apply a deduction, or take it back", (_, key) => applyNumber(Number(key))],
     [["d"], "New deduction", () => startDeduction()],
     [["f"], "Full marks if unmarked, then the next criterion", fillInFullMarks],
     [["p"], "Type the points", focusPoints],
@@ -64,12 +75,20 @@ function isMeantForElement(event) {
   if (target.closest("dialog")) return true;
   if (key === "Escape") return false;
   if (isField(target)) return true;
-  return key === "Enter" && target !== byId("listing");
+  return key === "Enter" && target.matches("a, button, input, summary");
+}
+
+/** Returns the reason why the shortcuts of `subject` have nothing to act on, or null. */
+function findObstacle(subject) {
+  if (subject === "Students") return null;
+  if (!state.work) return "No student is open";
+  if (subject === "Criteria" && !activeCriterion()) return "No criterion is marked by hand";
+  return null;
 }
 
 addEventListener("keydown", (event) => {
   const hasModifier = event.ctrlKey || event.metaKey || event.altKey;
-  if (!state.work || hasModifier || event.isComposing || isMeantForElement(event)) return;
+  if (!state.class || hasModifier || event.isComposing || isMeantForElement(event)) return;
 
   const key = keyOf(event);
   for (const [subject, shortcuts] of Object.entries(SHORTCUTS)) {
@@ -77,9 +96,17 @@ addEventListener("keydown", (event) => {
     if (!action) continue;
     event.preventDefault();
 
-    const lacksCriterion = subject === "Criteria" && !activeCriterion();
     const isHeld = event.repeat && !REPEATING.includes(key);
-    if (!lacksCriterion && !isHeld) action(event, key);
+    if (isHeld) return;
+
+    const obstacle = findObstacle(subject);
+    if (!obstacle) {
+      action(event, key);
+    } else if (key === "Escape") {
+      byId("listing").focus({ preventScroll: true });
+    } else {
+      stopKeyboard(obstacle, describeKey(event.key));
+    }
   }
 });
 

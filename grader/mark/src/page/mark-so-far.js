@@ -44,7 +44,7 @@ async function update() {
   const reply = await callNow({ call: "mark_so_far", student: wanted.student }).catch((error) => ({ error }));
   isLoading = false;
 
-  const isCurrent = wanted.student === state.work.student && wanted.review === JSON.stringify(state.review);
+  const isCurrent = wanted.student === state.work?.student && wanted.review === JSON.stringify(state.review);
   if (!isCurrent) return update();
 
   byId("mark-so-far").ariaBusy = "false";

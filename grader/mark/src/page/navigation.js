@@ -1,201 +1,178 @@
-// Loads the class and its students, and follows what other markers and commands change.
+// Moves from one student to another.
+//
+// A key belongs to the student for whom it was typed, so a *move* never falls back to the student
+// whom it leaves. A move closes that student at once, and keeps trying until it has opened another
+// student or nobody. Meanwhile, `typeahead.js` holds the keys and further moves.
 
 import { showReadError } from "./alerts.js";
-import { call, callNow } from "./api.js";
-import { byId, h, isField, markup, toast } from "./dom.js";
-import { renderListing } from "./listing.js";
-import { goToPlace } from "./selection.js";
-import { emit, marksOf, nameOf, on, state, takenCriteria } from "./state.js";
-import { findStudent, following, listedStudents, needsMarking, updateProgress } from "./students.js";
+import { call, pauseBeforeRetry } from "./api.js";
+import { byId, clearToast, count } from "./dom.js";
+import { whenSaved } from "./outbox.js";
+import { emit, findCriterion, on, state } from "./state.js";
+import { load, store } from "./storage.js";
+import { findStudent, following, listedStudents, loadClass } from "./students.js";
+import { showNobody, showWork } from "./work.js";
 
-/** Runs `read`, and shows its error if it fails. */
-async function reading(read) {
-  try {
-    await read();
-    showReadError(null);
-  } catch (error) {
-    if (error.status === undefined) throw error;
-    showReadError(error);
-  }
-}
-
-// This call takes longer in a large class, so it does not hold up the others.
-async function loadClass() {
-  state.class = await callNow({ call: "class" });
-  byId("app").hidden = false;
-  emit("class");
-}
-
-async function loadStudent(key) {
-  const reply = await call({ call: "student", student: key });
-  updateProgress(key, reply.review.marks);
-  return reply;
-}
-
-/** The version of the class from which the open student's files were read. */
-let shownVersion;
-
-function show({ work, review }) {
-  shownVersion = review.version;
-  const isOtherStudent = work.student !== state.work?.student;
-  state.work = work;
-  state.review = review;
-  sessionStorage.setItem("student", work.student);
-
-  if (isOtherStudent) {
-    const handedIn = takenCriteria().filter((criterion) => marksOf(criterion).stage !== "missing");
-    const first = handedIn.find((criterion) => marksOf(criterion).stage !== "marked") ?? handedIn[0];
-    state.criterion = first?.name;
-    byId("listing").focus({ preventScroll: true });
-    byId("listing").scrollTop = 0;
-    byId("panel").scrollTop = 0;
-  }
-  render();
-  emit("work");
-}
-
-let isStarterShown;
-
-function render() {
-  isStarterShown = state.settings.showStarter;
-  renderHeading();
-  renderResults();
-  renderListing();
-  emit("listing");
-  emit("marks");
-}
-
-function renderHeading() {
-  const { student, attempt } = state.work;
-  const known = findStudent(student);
-  byId("student").textContent = known ? nameOf(known) : "";
-  byId("attempt").textContent = attempt > 1 ? `attempt ${attempt}` : "";
-  document.title = `Marking ${state.class.assignment}`;
-}
-
-function renderResults() {
-  const sections = state.work.exercises.map((exercise) => {
-    const none = h("section.results", {}, h("p.faint", {}, `${exercise.title} has no automatic results.`));
-    const section = exercise.results ? markup("section.results", exercise.results) : none;
-    section.addEventListener("click", (event) => {
-      const place = event.target.closest("[data-file]")?.dataset;
-      if (place) goToPlace(exercise.id, place.file, Number(place.line));
-    });
-    return section;
-  });
-  byId("results").replaceChildren(...sections);
-}
-
-let moves = Promise.resolve();
-let pendingMoves = 0;
-
-/** Returns whether another student is about to replace the one on the screen. */
-export const isMoving = () => pendingMoves > 0;
+/** The statuses with which the server says that a student cannot be opened. */
+const FAILURES = [400, 413, 500];
 
 /**
- * Queues a move to another student. After the last queued move, the event "moved" says whether a
- * student was opened.
+ * The move that has not opened a student yet, which a reload makes again. A move is one of
+ * `{ to: "first" }`, `{ to: "unmarked" }`, `{ to: "neighbour", direction }`, `{ to: "student", key }`
+ * and `{ to: "same" }`. A move that continues on one student also has the active `criterion`.
  */
-function move(step) {
-  pendingMoves++;
-  byId("app").ariaBusy = "true";
+let unfinished = null;
+/** The upload that this tab last showed of each student, by key. */
+let seenUploads = {};
+let isBusy = true;
 
-  moves = moves.then(async () => {
-    const { work } = state;
-    await reading(step).catch(reportError);
+/** Returns whether keys must wait, because the page is about to show other work or other marks. */
+export const isMoving = () => isBusy;
 
-    pendingMoves--;
-    if (isMoving()) return;
-    byId("app").ariaBusy = "false";
-    emit("moved", state.work !== work);
-  });
-  return moves;
-}
+export const openNextUnmarked = () => move({ to: "unmarked" });
+export const openStudent = (key) => move({ to: "student", key });
 
-const open = (key) => move(async () => show(await loadStudent(key)));
+/** Opens the next student of the list if `direction` is 1, and the previous student if it is -1. */
+export const openNeighbour = (direction) => move({ to: "neighbour", direction });
 
-/** Opens the next student of the list if `direction` is 1, and the previous one if it is -1. */
-export function openNeighbour(direction) {
-  move(async () => {
-    const student = following().at(direction > 0 ? 0 : -1);
-    if (student) show(await loadStudent(student.key));
-  });
-}
+/** Holds back the keys until all edits are saved. This follows an edit whose effect only the server knows. */
+export const awaitMarks = () => move({ to: "same", criterion: state.criterion });
 
-export function openNextUnmarked() {
-  if (state.class.criteria.length === 0) return openNeighbour(1);
-
-  move(async () => {
-    for (const student of following()) {
-      if (!needsMarking(student)) continue;
-
-      // Another marker may have been quicker.
-      const reply = await loadStudent(student.key);
-      if (needsMarking(findStudent(student.key))) return show(reply);
-    }
-    const isLeft = listedStudents().some(needsMarking);
-    toast(isLeft ? "This is the last student to mark." : "Everyone on your list is marked.");
-  });
-}
-
-/**
- * Opens the student who was open before the tab was reloaded, or else the first student who needs
- * marking.
- */
-async function openFirst() {
-  const students = listedStudents();
-  const last = students.find((student) => student.key === sessionStorage.getItem("student"));
-  const first = last ?? students.find(needsMarking) ?? students[0];
-  if (first) {
-    show(await loadStudent(first.key));
+/** Makes a move, after the moves and keys that are waiting. */
+export function move(target) {
+  if (isBusy) {
+    emit("hold", { move: target });
   } else {
-    toast("There are no students on your list.");
+    run(target.to === "neighbour" ? findNeighbour(target.direction) : target);
   }
 }
 
-/** Loads the class, at the start or after it was graded again. */
-export function start() {
-  return move(async () => {
-    const upload = state.work?.upload;
-    const student = state.work?.student;
-    await loadClass();
-    await openFirst();
-    if (state.work?.student === student && state.work?.upload !== upload) toast("This student has a new upload.");
+function findNeighbour(direction) {
+  const returnsFromEnd = direction < 0 && unfinished?.to === "unmarked" && findStudent(state.position);
+  const key = returnsFromEnd ? state.position : following().at(direction > 0 ? 0 : -1)?.key;
+  return key ? { to: "student", key } : { to: "unmarked" };
+}
+
+/**
+ * Carries out a move. The event "moved" ends the move. The event has the reason why the waiting
+ * keys may have been meant for other work, if there is such a reason, starting with `doubt`.
+ */
+async function run(target, doubt = null) {
+  setBusy(true);
+  if (state.work) emit("leaving");
+  clearToast();
+  byId("listing").focus({ preventScroll: true });
+
+  unfinished = target;
+  if (target.to === "student") state.position = target.key;
+  storePlace();
+
+  // The marks that the move loads, and the choice of an unmarked student, include all earlier edits.
+  await whenSaved();
+  try {
+    const newDoubt = await arrive(target);
+    doubt ??= newDoubt;
+  } catch (error) {
+    if (error.status === undefined) reportError(error);
+    showNobody("The student cannot be opened", `The reason: ${error.message}.`);
+  }
+
+  if (state.work) unfinished = null;
+  storePlace();
+
+  // The waiting keys are not for a dialog or a field that the marker has clicked since.
+  document.querySelector("dialog[open]")?.close();
+  byId("listing").focus({ preventScroll: true });
+  setBusy(false);
+  emit("moved", doubt);
+}
+
+function setBusy(value) {
+  isBusy = value;
+  byId("app").ariaBusy = `${value}`;
+}
+
+/** Loads and shows the student at `target`. Returns a reason not to play the waiting keys, or null. */
+async function arrive(target) {
+  if (target.to === "same" && state.work) return null;
+
+  let reply = await loadStudent(requestFor(target));
+  const [first] = listedStudents();
+  if (!reply.work && target.to === "first" && first) {
+    reply = await loadStudent({ call: "student", student: first.key });
+  }
+  if (!reply.work) {
+    showEnd(reply.skipped);
+    return null;
+  }
+
+  const { student, upload } = reply.work;
+  const isReplaced = student in seenUploads && seenUploads[student] !== upload;
+  seenUploads[student] = upload;
+  showWork(reply, target.criterion);
+  return isReplaced ? "The student has a new upload" : null;
+}
+
+function requestFor({ to }) {
+  if (to === "student" || to === "same") return { call: "student", student: state.position };
+
+  const order = following().map((student) => student.key);
+  return { call: "next", after: state.position, order, criterion: findCriterion(state.settings.criterion)?.name };
+}
+
+/** Makes a call that opens a student. Also loads the class again, if the class has changed. */
+function loadStudent(request) {
+  return keepTrying(FAILURES, async () => {
+    const reply = await call(request);
+    if (reply.review && reply.review.version !== state.class.version) await loadClass();
+    return reply;
   });
 }
 
-function receive(review) {
-  updateProgress(review.student, review.marks);
-
-  // A new upload closes the editor, after which the rest of a comment would run as shortcuts.
-  const isTyping = isField(document.activeElement) || document.querySelector("dialog[open]");
-  if (review.version !== shownVersion && !isMoving() && !isTyping) start();
-
-  const isNews = review.student === state.work?.student && JSON.stringify(review) !== JSON.stringify(state.review);
-  if (isNews) {
-    state.review = review;
-    emit("marks");
+/** Runs `read` until it succeeds, or fails with one of the `finalStatuses`. */
+async function keepTrying(finalStatuses, read) {
+  for (let failures = 0; ; failures++) {
+    try {
+      const result = await read();
+      showReadError(null);
+      return result;
+    } catch (error) {
+      if (error.status === undefined || finalStatuses.includes(error.status)) throw error;
+      showReadError(error);
+      await pauseBeforeRetry(failures);
+    }
   }
 }
 
-export function refreshStudent() {
-  if (!state.work || isMoving()) return;
-  reading(async () => receive(await call({ call: "review", student: state.work.student })));
+/** Says that no student is left to mark, apart from the `skipped` students whom others have open. */
+function showEnd(skipped) {
+  const open = skipped > 0 ? `Other markers have ${count(skipped, "unmarked student")} open. ` : "";
+  showNobody("No other student to mark", `${open}Press ← to go back, or choose a student from the list.`);
 }
 
-export function refreshClass() {
-  if (!state.work || isMoving()) return;
-  reading(loadClass);
+function storePlace() {
+  const { position, criterion } = state;
+  store("place", { owner: state.class.owner, position, criterion, unfinished, seenUploads });
 }
 
-on("open", open);
-on("reply", (review) => state.class && receive(review));
-on("outbox", () => state.work && emit("marks"));
-on("settings", () => {
-  const isListed = listedStudents().some((student) => student.key === state.work?.student);
-  if (!isListed) return move(openFirst);
+/** Loads the class, and continues where the tab was before a reload. */
+export async function start() {
+  await keepTrying([], loadClass);
 
-  if (isStarterShown !== state.settings.showStarter) return render();
-  renderHeading();
-  emit("marks");
-});
+  const place = load("place");
+  if (place?.owner !== state.class.owner) {
+    return run({ to: "first" }, place?.unfinished && "The tab now shows another class or marker");
+  }
+
+  seenUploads = place.seenUploads;
+  state.position = place.position;
+  const reopening = { to: "same", criterion: place.criterion };
+  if (!place.unfinished) return run(reopening);
+
+  // A duplicated tab has a copy of the waiting keys. Only the original tab may use them.
+  const isReload = performance.getEntriesByType("navigation")[0]?.type === "reload";
+  return run(place.unfinished, isReload ? null : "The keys were typed before this page was opened");
+}
+
+addEventListener("pagehide", () => state.work && storePlace());
+on("open", openStudent);

@@ -2,14 +2,14 @@
 //
 // The queue survives a reload. Each edit has an ID, so sending it twice does no harm.
 
-import { call } from "./api.js";
+import { call, pauseBeforeRetry } from "./api.js";
 import { emit, state } from "./state.js";
+import { load, store } from "./storage.js";
 
-const RETRY_MS = 2000;
 /** The statuses with which the server refuses an edit for good. */
 const REFUSALS = [400, 413];
 
-const stored = JSON.parse(sessionStorage.getItem("outbox"));
+const stored = load("outbox");
 
 /** Events: "outbox" and "unsent-text". */
 export const outbox = {
@@ -23,8 +23,8 @@ export const outbox = {
   unsentText: null,
 };
 
-let isSending = false;
-let retryTimer;
+/** A promise that lasts while requests are being sent, or else null. */
+let sending = null;
 
 export const newId = () => crypto.randomUUID();
 
@@ -33,9 +33,18 @@ export function send(request) {
   const id = newId();
   outbox.pending.push({ ...request, id, owner: state.class.owner });
   outbox.refused = outbox.refused.filter((refusal) => !givesSamePoints(refusal.request, request));
-  store();
+  storeOutbox();
   flush();
   return id;
+}
+
+/**
+ * Queues an edit of the open student's marks, or of a deduction, and returns the edit's ID. The
+ * request names the student and the upload that are on the screen, however late it is sent.
+ */
+export function save(edit) {
+  const { student, upload } = state.work;
+  return send({ call: edit.kind === "deduction" ? "save_deduction" : "save", student, upload, edit });
 }
 
 function givesSamePoints(first, second) {
@@ -46,7 +55,7 @@ function givesSamePoints(first, second) {
 /** Adds an invalid request to the list of refused requests, without sending the request. */
 export function refuse(request, reason) {
   outbox.refused.push({ request, reason });
-  store();
+  storeOutbox();
 }
 
 export function setUnsentText(unsentText) {
@@ -56,18 +65,25 @@ export function setUnsentText(unsentText) {
 }
 
 /** Sends the queued requests. Does nothing if they are already being sent. */
-export async function flush() {
-  if (isSending) return;
-  isSending = true;
-  clearTimeout(retryTimer);
+export function flush() {
+  if (outbox.pending.length > 0) sending ??= sendAll();
+}
 
+/** Waits until the server has saved or refused every queued request. */
+export async function whenSaved() {
+  while (sending) await sending;
+}
+
+async function sendAll() {
+  let failures = 0;
   while (outbox.pending.length > 0) {
-    if (!(await sendFirst())) {
-      retryTimer = setTimeout(flush, RETRY_MS);
-      break;
+    if (await sendFirst()) {
+      failures = 0;
+    } else {
+      await pauseBeforeRetry(failures++);
     }
   }
-  isSending = false;
+  sending = null;
 }
 
 /**
@@ -91,20 +107,16 @@ async function sendFirst() {
   outbox.pending.shift();
   outbox.error = null;
   if (reply) emit("reply", reply);
-  store();
+  storeOutbox();
   return true;
 }
 
 export function forgetRefusal(refusal) {
   outbox.refused = outbox.refused.filter((other) => other !== refusal);
-  store();
+  storeOutbox();
 }
 
-function store() {
+function storeOutbox() {
+  store("outbox", { pending: outbox.pending, refused: outbox.refused });
   emit("outbox");
-  sessionStorage.setItem("outbox", JSON.stringify({ pending: outbox.pending, refused: outbox.refused }));
 }
-
-addEventListener("beforeunload", (event) => {
-  if (outbox.pending.length > 0 || outbox.unsentText) event.preventDefault();
-});

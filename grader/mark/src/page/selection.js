@@ -127,7 +127,20 @@ addEventListener("mouseup", (event) => {
   }
 });
 
-on("listing", () => {
-  anchor = null;
+on("leaving", () => {
+  clearSelection();
   cursor = null;
+  isDragging = false;
+});
+
+// The same files were drawn again, so the same lines stay selected.
+on("listing", () => {
+  const [oldAnchor, oldCursor] = [anchor, cursor].map((line) => line && findLine(line.exercise, line.file, line.number));
+  anchor = null;
+  cursor = oldCursor;
+
+  if (oldAnchor && oldCursor) {
+    select(oldAnchor);
+    select(oldCursor, true);
+  }
 });

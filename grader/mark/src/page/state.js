@@ -1,18 +1,24 @@
 // The data that the page shows, and the events by which its parts learn of changes.
 
-const DEFAULT_SETTINGS = { criterion: "", share: 1, shares: 1, hideNames: false, showStarter: false };
+import { load, store } from "./storage.js";
+
+const DEFAULT_SETTINGS = { criterion: "", hideNames: false, showStarter: false };
 
 export const state = {
   /** The marker, the criteria and the progress of each student. Event: "class". */
   class: null,
-  /** The files and results of the open student. Event: "work". */
+  /** The files and results of the open student, or null. Events: "leaving", "work" and "nobody". */
   work: null,
+  /** The key of the student who is open, is being opened, or was open last. */
+  position: null,
+  /** The names of the other markers who have a student open, by the student's key. Event: "others". */
+  others: {},
   /** The saved marks of the open student, and the deductions. Event: "marks". */
   review: null,
   /** The name of the criterion that keys apply to. Event: "marks". */
   criterion: null,
   /** The choices of the marker, which last as long as the tab. Event: "settings". */
-  settings: { ...DEFAULT_SETTINGS, ...JSON.parse(sessionStorage.getItem("settings")) },
+  settings: { ...DEFAULT_SETTINGS, ...load("settings") },
 };
 
 const events = new EventTarget();
@@ -27,8 +33,14 @@ export function emit(name, detail) {
 
 export function changeSettings(changes) {
   Object.assign(state.settings, changes);
-  sessionStorage.setItem("settings", JSON.stringify(state.settings));
+  store("settings", state.settings);
   emit("settings");
+}
+
+export function setOthers(others) {
+  if (JSON.stringify(others) === JSON.stringify(state.others)) return;
+  state.others = others;
+  emit("others");
 }
 
 /** Returns the criteria that the marker has chosen to mark. */
@@ -62,14 +74,6 @@ export function activeCriterion() {
 export function titleOf(criterion) {
   const isAmbiguous = state.class.exercises.length > 1;
   return isAmbiguous ? `${criterion.exercise}: ${criterion.title}` : criterion.title;
-}
-
-export function deductionsOf(criterion) {
-  return state.review.deductions.filter((deduction) => deduction.criterion === criterion.name);
-}
-
-export function findDeduction(id) {
-  return state.review.deductions.find((deduction) => deduction.id === id);
 }
 
 export const isMine = (entry) => entry.marker === state.class.marker;

@@ -1,7 +1,9 @@
-// The list of students: the marker's part of the class, the progress, and whom to open next.
+// The list of students: the progress of marking, and whom the other markers have open.
 
+import { CallError, call } from "./api.js";
 import { byId, h } from "./dom.js";
-import { changeSettings, emit, nameOf, on, state, takenCriteria, titleOf } from "./state.js";
+import { outbox } from "./outbox.js";
+import { changeSettings, emit, findCriterion, nameOf, on, state, takenCriteria, titleOf } from "./state.js";
 
 const STATUS_LABELS = {
   unmarked: "Not marked",
@@ -12,7 +14,7 @@ const STATUS_LABELS = {
   absent: "Nothing to mark",
 };
 
-/** The students of the marker's share, in the order of the list. */
+/** The students in the order of the list. */
 let listed = [];
 /** The button of each listed student, by key. */
 let buttons = new Map();
@@ -35,29 +37,37 @@ function statusOf(student, criteria = takenCriteria()) {
   return stages.includes("marked") ? "started" : "unmarked";
 }
 
-export function needsMarking(student) {
-  return !["marked", "absent"].includes(statusOf(student));
-}
-
 /** Returns the other students of the list, starting after the open student and wrapping around. */
 export function following() {
-  const at = listed.findIndex((student) => student.key === state.work?.student);
+  const at = listed.findIndex((student) => student.key === state.position);
   return [...listed.slice(at + 1), ...listed.slice(0, Math.max(at, 0))];
 }
 
-/** Returns the marker's share. The order of keys is the same for all markers, and hides the names. */
-function selectShare() {
-  const { share, shares, hideNames } = state.settings;
-  const all = state.class.students;
-  const boundary = (number) => Math.round((all.length * number) / shares);
-  const students = all.slice(boundary(share - 1), boundary(share));
-
+/** Returns the students by name. The server's order, which is used while names are hidden, reveals no name. */
+function sortStudents() {
+  const students = [...state.class.students];
   const collator = new Intl.Collator([], { numeric: true });
-  return hideNames ? students : students.sort((a, b) => collator.compare(a.name ?? "", b.name ?? ""));
+  return state.settings.hideNames ? students : students.sort((a, b) => collator.compare(a.name ?? "", b.name ?? ""));
+}
+
+/** Loads the criteria and the list of students. */
+export async function loadClass() {
+  const loaded = await call({ call: "class" });
+
+  // The address of another server was pasted into this tab. Its edits belong to the first server.
+  if (state.class && loaded.owner !== state.class.owner) {
+    const isAllSaved = outbox.pending.length === 0 && !outbox.unsentText;
+    if (isAllSaved) location.reload();
+    throw new CallError(409, "this server is for another class or marker than the one that this tab was opened for");
+  }
+
+  state.class = loaded;
+  byId("app").hidden = false;
+  emit("class");
 }
 
 function renderList() {
-  const students = selectShare();
+  const students = sortStudents();
   const isSame = (student, at) => student.key === listed[at].key && buttons.get(student.key).textContent === nameOf(student);
   const isUnchanged = students.length === listed.length && students.every(isSame);
   listed = students;
@@ -69,6 +79,7 @@ function renderList() {
     showOpenStudent();
   }
   listed.forEach(showStatus);
+  showOthers();
   renderProgress();
 }
 
@@ -83,6 +94,15 @@ function showStatus(student) {
   if (button && button.dataset.status !== status) {
     button.dataset.status = status;
     button.title = STATUS_LABELS[status];
+  }
+}
+
+/** Writes the names of other markers beside the students whom they have open. */
+function showOthers() {
+  for (const label of byId("students").querySelectorAll(".others")) label.remove();
+  for (const [key, markers] of Object.entries(state.others)) {
+    const names = markers.join(", ");
+    buttons.get(key)?.after(h("span.others", { title: `Open for ${names}` }, names));
   }
 }
 
@@ -106,9 +126,9 @@ function showOpenStudent() {
 }
 
 /** Updates a student's stages in the list from the marks that the server has just sent. */
-export function updateProgress(key, marks) {
+export function updateProgress({ student: key, marks, is_replaced }) {
   const student = findStudent(key);
-  if (!student) return;
+  if (!student || is_replaced) return;
 
   for (const name of Object.keys(student.criteria)) {
     student.criteria[name] = marks.criteria[name]?.stage;
@@ -133,28 +153,20 @@ function filter() {
 }
 
 function renderSettings() {
-  const { criterion, share, shares, hideNames, showStarter } = state.settings;
-  const options = state.class.criteria.map((criterion) => new Option(titleOf(criterion), criterion.name));
-  byId("only-criterion").replaceChildren(new Option("All", ""), ...options);
-  byId("only-criterion").value = criterion;
-  byId("share").value = share;
-  byId("shares").value = shares;
+  const { criterion, hideNames, showStarter } = state.settings;
+  const options = state.class.criteria.map((criterion) => new Option(`Only ${titleOf(criterion)}`, criterion.name));
+  byId("only-criterion").replaceChildren(new Option("All criteria", ""), ...options);
+  byId("only-criterion").value = findCriterion(criterion)?.name ?? "";
+  byId("only-criterion").hidden = options.length < 2;
   byId("hide-names").checked = hideNames || state.class.hides_names;
   byId("hide-names").disabled = state.class.hides_names;
   byId("show-starter").checked = showStarter;
-
-  const criteria = byId("only-criterion").value ? titleOf(takenCriteria()[0]) : "All criteria";
-  byId("part-summary").textContent = `${criteria}, ${shares > 1 ? `share ${share} of ${shares}` : "everyone"}`;
 }
 
-function readPart() {
-  const read = (id) => Math.max(1, Math.trunc(byId(id).valueAsNumber) || 1);
-  const share = read("share");
-  const shares = Math.max(share, read("shares"));
-  changeSettings({ criterion: byId("only-criterion").value, share, shares });
-}
-
-byId("part").addEventListener("change", readPart);
+byId("only-criterion").addEventListener("change", (event) => {
+  byId("listing").focus({ preventScroll: true });
+  changeSettings({ criterion: event.target.value });
+});
 byId("hide-names").addEventListener("change", (event) => changeSettings({ hideNames: event.target.checked }));
 byId("show-starter").addEventListener("change", (event) => changeSettings({ showStarter: event.target.checked }));
 byId("search").addEventListener("input", filter);
@@ -171,7 +183,7 @@ byId("search").addEventListener("keydown", (event) => {
 on("class", () => {
   byId("assignment").textContent = state.class.assignment;
   byId("marker").textContent = state.class.marker;
-  if (!byId("part").contains(document.activeElement)) renderSettings();
+  if (document.activeElement !== byId("only-criterion")) renderSettings();
   renderList();
 });
 on("settings", () => {
@@ -179,3 +191,5 @@ on("settings", () => {
   renderList();
 });
 on("work", showOpenStudent);
+on("nobody", showOpenStudent);
+on("others", showOthers);

@@ -3,14 +3,18 @@
 // Otherwise they would mark the previous student, or the text of a comment would run as shortcuts.
 
 import { byId, isField } from "./dom.js";
-import { isMoving } from "./navigation.js";
+import { RESUME_KEY, changeKeyboard, describeKey, keyboard, resumeKeyboard, stopKeyboard } from "./keyboard.js";
+import { isMoving, move } from "./navigation.js";
 import { on } from "./state.js";
+import { load, store } from "./storage.js";
 
-const NAMED_KEYS = ["Enter", "Escape", "Tab", "Backspace", "ArrowLeft", "ArrowRight", "ArrowUp", "ArrowDown"];
-/** The keys that open another student. They are dropped without a warning if there is no student to open. */
-const MOVING_KEYS = ["n", "ArrowLeft", "ArrowRight"];
+const NAMED_KEYS = ["Enter", "Escape", "Tab", "Backspace", "Delete", "ArrowLeft", "ArrowRight", "ArrowUp", "ArrowDown"];
 
-const queue = [];
+/**
+ * The inputs that wait, in order. An input is `{ press }` with the properties of a key's event,
+ * `{ text }` for pasted text, or `{ move }` for a click that opens a student.
+ */
+const queue = load("typeahead") ?? [];
 
 function isForBrowser(event) {
   if (event.key === "Enter" || event.getModifierState("AltGraph")) return false;
@@ -18,13 +22,39 @@ function isForBrowser(event) {
   return !isKnown || event.ctrlKey || event.metaKey;
 }
 
-function hold(event) {
-  const isTyping = queue.length === 0 && (isField(event.target) || event.target.closest("dialog"));
-  if (!isMoving() || isTyping || isForBrowser(event)) return;
+const describe = ({ press, text }) => (press ? describeKey(press.key) : (text ?? describeKey("click")));
+
+function storeQueue() {
+  store("typeahead", queue);
+  changeKeyboard({ waiting: queue.map(describe).join("") });
+}
+
+function hold(input) {
+  queue.push(input);
+  storeQueue();
+}
+
+/** Keeps `event` from acting now, if the keyboard is stopped or a student is loading. */
+function intercept(event, input) {
+  const mustWait = isMoving() && !event.target.closest?.("dialog");
+  if (!keyboard.isStopped && !mustWait) return;
 
   event.preventDefault();
   event.stopImmediatePropagation();
-  queue.push(event);
+  if (keyboard.isStopped) {
+    stopKeyboard(keyboard.reason, describe(input));
+  } else {
+    hold(input);
+  }
+}
+
+function onkeydown(event) {
+  const { key, code, shiftKey, ctrlKey, altKey, metaKey, repeat } = event;
+  if (key === RESUME_KEY) {
+    resumeKeyboard();
+  } else if (!isForBrowser(event)) {
+    intercept(event, { press: { key, code, shiftKey, ctrlKey, altKey, metaKey, repeat } });
+  }
 }
 
 /**
@@ -50,27 +80,43 @@ function performDefault(target, { key, shiftKey }) {
   }
 }
 
-/** Replays the held keys, and stops at the first key that opens another student. */
-function play() {
-  while (queue.length > 0 && !isMoving()) {
-    const event = queue.shift();
-    const target = document.activeElement;
-    if (target.dispatchEvent(new KeyboardEvent("keydown", event))) performDefault(target, event);
+function play({ press, text, move: target }) {
+  const element = document.activeElement;
+  if (press) {
+    const event = new KeyboardEvent("keydown", { ...press, bubbles: true, cancelable: true });
+    if (element.dispatchEvent(event)) performDefault(element, press);
+
+    // The later keys were typed in the belief that Enter had closed the field.
+    const isRejected = press.key === "Enter" && document.activeElement.matches("#search, dialog input:invalid");
+    if (isRejected) stopKeyboard("The text in the field was not accepted", "");
+  } else if (target) {
+    move(target);
+  } else if (isField(element)) {
+    document.execCommand("insertText", false, text);
   }
 }
 
 /**
- * Drops the held keys, and shows them in a dialog. The dialog also stops later keys from marking
- * the wrong student.
+ * Plays the waiting inputs, up to the first input that opens another student. With a `doubt` about
+ * the work for which they were meant, stops the keyboard instead.
  */
-function discard() {
-  const keys = queue.splice(0).map((event) => event.key);
-  if (keys.every((key) => MOVING_KEYS.includes(key))) return;
+function playQueue(doubt) {
+  if (doubt && queue.length > 0) stopKeyboard(doubt, "");
 
-  byId("unused-keys").textContent = keys.map((key) => (key.length === 1 ? key : ` [${key}] `)).join("");
-  byId("unused").showModal();
-  byId("unused-keys").focus();
+  while (queue.length > 0 && !isMoving() && !keyboard.isStopped) {
+    play(queue.shift());
+  }
+
+  if (keyboard.isStopped) stopKeyboard(keyboard.reason, queue.splice(0).map(describe).join(""));
+  storeQueue();
 }
 
-addEventListener("keydown", hold, { capture: true });
-on("moved", (hasArrived) => (hasArrived ? play() : discard()));
+addEventListener("keydown", onkeydown, { capture: true });
+addEventListener("paste", (event) => intercept(event, { text: event.clipboardData.getData("text") }), { capture: true });
+
+// After a click on the search field, the waiting keys are a name, and not shortcuts.
+byId("search").addEventListener("pointerdown", () => isMoving() && hold({ press: { key: "/" } }));
+
+on("hold", hold);
+on("moved", playQueue);
+storeQueue();

@@ -1,35 +1,43 @@
 // Takes back the marker's actions on the open student, the latest first.
 
 import { h, kbd, toast } from "./dom.js";
+import { save } from "./outbox.js";
 import { state } from "./state.js";
+import { load, store } from "./storage.js";
 
-/**
- * The actions that can be undone, each as `{ description, revert, work }`. The list is lost when
- * the page is reloaded.
- */
-const actions = [];
+/** The most actions that are kept, so that they cannot fill the tab's storage. */
+const MAX_ACTIONS = 200;
 
-/** Records an action on `work`. `revert` saves the edits that take it back. */
-export function remember(description, revert, work = state.work) {
-  actions.push({ description, revert, work });
+/** The actions that can be undone, each as `{ description, edits, owner, student, upload }`. */
+let actions = load("undo") ?? [];
+
+/** Records an action on the open student. `edits` are the edits that take the action back. */
+export function remember(description, edits) {
+  const { student, upload } = state.work;
+  actions.push({ description, edits, owner: state.class.owner, student, upload });
+  actions = actions.slice(-MAX_ACTIONS);
+  store("undo", actions);
 }
 
 /** Like `remember`, for an action that discards something, and so offers to bring it back. */
-export function offerUndo(description, revert, work = state.work) {
-  remember(description, revert, work);
-  if (isOpen(work)) toast(`${description}.`, h("button.quiet", { onclick: undo }, "Undo ", kbd("u")));
+export function offerUndo(description, edits) {
+  remember(description, edits);
+  toast(`${description}.`, h("button.quiet", { onclick: undo }, "Undo ", kbd("u")));
 }
 
-const isOpen = (work) => work.student === state.work.student && work.upload === state.work.upload;
+function isOnOpenWork({ owner, student, upload }) {
+  return owner === state.class.owner && student === state.work.student && upload === state.work.upload;
+}
 
 export function undo() {
-  const at = actions.findLastIndex((action) => isOpen(action.work));
+  const at = actions.findLastIndex(isOnOpenWork);
   if (at < 0) {
     toast("There is nothing to undo for this student.");
     return;
   }
 
-  const [{ description, revert }] = actions.splice(at, 1);
-  revert();
+  const [{ description, edits }] = actions.splice(at, 1);
+  store("undo", actions);
+  for (const edit of edits) save(edit);
   toast(`Undone: ${description}.`);
 }
