@@ -39,9 +39,10 @@ async function update() {
   byId("mark-so-far").ariaBusy = "true";
   if (isLoading) return;
 
+  const { upload } = state.work;
   requested = wanted;
   isLoading = true;
-  const reply = await callNow({ call: "mark_so_far", student: wanted.student }).catch((error) => ({ error }));
+  const reply = await callNow({ call: "mark_so_far", student: wanted.student, upload }).catch((error) => ({ error }));
   isLoading = false;
 
   const isCurrent = wanted.student === state.work?.student && wanted.review === JSON.stringify(state.review);
@@ -72,6 +73,7 @@ function show(mark, error) {
 function describe(mark, error) {
   if (!mark) return h("span.faint", {}, error ? "unknown" : "…");
   if (mark.kind === "other_checks") return h("span.faint", {}, "the course's checks have changed");
+  if (mark.kind === "other_upload") return h("span.faint", {}, "another upload counts");
   if (mark.kind === "unscored") return h("span.faint", {}, REASONS[mark.status] ?? mark.status);
 
   const title = mark.is_awaiting && "From no points to full points for the criteria that are not marked yet";
