@@ -1,6 +1,7 @@
 // Calls the server, with the token that the printed address has in its fragment.
 
 import { setOthers } from "./state.js";
+import { load, store } from "./storage.js";
 
 /** The time after which a request counts as lost. The time doubles while requests run out of it. */
 const MIN_TIMEOUT_MS = 10_000;
@@ -22,11 +23,11 @@ export class CallError extends Error {
   }
 }
 
-/** Moves the token out of the address bar, into storage that only this tab and port can read. */
+/** Moves the token out of the address bar, into storage that only this tab and origin can read. */
 export function takeToken() {
   const token = new URLSearchParams(location.hash.slice(1)).get("token");
   if (token) {
-    sessionStorage.setItem("token", token);
+    store("token", token);
     history.replaceState(null, "", location.pathname);
   }
 }
@@ -34,7 +35,7 @@ export function takeToken() {
 function post(request, options) {
   return fetch("api", {
     method: "POST",
-    headers: { "Authorization": `Bearer ${sessionStorage.getItem("token")}`, "Content-Type": "application/json" },
+    headers: { "Authorization": `Bearer ${load("token")}`, "Content-Type": "application/json" },
     body: JSON.stringify(request),
     ...options,
   });

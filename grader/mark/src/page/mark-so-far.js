@@ -31,7 +31,8 @@ export function formatMark({ mark, mark_at_most }) {
 /** Requests the mark again if the student or the student's marks have changed. */
 async function update() {
   if (!state.work) return;
-  const wanted = { student: state.work.student, review: JSON.stringify(state.review) };
+  const { student, upload } = state.work;
+  const wanted = { student, review: JSON.stringify(state.review) };
   if (wanted.student === requested.student && wanted.review === requested.review) return;
 
   // An outdated mark is dimmed, and another student's mark is never shown.
@@ -39,14 +40,13 @@ async function update() {
   byId("mark-so-far").ariaBusy = "true";
   if (isLoading) return;
 
-  const { upload } = state.work;
   requested = wanted;
   isLoading = true;
-  const reply = await callNow({ call: "mark_so_far", student: wanted.student, upload }).catch((error) => ({ error }));
+  const reply = await callNow({ call: "mark_so_far", student, upload }).catch((error) => ({ error }));
   isLoading = false;
 
   const isCurrent = wanted.student === state.work?.student && wanted.review === JSON.stringify(state.review);
-  if (!isCurrent) return update();
+  if (!isCurrent) return reloadMark();
 
   byId("mark-so-far").ariaBusy = "false";
   show(reply.error ? null : reply, reply.error);
@@ -72,8 +72,8 @@ function show(mark, error) {
 
 function describe(mark, error) {
   if (!mark) return h("span.faint", {}, error ? "unknown" : "…");
-  if (mark.kind === "other_checks") return h("span.faint", {}, "the course's checks have changed");
-  if (mark.kind === "other_upload") return h("span.faint", {}, "another upload counts");
+  if (mark.kind === "other_upload") return h("span.faint", {}, "there is a new upload");
+  if (mark.kind === "other_checks") return h("span.faint", {}, "the checks have changed");
   if (mark.kind === "unscored") return h("span.faint", {}, REASONS[mark.status] ?? mark.status);
 
   const title = mark.is_awaiting && "From no points to full points for the criteria that are not marked yet";
@@ -91,3 +91,4 @@ function describeAdjustment({ exercise, before, after, reason }) {
 }
 
 on("marks", update);
+on("work", reloadMark);
