@@ -31,7 +31,7 @@ pub const FOLDER: &str = "cases";
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Case {
     /// The path of the case's files in the folder of cases, without the extension: `secret/long`.
-    name: String,
+    pub name: String,
     /// The contents of the case's files, by path in the folder of cases.
     pub files: BTreeMap<String, Vec<u8>>,
     /// The name of the program.

@@ -15,7 +15,8 @@ const REQUIREMENTS: &str = "[[requirement]]\nid = 'R1'\ntext = 'It is right.'\n\
 const TEST: &str = "#[test]\nfn shares() { assert_eq!(lists::share(4, 2), 2); }\n";
 
 /// Edits of the reference that each fail one check.
-const MISTAKES: [(&str, &str); 11] = [
+const MISTAKES: [(&str, &str); 12] = [
+    (".sqrt()", ".sqrt() + 0.02"),
     (
         "number.to_string()",
         "number.to_string().trim_start_matches('0')",
@@ -36,7 +37,7 @@ const MISTAKES: [(&str, &str); 11] = [
 ];
 
 /// The checks that all [`MISTAKES`] together fail, with an optimised judge and without.
-const FAILED_BY_MISTAKES: [&str; 12] = [
+const FAILED_BY_MISTAKES: [&str; 13] = [
     "budget/unique_seldom_allocates",
     "hidden/digits_are_counted",
     "hidden/each_value_appears_once",
@@ -45,6 +46,7 @@ const FAILED_BY_MISTAKES: [&str; 12] = [
     "hidden/largest_is_found",
     "hidden/last_letter_is_moved",
     "hidden/names_are_found_again",
+    "hidden/root_is_close",
     "hidden/shares_are_equal",
     "hidden/values_are_reversed",
     "hidden/values_leave_in_order",
@@ -101,6 +103,7 @@ fn other_right_answers_pass_and_missing_items_cost_only_their_checks() {
     let example = with_hidden_checks();
     let other_design = [
         (".position(", ".rposition("),
+        (".sqrt()", ".sqrt() + 0.005"),
         ("Error::Full(self.capacity)", "Error::Full(0)"),
         (
             "f64::from(item.weight) / grams",
@@ -110,7 +113,7 @@ fn other_right_answers_pass_and_missing_items_cost_only_their_checks() {
         ("|value| value % 2)", "|value| (value % 2, *value))"),
     ];
     let graded = example.submit(&[("src/lib.rs", &edit(REFERENCE, &other_design))]);
-    assert_eq!(graded.checks().len(), 14);
+    assert_eq!(graded.checks().len(), 15);
     assert_eq!(lost(&graded), [""; 0]);
 
     let missing = [("fn peek", "fn look"), ("fn weigh", "fn add_up")];

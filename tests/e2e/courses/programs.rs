@@ -292,6 +292,17 @@ fn each_comparison_accepts_other_right_outputs_and_no_wrong_ones() {
     course.write("student/lists", &[("src/main.rs", &unreadable)]);
     let stderr = course.run("grade student").expect(3).stderr;
     assert!(stderr.contains("exercises/lists/checks.rs:13"), "{stderr}");
+    assert!(stderr.contains("InvalidDigit"), "{stderr}");
+
+    // The message of the panic could quote a secret case.
+    let folder = course.path().join("course/exercises/lists/cases");
+    fs::create_dir(folder.join("secret")).expect("the folder is new");
+    for name in ["factor.toml", "factor.stdin"] {
+        fs::rename(folder.join(name), folder.join("secret").join(name)).expect("it exists");
+    }
+    let stderr = course.run("grade student").expect(3).stderr;
+    assert!(stderr.contains("exercises/lists/checks.rs:13"), "{stderr}");
+    assert!(!stderr.contains("InvalidDigit"), "{stderr}");
 }
 
 #[test]

@@ -67,10 +67,10 @@ pub(super) fn read(root: &Path, problem_flags: &[String]) -> Result<Data, AdoptE
         move_case(name, &mut files, &mut cases);
 
         let mut validator_flags = problem_flags.to_vec();
-        validator_flags.extend(find_setting(&yaml, name, &FLAG_KEYS));
+        validator_flags.extend(find_setting(&yaml, name, &FLAG_KEYS)?);
         all_settings.push(Settings {
             status: "success",
-            args: find_setting(&yaml, name, &["args"]),
+            args: find_setting(&yaml, name, &["args"])?,
             comparison: flags::to_comparison(&validator_flags)?,
         });
     }
@@ -129,7 +129,11 @@ fn move_case(name: &str, files: &mut Files, cases: &mut Files) {
 
 /// Returns the words of the setting with one of these `keys` for the case `name`. The case's own
 /// YAML file decides, or else the nearest group that has the setting.
-fn find_setting(yaml: &BTreeMap<String, Yaml>, name: &str, keys: &[&str]) -> Vec<String> {
+fn find_setting(
+    yaml: &BTreeMap<String, Yaml>,
+    name: &str,
+    keys: &[&str],
+) -> Result<Vec<String>, ProblemError> {
     let mut paths = vec![format!("{name}.yaml")];
     for folder in Path::new(name).ancestors().skip(1) {
         for file in GROUP_SETTINGS {
@@ -137,12 +141,14 @@ fn find_setting(yaml: &BTreeMap<String, Yaml>, name: &str, keys: &[&str]) -> Vec
         }
     }
 
-    for settings in paths.iter().filter_map(|path| yaml.get(path)) {
-        if let Some(words) = keys.iter().find_map(|key| flags::words(&settings[*key])) {
-            return words;
+    for (path, settings) in paths.iter().filter_map(|path| yaml.get_key_value(path)) {
+        for key in keys {
+            if let Some(words) = flags::read_words(&format!("data/{path}"), settings, key)? {
+                return Ok(words);
+            }
         }
     }
-    Vec::new()
+    Ok(Vec::new())
 }
 
 /// If all cases have the same comparison, removes that comparison from their `settings` and returns

@@ -5,22 +5,36 @@ use yaml_rust2::Yaml;
 use crate::adopt::error::ProblemError;
 use moulinette_model::comparison::{CaseSettings, Mode, Tolerance};
 
-/// Returns the words of a YAML `value`, which is a string or a list. Returns `None` if the value is
-/// missing.
-pub(super) fn words(value: &Yaml) -> Option<Vec<String>> {
-    match value {
-        Yaml::String(line) => Some(line.split_whitespace().map(str::to_owned).collect()),
-        Yaml::Array(items) => Some(items.iter().map(to_text).collect()),
-        _ => None,
+/// Returns the words of the setting `key`, or `None` if the `settings` lack that key. `path` is the
+/// file of the settings.
+///
+/// # Errors
+///
+/// Fails if the value is neither a line of words nor a list of words.
+pub(super) fn read_words(
+    path: &str,
+    settings: &Yaml,
+    key: &str,
+) -> Result<Option<Vec<String>>, ProblemError> {
+    let words = match &settings[key] {
+        Yaml::BadValue | Yaml::Null => return Ok(None),
+        Yaml::Array(items) => items.iter().map(to_text).collect(),
+        value => to_text(value).map(|line| line.split_whitespace().map(str::to_owned).collect()),
+    };
+
+    if words.is_none() {
+        let reason = format!("`{key}` must be a line of words or a list of words");
+        return Err(ProblemError::invalid(path, reason));
     }
+    Ok(words)
 }
 
-/// Returns a string or a number as it was written. Any other `value` gives an empty text.
-pub(super) fn to_text(value: &Yaml) -> String {
+/// Returns a string or a number as it was written, and `None` for any other `value`.
+pub(super) fn to_text(value: &Yaml) -> Option<String> {
     match value {
-        Yaml::String(text) | Yaml::Real(text) => text.clone(),
-        Yaml::Integer(number) => number.to_string(),
-        _ => String::new(),
+        Yaml::String(text) | Yaml::Real(text) => Some(text.clone()),
+        Yaml::Integer(number) => Some(number.to_string()),
+        _ => None,
     }
 }
 

@@ -1,5 +1,6 @@
 //! Reads `problem.yaml` and DOMjudge's own files, and refuses the problems that cases cannot judge.
 
+use std::io::ErrorKind;
 use std::path::Path;
 
 use yaml_rust2::{Yaml, YamlLoader};
@@ -52,12 +53,13 @@ pub(in crate::adopt) struct Limits {
 impl Metadata {
     /// Reads the settings of the package at `root`. Fails if the problem is not supported.
     pub(super) fn read(root: &Path) -> Result<Self, ProblemError> {
-        let settings = parse_yaml(SETTINGS, &read_text(root, SETTINGS))?;
-        let domjudge = read_text(root, DOMJUDGE_SETTINGS);
+        let settings = parse_yaml(SETTINGS, &read_text(root, SETTINGS)?)?;
+        let domjudge = read_text(root, DOMJUDGE_SETTINGS)?;
+        let read_words = |key| flags::read_words(SETTINGS, &settings, key);
 
         // The version `legacy` spreads the type over two keys.
-        let mut types = flags::words(&settings["type"]).unwrap_or_default();
-        types.extend(flags::words(&settings["validation"]).unwrap_or_default());
+        let mut types = read_words("type")?.unwrap_or_default();
+        types.extend(read_words("validation")?.unwrap_or_default());
         let has_type = |name: &str| types.iter().any(|it| it == name);
 
         // Refuse what cases cannot judge, since the marks would differ from the contest's.
@@ -69,7 +71,7 @@ impl Metadata {
         }
 
         // Kattis and DOMjudge each have a key of their own for the validator's flags.
-        let mut validator_flags = flags::words(&settings["validator_flags"]).unwrap_or_default();
+        let mut validator_flags = read_words("validator_flags")?.unwrap_or_default();
         let domjudge_flags = find_value(&domjudge, "special_compare_args").unwrap_or_default();
         validator_flags.extend(domjudge_flags.split_whitespace().map(str::to_owned));
 
@@ -77,7 +79,7 @@ impl Metadata {
             title: read_title(&settings, &domjudge),
             flags: validator_flags,
             is_scored: has_type("scoring"),
-            limits: read_limits(root, &settings["limits"], &domjudge),
+            limits: read_limits(root, &settings["limits"], &domjudge)?,
         })
     }
 }
@@ -128,7 +130,7 @@ fn find_validator(root: &Path, settings: &Yaml, domjudge: &str, is_custom: bool)
 
     // In later versions of the format, the presence of the folder is enough.
     let version = flags::to_text(&settings["problem_format_version"]);
-    let is_legacy = version.is_empty() || version.starts_with("legacy");
+    let is_legacy = version.is_none_or(|name| name.starts_with("legacy"));
     let mut folders = vec![root.join("output_validator")];
     if is_custom || !is_legacy {
         folders.push(root.join("output_validators"));
@@ -143,20 +145,42 @@ fn find_validator(root: &Path, settings: &Yaml, domjudge: &str, is_custom: bool)
     is_custom.then(|| "validation: custom".to_owned())
 }
 
-fn read_limits(root: &Path, limits: &Yaml, domjudge: &str) -> Limits {
-    let parse = |text: &str| text.trim().parse::<f64>().ok();
-    let stated = |key: &str| parse(&flags::to_text(&limits[key]));
+fn read_limits(root: &Path, limits: &Yaml, domjudge: &str) -> Result<Limits, ProblemError> {
+    let read_stated = |key: &str| {
+        let words = flags::read_words(SETTINGS, limits, key)?.unwrap_or_default();
+        parse_limit(SETTINGS, &words.join(" "))
+    };
 
     // The time limit may be in any of three files. `problem.yaml` wins.
-    let seconds = stated("time_limit")
-        .or_else(|| find_value(domjudge, "timelimit").and_then(parse))
-        .or_else(|| parse(&read_text(root, DOMJUDGE_TIME_LIMIT)));
-    let output_mib = stated("output").unwrap_or(DEFAULT_OUTPUT_MIB);
+    let in_settings = find_value(domjudge, "timelimit").unwrap_or_default();
+    let in_own_file = read_text(root, DOMJUDGE_TIME_LIMIT)?;
+    let seconds = read_stated("time_limit")?
+        .or(parse_limit(DOMJUDGE_SETTINGS, in_settings)?)
+        .or(parse_limit(DOMJUDGE_TIME_LIMIT, &in_own_file)?);
 
-    Limits {
+    let memory_mib = read_stated("memory")?;
+    let output_mib = read_stated("output")?.unwrap_or(DEFAULT_OUTPUT_MIB);
+
+    Ok(Limits {
         cpu_ms: seconds.map(|seconds| ((seconds * 1000.0) as u64).clamp(10, 600_000)),
-        memory_mib: stated("memory").map(|mib| (mib as u64).clamp(16, 4096)),
+        memory_mib: memory_mib.map(|mib| (mib as u64).clamp(16, 4096)),
         output_kib: ((output_mib * 1024.0) as u64).clamp(1, 16_384),
+    })
+}
+
+/// Parses a limit from the file at `path`. An empty `text` sets no limit.
+fn parse_limit(path: &str, text: &str) -> Result<Option<f64>, ProblemError> {
+    let text = text.trim();
+    if text.is_empty() {
+        return Ok(None);
+    }
+
+    match text.parse::<f64>() {
+        Ok(limit) if limit > 0.0 => Ok(Some(limit)),
+        _ => {
+            let reason = format!("the limit `{text}` must be a positive number without a unit");
+            Err(ProblemError::invalid(path, reason))
+        }
     }
 }
 
@@ -168,9 +192,12 @@ pub(super) fn parse_yaml(path: &str, text: &str) -> Result<Yaml, ProblemError> {
 }
 
 /// Returns the text of an optional file, which is empty if the package lacks the file.
-fn read_text(root: &Path, path: &str) -> String {
-    let bytes = fs_err::read(root.join(path)).unwrap_or_default();
-    String::from_utf8_lossy(&bytes).into_owned()
+fn read_text(root: &Path, path: &str) -> Result<String, ProblemError> {
+    match std::fs::read(root.join(path)) {
+        Ok(bytes) => Ok(String::from_utf8_lossy(&bytes).into_owned()),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(String::new()),
+        Err(error) => Err(ProblemError::invalid(path, error)),
+    }
 }
 
 /// Returns the value of `key` in the text of an INI file, unless that value is empty.

@@ -90,6 +90,28 @@ fn unsupported_feature_is_named() {
 }
 
 #[test]
+fn unusable_setting_is_refused_with_its_file() {
+    let table = [
+        ("problem.yaml", "validator_flags: {case_sensitive: true}"),
+        ("problem.yaml", "limits:\n  memory: 64 MB"),
+        ("data/testdata.yaml", "output_validator_flags: [[a]]"),
+        ("domjudge-problem.ini", "timelimit = soon"),
+        (".timelimit", "-1"),
+        (".timelimit/is-a-folder", ""),
+    ];
+
+    for (path, text) in table {
+        let message = convert(&[(path, text)]).unwrap_err().to_string();
+
+        let file = path.trim_end_matches("/is-a-folder");
+        assert!(
+            message.contains(&format!("`{file}` is invalid")),
+            "{message}"
+        );
+    }
+}
+
+#[test]
 fn package_in_an_archive_is_found_and_read() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("2 sums.zip");

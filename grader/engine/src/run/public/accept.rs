@@ -14,6 +14,7 @@ use crate::run::RunError;
 use moulinette_compile::context::{Context, PrepareError};
 use moulinette_compile::prebuilt;
 use moulinette_compile::rustc::BuildError;
+use moulinette_course::cases::Case;
 use moulinette_course::checks;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -53,14 +54,15 @@ impl<'a> Acceptor<'a> {
         }
     }
 
-    /// Calls the function. Returns the reason if the program's `output` is wrong.
+    /// Calls the function on the program's `output` for `case`. Returns the reason if the output is
+    /// wrong.
     ///
     /// # Errors
     ///
     /// Fails if the function panics or hangs, since no verdict is known then.
     pub(super) fn find_difference(
         &self,
-        input: &[u8],
+        case: &Case,
         output: &[u8],
         expected: &[u8],
     ) -> Result<Option<Difference>, RunError> {
@@ -69,7 +71,11 @@ impl<'a> Acceptor<'a> {
         }
 
         let workdir = self.context.workdir()?;
-        let files = [("input", input), ("output", output), ("expected", expected)];
+        let files = [
+            ("input", case.input()),
+            ("output", output),
+            ("expected", expected),
+        ];
         let folder = workdir.scratch_with("accept", || files)?;
 
         let limits = Limits {
@@ -87,19 +93,33 @@ impl<'a> Acceptor<'a> {
         }
         match verdict.strip_prefix("rejected ") {
             Some(wanted) => Ok(Some(reject(output, wanted, msg!("case-other-output")))),
-            None => Err(self.explain_missing_verdict(&outcome)),
+            None => Err(self.explain_missing_verdict(case, &outcome)),
         }
     }
 
-    fn explain_missing_verdict(&self, outcome: &Outcome) -> RunError {
+    fn explain_missing_verdict(&self, case: &Case, outcome: &Outcome) -> RunError {
         let stderr = printed::without_thread_ids(&String::from_utf8_lossy(&outcome.stderr));
-        let reason = format!(
-            "it {} on the output of a program, and must return for any output\n{}",
-            outcome.termination,
+
+        // Students may see this error, and the message of a panic may quote the case.
+        let shown = if case.is_secret {
+            find_panic_place(&stderr).unwrap_or_default().to_owned()
+        } else {
             printed::excerpt(&stderr)
+        };
+
+        let reason = format!(
+            "it {} on a program's output for the case `{}`, and must return for any output\n{shown}",
+            outcome.termination, case.name
         );
         blame_function(self.context, self.function, &reason)
     }
+}
+
+/// Returns the place of a panic in the acceptor's own source, as `PATH:LINE:COLUMN`.
+fn find_panic_place(stderr: &str) -> Option<&str> {
+    let start = stderr.find(SOURCE_PATH)?;
+    let place = stderr[start..].split_whitespace().next()?;
+    Some(place.trim_end_matches(':'))
 }
 
 /// Describes a wrong `output`. `wanted` is the function's own description of a right output, and

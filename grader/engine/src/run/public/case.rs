@@ -224,7 +224,7 @@ impl Testing<'_> {
             (None, _) => None,
             (Some(expected), None) => self.compare_stdout(case, expected, &outcome.stdout),
             (Some(expected), Some(acceptor)) => {
-                acceptor.find_difference(case.input(), &outcome.stdout, expected)?
+                acceptor.find_difference(case, &outcome.stdout, expected)?
             }
         };
         if in_stdout.is_some() {
