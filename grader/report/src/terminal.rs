@@ -59,7 +59,9 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     if let Some(trust) = overall::trust(card) {
         page.text(0, DIM, &trust);
     }
-    if let Some(exercise) = to_fix.first() {
+    // An exercise that is only late has no hints.
+    let with_failure = to_fix.iter().find(|it| it.passed() < it.checks.len());
+    if let Some(exercise) = with_failure.or(to_fix.first()) {
         let command = view::explain_command(exercise, options);
         page.text(0, DIM, &tr!("details-and-hints", command = command));
     }

@@ -41,10 +41,15 @@ pub(super) fn compute(folder: &Path) -> String {
     storage::digest(String::from_iter(digests).as_bytes())
 }
 
-/// Returns whether `entry` is hidden or is cargo's build folder.
+/// Returns whether `entry` is hidden or is cargo's build folder. Below `src/`, a folder named
+/// `target` is a module.
 fn is_clutter(entry: &DirEntry) -> bool {
+    let mut path_in_upload = entry.path().iter().rev().take(entry.depth());
+    let is_source = path_in_upload.any(|part| part == "src");
+
     let name = entry.file_name().to_string_lossy();
-    entry.depth() > 0 && (name.starts_with('.') || name == "target")
+    let is_build_folder = name == "target" && !is_source;
+    entry.depth() > 0 && (name.starts_with('.') || is_build_folder)
 }
 
 fn may_hold_code(entry: &DirEntry) -> bool {
@@ -60,4 +65,25 @@ fn read(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     File::open(path)?.take(limit).read_to_end(&mut bytes)?;
     Ok(bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn module_named_target_counts_and_build_folder_does_not() {
+        let upload = tempfile::tempdir().unwrap();
+        let add_file_in = |folder: &str| {
+            let path = upload.path().join(folder);
+            fs_err::create_dir_all(&path).unwrap();
+            fs_err::write(path.join("mod.rs"), folder).unwrap();
+            compute(upload.path())
+        };
+
+        let original = add_file_in("lists/src");
+
+        assert_eq!(add_file_in("lists/target"), original);
+        assert_ne!(add_file_in("lists/src/target"), original);
+    }
 }
