@@ -21,6 +21,7 @@ use moulinette_submission::policy::Admitted;
 
 mod alignment;
 mod builds;
+mod callers;
 mod clippy;
 mod code;
 mod copy;

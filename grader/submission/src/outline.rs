@@ -9,6 +9,7 @@ use std::ops::Range;
 use super::cfg::Cfg;
 use super::tokens::{Tokens, with_lexer};
 
+mod closures;
 mod definitions;
 mod fragments;
 
@@ -90,6 +91,33 @@ mod tests {
         let calls = Vec::from_iter(fragments.iter().filter(|it| it.kind == FragmentKind::Code));
         assert!(calls[0].is_enabled && !calls[1].is_enabled);
         assert_ne!(calls[0].key, calls[1].key);
+    }
+
+    #[test]
+    fn fragments_do_not_depend_on_braces_that_rustfmt_changes() {
+        let keys = |body: &str| {
+            let fragments = read(&format!("fn f() {{ {body} }}")).fragments;
+            Vec::from_iter(fragments.into_iter().map(|it| it.key))
+        };
+
+        for (with_braces, without) in [
+            ("v.map(|x| { g(x, 1) }).sum();", "v.map(|x| g(x, 1)).sum();"),
+            (
+                "g(move || { 1 }, |a| { |b| { a | b } },)",
+                "g(move || 1, |a| |b| a | b)",
+            ),
+            (
+                "let g = |a: u8, b| { a || b };",
+                "let g = |a: u8, b| a || b;",
+            ),
+            (
+                "match o { A => { 1 } B => { return 2; } }",
+                "match o { A => 1, B => return 2, }",
+            ),
+        ] {
+            assert_eq!(keys(with_braces), keys(without), "{without}");
+        }
+        assert_eq!(keys("g(a | b, c || d)").len(), 2);
     }
 
     #[test]

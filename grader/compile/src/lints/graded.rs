@@ -72,7 +72,7 @@ impl<'a> Graded<'a> {
         let graph = self.graph()?;
         let limits = Limits {
             skips_body: &|_| false,
-            needs_formatting: false,
+            needs_callers: false,
         };
 
         let mut tested = BTreeMap::new();
@@ -81,7 +81,8 @@ impl<'a> Graded<'a> {
                 continue;
             }
 
-            // An integration test without work files has no tests of the student's.
+            // The search starts at the course's tests, which are the items outside the student's
+            // files. An integration test without work files has no other items.
             let is_all_of_course = build.compilation.own_files.is_empty();
             let mut roots = Vec::from_iter(0..graph.items.len());
             roots.retain(|item| graph.builds[*item] == index);

@@ -3,10 +3,12 @@
 //! The compiler reports each use of a function, a type or a constant. It does not tell which `impl`
 //! a call of a trait's method selects. So a call of a method of the student's own trait reaches
 //! that method in every `impl`. The `impl` of another crate's trait is reached together with one of
-//! its types, since operators and the standard library call such methods without naming them.
+//! its types, since operators and the standard library call such methods without naming them. For
+//! some traits, one of their [`callers`] must be reached too.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::callers;
 use super::dump::{Item, Kind, ancestors, last_segment};
 
 /// The items of all builds, each identified by its index.
@@ -29,8 +31,8 @@ pub(super) struct Graph<'a> {
 pub(super) struct Limits<'f> {
     /// Says whether the body of the item with this index is left out.
     pub(super) skips_body: &'f dyn Fn(usize) -> bool,
-    /// Whether `Display` and `Debug` are left out until some code formats a value.
-    pub(super) needs_formatting: bool,
+    /// Whether the `impl` of a trait with known [`callers`] is left out until a caller is reached.
+    pub(super) needs_callers: bool,
 }
 
 /// The state of one search.
@@ -41,9 +43,10 @@ struct Search<'g, 'a> {
     pending: Vec<usize>,
     /// The types, and the aliases of types, whose `impl` blocks have been visited.
     visited_types: BTreeSet<&'g str>,
-    /// The methods of `Display` and `Debug` that are reached as soon as a value is formatted.
-    formatters: Vec<usize>,
-    formats: bool,
+    /// The names of the traits for which a caller has been reached.
+    called_traits: BTreeSet<&'g str>,
+    /// For the name of any other trait, the methods that are reached as soon as a caller is.
+    waiting: BTreeMap<&'g str, Vec<usize>>,
 }
 
 impl<'a> Graph<'a> {
@@ -86,16 +89,13 @@ impl<'a> Graph<'a> {
             reached: BTreeSet::new(),
             pending: roots,
             visited_types: BTreeSet::new(),
-            formatters: Vec::new(),
-            formats: !limits.needs_formatting,
+            called_traits: BTreeSet::new(),
+            waiting: BTreeMap::new(),
         };
 
         while let Some(index) = search.pending.pop() {
             if search.reached.insert(index) {
                 search.visit(index);
-            }
-            if search.formats {
-                search.pending.append(&mut search.formatters);
             }
         }
         search.reached
@@ -142,11 +142,17 @@ impl<'g> Search<'g, '_> {
             self.visit_impls(&item.path);
         }
 
-        if !(self.limits.skips_body)(index) {
-            self.formats |= item.formats;
-            for path in &item.body {
-                self.pending.extend(graph.find(path));
-            }
+        if (self.limits.skips_body)(index) {
+            return;
+        }
+
+        for path in &item.body {
+            self.pending.extend(graph.find(path));
+        }
+        for name in callers::find_traits(item, |path| !graph.find(path).is_empty()) {
+            self.called_traits.insert(name);
+            self.pending
+                .extend(self.waiting.remove(name).unwrap_or_default());
         }
     }
 
@@ -154,17 +160,19 @@ impl<'g> Search<'g, '_> {
     /// it.
     fn visit_impls(&mut self, path: &'g str) {
         let graph = self.graph;
-        let mut types = vec![path];
-        while let Some(path) = types.pop() {
+
+        // The list grows by each alias and `impl` block that names one of its elements.
+        let mut paths = vec![path];
+        while let Some(path) = paths.pop() {
             if !self.visited_types.insert(path) {
                 continue;
             }
 
             for index in lookup(&graph.named_by, path) {
                 let user = &graph.items[*index];
-                types.push(&user.path);
+                paths.push(&user.path);
                 // An associated type is named by the item of its trait.
-                types.extend(user.implements.as_deref());
+                paths.extend(user.implements.as_deref());
             }
             for member in lookup(&graph.members, path) {
                 self.queue_member(*member);
@@ -174,16 +182,20 @@ impl<'g> Search<'g, '_> {
 
     /// Queues a member of an `impl` of a trait, if it can be used without its name.
     fn queue_member(&mut self, index: usize) {
-        let member = &self.graph.items[index];
+        let graph = self.graph;
+        let member = &graph.items[index];
         let trait_item = member.implements.as_deref().unwrap_or_default();
-        let is_own_trait = !self.graph.find(trait_item).is_empty();
+        let is_own_trait = !graph.find(trait_item).is_empty();
+
+        let trait_name = last_segment(parent(trait_item));
+        let needs_caller = self.limits.needs_callers && callers::are_known(trait_name);
 
         if member.kind == Kind::Alias {
             self.pending.push(index);
         } else if is_own_trait {
             // The compiler reports each call of such a method.
-        } else if matches!(last_segment(parent(trait_item)), "Display" | "Debug") {
-            self.formatters.push(index);
+        } else if needs_caller && !self.called_traits.contains(trait_name) {
+            self.waiting.entry(trait_name).or_default().push(index);
         } else {
             self.pending.push(index);
         }

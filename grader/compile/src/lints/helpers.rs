@@ -25,7 +25,7 @@ pub(super) fn find(lint: &Lint, graph: &Graph<'_>, code: &Code<'_>) -> Vec<usize
     };
     let limits = Limits {
         skips_body: &is_exempt,
-        needs_formatting: true,
+        needs_callers: true,
     };
     let mut covered = graph.reach(Vec::from_iter(named.iter().copied()), &limits);
 
@@ -70,11 +70,18 @@ fn find_named(
             continue;
         }
 
+        // The item is the function itself, according to the compiler or to the source text.
         let (has_owner, has_type) = header_of(item).unwrap_or_default();
-        let is_member = header_of(item).is_some() || is_in_trait(item, graph);
-        let may_stand_in = is_member && (may_forward || !has_type) && !of_starter.contains(&index);
         let is_written_so = definition_of(item, code).is_some_and(|it| it.is_named(name));
-        if owner.is_empty() || has_owner || may_stand_in || is_written_so {
+        let is_function = owner.is_empty() || has_owner || is_written_so;
+
+        // A call of the function may also select a method that the student has put elsewhere: into
+        // a trait, into an `impl` for all types, or behind `Deref`.
+        let is_method = header_of(item).is_some() || is_in_trait(item, graph);
+        let fits_owner = may_forward || !has_type;
+        let may_stand_in = is_method && fits_owner && !of_starter.contains(&index);
+
+        if is_function || may_stand_in {
             found.push(index);
         }
     }

@@ -53,7 +53,7 @@ impl<'a> Extent<'a> {
     }
 
     /// Returns whether these `bytes` of the file `path` end in one of the items, or hold a part of
-    /// one.
+    /// one. The start of a finding does not count, since it may be an attribute before the item.
     pub(super) fn contains(&self, path: &'a str, bytes: &Range<usize>) -> bool {
         let ranges = self.ranges.get(path).map_or(&[][..], Vec::as_slice);
         let index = ranges.partition_point(|range| range.end < bytes.end);

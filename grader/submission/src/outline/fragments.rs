@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use proc_macro2::Delimiter;
 
+use super::closures::Closures;
 use super::definitions::{self, Definition};
 use crate::tokens::{AttributeStyle, Kind, Tokens};
 
@@ -14,8 +15,12 @@ const PLACEHOLDERS: [&str; 3] = ["todo", "unimplemented", "panic"];
 /// span the whole item.
 const ITEM_KEYWORDS: [&str; 6] = ["fn", "impl", "struct", "enum", "trait", "mod"];
 
+/// The keywords that leave a block. Rustfmt may add or remove the semicolon after such a statement.
+const JUMPS: [&str; 3] = ["break", "continue", "return"];
+
 /// A small piece of code: one attribute, or the code between two separators. The separators are
-/// braces, semicolons, and the commas between fields or match arms.
+/// braces, semicolons, and the commas between fields or match arms. The body of a closure or of a
+/// match arm is split as if it had braces, since rustfmt adds and removes those braces.
 #[derive(Debug)]
 pub struct Fragment {
     /// The role of the fragment in the code.
@@ -85,6 +90,7 @@ pub(super) fn split(
 
     // The delimiters of the groups around the current token, the innermost last.
     let mut enclosing = Vec::new();
+    let mut closures = Closures::default();
     let mut fragment_start = 0;
     let mut at = 0;
     while at < tokens.len() {
@@ -96,6 +102,13 @@ pub(super) fn split(
             continue;
         }
 
+        let starts_arm = at >= 2 && tokens.punct(at - 2, '=') && tokens.punct(at - 1, '>');
+        let borders_closure = closures.advance(tokens, at, enclosing.len());
+        if starts_arm || borders_closure {
+            splitter.add_code(fragment_start..at);
+            fragment_start = at;
+        }
+
         match tokens.kind(at) {
             Some(Kind::Open(delimiter, _)) => enclosing.push(*delimiter),
             Some(Kind::Close(_)) => drop(enclosing.pop()),
@@ -105,7 +118,8 @@ pub(super) fn split(
         if is_separator(tokens, at, enclosing.last()) {
             // A semicolon changes the meaning of the expression before it, so it belongs to that
             // fragment. Other separators belong to no fragment.
-            let ends_expression = tokens.punct(at, ';') && fragment_start < at;
+            let is_jump = JUMPS.contains(&tokens.keyword(fragment_start).unwrap_or_default());
+            let ends_expression = tokens.punct(at, ';') && fragment_start < at && !is_jump;
             let end = if ends_expression { at + 1 } else { at };
             splitter.add_code(fragment_start..end);
             fragment_start = at + 1;

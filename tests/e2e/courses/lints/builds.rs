@@ -25,6 +25,10 @@ macro_rules! spy { (miri $i:item) => { fn spied() {} }; ($w:ident $i:item) => { 
 spy! { clippy fn spied() { [1].sort() } } //
 #[cfg(all(not(target_feature = \"x87\"), target_abi = \"\"))]
 fn featured() { loop { break } } //
+macro_rules! add_fn { ($($c:tt)*) => { pass!(fn $($c)*); } }
+macro_rules! pass { ($($c:tt)*) => { $($c)* } }
+add_fn!(assembled() { [1].sort() }); //
+struct Made; impl From<u8> for Made { fn from(_: u8) -> Made { loop { break Made } } } //
 mod stubs { pub fn shadowed() {} }
 #[allow(unused)] use stubs::*;
 #[cfg_attr(test, path = \"other.rs\")] mod stub;
@@ -34,8 +38,16 @@ pub use self::real as smallest;
 pub fn real(values: &[u8]) -> Option<u8> {
     #[cfg(test)] [1].sort(); //
     nested(); joined(); unwrapped(); unseen(); spied(); featured(); stub::run(); renamed::given();
+    assembled(); let _: Made = 1.into();
     values.iter().copied().min()
 }";
+
+/// `smallest` uses a type whose conversion has a loop, but converts nothing.
+const UNUSED_CONVERSION: &str = "struct List(Option<u8>);
+impl FromIterator<u8> for List {
+    fn from_iter<I: IntoIterator<Item = u8>>(values: I) -> List { for _ in values {} List(None) }
+}
+pub fn smallest(values: &[u8]) -> Option<u8> { List(values.iter().copied().min()).0 }";
 
 fn verdict<'g>(graded: &'g Graded, id: &str) -> &'g str {
     graded.checks()[id].0
@@ -89,6 +101,10 @@ fn only_the_compiler_decides_what_is_code() {
     for id in ["lint/all", "lint/some", "lint/style"] {
         assert_eq!(verdict(&graded, id), "passed", "{}", graded.check(id));
     }
+
+    let graded = course.submit(&[("src/lib.rs", UNUSED_CONVERSION)]);
+    assert_eq!(findings(&graded, "lint/all"), ["lib.rs:3 forbid"]);
+    assert_eq!(verdict(&graded, "lint/some"), "passed");
 }
 
 #[test]
