@@ -133,7 +133,7 @@ impl Tolerance {
     }
 }
 
-/// Shows the bounds in a form that suits any language, such as `0.001` or `0.001 / 0.1 %`.
+/// Shows the bounds in a form that suits any language, such as `0.001` or `max(0.001, 0.1 %)`.
 impl fmt::Display for Tolerance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (absolute, relative) = self.bounds();
@@ -145,7 +145,7 @@ impl fmt::Display for Tolerance {
         } else if absolute == 0.0 {
             write!(f, "{percent} %")
         } else {
-            write!(f, "{absolute} / {percent} %")
+            write!(f, "max({absolute}, {percent} %)")
         }
     }
 }

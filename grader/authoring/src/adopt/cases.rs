@@ -158,7 +158,8 @@ impl TakenCases {
 }
 
 /// Returns the lines of the summary that name the graded cases whose expected results come from the
-/// solution. The usual exit status 0 is not worth a line.
+/// solution, and the cases that expect no particular standard output. The usual exit status 0 is
+/// not worth a line.
 pub(super) fn describe_answers(suite: &Suite) -> Vec<String> {
     let mut outputs = Vec::new();
     let mut empty_outputs = Vec::new();
@@ -188,6 +189,19 @@ pub(super) fn describe_answers(suite: &Suite) -> Vec<String> {
             let ids = list_some(ids);
             lines.push(format!("the solution's {result} is expected in {ids}"));
         }
+    }
+
+    let mut uncompared = Vec::new();
+    for (id, case) in &suite.cases {
+        if case.output().is_none() && !case.needs_output() && suite.test(id).is_some() {
+            uncompared.push(id);
+        }
+    }
+    if !uncompared.is_empty() {
+        let ids = list_some(uncompared);
+        lines.push(format!(
+            "any standard output is right in {ids}; add `NAME.stdout` to compare it"
+        ));
     }
     lines
 }

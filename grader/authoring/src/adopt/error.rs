@@ -413,7 +413,13 @@ pub enum HostError {
 fn describe_problems(Invalid(problems): &Invalid) -> String {
     let mut lines = Vec::new();
     for problem in problems {
-        lines.push(format!("{}; {}", problem.message, problem.remedy));
+        let mut line = format!("{}; {}", problem.message, problem.remedy);
+
+        // The cases are the instructor's own files, and keep their names in the course.
+        if let Some((_, case_file)) = problem.file.split_once("/cases/") {
+            line = format!("`{case_file}` among the cases: {line}");
+        }
+        lines.push(line);
     }
     lines.join("\n")
 }

@@ -11,6 +11,7 @@ use tempfile::TempDir;
 
 use super::error::{CrateError, ProblemError};
 use super::file_tree::{read_files, relative, walk};
+use super::names::list_some;
 use super::{AdoptError, Files};
 use moulinette_model::comparison::CaseSettings;
 
@@ -144,11 +145,8 @@ impl Problem {
 
         let mut statements = STATEMENTS.iter();
         let statement = statements.find_map(|path| fs::read(root.join(path)).ok());
-        if statement.is_none() {
-            let remark = "not supported: a statement that is not Markdown; copy the task into \
-                          statement.md";
-            remarks.push(remark.to_owned());
-        }
+        remarks.extend(describe_statement(statement.as_deref()));
+        remarks.extend(describe_attachments(root));
 
         Ok(Self {
             folder,
@@ -159,6 +157,37 @@ impl Problem {
             remarks,
         })
     }
+}
+
+/// Returns a line for the summary if students cannot read the `statement` as it is.
+fn describe_statement(statement: Option<&[u8]>) -> Option<String> {
+    let Some(bytes) = statement else {
+        let remark = "not supported: a statement that is not Markdown; copy the task into \
+                      statement.md";
+        return Some(remark.to_owned());
+    };
+
+    let text = String::from_utf8_lossy(bytes);
+    let is_incomplete = text.contains("{{") || text.contains("![");
+    let remark =
+        "not supported: images and `{{NAME}}` in a statement; replace them in statement.md";
+    is_incomplete.then(|| remark.to_owned())
+}
+
+/// Returns a line for the summary if the package at `root` has attachments for the contestants.
+fn describe_attachments(root: &Path) -> Option<String> {
+    let folder = root.join("attachments");
+    let entries = walk(&folder, |_| true).flatten();
+    let files = entries.filter(|entry| entry.file_type().is_file());
+    let paths = Vec::from_iter(files.map(|file| relative(file.path(), root)));
+    if paths.is_empty() {
+        return None;
+    }
+
+    let paths = list_some(paths);
+    Some(format!(
+        "not copied: {paths}; add to the starter what students need"
+    ))
 }
 
 /// Reads the first accepted solution in Rust of the package at `root`. Returns the solution's path

@@ -103,6 +103,8 @@ fn choose_comparison(
     label: &str,
 ) -> Result<(), Diagnostic> {
     let mode = own.compare.or(defaults.compare).unwrap_or_default();
+
+    // The case's tolerance must also suit a mode that comes from the exercise.
     let with_mode = CaseSettings {
         compare: Some(mode),
         ..own.clone()
@@ -119,7 +121,7 @@ fn choose_comparison(
     };
 
     // A case that asks for a comparison does not want the exercise's function in its place.
-    let default_accept = defaults.accept.clone().filter(|_| own.compare.is_none());
+    let default_accept = defaults.accept.clone().filter(|_| own.is_empty());
     case.accept = own.accept.or(default_accept);
     Ok(())
 }

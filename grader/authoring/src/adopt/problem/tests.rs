@@ -90,6 +90,19 @@ fn unsupported_feature_is_named() {
 }
 
 #[test]
+fn parts_that_students_will_lack_are_named() {
+    let files = [
+        ("statement/problem.en.md", "n <= {{max_n}}"),
+        ("attachments/words.txt", "a"),
+    ];
+
+    let remarks = convert(&files).unwrap().remarks.concat();
+
+    assert!(remarks.contains("`{{NAME}}`"), "{remarks}");
+    assert!(remarks.contains("`attachments/words.txt`"), "{remarks}");
+}
+
+#[test]
 fn unusable_setting_is_refused_with_its_file() {
     let table = [
         ("problem.yaml", "validator_flags: {case_sensitive: true}"),

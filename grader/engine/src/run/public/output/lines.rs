@@ -32,9 +32,13 @@ fn find_columns(outputs: &Outputs<'_>, expected: &[u8], actual: &[u8]) -> Option
         let expected_piece = first_piece(outputs, &expected[expected_column..]);
         let actual_piece = first_piece(outputs, &actual[actual_column..]);
 
-        let is_right = match outputs.comparison.tolerance {
-            Some(_) => outputs.is_same_token(expected_piece, actual_piece),
-            None => outputs.is_same_text(expected_piece, actual_piece),
+        // The `05` of `12:05` is a matter of format, and not of value.
+        let is_format =
+            outputs.comparison.mode == Mode::Exact && numbers::is_padded(expected_piece);
+        let is_right = if is_format {
+            outputs.is_same_text(expected_piece, actual_piece)
+        } else {
+            outputs.is_same_token(expected_piece, actual_piece)
         };
         if !is_right {
             let same = outputs.count_same_bytes(expected_piece, actual_piece);
@@ -48,6 +52,7 @@ fn find_columns(outputs: &Outputs<'_>, expected: &[u8], actual: &[u8]) -> Option
 }
 
 /// Returns the start of `text` that is compared as a whole, which is empty only if `text` is empty.
+/// Without a tolerance, that is all of `text`. Otherwise it is a number, a word or a single byte.
 fn first_piece<'t>(outputs: &Outputs<'_>, text: &'t [u8]) -> &'t [u8] {
     if outputs.comparison.tolerance.is_none() || text.is_empty() {
         return text;
@@ -56,7 +61,7 @@ fn first_piece<'t>(outputs: &Outputs<'_>, text: &'t [u8]) -> &'t [u8] {
     // Problem packages use `bytes`, and there only a whole token is a number.
     let length = match outputs.comparison.mode {
         Mode::Bytes => text.iter().take_while(|byte| !is_space(**byte)).count(),
-        _ => numbers::measure_start(text),
+        _ => numbers::measure_name(text).unwrap_or_else(|| numbers::measure_start(text)),
     };
     &text[..length.max(1)]
 }

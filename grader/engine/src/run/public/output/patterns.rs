@@ -41,15 +41,17 @@ pub(super) fn find_difference(outputs: &Outputs<'_>) -> Option<Difference> {
     for (index, block) in blocks.iter().enumerate() {
         // The first block starts the output, and the last block ends it. Any other block takes its
         // earliest place, which leaves the most lines for the later blocks.
-        let latest_start = lines.len().saturating_sub(block.len()).max(next_row);
+        let last_lines_start = lines.len().saturating_sub(block.len()).max(next_row);
+        let is_last = index + 1 == blocks.len();
         let starts = if index == 0 {
             0..=0
-        } else if index + 1 == blocks.len() {
-            latest_start..=latest_start
+        } else if is_last {
+            // The block may go on into empty lines, which were dropped from the end of the output.
+            last_lines_start..=lines.len().max(next_row)
         } else {
             next_row..=lines.len().max(next_row)
         };
-        let is_searched = starts.start() != starts.end();
+        let is_searched = !is_last && starts.start() != starts.end();
 
         let best = find_best_attempt(outputs, block, &lines, starts);
         if best.matched < block.len() {
@@ -137,6 +139,7 @@ fn matches_text(pattern: &str, line: &str) -> bool {
 }
 
 /// Returns whether the literal parts of `pattern` occur in `line` in order and without overlapping.
+/// Snapbox does not check for overlaps.
 fn has_room_for_each_part(pattern: &str, line: &str) -> bool {
     let mut rest = line;
     for part in pattern.split(ANY_TEXT) {

@@ -82,6 +82,21 @@ fn exact_comparison_finds_numbers_inside_text() {
     );
 }
 
+#[test]
+fn exact_comparison_keeps_digits_in_names() {
+    let comparison = within(Mode::Exact, 0.01, 0.01);
+    for (expected, right, wrong) in [
+        ("v1.10.0 1.0", "v1.10.0 1", "v1.1.0 1.0"),
+        ("1.10.0 1.0", "1.10.0 1", "1.1.0 1.0"),
+        ("12:05 1.0", "12:05 1", "12:5 1.0"),
+        ("node100=1.0", "node100=1", "node101=1.0"),
+        ("0e12ab 1e-3s", "0e12ab 0.001s", "0e34ab 1e-3s"),
+        ("2ms.", "2.001ms.", "3ms."),
+    ] {
+        assert_verdicts(comparison, expected, &[right], &[wrong]);
+    }
+}
+
 /// Each verdict is that of the default validator of problemtools 1.20260907 with the same flags.
 #[test]
 fn tokens_get_the_verdicts_of_the_problem_package_format() {
@@ -124,14 +139,21 @@ fn tokens_get_the_verdicts_of_the_problem_package_format() {
 
 #[test]
 fn unordered_lines_keep_their_number() {
-    let wrong = ["a\nb", "a\nb\nb", "a\na\nb\nc", "a a\nb", "a\n\na\nb"];
+    let wrong = ["a\nb", "a\nb\nb", "a\na\nb\nc", "a a\nb"];
     assert_verdicts(plain(Mode::Unordered), "a\na\nb\n", &["b \na\na"], &wrong);
+    assert_verdicts(
+        plain(Mode::Unordered),
+        "a\n\nb\n",
+        &["b\na\n\n"],
+        &["a\n\n"],
+    );
     assert_verdicts(caseless(plain(Mode::Unordered)), "a\nB", &["b\nA"], &[]);
 }
 
 #[test]
 fn patterns_accept_all_that_they_describe_and_nothing_else() {
-    let table: [(&str, &[&str], &[&str]); 8] = [
+    let table: [(&str, &[&str], &[&str]); 9] = [
+        ("...\nSum\n[..]", &["x\nSum\n\n", "Sum\n7"], &["Sum\n7\n8"]),
         (
             "[..]Sum: 7",
             &["a? b? Sum: 7", "Sum: 7"],
@@ -177,6 +199,10 @@ fn reason_names_the_first_difference_in_the_terms_of_its_mode() {
     assert_eq!(
         explain(within(Mode::Tokens, 0.0, 0.01), "a 2", "a\n3"),
         "line 2 of the output has \"2\", with a tolerance of 1 % | line 2 of the output has \"3\""
+    );
+    assert_eq!(
+        explain(plain(Mode::Tokens), "1 2 3", "1 2"),
+        "line 1 of the output has \"3\" | the output ends here"
     );
     assert_eq!(
         explain(plain(Mode::Unordered), "a\nb", "c\na"),

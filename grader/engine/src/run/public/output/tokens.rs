@@ -35,14 +35,14 @@ pub(super) fn find_difference(outputs: &Outputs<'_>) -> Option<Difference> {
     };
 
     // The expected token is described in the line in which the student should look for it.
-    let actual_place = locate(&actual_lines, actual, same_bytes);
+    let actual_place = locate(&actual_lines, actual, expected, same_bytes);
     let mut wanted = describe(outputs, expected, actual_place.row, same_bytes);
     if expected.is_some_and(|token| numbers::parse(token.text).is_some()) {
         wanted = Difference::add_tolerance(outputs, wanted);
     }
     let found = describe(outputs, actual, actual_place.row, same_bytes);
 
-    let expected_place = locate(&expected_lines, expected, same_bytes);
+    let expected_place = locate(&expected_lines, expected, actual, same_bytes);
     let difference = Difference::of_lines(outputs, expected_place, actual_place);
     Some(difference.with_reason(wanted, found))
 }
@@ -59,11 +59,22 @@ fn split_tokens<'a>(lines: &'a [&'a [u8]]) -> impl Iterator<Item = Token<'a>> {
     })
 }
 
-/// Returns the place of the byte at `offset` in `token`, or the end of the output without a token.
-fn locate<'a>(lines: &'a [&'a [u8]], token: Option<Token<'_>>, offset: usize) -> Place<'a> {
-    match token {
-        Some(token) => Place::new(lines, token.row, token.column + offset),
-        None => Place::new(lines, lines.len(), 0),
+/// Returns the place of the byte at `offset` in `token`. Without a token, returns the place at which
+/// the `other` output's token would continue these `lines`.
+fn locate<'a>(
+    lines: &'a [&'a [u8]],
+    token: Option<Token<'_>>,
+    other: Option<Token<'_>>,
+    offset: usize,
+) -> Place<'a> {
+    if let Some(token) = token {
+        return Place::new(lines, token.row, token.column + offset);
+    }
+
+    let continues_line = other.is_some_and(|other| other.column > 0);
+    match lines.last() {
+        Some(last) if continues_line => Place::new(lines, lines.len() - 1, last.len()),
+        _ => Place::new(lines, lines.len(), 0),
     }
 }
 

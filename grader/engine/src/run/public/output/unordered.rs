@@ -28,7 +28,11 @@ pub(super) fn find_difference(outputs: &Outputs<'_>) -> Option<Difference> {
         )
     };
 
-    let expected = Place::new(&expected_lines, missing_row.unwrap_or(usize::MAX), 0);
+    let expected = Place::new(
+        &expected_lines,
+        missing_row.unwrap_or(expected_lines.len()),
+        0,
+    );
     let actual = Place::new(&actual_lines, surplus_row.unwrap_or(actual_lines.len()), 0);
     let (wanted, found) = match (missing_row, surplus_row) {
         (None, None) => return None,
@@ -61,6 +65,11 @@ fn find_unpaired(outputs: &Outputs<'_>, lines: &[&[u8]], others: &[&[u8]]) -> Op
     }
 
     for (row, line) in lines.iter().enumerate() {
+        // An empty line cannot be seen if it happens to come last, so it never counts.
+        if line.is_empty() {
+            continue;
+        }
+
         match free_partners.get_mut(&key(line)) {
             Some(count @ 1..) => *count -= 1,
             _ => return Some(row),
