@@ -15,13 +15,13 @@ use moulinette_score::{self as score, gates};
 fn card(rules: &CourseRules, hidden: Verdict, now: &str) -> Scorecard {
     let mut subject = subject(
         "ex00",
-        vec![criterion("all", 100.0, &["spec/a", "hidden/secret"])],
+        vec![criterion("all", 100.0, &["spec/a", "hidden/sorts"])],
     );
     subject.rubric = subject.rubric.with_critical(Critical {
-        checks: [check_id("hidden/secret")].into(),
+        checks: [check_id("hidden/sorts")].into(),
         cap: points(49.98),
     });
-    let results = [subject.graded(Verdict::Passed, &[("hidden/secret", hidden)], Vec::new())];
+    let results = [subject.graded(Verdict::Passed, &[("hidden/sorts", hidden)], Vec::new())];
     Scorecard {
         before_due: score::before_due(&results, rules, &session(), |id| {
             rules.withheld_until(id, now.parse().unwrap())
@@ -101,7 +101,7 @@ fn withheld_results_change_no_report_until_the_grace_period_ends() {
 
             assert_eq!(passed == failed && failed == open, is_withheld, "{failed}");
             assert_eq!(failed.contains("withheld"), is_withheld, "{failed}");
-            assert_eq!(failed.contains("secret"), !is_withheld, "{failed}");
+            assert_eq!(failed.contains("sorts"), !is_withheld, "{failed}");
         }
     }
 
