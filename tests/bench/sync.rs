@@ -1,4 +1,7 @@
 //! Measures what one new upload costs `sync` in a large class, relative to grading it alone.
+//!
+//! Now and then an upload also rewrites the class page, or adds a whole copy of the state to the
+//! history. So the figures are means over enough uploads to include both.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
@@ -9,7 +12,6 @@ use clap::Args;
 use walkdir::WalkDir;
 
 use crate::program::Measured;
-use crate::table::median;
 use crate::{Result, clock};
 use moulinette_moodle::testing::{Site, StandIn, TOKEN};
 
@@ -30,7 +32,7 @@ pub struct Sync {
     #[arg(long, default_value_t = 1000)]
     students: u64,
     /// Number of new uploads, which are measured one at a time
-    #[arg(long, default_value_t = 7)]
+    #[arg(long, default_value_t = 101)]
     runs: u64,
     #[command(flatten)]
     measured: Measured,
@@ -66,31 +68,27 @@ impl Sync {
 
         // No work may be in the result cache, not even from an earlier benchmark.
         let start = SystemTime::UNIX_EPOCH.elapsed()?.as_secs();
-        let mut alone = Vec::new();
-        let mut synced = Vec::new();
-        let mut growth = 0;
+        let class = home.path().join("class");
+        let first_size = overhead(&class);
+        let mut alone = 0.0;
+        let mut synced = 0.0;
         for number in 0..self.runs {
             let version = format!("{start} {number}");
-            write(
-                home.path(),
-                "work/alpha",
-                &source(&format!("{version} alone")),
-            )?;
-            alone.push(run("grade work --course course --quiet")?);
+            let work = source(&format!("{version} alone"));
+            write(home.path(), "work/alpha", &work)?;
+            alone += run("grade work --course course --quiet")?;
 
-            let size = overhead(&home.path().join("class"));
-            upload(&mut moodle.site(), 11 + number, &source(&version));
-            synced.push(run("sync class --sandbox auto")?);
-            growth = overhead(&home.path().join("class"))
-                .saturating_sub(size)
-                .max(growth);
+            let user = 11 + number % self.students;
+            upload(&mut moodle.site(), user, &source(&version));
+            synced += run("sync class --sandbox auto")?;
         }
 
-        let alone = median(alone);
-        let synced = median(synced);
+        let alone = alone / self.runs as f64;
+        let synced = synced / self.runs as f64;
         let ratio = synced / alone;
-        println!("grade: {alone:.2} s of CPU; sync: {synced:.2} s, or {ratio:.2} times as much");
-        println!("growth beyond the upload and its results: at most {growth} bytes");
+        let growth = overhead(&class).saturating_sub(first_size) / self.runs;
+        println!("grade: {alone:.3} s of CPU; sync: {synced:.3} s, or {ratio:.2} times as much");
+        println!("growth beyond the upload and its results: {growth} bytes");
         if ratio > MAX_RATIO || growth > MAX_GROWTH {
             return Err(format!("the limits are {MAX_RATIO} times and {MAX_GROWTH} bytes").into());
         }

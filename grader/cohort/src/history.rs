@@ -21,8 +21,12 @@ use delta::Delta;
 /// The size in bytes up to which a state is always stored as a copy.
 const SMALL_STATE: usize = 64_000;
 
-/// The most deltas that follow one copy. A damaged file makes the deltas after it unreadable.
-const MAX_DELTAS: usize = 100;
+/// The number of deltas after which a copy follows, unless the state is very large. A damaged file
+/// makes the deltas after it unreadable.
+const DELTAS_PER_COPY: usize = 100;
+
+/// The most bytes that copies add to the history, on average for each state.
+const COPIED_BYTES_PER_STATE: usize = 40_000;
 
 /// The description of a state, which is quicker to read than the state.
 #[derive(Debug, Deserialize)]
@@ -80,7 +84,8 @@ fn encode_delta(dir: &Path, state: &ClassState, bytes: &[u8]) -> Option<Vec<u8>>
     }
 
     let (previous, delta_count) = read_bytes(dir, state.revision.number - 1).ok()?;
-    if delta_count >= MAX_DELTAS {
+    let max_deltas = DELTAS_PER_COPY.max(bytes.len() / COPIED_BYTES_PER_STATE);
+    if delta_count >= max_deltas {
         return None;
     }
 
@@ -104,18 +109,13 @@ fn read_bytes(dir: &Path, number: u32) -> Result<(Vec<u8>, usize), CohortError> 
         bytes = read_file(dir, position).map_err(|_| damaged(number))?;
     }
 
-    let mut spare = Vec::new();
-    for delta in deltas.iter().rev() {
-        delta
-            .apply(&bytes, &mut spare)
-            .ok_or_else(|| damaged(number))?;
-        std::mem::swap(&mut bytes, &mut spare);
+    if deltas.is_empty() {
+        return Ok((bytes, 0));
     }
 
-    if deltas.first().is_some_and(|last| !last.leads_to(&bytes)) {
-        return Err(damaged(number).into());
-    }
-    Ok((bytes, deltas.len()))
+    deltas.reverse();
+    let text = delta::apply_all(&bytes, &deltas).ok_or_else(|| damaged(number))?;
+    Ok((text, deltas.len()))
 }
 
 fn read_file(dir: &Path, number: u32) -> Result<Vec<u8>, CohortError> {

@@ -29,7 +29,8 @@ pub(super) struct Delta {
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(untagged)]
 enum Part {
-    /// The start and the end of a range of bytes in the previous state.
+    /// The start and the end of a range of bytes in the previous state. The ranges of a delta are
+    /// in ascending order.
     Shared(usize, usize),
     New(String),
 }
@@ -72,9 +73,8 @@ impl Delta {
         };
 
         // The delta will be the only record of the state.
-        let mut result = Vec::new();
-        delta.apply(old, &mut result)?;
-        (result == new).then_some(delta)
+        apply_all(old, std::slice::from_ref(&delta))?;
+        Some(delta)
     }
 
     /// Returns the contents of the delta's file.
@@ -92,22 +92,70 @@ impl Delta {
         serde_json::from_slice(bytes).ok()
     }
 
-    /// Replaces `new` with the text of the state. Returns `None` if `old`, the text of the previous
-    /// state, is too short.
-    pub(super) fn apply(&self, old: &[u8], new: &mut Vec<u8>) -> Option<()> {
-        new.clear();
+    /// Returns the text of the state, given the text of the previous state. Both are lists of
+    /// slices. Returns `None` if `old` is too short.
+    fn apply<'a>(&'a self, old: &[&'a [u8]]) -> Option<Vec<&'a [u8]>> {
+        let mut reader = Reader::new(old);
+        let mut new = Vec::new();
         for part in &self.parts {
             match part {
-                Part::Shared(start, end) => new.extend_from_slice(old.get(*start..*end)?),
-                Part::New(text) => new.extend_from_slice(text.as_bytes()),
+                Part::Shared(start, end) => {
+                    reader.read_until(*start)?;
+                    new.extend(reader.read_until(*end)?);
+                }
+                Part::New(text) => new.push(text.as_bytes()),
             }
         }
-        Some(())
+        Some(new)
+    }
+}
+
+/// Applies `deltas` in order to the text `copy`. Returns `None` unless the result is the text that
+/// the last delta describes.
+pub(super) fn apply_all(copy: &[u8], deltas: &[Delta]) -> Option<Vec<u8>> {
+    // A state has megabytes, so only the last state is put together from its slices.
+    let mut slices = vec![copy];
+    for delta in deltas {
+        slices = delta.apply(&slices)?;
     }
 
-    /// Returns whether `text` is the text of the state that this delta describes.
-    pub(super) fn leads_to(&self, text: &[u8]) -> bool {
-        storage::digest(text) == self.digest
+    let text = slices.concat();
+    (storage::digest(&text) == deltas.last()?.digest).then_some(text)
+}
+
+/// Reads a text that is given as a list of slices, from its start to its end.
+struct Reader<'l, 'a> {
+    /// The unread part of the current slice.
+    current: &'a [u8],
+    later: std::slice::Iter<'l, &'a [u8]>,
+    /// The number of bytes read.
+    offset: usize,
+}
+
+impl<'l, 'a> Reader<'l, 'a> {
+    fn new(slices: &'l [&'a [u8]]) -> Self {
+        Self {
+            current: &[],
+            later: slices.iter(),
+            offset: 0,
+        }
+    }
+
+    /// Returns the unread bytes before the offset `end`, or `None` if the text is shorter.
+    fn read_until(&mut self, end: usize) -> Option<Vec<&'a [u8]>> {
+        let mut read = Vec::new();
+        while self.offset < end {
+            if self.current.is_empty() {
+                self.current = self.later.next()?;
+            }
+
+            let length = self.current.len().min(end - self.offset);
+            let (taken, rest) = self.current.split_at(length);
+            read.push(taken);
+            self.current = rest;
+            self.offset += length;
+        }
+        Some(read)
     }
 }
 
