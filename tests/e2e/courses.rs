@@ -23,6 +23,7 @@ mod drafts;
 mod handouts;
 mod integration;
 mod interface;
+mod interim;
 mod layouts;
 mod lazy;
 mod leaks;

@@ -24,14 +24,17 @@ pub(super) fn find(files: &Tree) -> BTreeSet<String> {
     let mut crates = BTreeSet::new();
     while let Some(folder) = pending.pop() {
         for path in dependency_folders(files, &folder) {
-            // The grader's crates are not part of the course.
-            let is_grader = path == "grader" || path.starts_with("grader/");
-            if !is_grader && crates.insert(path.clone()) {
+            if !is_grader_crate(&path) && crates.insert(path.clone()) {
                 pending.push(path);
             }
         }
     }
     crates
+}
+
+/// Returns whether `folder` holds one of the grader's crates, which are not part of the course.
+pub(super) fn is_grader_crate(folder: &str) -> bool {
+    folder == "grader" || folder.starts_with("grader/")
 }
 
 /// Returns whether `folder` is `reference/ID` or `templates/ID`.

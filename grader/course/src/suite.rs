@@ -23,6 +23,7 @@ use moulinette_model::ids::{CheckId, ExerciseId};
 mod cases;
 mod checks;
 mod cut;
+mod dependencies;
 mod files;
 mod outline;
 mod places;
@@ -48,6 +49,9 @@ pub struct Suite {
     /// The names of the crates that the reference depends on, but the starter does not. Students
     /// must add these crates to their manifest themselves.
     pub must_declare: Vec<String>,
+    /// Whether tests can use proptest, whose inputs follow from the seed of the grading.
+    #[serde(skip)]
+    pub has_proptest: bool,
     /// The library if there is one, then the programs, then the integration tests.
     pub targets: Vec<Target>,
     /// The integration tests and their data files, by path in the crate. These files are no part of

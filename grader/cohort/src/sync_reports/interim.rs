@@ -3,23 +3,29 @@
 
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_engine::grade::Grading;
+use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::locale::msg;
+use moulinette_model::reason::Reason;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::verdict::Verdict;
 
-/// Returns `catalog` without its secret checks. An exercise whose other checks carry no points
-/// keeps its rubric, but has no checks.
+/// Returns `catalog` without its secret checks, and without the lints of exercises that have such
+/// checks. An exercise whose other checks carry no points keeps its rubric, but has no checks.
 pub(super) fn without_secret_checks(catalog: &Catalog) -> Catalog {
     let mut public = catalog.clone();
     for package in public.packages.values_mut() {
-        let secret = package.checks.extract_if(.., |check| check.is_secret);
-        let secret_ids: Vec<CheckId> = secret.map(|check| check.id).collect();
-        if secret_ids.is_empty() {
+        if !has_secret_checks(package) {
             continue;
         }
 
-        match package.rubric.without(&secret_ids) {
+        // Lints earn points only after progress over the starter, which a secret test may show.
+        let is_private =
+            |check: &mut CheckInfo| check.is_secret || check.id.kind() == CheckKind::Lint;
+        let private = package.checks.extract_if(.., is_private);
+        let private_ids: Vec<CheckId> = private.map(|check| check.id).collect();
+
+        match package.rubric.without(&private_ids) {
             Some(rubric) => package.rubric = rubric,
             None => package.checks.clear(),
         }
@@ -27,10 +33,13 @@ pub(super) fn without_secret_checks(catalog: &Catalog) -> Catalog {
     public
 }
 
+fn has_secret_checks(package: &Package) -> bool {
+    package.checks.iter().any(|check| check.is_secret)
+}
+
 /// Reduces `grading` to what students may see while they can still upload. `public` is `catalog`
 /// without its secret checks.
 pub(super) fn remove_private_results(grading: &mut Grading, catalog: &Catalog, public: &Catalog) {
-    let mut hides_inputs = false;
     for (id, run) in &mut grading.exercises {
         run.wall_ms = 0.0;
         let Some(package) = public.packages.get(id) else {
@@ -40,9 +49,8 @@ pub(super) fn remove_private_results(grading: &mut Grading, catalog: &Catalog, p
             continue;
         };
 
-        let has_only_secret_points =
-            package.checks.is_empty() && !catalog.packages[id].checks.is_empty();
-        if has_only_secret_points {
+        let has_secrets = has_secret_checks(&catalog.packages[id]);
+        if has_secrets && package.checks.is_empty() {
             let reason = msg!("reason-withheld");
             run.results = RunResults::Unfinished { reason };
             continue;
@@ -54,8 +62,14 @@ pub(super) fn remove_private_results(grading: &mut Grading, catalog: &Catalog, p
             // A budget that a secret check blocks would reveal the result of that check.
             record.retain_blockers(is_shown);
 
+            // A test becomes a stand-in only if all tests pass, the secret tests too.
+            if has_secrets && record.is_stand_in {
+                record.is_stand_in = false;
+                record.verdict = Verdict::Passed;
+                *record = keep_verdict(record);
+            }
+
             if may_quote_private_input(record, package) {
-                hides_inputs |= record.verdict != Verdict::Passed;
                 *record = keep_verdict(record);
             }
 
@@ -70,9 +84,6 @@ pub(super) fn remove_private_results(grading: &mut Grading, catalog: &Catalog, p
     session.wall_ms = 0.0;
     session.stages_ms.clear();
     session.notes.push(msg!("note-interim"));
-    if hides_inputs {
-        session.notes.push(msg!("note-private-inputs"));
-    }
 }
 
 /// Returns whether the details of `record` may hold an input that was drawn from the class's seed.
@@ -87,24 +98,26 @@ fn may_quote_private_input(record: &CheckRecord, package: &Package) -> bool {
         CheckKind::Budget => record.measurement.is_none() && record.blocked.is_none(),
         CheckKind::Lint => false,
         // proptest is the only crate that gets a seed, which follows from the class's seed.
-        _ => package
-            .exercise
-            .crates
-            .iter()
-            .any(|name| name == "proptest"),
+        _ => package.suite.has_proptest,
     }
 }
 
-/// Returns a record that has nothing but the verdict of `record`. All fields are listed, so that a
-/// new field needs a decision here.
+/// Returns a record that has nothing but the verdict of `record`, and says how to see more. All
+/// fields are listed, so that a new field needs a decision here.
 fn keep_verdict(record: &CheckRecord) -> CheckRecord {
+    let advice = Reason {
+        actual: Some(msg!("actual-private-input")),
+        ..Reason::default()
+    };
+    let has_failed = record.verdict != Verdict::Passed;
+
     CheckRecord {
         id: record.id.clone(),
         verdict: record.verdict,
         is_stand_in: record.is_stand_in,
         resource: record.resource,
         detail: String::new(),
-        reason: None,
+        reason: has_failed.then(|| Box::new(advice)),
         printed: String::new(),
         transcript: None,
         counterexample: None,

@@ -101,12 +101,23 @@ fn read_package(
 
     Ok(Suite {
         must_declare: crates_to_declare(course, exercise, &manifest),
+        has_proptest: has_proptest(course, exercise),
         package: package.name.clone(),
         crate_name,
         features: features.into_iter().map(str::to_owned).collect(),
         targets,
         ..Suite::default()
     })
+}
+
+/// Returns whether proptest is among the crates that the tests of `exercise` are built with.
+fn has_proptest(course: &Course, exercise: &Exercise) -> bool {
+    let package = "proptest";
+    let id = &exercise.id;
+    let folders = vec![format!("reference/{id}"), format!("templates/{id}")];
+
+    let is_allowed = exercise.crates.iter().any(|name| name == package);
+    is_allowed || super::dependencies::depends_on(course, folders, package)
 }
 
 /// Parses the Cargo.toml among `files`, and adds the values that it inherits from the course and
