@@ -64,8 +64,11 @@ pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
         require_synced(class, common)?;
     }
 
-    let remembered = moulinette_moodle::remembered_address(&args.dir)?;
-    let Some(address) = args.moodle.clone().or(remembered) else {
+    let assignment = match &args.moodle {
+        Some(address) => Some((address.clone(), Token::find(address)?)),
+        None => moulinette_moodle::recall_assignment(&args.dir)?,
+    };
+    let Some((address, token)) = assignment else {
         return Err(CliError::usage(
             "give the address of the assignment's page in Moodle with `--moodle`",
         ));
@@ -80,7 +83,6 @@ pub(super) fn run(args: &SyncArgs, common: &Common) -> Result<Exit, CliError> {
         };
     };
 
-    let token = Token::find(&address)?;
     let moodle = match args.every {
         Some(interval) if existing.is_some() => {
             Connection::open_when_available(address, token, interval, &log, signals::sleep)?

@@ -212,10 +212,26 @@ pub(super) fn select(
     Ok((applied, attention))
 }
 
-/// Returns whether one of `decisions` sets the mark of `student`, or of one of their exercises.
-pub(super) fn sets_mark(student: &Student, decisions: &Decisions) -> bool {
-    let mut adjustments = adjustments_of(student, decisions).iter();
-    adjustments.any(|adjustment| matches!(adjustment.change, Change::Set(_)))
+/// Returns whether an adjustment sets the student's whole mark, and applies to their attempt with
+/// this `number`. An adjustment that cannot be compared with that attempt does not count.
+pub(super) fn sets_mark(
+    class: &Class,
+    decisions: &Decisions,
+    student: &Student,
+    number: Option<usize>,
+) -> bool {
+    let sets_whole_mark = |adjustment: &Adjustment| {
+        matches!(adjustment.change, Change::Set(_)) && adjustment.exercise.is_none()
+    };
+    if !adjustments_of(student, decisions)
+        .iter()
+        .any(sets_whole_mark)
+    {
+        return false;
+    }
+
+    let selected = select(class, decisions, student, number);
+    selected.is_ok_and(|(applied, _)| applied.iter().any(sets_whole_mark))
 }
 
 fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) -> &'a [Adjustment] {

@@ -62,7 +62,7 @@ pub struct Row<'a> {
     pub(crate) exercises: BTreeMap<ExerciseId, Points>,
     /// The number of the attempt that counts, from 1.
     pub(crate) attempt: Option<usize>,
-    /// Whether an adjustment sets the student's mark, or the mark of one of their exercises.
+    /// Whether an adjustment that applies sets the student's whole mark.
     pub(crate) is_set_by_hand: bool,
     /// The things about this student that need attention, most urgent first.
     pub(crate) attention: Vec<Attention>,

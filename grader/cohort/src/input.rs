@@ -161,8 +161,8 @@ impl Input {
     ///
     /// # Errors
     ///
-    /// Fails only if the disk is full. Any other error is returned with the attempt that it
-    /// concerns.
+    /// Fails if the disk is full, or on any fault of the host with an upload from `sync`. Any other
+    /// error is returned with the attempt that it concerns.
     pub(super) fn load(
         &self,
         found: &Found,
@@ -179,6 +179,8 @@ impl Input {
                 // A full disk stops the run, so that it does not hide the marks of uploads graded
                 // earlier.
                 Err(UploadError::Io(error)) if is_disk_full(&error) => return Err(error),
+                // `sync` fetches an upload again only if nothing was stored for it.
+                Err(UploadError::Io(error)) if found.stamp.is_some() => return Err(error),
                 Err(error) => loaded.push((snapshot, Err(error))),
             }
         }

@@ -80,10 +80,22 @@ pub(super) struct Line {
     /// Moodle's ID of the user, in a synced class.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) moodle_user: Option<u64>,
+    /// The change of group that puts the student's work in doubt, in a synced class.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) group_change: Option<GroupChange>,
     /// The student as the instructor wrote them, if a worksheet has since filled in parts of
     /// `student`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) written: Option<Box<Student>>,
+}
+
+/// A student's move out of a group, after that group or the new group had uploaded work.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct GroupChange {
+    /// The group that the student left, as in [`Line::upload`].
+    pub(crate) from: String,
+    /// The number of the class's uploads when the student's last move was seen.
+    pub(crate) upload_count: usize,
 }
 
 impl Roster {

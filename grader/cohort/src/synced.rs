@@ -112,6 +112,7 @@ impl Participant {
             upload: self.owner.clone(),
             moodle: Some(status),
             moodle_user: Some(self.user),
+            group_change: None,
             written: None,
         }
     }

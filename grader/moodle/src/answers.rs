@@ -44,6 +44,7 @@ pub(crate) struct Settings {
     /// The number of attempts, or -1 for any number.
     pub(crate) maxattempts: i64,
     pub(crate) markingworkflow: u8,
+    pub(crate) markingallocation: u8,
     pub(crate) configs: Vec<PluginSetting>,
 }
 
@@ -70,7 +71,7 @@ pub(crate) struct Submission {
     pub(crate) plugins: Vec<Plugin>,
 }
 
-/// What one type of submission or of feedback holds.
+/// The contents of one type of submission or of feedback.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 pub(crate) struct Plugin {
     #[serde(rename = "type")]
@@ -110,7 +111,7 @@ pub(crate) struct Person {
     pub(crate) fullname: String,
     #[serde(default)]
     pub(crate) email: String,
-    /// The participant number under blind marking.
+    /// The participant number under blind marking, or -1 if the student has none yet.
     #[serde(default)]
     pub(crate) recordid: i64,
     /// The group in which the student hands in, or 0 for none.
@@ -118,6 +119,13 @@ pub(crate) struct Person {
     pub(crate) groupid: u64,
     #[serde(default)]
     pub(crate) groupname: String,
+}
+
+/// The dates of one student, from `mod_assign_get_participant`.
+#[derive(Debug, Deserialize)]
+pub(crate) struct Dates {
+    pub(crate) duedate: i64,
+    pub(crate) cutoffdate: i64,
 }
 
 /// An element of the answer to `mod_assign_get_user_flags`.
@@ -136,8 +144,9 @@ pub(crate) struct Grade {
     pub(crate) userid: u64,
     pub(crate) attemptnumber: u32,
     pub(crate) timemodified: i64,
-    /// The account that saved the grade last, or -1.
-    pub(crate) grader: i64,
+    /// The account that saved the grade last. Moodle gives -1 if there is none or it is hidden, but
+    /// `null` in that case for an earlier attempt.
+    grader: Option<i64>,
     grade: Option<String>,
 }
 
@@ -169,8 +178,10 @@ pub(crate) struct Status {
 pub(crate) struct LastAttempt {
     pub(crate) submission: Option<Submission>,
     pub(crate) teamsubmission: Option<Submission>,
-    /// Whether the student can upload now.
+    /// Whether the student could upload now, if the student had no override.
     pub(crate) caneditowner: bool,
+    /// Whether a teacher prevents changes to the submission.
+    pub(crate) locked: bool,
     pub(crate) extensionduedate: Option<i64>,
     /// Under a marking workflow, the state in that workflow.
     pub(crate) gradingstatus: String,
@@ -237,6 +248,16 @@ impl Submission {
 }
 
 impl Grade {
+    /// Returns when and by whom the grade was last saved.
+    pub(crate) fn last_save(&self) -> (i64, i64) {
+        (self.timemodified, self.grader.unwrap_or(-1))
+    }
+
+    /// Returns the account that saved the grade last, if that is known.
+    pub(crate) fn grader(&self) -> Option<u64> {
+        u64::try_from(self.grader?).ok()
+    }
+
     /// Returns the stored number, which is -1 for "no grade".
     pub(crate) fn stored(&self) -> f64 {
         let number = self.grade.as_deref().and_then(|text| text.parse().ok());

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 
 use crate::SyncError;
-use crate::answers::{Flags, Grade, GradeItem, Person, Settings, Status, Submission};
+use crate::answers::{Dates, Flags, Grade, GradeItem, Person, Settings, Status, Submission};
 use crate::client::Client;
 
 /// The answer to a call that lists something for several assignments.
@@ -104,16 +104,17 @@ impl Client {
         Ok(people.into_iter().map(|it| (it.id, it)).collect())
     }
 
-    /// Returns the due date of `user`, with overrides but without an extension.
-    pub(crate) fn read_due_date(&self, id: u64, user: u64) -> Result<i64, SyncError> {
-        #[derive(Deserialize)]
-        struct Answer {
-            duedate: i64,
-        }
-
+    /// Returns the dates of `user`, with overrides but without an extension.
+    pub(crate) fn read_dates(&self, id: u64, user: u64) -> Result<Dates, SyncError> {
         let arguments = [("assignid", id.to_string()), ("userid", user.to_string())];
-        let answer: Answer = self.call("mod_assign_get_participant", &arguments)?;
-        Ok(answer.duedate)
+        match self.call("mod_assign_get_participant", &arguments) {
+            // The usual cause is a filter that the account has set in the browser.
+            Err(SyncError::Answer(reason)) => Err(SyncError::Answer(format!(
+                "the student's dates cannot be read ({reason}); clear the filters on the \
+                 assignment's page of submissions, as the token's account"
+            ))),
+            result => result,
+        }
     }
 
     /// Returns the attempts of `user`, with their feedback.

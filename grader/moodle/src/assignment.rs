@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use crate::answers::{Settings, SiteInfo};
 use crate::client::Client;
+use crate::settings::refuse;
 use crate::{Address, SyncError, Token};
 use moulinette_course::catalog::Catalog;
 
@@ -44,9 +45,7 @@ impl Connection {
     ) -> Result<Self, SyncError> {
         let client = Client::new(address, token);
         loop {
-            let found =
-                read_account(&client).and_then(|id| Ok((id, read_settings(&client, None)?)));
-            match found {
+            match read_account_and_settings(&client) {
                 Ok((account, settings)) => {
                     return Ok(Self {
                         client,
@@ -66,6 +65,19 @@ impl Connection {
         Ok(())
     }
 
+    /// Returns whether `error` is about one student, so that the other students can be served. A
+    /// request without an answer is about one student if the next request gets an answer.
+    pub(crate) fn concerns_one_student(&self, error: &SyncError) -> bool {
+        match error {
+            SyncError::Answer(_) => true,
+            SyncError::Unavailable(_) => self
+                .client
+                .read_settings(Some(self.settings.course))
+                .is_ok(),
+            _ => false,
+        }
+    }
+
     /// Fails unless the assignment can serve a class of `catalog`. Otherwise returns a line for each
     /// setting whose effect the instructor should know.
     pub fn check_for_class(&self, catalog: &Catalog) -> Result<Vec<String>, SyncError> {
@@ -82,13 +94,17 @@ impl Connection {
 
     /// Fails if the assignment is graded with one of Moodle's rubrics or marking guides. Sending a
     /// report would then erase a grade, and a grade would be ignored.
+    ///
+    /// To a non-editing teacher, a lock on the gradebook's whole column looks like a rubric. So do
+    /// not call this on behalf of a student whose grade is locked.
     pub(crate) fn refuse_rubric(&self) -> Result<(), SyncError> {
         if !self.has_rubric()? {
             return Ok(());
         }
         Err(refuse(
             "the assignment is graded with a rubric or a marking guide, under which a report would \
-             erase the grade; set \"Grading method\" to \"Simple direct grading\"",
+             erase the grade; set \"Grading method\" to \"Simple direct grading\". If that is set already, \
+             unlock the assignment's column in the gradebook",
         ))
     }
 
@@ -129,6 +145,12 @@ impl Connection {
     }
 }
 
+fn read_account_and_settings(client: &Client) -> Result<(u64, Settings), SyncError> {
+    let account = read_account(client)?;
+    let settings = read_settings(client, None)?;
+    Ok((account, settings))
+}
+
 /// Returns the ID of the token's account. Fails if the token lacks a right that `sync` needs.
 fn read_account(client: &Client) -> Result<u64, SyncError> {
     let info: SiteInfo = client.call("core_webservice_get_site_info", &[])?;
@@ -167,108 +189,4 @@ fn read_settings(client: &Client, course: Option<u64>) -> Result<Settings, SyncE
         ));
     }
     Ok(settings)
-}
-
-fn refuse(reason: &str) -> SyncError {
-    SyncError::Refused(reason.to_owned())
-}
-
-impl Settings {
-    /// Fails if a setting keeps the assignment from serving a class of `catalog`.
-    pub(crate) fn check_for_class(&self, catalog: &Catalog) -> Result<(), SyncError> {
-        if !self.is_enabled("assignsubmission", "file") {
-            return Err(refuse(
-                "students cannot upload files; enable the submission type \"File submissions\"",
-            ));
-        }
-        if !self.takes_feedback_files() {
-            return Err(refuse(
-                "the assignment takes no reports; enable the feedback type \"Feedback files\"",
-            ));
-        }
-
-        let deducts = first_due(catalog).is_some() && catalog.rules.late.percent_per_day > 0.0;
-        if deducts && self.gradepenalty != 0 {
-            return Err(refuse(
-                "both Moodle and the course deduct points for late work; turn off the assignment's \
-                 \"Grade penalties\", or the course's `[late]`",
-            ));
-        }
-        Ok(())
-    }
-
-    /// Returns a line for each setting that changes what students get, and when.
-    fn describe(&self, catalog: &Catalog) -> Vec<String> {
-        let mut lines = vec![format!("\"{}\" is graded out of {}", self.name, self.grade)];
-        let mut add = |applies: bool, text: &str| {
-            if applies {
-                lines.push(text.to_owned());
-            }
-        };
-
-        add(
-            self.markingworkflow != 0,
-            "the marking workflow hides feedback, so a student gets a report only once released",
-        );
-        add(
-            self.submissiondrafts != 0,
-            "drafts are not graded, so a student gets a report only after pressing \"Submit\"",
-        );
-        add(
-            self.submissiondrafts == 0 && self.cutoffdate == 0,
-            "without a cut-off date students can always upload again, and never get a final report",
-        );
-        add(
-            self.reopens_after(0),
-            "attempts reopen automatically, so sending a grade can give a student another attempt",
-        );
-
-        // Moodle's times lack the last minute that a course's `23:59` includes.
-        let difference = first_due(catalog).map(|due| self.duedate - due);
-        add(
-            difference.is_none() && self.duedate != 0,
-            "the course has no due date, so nothing is deducted for late work",
-        );
-        add(
-            difference.is_some_and(|seconds| seconds.abs() > 60),
-            "Moodle and the course have different due dates; the later date counts",
-        );
-        lines
-    }
-
-    pub(crate) fn takes_feedback_files(&self) -> bool {
-        self.is_enabled("assignfeedback", "file")
-    }
-
-    fn is_enabled(&self, subtype: &str, plugin: &str) -> bool {
-        self.configs.iter().any(|it| {
-            it.subtype == subtype && it.plugin == plugin && it.name == "enabled" && it.value == "1"
-        })
-    }
-
-    pub(crate) fn has_groups(&self) -> bool {
-        self.teamsubmission != 0
-    }
-
-    /// Returns whether blind marking hides the students' identities.
-    pub(crate) fn is_blind(&self) -> bool {
-        self.blindmarking != 0 && self.revealidentities == 0
-    }
-
-    /// Returns whether saving a grade for this `attempt`, from 0, may open the next attempt. The
-    /// grade to pass is not known, so a passing grade counts too.
-    pub(crate) fn reopens_after(&self, attempt: u32) -> bool {
-        let is_automatic = !matches!(self.attemptreopenmethod.as_str(), "none" | "manual");
-        let has_more = self.maxattempts == -1 || i64::from(attempt) + 1 < self.maxattempts;
-        is_automatic && has_more
-    }
-}
-
-/// Returns the earliest due date that any student can have in `catalog`, in seconds since 1970.
-pub(crate) fn first_due(catalog: &Catalog) -> Option<i64> {
-    let mut dates = Vec::new();
-    for id in catalog.packages.keys() {
-        dates.extend(catalog.rules.due(id));
-    }
-    dates.into_iter().min().map(|date| date.as_second())
 }

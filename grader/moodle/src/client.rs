@@ -68,6 +68,11 @@ impl Client {
         self.time.get()
     }
 
+    /// Returns the proof that the token was used for this address.
+    pub(crate) fn sign_address(&self) -> String {
+        self.token.sign(&self.address)
+    }
+
     /// Calls the web service `function`, and parses its answer.
     pub(crate) fn call<T: DeserializeOwned>(
         &self,

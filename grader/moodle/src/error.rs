@@ -1,6 +1,7 @@
 //! The ways in which an exchange with Moodle can fail.
 
 use std::io;
+use std::path::PathBuf;
 
 use moulinette_cohort::CohortError;
 
@@ -20,8 +21,17 @@ pub enum SyncError {
         instructions: String,
     },
     /// A write had an effect that it must not have, so that further writes may do damage.
-    #[error("{0}; nothing more is sent. Check that student in Moodle, and report this as a bug")]
-    Damage(String),
+    #[error(
+        "{problem}. Check that student in Moodle, and report this as a bug. Nothing more is sent \
+         until you remove `{}`",
+        file.display()
+    )]
+    Damage {
+        /// The effect of the write.
+        problem: String,
+        /// The file that stops later runs.
+        file: PathBuf,
+    },
     /// Moodle cannot be reached, is in maintenance, or gave half an answer.
     #[error("Moodle is unavailable: {0}")]
     Unavailable(String),
@@ -40,7 +50,7 @@ impl SyncError {
     /// Returns whether the user must change an option, the token or a setting.
     pub fn is_invalid_input(&self) -> bool {
         match self {
-            Self::Refused(_) | Self::InvalidToken { .. } | Self::Damage(_) => true,
+            Self::Refused(_) | Self::InvalidToken { .. } | Self::Damage { .. } => true,
             Self::Class(error) => error.is_invalid_input(),
             Self::Unavailable(_) | Self::Answer(_) | Self::Grader(_) => false,
         }

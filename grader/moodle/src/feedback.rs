@@ -8,11 +8,12 @@
 //! The name of a report holds the digest of its contents. Moodle's own list of files therefore
 //! shows which report a student has, and which files are a teacher's, even after a crash.
 
-use std::path::Path;
+use std::io;
+use std::path::{Path, PathBuf};
 
 use crate::answers::{self, File, Grade};
 use crate::record::{Given, Grades, RELEASED, Record};
-use crate::{Connection, SyncError};
+use crate::{Connection, SyncError, memory};
 use moulinette_cohort::Stamp;
 
 /// The invalid grade that makes Moodle store only the feedback.
@@ -29,7 +30,7 @@ pub(crate) struct Report<'a> {
     pub(crate) html: &'a str,
     /// The student's state in a workflow that is turned off. Moodle replaces the state anyway.
     pub(crate) workflow_state: &'a str,
-    /// The directory in which a teacher's files are kept if Moodle loses them.
+    /// The directory of the class or the term.
     pub(crate) dir: &'a Path,
 }
 
@@ -47,6 +48,8 @@ pub(crate) enum Delivery {
 pub(crate) const UNRELEASED: &str = "the marking workflow hides feedback until it is released";
 pub(crate) const HIDDEN: &str = "the grade is hidden in the gradebook, which hides feedback too";
 const LOCKED: &str = "the grade is locked or overridden, so a report could use up an attempt";
+const LARGE_FILE: &str = "a teacher's feedback file is larger than the assignment's \"Maximum \
+    submission size\", so Moodle might drop that file; raise the limit";
 const NO_FILES: &str = "the feedback type \"Feedback files\" is turned off";
 
 /// A feedback file that a person gave.
@@ -69,73 +72,109 @@ pub(crate) fn send(
             return Ok(obstacle);
         }
 
-        let attempt = report
-            .stamp
-            .map_or(record.latest_attempt(), |it| it.attempt);
+        let attempt = match report.stamp {
+            Some(stamp) => stamp.attempt,
+            None => record.latest_attempt(),
+        };
         let given = record.given(attempt);
-        if given.files.iter().any(|file| file.filename == name) {
-            let grade = record.grade(attempt).cloned();
+        if given.has_file(&name) {
             return Ok(Delivery::Done {
                 is_new: false,
-                grade,
+                grade: record.grade(attempt).cloned(),
             });
         }
 
-        // The new files replace all feedback files, so a teacher's files are uploaded again.
+        // 1. Upload. The new files replace all feedback files, so a teacher's files go along. Moodle
+        // silently drops those above the course's limit, which a manager's files may be.
         let kept = download_teachers_files(moodle, &given)?;
-        let mut item = moodle
-            .client
-            .upload(0, "/", &name, report.html.as_bytes())?;
-        for TeachersFile { file, contents } in &kept {
-            item = moodle
-                .client
-                .upload(item, &file.filepath, &file.filename, contents)?;
+        let safe_size = moodle.settings.safe_file_size();
+        if kept.iter().any(|kept| kept.file.filesize > safe_size) {
+            return Ok(Delivery::Withheld(LARGE_FILE));
         }
+        let item = upload(moodle, &name, report.html, &kept)?;
 
-        // Read everything that the write depends on, the student's own record last.
+        // 2. Read everything that the write depends on, the student's own record last.
         moodle.refresh()?;
-        let may_reopen = moodle.settings.reopens_after(attempt);
         grades.refresh(moodle)?;
-        let has_grade = grades
-            .get(report.user, attempt)
-            .and_then(Grade::number)
-            .is_some();
-        let may_have_grade =
-            has_grade || record.latest_attempt() > 0 || moodle.settings.has_groups();
-        if may_have_grade || may_reopen {
+        let entry = moodle.read_entry(report.user)?;
+        if !entry.is_locked() && could_rubric_do_damage(moodle, grades, &record, attempt) {
             moodle.refuse_rubric()?;
         }
-        let entry = moodle.read_entry(report.user)?;
         record = Record::read(moodle, grades, report.user)?;
 
         // Under a lock Moodle ignores the invalid grade, and saves the present grade again.
-        if entry.is_locked() && may_reopen && attempt == record.latest_attempt() {
+        let is_latest = attempt == record.latest_attempt();
+        if entry.is_locked() && is_latest && moodle.settings.reopens_after(attempt) {
             return Ok(Delivery::Withheld(LOCKED));
         }
         if entry.gradeishidden == Some(true) {
             return Ok(Delivery::Withheld(HIDDEN));
         }
-        let is_unchanged = record.given(attempt).files == given.files;
-        if !is_unchanged || find_obstacle(moodle, &record, report).is_some() {
+        let has_same_files = record.given(attempt).files == given.files;
+        if !has_same_files || find_obstacle(moodle, &record, report).is_some() {
             continue;
         }
 
+        // 3. Write. A teacher's feedback is on disk until it is seen in Moodle again.
+        let copy = report
+            .dir
+            .join(format!("kept/feedback-{}-{attempt}", report.user));
+        let copy = keep_copy(&copy, &record.given(attempt).comment, &kept)?;
         save(moodle, &record, attempt, item, report)?;
 
+        // 4. Read the result back. Under a lock, Moodle may save the gradebook's grade.
         let after = Record::read(moodle, grades, report.user)?;
-        if !entry.is_locked() {
-            require_same_grade(moodle, &record, &after, attempt)?;
+        if let Some(problem) = find_damage(moodle, &record, &after, attempt)
+            && !entry.is_locked()
+        {
+            return Err(memory::record_damage(report.dir, problem));
         }
-        require_feedback(&record, &after, attempt, &name, &kept, report.dir)?;
+        if let Some(copy) = copy {
+            require_teachers_feedback(&record.given(attempt), &after.given(attempt), &kept, &copy)?;
+            fs_err::remove_dir_all(&copy)?;
+        }
+        if !after.given(attempt).has_file(&name) {
+            let problem = "Moodle did not keep the report; check the course's maximum upload size";
+            return Err(SyncError::Answer(problem.to_owned()));
+        }
 
-        let grade = after.grade(attempt).cloned();
         return Ok(Delivery::Done {
             is_new: true,
-            grade,
+            grade: after.grade(attempt).cloned(),
         });
     }
+
     let problem = "the feedback in Moodle keeps changing";
     Err(SyncError::Answer(problem.to_owned()))
+}
+
+/// Puts the report `html` and the `kept` files into a new draft area. Returns the ID of that area.
+fn upload(
+    moodle: &Connection,
+    name: &str,
+    html: &str,
+    kept: &[TeachersFile],
+) -> Result<u64, SyncError> {
+    let client = &moodle.client;
+    let item = client.upload(0, "/", name, html.as_bytes())?;
+    for TeachersFile { file, contents } in kept {
+        client.upload(item, &file.filepath, &file.filename, contents)?;
+    }
+    Ok(item)
+}
+
+/// Returns whether a report on `attempt` could erase a grade or open an attempt, if a teacher has
+/// turned on a rubric. Looking for a rubric takes two requests.
+fn could_rubric_do_damage(
+    moodle: &Connection,
+    grades: &Grades,
+    record: &Record,
+    attempt: u32,
+) -> bool {
+    let listed = grades.get(record.user, attempt);
+    let has_grade = listed.and_then(Grade::number).is_some();
+    let may_have_unlisted_grade = record.latest_attempt() > 0 || moodle.settings.has_groups();
+    has_grade || may_have_unlisted_grade || moodle.settings.reopens_after(attempt)
 }
 
 /// Returns the result for a report that `record` or the assignment's settings rule out.
@@ -212,76 +251,91 @@ fn save(
     moodle.client.call("mod_assign_save_grade", &arguments)
 }
 
-/// Fails if Moodle did not drop the invalid grade. A change by another account is a teacher's.
-fn require_same_grade(
+/// Describes the damage if Moodle did not drop the invalid grade. A change by another account is a
+/// teacher's.
+fn find_damage(
     moodle: &Connection,
     before: &Record,
     after: &Record,
     attempt: u32,
-) -> Result<(), SyncError> {
-    let Some(new) = after.grade(attempt) else {
-        return Ok(());
-    };
-    let old = before.grade(attempt);
-    let old_number = old.map_or(-1.0, Grade::stored);
-
-    let is_by_us = u64::try_from(new.grader) == Ok(moodle.account);
-    let was_saved = old.is_none_or(|old| old.timemodified != new.timemodified);
-    let has_reopened = was_saved && after.latest_attempt() != before.latest_attempt();
-    if !is_by_us || (new.stored() == old_number && !has_reopened) {
-        return Ok(());
+) -> Option<String> {
+    let new = after.grade(attempt)?;
+    if new.grader() != Some(moodle.account) {
+        return None;
     }
 
-    Err(SyncError::Damage(format!(
+    let old = before.grade(attempt);
+    let old_number = old.map_or(-1.0, Grade::stored);
+    let has_changed_grade = new.stored() != old_number;
+
+    let was_saved = old.is_none_or(|old| old.timemodified != new.timemodified);
+    let has_reopened = was_saved && after.latest_attempt() != before.latest_attempt();
+    if !has_changed_grade && !has_reopened {
+        return None;
+    }
+
+    Some(format!(
         "a report for the Moodle user {} changed the grade from {old_number} to {} (-1 is none), \
          and the number of attempts from {} to {}",
         before.user,
         new.stored(),
         before.latest_attempt() + 1,
         after.latest_attempt() + 1
-    )))
+    ))
 }
 
-/// Fails unless the attempt now has the report `name`, the `kept` files and its earlier comment.
-/// What is missing is first written to a folder below `dir`.
-fn require_feedback(
-    before: &Record,
-    after: &Record,
-    attempt: u32,
-    name: &str,
-    kept: &[TeachersFile],
-    dir: &Path,
-) -> Result<(), SyncError> {
-    let old_comment = before.given(attempt).comment;
-    let new = after.given(attempt);
-    let is_present = |old: &File| {
-        let mut files = new.files.iter();
-        files.any(|it| {
-            (&it.filepath, &it.filename, it.filesize)
-                == (&old.filepath, &old.filename, old.filesize)
-        })
-    };
-
-    let is_intact = new.comment == old_comment && kept.iter().all(|it| is_present(&it.file));
-    if !is_intact {
-        let folder = dir
-            .join(format!("kept/feedback-{}-{name}", before.user))
-            .with_extension("");
-        fs_err::create_dir_all(&folder)?;
-        fs_err::write(folder.join("comment.html"), old_comment)?;
-        for (index, TeachersFile { file, contents }) in kept.iter().enumerate() {
-            let file_name = format!("{index}-{}", file.filename.replace('/', "_"));
-            fs_err::write(folder.join(file_name), contents)?;
-        }
-        return Err(SyncError::Answer(format!(
-            "a teacher's feedback changed while the report was sent; the earlier feedback is in `{}`",
-            folder.display()
-        )));
+/// Writes a teacher's `comment` and `files` into a folder whose path starts with `stem`. Returns
+/// that folder, or `None` if there is nothing to keep.
+fn keep_copy(stem: &Path, comment: &str, files: &[TeachersFile]) -> io::Result<Option<PathBuf>> {
+    if comment.is_empty() && files.is_empty() {
+        return Ok(None);
     }
 
-    if !new.files.iter().any(|file| file.filename == name) {
-        let problem = "Moodle did not keep the report; check the course's maximum upload size";
-        return Err(SyncError::Answer(problem.to_owned()));
+    // An interrupted run may have left an earlier copy, which must stay.
+    let mut number = 1;
+    while stem.with_extension(number.to_string()).exists() {
+        number += 1;
+    }
+    let folder = stem.with_extension(number.to_string());
+
+    if let Err(error) = write_copy(&folder, comment, files) {
+        let _ = fs_err::remove_dir_all(&folder);
+        return Err(error);
+    }
+    Ok(Some(folder))
+}
+
+fn write_copy(folder: &Path, comment: &str, files: &[TeachersFile]) -> io::Result<()> {
+    fs_err::create_dir_all(folder)?;
+    fs_err::write(folder.join("comment.html"), comment)?;
+    for (index, TeachersFile { file, contents }) in files.iter().enumerate() {
+        // A name in Moodle can be longer than a name on disk.
+        let name: String = file.filename.replace('/', "_").chars().take(60).collect();
+        fs_err::write(folder.join(format!("{index}-{name}")), contents)?;
     }
     Ok(())
+}
+
+/// Fails unless the feedback `after` a report has the comment from `before`, and the `kept` files.
+/// `copy` is the folder that has them too.
+fn require_teachers_feedback(
+    before: &Given,
+    after: &Given,
+    kept: &[TeachersFile],
+    copy: &Path,
+) -> Result<(), SyncError> {
+    let is_present = |old: &File| {
+        after.files.iter().any(|file| {
+            let has_same_path = file.filepath == old.filepath && file.filename == old.filename;
+            has_same_path && file.filesize == old.filesize
+        })
+    };
+    if after.comment == before.comment && kept.iter().all(|kept| is_present(&kept.file)) {
+        return Ok(());
+    }
+
+    Err(SyncError::Answer(format!(
+        "a teacher's feedback changed while the report was sent; the earlier feedback is in `{}`",
+        copy.display()
+    )))
 }

@@ -19,7 +19,7 @@ use moulinette_cohort::{Class, Stamp, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
 
-/// What a download needs.
+/// Downloads uploads from one assignment into one class.
 pub(crate) struct Fetcher<'a> {
     pub(crate) moodle: &'a Connection,
     pub(crate) snapshot: &'a Snapshot,
@@ -41,10 +41,10 @@ impl Fetcher<'_> {
 
         // An attempt may have been submitted and reopened since the last poll.
         let latest = &self.snapshot.submissions[owner];
-        let mut submissions = vec![latest.clone()];
-        if latest.attemptnumber > 0 {
-            submissions = read_record()?.submissions().into_iter().cloned().collect();
-        }
+        let submissions = match latest.attemptnumber {
+            0 => vec![latest.clone()],
+            _ => read_record()?.submissions().into_iter().cloned().collect(),
+        };
 
         let mut uploads = Vec::new();
         for submission in &submissions {
@@ -60,9 +60,12 @@ impl Fetcher<'_> {
                 host.sleep(Duration::from_secs(1))?;
             }
 
-            let downloaded = self.download(submission, &stamp);
-            let is_about_files = matches!(downloaded, Ok(_) | Err(SyncError::Answer(_)));
-            if !is_about_files || read_record()?.has_upload(&stamp) {
+            // A file is missing if a new upload has just replaced it, which is no fault.
+            let downloaded = match self.download(submission, &stamp) {
+                result @ (Ok(_) | Err(SyncError::Answer(_))) => result,
+                Err(error) => return Err(error),
+            };
+            if read_record()?.has_upload(&stamp) {
                 uploads.extend(downloaded?);
             }
         }
@@ -93,10 +96,7 @@ impl Fetcher<'_> {
         for file in files {
             let path = format!("{}{}", file.filepath, file.filename);
             let path = Path::new(path.trim_start_matches('/'));
-            let stays_inside = path
-                .components()
-                .all(|it| matches!(it, Component::Normal(_)));
-            let (true, Some(top)) = (stays_inside, path.iter().next()) else {
+            let Some(top) = find_top_name(path) else {
                 return empty(msg!("note-invalid-file-name"));
             };
 
@@ -108,13 +108,17 @@ impl Fetcher<'_> {
                 result => result?,
             }
 
-            let newest = times.entry(top.to_string_lossy().into_owned()).or_default();
+            let newest = times.entry(top).or_default();
             *newest = file.timemodified.unsigned_abs().max(*newest);
         }
 
-        Ok(self
-            .class
-            .store_submitted(&folder, stamp, time, times, self.catalog)?)
+        let class = self.class;
+        match class.store_submitted(&folder, stamp, time, times, self.catalog) {
+            Err(error) if error.kind() != std::io::ErrorKind::StorageFull => {
+                Err(SyncError::Answer(error.to_string()))
+            }
+            result => Ok(result?),
+        }
     }
 }
 
@@ -130,6 +134,17 @@ pub(crate) fn remove_leftovers(dir: &Path) -> std::io::Result<()> {
         }
     }
     Ok(())
+}
+
+/// Returns the first name in `path`, or `None` if `path` is empty or could lead out of its folder.
+fn find_top_name(path: &Path) -> Option<String> {
+    let is_name = |part| matches!(part, Component::Normal(_));
+    if !path.components().all(is_name) {
+        return None;
+    }
+
+    let top = path.iter().next()?;
+    Some(top.to_string_lossy().into_owned())
 }
 
 fn write_file(path: &Path, contents: &[u8]) -> std::io::Result<()> {

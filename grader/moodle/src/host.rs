@@ -1,4 +1,4 @@
-//! What an exchange with Moodle needs from the program around it.
+//! The services that an exchange with Moodle needs from the program around it.
 
 use std::io;
 use std::sync::Arc;

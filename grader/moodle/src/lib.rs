@@ -10,10 +10,10 @@
 //!
 //! | Step | Modules |
 //! |---|---|
-//! | Ask what is new, or read everything | `snapshot`, `assignment` |
-//! | Download the uploads that the class lacks | `fetch` |
+//! | Ask what is new, or read everything | `snapshot`, `assignment`, `settings` |
+//! | Download the uploads that the class lacks | `fetching`, `fetch` |
 //! | Grade and record them | the [`Host`], and the crate `moulinette-cohort` |
-//! | Send the reports | `reports`, `feedback`, `record` |
+//! | Send the reports | `reports`, `closing`, `feedback`, `record` |
 //!
 //! `unattended.rs` repeats rounds, `grades.rs` sends grades, and `totals.rs` those of a term.
 //! Below all of them, `client.rs` speaks HTTP, and `api.rs` has one function for each call.
@@ -31,6 +31,7 @@ mod grades;
 mod host;
 mod memory;
 mod record;
+mod settings;
 mod snapshot;
 pub mod testing;
 mod token;
@@ -45,6 +46,6 @@ pub use error::SyncError;
 pub use exchange::Exchange;
 pub use grades::Sending;
 pub use host::{Host, Log};
-pub use memory::remembered_address;
+pub use memory::recall_assignment;
 pub use token::Token;
 pub use totals::send_totals;

@@ -1,4 +1,5 @@
-//! What `sync` remembers beside a class or a term: the assignment, and the reports that it sent.
+//! The facts that `sync` remembers beside a class or a term: the assignment, and the reports that
+//! it sent.
 //!
 //! The list of reports only saves requests. If a crash loses an entry, the report's name in Moodle
 //! still shows that the report was sent.
@@ -8,16 +9,22 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Address, SyncError};
+use crate::{Address, SyncError, Token};
 use moulinette_cohort::synced;
+
+/// The file that describes the damage that a write has done. Nothing is sent while it exists.
+const DAMAGE_FILE: &str = "stopped.txt";
 
 /// The contents of `.moodle.json`. Students are given by Moodle's ID of the user.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Memory {
     address: Address,
+    /// The signature of the address by the token that was last used.
+    #[serde(default)]
+    signature: String,
     /// The last report of each student.
     pub(crate) reports: BTreeMap<u64, SentReport>,
-    /// The students whose grade the instructor has sent.
+    /// The students whose grade the instructor has told `sync` to send.
     pub(crate) graded: BTreeSet<u64>,
 }
 
@@ -36,11 +43,16 @@ pub(crate) struct SentReport {
 
 impl Memory {
     /// Reads the memory of the class or term in `dir`, or begins one. Fails if `dir` belongs to
-    /// another assignment than `address`.
+    /// another assignment than `address`, or if a write has done damage.
     pub(crate) fn open(dir: &Path, address: &Address) -> Result<Self, SyncError> {
+        if let Ok(problem) = fs_err::read_to_string(dir.join(DAMAGE_FILE)) {
+            return Err(describe_damage(dir, problem));
+        }
+
         let Some(memory) = synced::read_memory::<Self>(dir)? else {
             let memory = Self {
                 address: address.clone(),
+                signature: String::new(),
                 reports: BTreeMap::new(),
                 graded: BTreeSet::new(),
             };
@@ -58,13 +70,38 @@ impl Memory {
         Ok(memory)
     }
 
+    /// Stores the `signature` of the address.
+    pub(crate) fn sign(&mut self, dir: &Path, signature: String) -> Result<(), SyncError> {
+        if self.signature == signature {
+            return Ok(());
+        }
+        self.signature = signature;
+        self.save(dir)
+    }
+
     pub(crate) fn save(&self, dir: &Path) -> Result<(), SyncError> {
         Ok(synced::write_memory(dir, self)?)
     }
 }
 
-/// Returns the assignment that the class in `dir` is synced with, if any.
-pub fn remembered_address(dir: &Path) -> Result<Option<Address>, SyncError> {
-    let memory = synced::read_memory::<Memory>(dir)?;
-    Ok(memory.map(|memory| memory.address))
+/// Returns the assignment that the class in `dir` is synced with, if any, and the token for it.
+pub fn recall_assignment(dir: &Path) -> Result<Option<(Address, Token)>, SyncError> {
+    let Some(memory) = synced::read_memory::<Memory>(dir)? else {
+        return Ok(None);
+    };
+    let token = Token::find_for_signed(&memory.address, &memory.signature)?;
+    Ok(Some((memory.address, token)))
+}
+
+/// Keeps all later runs from writing for the class or term in `dir`, because a write has caused
+/// this `problem`. Returns the error that ends the present run.
+pub(crate) fn record_damage(dir: &Path, problem: String) -> SyncError {
+    // The problem matters more than a failure to store it.
+    let _ = fs_err::write(dir.join(DAMAGE_FILE), &problem);
+    describe_damage(dir, problem)
+}
+
+fn describe_damage(dir: &Path, problem: String) -> SyncError {
+    let file = dir.join(DAMAGE_FILE);
+    SyncError::Damage { problem, file }
 }

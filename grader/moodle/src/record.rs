@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::answers::{self, File, Grade, GradeItem, Plugin, Status, Submission};
+use crate::answers::{self, File, Grade, GradeItem, Plugin, PreviousAttempt, Status, Submission};
 use crate::{Connection, SyncError};
 use moulinette_cohort::Stamp;
 use moulinette_cohort::export::ShownGrade;
@@ -49,11 +49,17 @@ pub(crate) struct Record {
     latest_grade: Option<Grade>,
 }
 
-/// What teachers and `sync` have given one attempt, apart from the grade.
+/// The comment and the files that teachers and `sync` have given one attempt.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Given {
     pub(crate) comment: String,
     pub(crate) files: Vec<File>,
+}
+
+impl Given {
+    pub(crate) fn has_file(&self, name: &str) -> bool {
+        self.files.iter().any(|file| file.filename == name)
+    }
 }
 
 impl Record {
@@ -80,11 +86,8 @@ impl Record {
             latest_grade: None,
         };
 
-        let in_status = record
-            .status
-            .feedback
-            .as_ref()
-            .and_then(|it| it.grade.as_ref());
+        let feedback = record.status.feedback.as_ref();
+        let in_status = feedback.and_then(|feedback| feedback.grade.as_ref());
         let listed = grades.get(user, record.latest_attempt());
         record.latest_grade = in_status.or(listed).cloned();
         Ok(record)
@@ -99,6 +102,11 @@ impl Record {
     /// Returns the number of the latest attempt, from 0.
     pub(crate) fn latest_attempt(&self) -> u32 {
         self.latest().map_or(0, |latest| latest.attemptnumber)
+    }
+
+    /// Returns the end of the student's extension, or 0.
+    pub(crate) fn extension(&self) -> i64 {
+        self.status.lastattempt.extensionduedate.unwrap_or(0)
     }
 
     /// Returns all attempts, oldest first.
@@ -120,11 +128,12 @@ impl Record {
         if attempt == self.latest_attempt() {
             return self.latest_grade.as_ref();
         }
+        self.find_previous(attempt)?.grade.as_ref()
+    }
+
+    fn find_previous(&self, attempt: u32) -> Option<&PreviousAttempt> {
         let mut previous = self.status.previousattempts.iter();
-        previous
-            .find(|it| it.attemptnumber == attempt)?
-            .grade
-            .as_ref()
+        previous.find(|previous| previous.attemptnumber == attempt)
     }
 
     /// Returns the feedback on `attempt`, which is empty while a workflow has not released it.
@@ -132,9 +141,8 @@ impl Record {
         if attempt == self.latest_attempt() {
             return self.status.feedback.as_ref().map_or(&[], |it| &it.plugins);
         }
-        let mut previous = self.status.previousattempts.iter();
-        let found = previous.find(|it| it.attemptnumber == attempt);
-        found.map_or(&[], |it| &it.feedbackplugins)
+        let previous = self.find_previous(attempt);
+        previous.map_or(&[], |previous| &previous.feedbackplugins)
     }
 
     pub(crate) fn given(&self, attempt: u32) -> Given {
@@ -183,7 +191,7 @@ pub(crate) fn show_grade(
     grade: Option<&Grade>,
     entry: &GradeItem,
 ) -> ShownGrade {
-    let grader = grade.and_then(|grade| u64::try_from(grade.grader).ok());
+    let grader = grade.and_then(Grade::grader);
     ShownGrade {
         user,
         grade: grade.and_then(Grade::number),

@@ -49,13 +49,11 @@ impl Snapshot {
         snapshot.poll(moodle)?;
         snapshot.grades.refresh(moodle)?;
         snapshot.flags = moodle.client.list_flags(moodle.settings.id)?;
-        snapshot.people = moodle.client.list_people(moodle.settings.id)?;
+        snapshot.people = list_people(moodle)?;
 
         for person in snapshot.people.values() {
-            let members = snapshot
-                .members
-                .entry(owner_of(person, snapshot.has_groups));
-            members.or_default().push(person.id);
+            let owner = owner_of(person, snapshot.has_groups);
+            snapshot.members.entry(owner).or_default().push(person.id);
         }
         Ok(snapshot)
     }
@@ -91,6 +89,17 @@ impl Snapshot {
         self.submissions.get(&self.owner(user))
     }
 
+    /// Returns the number of the latest attempt of `user`, from 0.
+    pub(crate) fn attempt(&self, user: u64) -> u32 {
+        self.submission(user).map_or(0, |it| it.attemptnumber)
+    }
+
+    /// Returns the status of the latest attempt of `user`.
+    pub(crate) fn stage(&self, user: u64) -> Stage {
+        let submission = self.submission(user);
+        submission.map_or(Stage::Missing, Submission::stage)
+    }
+
     /// Returns the end of the extension of `user`, or 0.
     pub(crate) fn extension(&self, user: u64) -> i64 {
         self.flags.get(&user).map_or(0, |it| it.extensionduedate)
@@ -109,7 +118,7 @@ impl Snapshot {
         moodle: &Connection,
         user: u64,
     ) -> Result<ShownGrade, SyncError> {
-        let attempt = self.submission(user).map_or(0, |it| it.attemptnumber);
+        let attempt = self.attempt(user);
         let entry = match self.gradebook.entry(user) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => entry.insert(moodle.read_entry(user)?),
@@ -126,11 +135,11 @@ impl Snapshot {
         Ok(record.shown_grade(moodle, entry))
     }
 
-    /// Describes all students, by user. `course_due` is the course's earliest due date.
+    /// Describes all students, by user. `course_dates` are the course's due dates, earliest first.
     pub(crate) fn participants(
         &self,
         moodle: &Connection,
-        course_due: Option<i64>,
+        course_dates: &[i64],
     ) -> BTreeMap<u64, Participant> {
         // Two groups may have one name, but two teams must not.
         let mut groups_by_name: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
@@ -144,9 +153,7 @@ impl Snapshot {
             let mut participant = Participant {
                 user,
                 owner: self.owner(user),
-                stage: self
-                    .submission(user)
-                    .map_or(Stage::Missing, Submission::stage),
+                stage: self.stage(user),
                 ..Participant::default()
             };
 
@@ -160,13 +167,14 @@ impl Snapshot {
             if self.has_groups && person.groupid != 0 {
                 let name = &person.groupname;
                 let is_unique = !name.is_empty() && groups_by_name[name.as_str()].len() == 1;
-                participant.team = match is_unique {
-                    true => name.clone(),
-                    false => format!("{name} ({})", participant.owner),
+                participant.team = if is_unique {
+                    name.clone()
+                } else {
+                    format!("{name} ({})", participant.owner)
                 };
             }
 
-            self.add_dates(&mut participant, moodle.settings.duedate, course_due);
+            self.add_dates(&mut participant, moodle.settings.duedate, course_dates);
             participants.insert(user, participant);
         }
         participants
@@ -174,22 +182,26 @@ impl Snapshot {
 
     /// Sets the due date and the delay of `participant`. `general_due` is the assignment's due date
     /// in Moodle.
-    fn add_dates(&self, participant: &mut Participant, general_due: i64, course_due: Option<i64>) {
+    fn add_dates(&self, participant: &mut Participant, general_due: i64, course_dates: &[i64]) {
         let user = participant.user;
         let due = match self.due_dates.get(&user) {
             Some(Ok(due)) => *due,
             Some(Err(reason)) => {
-                participant.doubt = Some(format!(
-                    "the student's due date cannot be read ({reason}); clear the filters on the \
-                     assignment's page of submissions, as the token's account"
-                ));
+                participant.doubt = Some(reason.clone());
                 general_due
             }
             None => general_due,
         };
         let due = due.max(self.extension(user));
 
-        if course_due.is_some_and(|course_due| due > course_due) {
+        // Moodle has one date for all exercises. Unless that date is the student's own, it must not
+        // replace the earlier dates of some exercises.
+        let course_due = if due > general_due {
+            course_dates.first()
+        } else {
+            course_dates.last()
+        };
+        if course_due.is_some_and(|&course_due| due > course_due) {
             participant.due = Timestamp::from_second(due).ok();
         }
         if let Some(submission) = self.submission(user)
@@ -203,10 +215,7 @@ impl Snapshot {
     /// Returns the reason why the uploads that the class has for `user` may not be the work that
     /// Moodle shows. `stored` has the stamps of these uploads.
     pub(crate) fn find_doubt(&self, user: u64, stored: &[&Stamp]) -> Option<&'static str> {
-        let submission = self.submission(user);
-        let stage = submission.map_or(Stage::Missing, Submission::stage);
-        let attempt = submission.map_or(0, |it| it.attemptnumber);
-
+        let stage = self.stage(user);
         if self.owner(user) == DEFAULT_GROUP {
             let has_work = stage != Stage::Missing;
             return has_work.then_some(
@@ -215,10 +224,12 @@ impl Snapshot {
             );
         }
 
-        let stamp = submission.and_then(Submission::stamp);
-        let has_this_attempt = stored.iter().any(|it| it.attempt >= attempt);
+        let stamp = self.submission(user).and_then(Submission::stamp);
+        let has_this_upload = stamp.is_some_and(|stamp| stored.contains(&&stamp));
+        let attempt = self.attempt(user);
+        let has_this_attempt = stored.iter().any(|stamp| stamp.attempt >= attempt);
         match stage {
-            Stage::Submitted if !stored.iter().any(|it| Some(*it) == stamp.as_ref()) => {
+            Stage::Submitted if !has_this_upload => {
                 Some("Moodle has an upload that is not fetched yet")
             }
             Stage::Unsubmitted if stored.is_empty() => Some(
@@ -232,6 +243,20 @@ impl Snapshot {
             _ => None,
         }
     }
+}
+
+/// Returns the students, by user. Under blind marking, all of them have a participant number.
+fn list_people(moodle: &Connection) -> Result<BTreeMap<u64, Person>, SyncError> {
+    let is_identified = |person: &Person| !moodle.settings.is_blind() || person.recordid > 0;
+    let people = moodle.client.list_people(moodle.settings.id)?;
+    if people.values().all(is_identified) {
+        return Ok(people);
+    }
+
+    // Moodle numbers a new student while it makes the list, so only the next list has the number.
+    let mut people = moodle.client.list_people(moodle.settings.id)?;
+    people.retain(|_, person| is_identified(person));
+    Ok(people)
 }
 
 fn owner_of(person: &Person, has_groups: bool) -> String {

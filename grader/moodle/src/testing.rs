@@ -11,4 +11,4 @@ mod services;
 mod site;
 
 pub use server::{Fault, Intercept, StandIn};
-pub use site::{ACCOUNT, Entered, Files, GradeRow, Site, TEACHER, TOKEN, User};
+pub use site::{ACCOUNT, Entered, Files, GradeRow, MAX_FILE_SIZE, Site, TEACHER, TOKEN, User};

@@ -22,6 +22,29 @@ impl Token {
         Self::read(&file_for(address), address)
     }
 
+    /// Like [`Self::find`], but for an `address` that a class gave, and not the user.
+    ///
+    /// Markers can edit a shared class, and the token in the environment names no host. So that
+    /// token is used only if the class has its `signature` of the address.
+    pub(crate) fn find_for_signed(address: &Address, signature: &str) -> Result<Self, SyncError> {
+        let token = Self::find(address)?;
+        let is_from_environment = env::var_os(VARIABLE).is_some_and(|text| !text.is_empty());
+        if !is_from_environment || token.sign(address) == signature {
+            return Ok(token);
+        }
+        Err(SyncError::Refused(format!(
+            "the token in {VARIABLE} was not used with this class before. If {} is the right site, \
+             add `--moodle '{address}'` this once",
+            address.authority
+        )))
+    }
+
+    /// Returns a digest of the site of `address` that only the holder of this token can compute.
+    pub(crate) fn sign(&self, address: &Address) -> String {
+        let key = blake3::derive_key("moulinette: the site of a Moodle token", self.0.as_bytes());
+        blake3::keyed_hash(&key, address.site.as_bytes()).to_string()
+    }
+
     fn read(path: &Path, address: &Address) -> Result<Self, SyncError> {
         let metadata = match fs_err::metadata(path) {
             Ok(metadata) => metadata,

@@ -28,13 +28,12 @@ pub fn send_totals(
         ));
     }
 
-    let _lock = synced::lock(dir, || {
-        log("waiting for another run that sends these totals")
-    })?;
+    let on_wait = || log("waiting for another run that sends these totals");
+    let _lock = synced::lock(dir, on_wait)?;
     Memory::open(dir, &moodle.client.address)?;
 
     let mut snapshot = Snapshot::read(&mut moodle)?;
-    let participants = snapshot.participants(&moodle, None);
+    let participants = snapshot.participants(&moodle, &[]);
     let matched = export::match_rows(rows, &Vec::from_iter(participants.values().cloned()));
     for row in rows {
         let is_matched = matched.values().any(|it| it.student.id == row.student.id);
@@ -56,8 +55,11 @@ pub fn send_totals(
         rows: matched.clone(),
     };
     let mut outcome = sender.run()?;
+    if !sending.applies {
+        return outcome.fault.map_or(Ok(()), Err);
+    }
 
-    for &user in outcome.graded.iter().filter(|_| sending.applies) {
+    for &user in &outcome.graded {
         let student = matched[&user].student;
         let html = fs_err::read_to_string(dir.join(student.statement_path()))?;
         let workflow_state = snapshot.workflow_state(user).to_owned();

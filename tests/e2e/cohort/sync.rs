@@ -70,6 +70,17 @@ fn upload_gets_its_report_and_then_its_grade() {
     .expect(0);
     assert_eq!(totals.site().users[&12].gradebook, Some(0.0));
 
+    // Whoever can edit the class must not be able to direct the token to another site.
+    let memory = site.read("class/.moodle.json");
+    let other = StandIn::start(testing::Site::new(2));
+    site.write(
+        "class/.moodle.json",
+        memory.replace(&address, &other.address()),
+    );
+    assert_contains(&run(&site, "sync class").expect(2).stderr, "right site");
+    assert!(other.site().requests.is_empty());
+    site.write("class/.moodle.json", memory);
+
     moodle.site().is_token_expired = true;
     let refused = run(&site, "sync class --every 1s").expect(2).stderr;
     assert_contains(&refused, "does not accept the token");

@@ -78,7 +78,9 @@ impl<'a> Scorer<'a> {
         let automatic = self.mark_automatically(student, &rules)?;
 
         let mut entry = self.add_hand_marks(automatic, &rules)?;
-        entry.row.is_set_by_hand = adjustments::sets_mark(student, &self.decisions);
+        let number = entry.row.attempt;
+        entry.row.is_set_by_hand =
+            adjustments::sets_mark(self.class, &self.decisions, student, number);
         Ok(entry)
     }
 

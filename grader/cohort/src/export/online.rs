@@ -42,7 +42,7 @@ pub struct ShownGrade {
     pub gradebook: Option<f64>,
 }
 
-/// What to do about one student's grade.
+/// The decision about one student's grade.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Decision {
     /// Send this grade.

@@ -125,6 +125,7 @@ impl Cells<'_> {
             student,
             upload: self.text(Column::Upload).to_owned(),
             moodle,
+            group_change: None,
             written: None,
         })
     }

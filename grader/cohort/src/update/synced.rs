@@ -9,7 +9,7 @@ use super::Update;
 use crate::entry::Scorer;
 use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
 use crate::ledger::Ledger;
-use crate::roster::Line;
+use crate::roster::{GroupChange, Line};
 use crate::synced::Participant;
 use crate::{Class, ClassState, CohortError, Outcome, Status, StudentId, Upload};
 use crate::{adjustments, changes, outputs, review, storage};
@@ -22,7 +22,7 @@ const COMMAND: &str = "sync";
 /// this many has changed, so that its cost per upload does not grow with the class.
 const STUDENTS_PER_CHANGE: usize = 20;
 
-/// What Moodle shows now, and what `sync` has done since its last update.
+/// The students that Moodle shows now, and the work that `sync` has done since its last update.
 #[derive(Debug, Default)]
 pub struct News {
     /// All students of the assignment.
@@ -54,10 +54,11 @@ impl Update {
         // The ledger is for another state if a run was killed while it wrote the outputs.
         let ledger = Ledger::read(&self.class.dir);
         let is_interrupted = saved.unannounced.is_some() || ledger.state != saved.revision.number;
-        let page_lacks = ledger.page_lacks + changed.len();
-        let is_page_due = news.needs_page || page_lacks * STUDENTS_PER_CHANGE >= marks.len();
+        let changes_since_page = ledger.page_lacks + changed.len();
+        let is_page_due =
+            news.needs_page || changes_since_page * STUDENTS_PER_CHANGE >= marks.len();
 
-        if is_interrupted || (page_lacks > 0 && is_page_due) {
+        if is_interrupted || (changes_since_page > 0 && is_page_due) {
             self.record(catalog, COMMAND, |_| Ok(()))?;
             return self.publish_all(catalog);
         }
@@ -66,7 +67,7 @@ impl Update {
         }
 
         self.record_marks(marks, catalog, COMMAND, |_| Ok(()))?;
-        if !outputs::publish_students(&self.class, catalog, &changed, page_lacks)? {
+        if !outputs::publish_students(&self.class, catalog, &changed, changes_since_page)? {
             self.publish_all(catalog)?;
         }
         Ok(())
@@ -122,6 +123,17 @@ impl Update {
         }
 
         state.add_synced_uploads(uploads, &lines);
+        for (user, line) in &mut lines {
+            line.group_change = earlier
+                .get(user)
+                .and_then(|old| state.find_group_change(old, line));
+            if line.group_change.is_some() {
+                line.student.hold_back(
+                    "the student's group has changed since the work was uploaded; move the student \
+                     back, wait for the new group's next upload, or set the mark with an adjustment",
+                );
+            }
+        }
         state.replace_lines(&lines);
 
         // A decision becomes invalid if the team or the attempt that it names is gone. That must
@@ -201,6 +213,36 @@ impl Update {
 }
 
 impl ClassState {
+    /// Returns the change of group that puts a student's work in doubt, given their `old` and `new`
+    /// lines. Groups are often changed for the next assignment, and that must not change this mark.
+    fn find_group_change(&self, old: &Line, new: &Line) -> Option<GroupChange> {
+        let has_uploaded = |owner: &str, since: usize| {
+            let mut stamps = self.uploads.iter().skip(since).filter_map(Upload::stamp);
+            stamps.any(|stamp| stamp.owner == owner)
+        };
+        let has_moved = old.upload != new.upload;
+
+        // A student without a group who joins one has only been enrolled late.
+        let had_group = !old.student.team.is_empty();
+        let changes_work = || has_uploaded(&old.upload, 0) || has_uploaded(&new.upload, 0);
+
+        let mut change = match &old.group_change {
+            Some(change) => change.clone(),
+            None if has_moved && had_group && changes_work() => GroupChange {
+                from: old.upload.clone(),
+                upload_count: 0,
+            },
+            None => return None,
+        };
+        if has_moved {
+            change.upload_count = self.uploads.len();
+        }
+
+        let is_back = change.from == new.upload;
+        let has_new_work = has_uploaded(&new.upload, change.upload_count);
+        (!is_back && !has_new_work).then_some(change)
+    }
+
     /// Appends `uploads`, and names each after its owner among `lines`. The uploads with one stamp
     /// count as one download.
     fn add_synced_uploads(&mut self, uploads: Vec<Upload>, lines: &BTreeMap<u64, Line>) {

@@ -24,6 +24,9 @@ pub(super) fn command(directory: &Path, toolchain: &Toolchain, flags: &[String])
         }
     }
 
+    // Build scripts must not see the token of `sync`.
+    command.env_remove("MOULINETTE_MOODLE_TOKEN");
+
     command.env("RUSTC", toolchain.trusted_rustc());
     command.env("CARGO_TERM_COLOR", "never");
     command.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"));

@@ -1,10 +1,10 @@
 //! The command `sync --grades`, which sends the marks of a class as grades.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::Exchange;
+use super::{Exchange, Round};
 use crate::SyncError;
-use crate::grades::{Sender, Sending};
+use crate::grades::{Outcome, Sender, Sending};
 use moulinette_cohort::Reports;
 use moulinette_model::advise;
 
@@ -28,8 +28,24 @@ impl Exchange<'_> {
             )));
         }
 
+        let outcome = self.run_sender(&round, sending)?;
+        round.concerned = outcome.concerned;
+        self.needs_page = true;
+        self.record(&mut round)?;
+
+        if sending.applies {
+            self.send_final_reports(&outcome.graded)?;
+        }
+        match outcome.fault.or(self.fault.take()) {
+            Some(fault) => Err(fault),
+            None => Ok(()),
+        }
+    }
+
+    /// Scores the class, and lists or sends its marks.
+    fn run_sender(&mut self, round: &Round, sending: &Sending) -> Result<Outcome, SyncError> {
         let reports = Reports::new(&round.class, &round.catalog)?;
-        let participants = self.describe_participants(&round, &round.class.state.uploads);
+        let participants = self.describe_participants(round, &round.class.state.uploads);
         let mut rows = BTreeMap::new();
         for &user in participants.keys() {
             if let Some(student) = reports.student(user) {
@@ -46,39 +62,21 @@ impl Exchange<'_> {
             participants: &participants,
             rows: rows.iter().map(|(user, row)| (*user, row)).collect(),
         };
-        let outcome = sender.run()?;
-        drop(rows);
-        drop(reports);
+        sender.run()
+    }
 
-        round.concerned = outcome.concerned;
-        if sending.applies {
-            // A grade for a whole group replaces the other members' reports.
-            for user in &outcome.regrouped {
-                round.memory.reports.remove(user);
-            }
-            round.memory.graded.extend(&outcome.graded);
-            round.memory.save(&self.dir)?;
-        }
-        self.needs_page = true;
-        self.record(&mut round)?;
+    /// Sends the final reports that the grades of the `graded` students allow.
+    fn send_final_reports(&mut self, graded: &BTreeSet<u64>) -> Result<(), SyncError> {
+        let reports = self.work(None)?.memory.reports;
 
-        if sending.applies {
-            let round = self.work(None)?;
-            let is_interim = |user: &&u64| {
-                round
-                    .memory
-                    .reports
-                    .get(user)
-                    .is_some_and(|it| !it.is_final)
-            };
-            let count = outcome.graded.iter().filter(is_interim).count();
-            if count > 0 {
-                (self.log)(&format!(
-                    "Students who can still upload keep their interim report ({count}). A later `sync` \
-                     sends the final report once they cannot."
-                ));
-            }
+        let has_interim = |user: &&u64| reports.get(user).is_some_and(|report| !report.is_final);
+        let count = graded.iter().filter(has_interim).count();
+        if count > 0 {
+            (self.log)(&format!(
+                "Students who may still upload keep their interim report ({count}). A later `sync` \
+                 sends the final report once they cannot, as after the cut-off date."
+            ));
         }
-        outcome.fault.or(self.fault.take()).map_or(Ok(()), Err)
+        Ok(())
     }
 }

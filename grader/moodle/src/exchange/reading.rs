@@ -20,14 +20,15 @@ impl Exchange<'_> {
 
         let ids = round.class.state.ids_by_user();
         let mut sent = SentGrades::open(&self.dir, self.moodle.settings.grade)?;
-        for (user, participant) in self.snapshot.participants(&self.moodle, None) {
+        for (user, participant) in self.snapshot.participants(&self.moodle, &[]) {
             let id = match ids.get(&user) {
                 Some(&id) => id.clone(),
                 None => participant.new_id(),
             };
 
             let shown = self.snapshot.read_grade(&self.moodle, user);
-            if let Some(shown) = self.excuse(id.as_str(), "the grade is not read", shown)?
+            if let Some(shown) =
+                self.hold_back_on_fault(id.as_str(), "the grade is not read", shown)?
                 && sent.observe(&id, &shown)
             {
                 (self.log)(&format!("{id}: the grade has changed in Moodle"));

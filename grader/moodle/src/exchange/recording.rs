@@ -2,78 +2,93 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Depth, Exchange, Round, stamps_by_owner};
+use super::{BATCH, Depth, Exchange, Round, stamps_by_owner};
 use crate::SyncError;
-use crate::assignment::first_due;
+use crate::settings::list_due_dates;
 use moulinette_cohort::synced::Participant;
-use moulinette_cohort::{CohortError, Completion, News, Status, Update, Upload};
+use moulinette_cohort::{CohortError, Completion, News, Outcome, Stamp, Status, Update, Upload};
+
+/// The owners of one round, in the order in which they are served.
+#[derive(Default)]
+pub(super) struct Queue {
+    /// The owners who wait for a grading, oldest upload first.
+    first: Vec<String>,
+    /// The same for the owners who were served last time. So a student who uploads all the time
+    /// delays the others by one grading at most.
+    last: Vec<String>,
+    /// The owners who have nothing to grade.
+    pub(super) graded: Vec<String>,
+}
+
+impl Queue {
+    /// Returns the owners who wait, in the groups that are graded together.
+    pub(super) fn batches(&self) -> Vec<&[String]> {
+        let first = self.first.chunks(BATCH);
+        first.chain(self.last.chunks(BATCH)).collect()
+    }
+}
 
 impl Exchange<'_> {
-    /// Splits `owners` into those who wait for a grading and the others. The first list of those
-    /// who wait is served before the second, which has the owners who were served last time. So a
-    /// student who uploads all the time delays the others by one grading at most.
-    pub(super) fn queue(
-        &self,
-        round: &Round,
-        owners: BTreeSet<String>,
-    ) -> ([Vec<String>; 2], Vec<String>) {
+    /// Sorts `owners` into a queue.
+    pub(super) fn queue(&self, round: &Round, owners: BTreeSet<String>) -> Queue {
         let state = &round.class.state;
         let ids = state.ids_by_user();
         let fetched = stamps_by_owner(&round.fetched);
 
         let mut last_uploads = BTreeMap::new();
-        for upload in state.uploads.iter().filter(|upload| !upload.key.is_empty()) {
-            last_uploads.extend(upload.stamp().map(|stamp| (&stamp.owner, upload)));
+        for upload in &state.uploads {
+            if let Some(stamp) = upload.stamp()
+                && !upload.key.is_empty()
+            {
+                last_uploads.insert(&stamp.owner, upload);
+            }
         }
 
-        // A grading that failed is tried again whenever everything is read.
-        let enough = match round.depth {
-            Depth::News => Completion::Failed,
-            Depth::Everything => Completion::Provisional,
-        };
-        let lacks_results = |owner: &String, user: &u64| {
-            let outcome = ids.get(user).and_then(|id| state.marks.get(id));
-            let (Some(outcome), Some(last)) = (outcome, last_uploads.get(owner)) else {
-                return false;
-            };
-            match outcome.status {
-                Status::Pending => true,
-                Status::Failed => round.depth == Depth::Everything,
-                // The last upload needs a report even if it does not count.
-                _ => outcome.upload != last.key && round.class.completion(last) < enough,
-            }
-        };
-
-        let mut waiting = [Vec::new(), Vec::new()];
-        let mut finished = Vec::new();
+        let mut queue = Queue::default();
         for owner in owners {
-            let members = &self.snapshot.members[&owner];
-            let is_waiting = members.iter().any(|user| lacks_results(&owner, user));
-            if is_waiting || fetched.contains_key(owner.as_str()) {
-                waiting[usize::from(self.served.contains(&owner))].push(owner);
+            let mut is_waiting = fetched.contains_key(owner.as_str());
+            for user in &self.snapshot.members[&owner] {
+                if let Some(id) = ids.get(user)
+                    && let Some(outcome) = state.marks.get(id)
+                    && let Some(last_upload) = last_uploads.get(&owner)
+                {
+                    is_waiting |= lacks_results(round, outcome, last_upload);
+                }
+            }
+
+            if !is_waiting {
+                queue.graded.push(owner);
+            } else if self.served.contains(&owner) {
+                queue.last.push(owner);
             } else {
-                finished.push(owner);
+                queue.first.push(owner);
             }
         }
 
-        for owners in &mut waiting {
-            owners.sort_by_key(|owner| {
-                self.snapshot
-                    .submissions
-                    .get(owner)
-                    .map(|it| it.timemodified)
-            });
-        }
-        (waiting, finished)
+        let submissions = &self.snapshot.submissions;
+        let upload_time = |owner: &String| submissions.get(owner).map(|it| it.timemodified);
+        queue.first.sort_by_key(upload_time);
+        queue.last.sort_by_key(upload_time);
+        queue
     }
 
-    /// Grades the uploads of `owners` that have no final results.
-    pub(super) fn grade(&mut self, round: &Round, owners: &[String]) -> Result<(), SyncError> {
-        let is_theirs =
-            |upload: &Upload| upload.stamp().is_some_and(|it| owners.contains(&it.owner));
-        self.grade_where(round, |upload| {
-            is_theirs(upload) && round.class.completion(upload) < Completion::Final
-        })
+    /// Grades the uploads of `owners` that have no final results. Returns whether some are left for
+    /// the next round, because owners take turns.
+    pub(super) fn grade(&mut self, round: &Round, owners: &[String]) -> Result<bool, SyncError> {
+        let mut chosen = Vec::new();
+        let mut has_backlog = false;
+        for owner in owners {
+            let mut unfinished = list_unfinished(round, owner);
+            if self.takes_turns && unfinished.len() > 1 {
+                let (next_completion, _) = unfinished[1];
+                has_backlog |= next_completion <= Completion::Missing;
+                unfinished.truncate(1);
+            }
+            chosen.extend(unfinished.into_iter().map(|(_, upload)| &upload.key));
+        }
+
+        self.grade_where(round, |upload| chosen.contains(&&upload.key))?;
+        Ok(has_backlog)
     }
 
     /// Grades the readable uploads for which `is_wanted` is true.
@@ -118,11 +133,9 @@ impl Exchange<'_> {
         round.catalog = self.host.catalog(&update.class)?;
 
         let uploads = update.class.state.uploads.iter().chain(&round.fetched);
+        let participants = self.describe_participants(round, uploads);
         let news = News {
-            participants: self
-                .describe_participants(round, uploads)
-                .into_values()
-                .collect(),
+            participants: participants.into_values().collect(),
             uploads: round.fetched.clone(),
             concerned: round.concerned.clone(),
             needs_page: self.needs_page,
@@ -138,7 +151,7 @@ impl Exchange<'_> {
             if let Some(doubt) = participant.doubt
                 && let Some(id) = round.class.state.id_of_user(participant.user)
             {
-                self.say_once(id.as_str(), format!("held back: {doubt}"));
+                self.log_once(id.as_str(), format!("held back: {doubt}"));
             }
         }
         Ok(())
@@ -151,19 +164,54 @@ impl Exchange<'_> {
         uploads: impl IntoIterator<Item = &'u Upload>,
     ) -> BTreeMap<u64, Participant> {
         let stored = stamps_by_owner(uploads);
-        let mut participants = self
-            .snapshot
-            .participants(&self.moodle, first_due(&round.catalog));
+        let course_dates = list_due_dates(&round.catalog);
+        let mut participants = self.snapshot.participants(&self.moodle, &course_dates);
 
         for (&user, participant) in &mut participants {
             let own = stored.get(participant.owner.as_str());
-            let doubt = self
-                .snapshot
-                .find_doubt(user, own.map_or(&[], Vec::as_slice));
-            if let Some(doubt) = doubt {
+            let own: &[&Stamp] = own.map_or(&[], Vec::as_slice);
+            if let Some(doubt) = self.snapshot.find_doubt(user, own) {
                 participant.doubt = Some(doubt.to_owned());
             }
         }
         participants
+    }
+}
+
+/// Returns the readable uploads of `owner` that have no final results, with the state of their
+/// results. Uploads without results come first, and among those the newest.
+fn list_unfinished<'r>(round: &'r Round, owner: &str) -> Vec<(Completion, &'r Upload)> {
+    let uploads = round.class.state.uploads.iter().chain(&round.fetched);
+
+    let mut unfinished = Vec::new();
+    for upload in uploads.rev() {
+        let is_theirs = upload.stamp().is_some_and(|stamp| stamp.owner == owner);
+        if !is_theirs || upload.key.is_empty() {
+            continue;
+        }
+
+        let completion = round.class.completion(upload);
+        if completion < Completion::Final {
+            unfinished.push((completion, upload));
+        }
+    }
+    unfinished.sort_by_key(|(completion, _)| *completion);
+    unfinished
+}
+
+/// Returns whether a student with this `outcome` and this `last_upload` needs a grading. A grading
+/// that failed is tried again whenever everything is read.
+fn lacks_results(round: &Round, outcome: &Outcome, last_upload: &Upload) -> bool {
+    let retries = round.depth == Depth::Everything;
+    match outcome.status {
+        Status::Pending => true,
+        Status::Failed => retries,
+        _ if outcome.upload == last_upload.key => false,
+        // The last upload needs a report even if it does not count.
+        _ => match round.class.completion(last_upload) {
+            Completion::Damaged | Completion::Missing => true,
+            Completion::Failed => retries,
+            Completion::Provisional | Completion::Final => false,
+        },
     }
 }

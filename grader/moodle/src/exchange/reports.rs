@@ -1,20 +1,35 @@
 //! Decides which report each student should have, and sends the reports that differ.
 
-use super::{Exchange, Round};
+use jiff::Timestamp;
+
+use super::fetching::may_release_results;
+use super::{Exchange, Round, closing};
 use crate::SyncError;
 use crate::answers::Submission;
 use crate::feedback::{self, Delivery, Report};
 use crate::memory::{Memory, SentReport};
-use crate::record::{RELEASED, Record};
+use crate::record::RELEASED;
 use crate::snapshot::DEFAULT_GROUP;
 use moulinette_cohort::export::SentGrades;
-use moulinette_cohort::{Reports, Stamp, Student};
+use moulinette_cohort::{Reports, Stage, Stamp, Student};
+use moulinette_course::catalog::Catalog;
 
-/// What the reports of one batch are made from.
-struct Desk<'r> {
+/// The data from which the reports of one batch are made.
+struct Batch<'r> {
+    catalog: &'r Catalog,
     reports: Reports<'r>,
-    sent: SentGrades,
+    sent_grades: SentGrades,
     memory: &'r mut Memory,
+}
+
+/// A student who has an upload, and so must have a report.
+struct Recipient<'r> {
+    user: u64,
+    student: &'r Student,
+    /// The upload that the report is about.
+    stamp: Stamp,
+    /// Whether the upload is that of the default group, which is never graded.
+    lacks_group: bool,
 }
 
 impl Exchange<'_> {
@@ -29,201 +44,173 @@ impl Exchange<'_> {
         }
 
         let remembered = round.memory.clone();
-        let mut desk = Desk {
+        let mut batch = Batch {
+            catalog: &round.catalog,
             reports: Reports::new(&round.class, &round.catalog)?,
-            sent: SentGrades::open(&self.dir, self.moodle.settings.grade)?,
+            sent_grades: SentGrades::open(&self.dir, self.moodle.settings.grade)?,
             memory: &mut round.memory,
         };
 
-        let members = owners
-            .iter()
-            .flat_map(|owner| &self.snapshot.members[owner]);
-        for user in Vec::from_iter(members.copied()) {
-            if let Some(student) = desk.reports.student(user) {
-                let result = self.send_report(&mut desk, user, student);
-                self.excuse(student.id.as_str(), "the report is not sent", result)?;
+        for owner in owners {
+            for user in self.snapshot.members[owner].clone() {
+                let Some(recipient) = self.find_recipient(&batch.reports, user) else {
+                    continue;
+                };
+                let result = self.update_report(&mut batch, &recipient);
+                let id = recipient.student.id.as_str();
+                self.hold_back_on_fault(id, "the report is not sent", result)?;
             }
         }
 
-        if *desk.memory != remembered {
-            desk.memory.save(&self.dir)?;
+        if *batch.memory != remembered {
+            batch.memory.save(&self.dir)?;
         }
         Ok(())
     }
 
-    /// Sends `student` the report on their last upload, unless they have that report already.
-    fn send_report<'r>(
-        &mut self,
-        desk: &mut Desk<'r>,
-        user: u64,
-        student: &'r Student,
-    ) -> Result<(), SyncError> {
+    /// Returns `user` with their last upload, or `None` if Moodle has no upload to report on.
+    fn find_recipient<'r>(&self, reports: &Reports<'r>, user: u64) -> Option<Recipient<'r>> {
+        let student = reports.student(user)?;
+        let latest = self.snapshot.submission(user)?;
         let lacks_group = self.snapshot.owner(user) == DEFAULT_GROUP;
-        let stamp = match lacks_group {
-            true => self.snapshot.submission(user).and_then(Submission::stamp),
-            false => desk
-                .reports
-                .last_upload(student)
-                .and_then(|it| it.stamp().cloned()),
+        let stamp = if lacks_group {
+            latest.stamp()?
+        } else {
+            reports.last_upload(student)?.stamp()?.clone()
         };
-        let Some(stamp) = stamp.filter(|stamp| self.may_still_exist(user, stamp)) else {
+
+        // Moodle keeps the uploads of earlier attempts, but not the earlier uploads of one attempt.
+        let is_earlier_attempt = stamp.attempt < latest.attemptnumber;
+        let still_exists = is_earlier_attempt || latest.stamp().as_ref() == Some(&stamp);
+        still_exists.then_some(Recipient {
+            user,
+            student,
+            stamp,
+            lacks_group,
+        })
+    }
+
+    /// Sends `recipient` the interim or the final report, unless they have that report already.
+    fn update_report<'r>(
+        &mut self,
+        batch: &mut Batch<'r>,
+        recipient: &Recipient<'r>,
+    ) -> Result<(), SyncError> {
+        let earlier = batch.memory.reports.get(&recipient.user);
+        let earlier = earlier.filter(|report| report.upload == recipient.stamp.digest);
+        let has_final = earlier.is_some_and(|report| report.is_final);
+        let is_current = earlier.is_some_and(|report| self.is_current(batch, recipient, report));
+        if has_final && is_current {
             return Ok(());
-        };
+        }
 
         // A final report is never taken back, and changes only along with the grade.
-        let earlier = desk
-            .memory
-            .reports
-            .get(&user)
-            .filter(|it| it.upload == stamp.digest);
-        let has_final = earlier.is_some_and(|earlier| earlier.is_final);
-        let is_graded = !lacks_group && self.has_its_grade(desk, user, student, &stamp);
-        if has_final && !is_graded {
-            return Ok(());
-        }
-        let is_untouched = |earlier: &SentReport| {
-            let grade = self.snapshot.grades.get(user, stamp.attempt);
-            grade.is_none_or(|grade| earlier.saved == Some((grade.timemodified, grade.grader)))
-        };
-        let is_sent = |is_final: bool| {
-            let inputs = desk.reports.digest_inputs(student, is_final);
-            earlier.is_some_and(|it| it.inputs == inputs && is_untouched(it))
-        };
-        if has_final && is_sent(true) {
+        let is_final = self.has_its_grade(batch, recipient) && self.is_closed(recipient)?;
+        if !is_final && (has_final || is_current) {
             return Ok(());
         }
 
-        let is_final = is_graded && self.is_closed(user)?;
-        if !is_final && (has_final || is_sent(false)) {
-            return Ok(());
-        }
-        if let Some(reason) = self.find_known_obstacle(user) {
-            self.say_once(student.id.as_str(), format!("no report is sent: {reason}"));
+        if let Some(reason) = self.find_known_obstacle(recipient.user) {
+            let id = recipient.student.id.as_str();
+            self.log_once(id, format!("no report is sent: {reason}"));
             return Ok(());
         }
 
-        let html = if lacks_group {
-            let time = self
-                .snapshot
-                .submission(user)
-                .map_or(0, |it| it.timemodified);
-            let time = jiff::Timestamp::from_second(time).unwrap_or_default();
-            Some(desk.reports.render_missing_group(time))
-        } else if is_final {
-            desk.reports.render_final(student).map_err(hold_back)?
-        } else {
-            desk.reports.render_interim(student).map_err(hold_back)?
+        // Rendering looks at the clock, so the digest comes before it and the due date after it.
+        let inputs = batch.reports.digest_inputs(recipient.student, is_final);
+        let Some(html) = self.render(&batch.reports, recipient, is_final)? else {
+            return Ok(());
         };
-        match html {
-            Some(html) => self.deliver(desk, user, student, &stamp, &html, is_final),
-            None => Ok(()),
+        if may_release_results(batch.catalog) && !self.knows_due_date(recipient) {
+            return Ok(());
         }
+
+        let sent = SentReport {
+            upload: recipient.stamp.digest.clone(),
+            inputs,
+            is_final,
+            saved: None,
+        };
+        self.deliver(batch.memory, recipient, &html, sent)
     }
 
-    /// Sends `html`, the report on the upload `stamp`, and notes the result.
-    fn deliver<'r>(
-        &mut self,
-        desk: &mut Desk<'r>,
-        user: u64,
-        student: &'r Student,
-        stamp: &Stamp,
-        html: &str,
-        is_final: bool,
-    ) -> Result<(), SyncError> {
-        let workflow_state = self.snapshot.workflow_state(user).to_owned();
-        let report = Report {
-            user,
-            stamp: Some(stamp),
-            html,
-            workflow_state: &workflow_state,
-            dir: &self.dir,
-        };
-
-        let id = student.id.as_str();
-        match feedback::send(&mut self.moodle, &mut self.snapshot.grades, &report)? {
-            Delivery::Outdated => self.is_outdated = true,
-            Delivery::Withheld(reason) => self.say_once(id, format!("no report is sent: {reason}")),
-            Delivery::Done { is_new, grade } => {
-                if is_new {
-                    let kind = if is_final { "final" } else { "interim" };
-                    (self.log)(&format!("{id}: sent the {kind} report"));
-                }
-                self.said.remove(id);
-
-                let sent = SentReport {
-                    upload: stamp.digest.clone(),
-                    inputs: desk.reports.digest_inputs(student, is_final),
-                    is_final,
-                    saved: grade.map(|grade| (grade.timemodified, grade.grader)),
-                };
-                desk.memory.reports.insert(user, sent);
+    /// Returns whether the student's own due date was read. If it was not, arranges for another try.
+    fn knows_due_date(&mut self, recipient: &Recipient<'_>) -> bool {
+        match self.snapshot.due_dates.get(&recipient.user) {
+            Some(Ok(_)) => return true,
+            Some(Err(_)) => {
+                let text = "no report is sent: it could show hidden results before the due date";
+                self.log_once(recipient.student.id.as_str(), text.to_owned());
             }
+            // The course's due date has passed during this round.
+            None => self.is_outdated = true,
         }
-        Ok(())
+        false
     }
 
-    /// Returns whether Moodle may still have the upload `stamp` for `user`: as the latest attempt,
-    /// or as an earlier attempt.
-    fn may_still_exist(&self, user: u64, stamp: &Stamp) -> bool {
-        self.snapshot.submission(user).is_some_and(|latest| {
-            latest.attemptnumber > stamp.attempt || latest.stamp().as_ref() == Some(stamp)
-        })
+    /// Returns whether the `sent` report would come out the same now, and must still be in Moodle.
+    fn is_current<'r>(
+        &self,
+        batch: &Batch<'r>,
+        recipient: &Recipient<'r>,
+        sent: &SentReport,
+    ) -> bool {
+        let grades = &self.snapshot.grades;
+        let grade = grades.get(recipient.user, recipient.stamp.attempt);
+        let was_saved_since = grade.is_some_and(|grade| sent.saved != Some(grade.last_save()));
+
+        let reports = &batch.reports;
+        !was_saved_since && sent.inputs == reports.digest_inputs(recipient.student, sent.is_final)
     }
 
     /// Returns whether the instructor has sent the student's grade, and that grade is still both
     /// Moodle's and the class's.
-    fn has_its_grade<'r>(
-        &self,
-        desk: &Desk<'r>,
-        user: u64,
-        student: &'r Student,
-        stamp: &Stamp,
-    ) -> bool {
-        let latest = self.snapshot.submission(user).and_then(Submission::stamp);
-        if !desk.memory.graded.contains(&user) || latest.as_ref() != Some(stamp) {
+    fn has_its_grade<'r>(&mut self, batch: &Batch<'r>, recipient: &Recipient<'r>) -> bool {
+        let user = recipient.user;
+        if recipient.lacks_group || !batch.memory.graded.contains(&user) {
             return false;
         }
 
-        // The list of grades lacks a student who joined a group after its upload.
-        let listed = self.snapshot.grades.get(user, stamp.attempt);
+        // The grade may have opened another attempt, which must hold no work.
+        let latest = self.snapshot.submission(user);
+        let is_latest = latest.and_then(Submission::stamp).as_ref() == Some(&recipient.stamp);
+        let is_reopened = latest.map(Submission::stage) == Some(Stage::Reopened);
+        if !is_latest && !is_reopened {
+            return false;
+        }
+
+        // The gradebook counts if it overrides the grade. It also stands in for the list of grades,
+        // which lacks earlier attempts and students who joined a group late.
+        let listed = self.snapshot.grades.get(user, recipient.stamp.attempt);
         let in_moodle = match self.snapshot.gradebook.get(&user) {
             Some(entry) if entry.is_locked() || listed.is_none() => entry.graderaw,
             _ => listed.and_then(|grade| grade.number()),
         };
 
-        let row = desk.reports.recorded_row(student);
-        in_moodle.is_some() && in_moodle == row.and_then(|row| desk.sent.grade_of(&row))
+        let row = batch.reports.recorded_row(recipient.student);
+        let in_class = row.and_then(|row| batch.sent_grades.grade_of(&row));
+        let (Some(in_moodle), Some(in_class)) = (in_moodle, in_class) else {
+            return false;
+        };
+
+        if in_moodle != in_class {
+            let text =
+                format!("Moodle has the grade {in_moodle}, but the mark now gives {in_class}");
+            self.log_once(recipient.student.id.as_str(), text);
+        }
+        in_moodle == in_class
     }
 
-    /// Returns whether neither `user` nor a teammate can upload again.
-    fn is_closed(&self, user: u64) -> Result<bool, SyncError> {
-        // Asking takes a request for each student, so ask only if something could close the work.
-        let settings = &self.moodle.settings;
-        let now = self.moodle.client.time();
-        let is_locked = self
-            .snapshot
-            .flags
-            .get(&user)
-            .is_some_and(|it| it.locked != 0)
-            || self
-                .snapshot
-                .gradebook
-                .get(&user)
-                .is_some_and(|it| it.is_locked());
-        let is_cut_off = settings.cutoffdate != 0 && settings.cutoffdate < now;
-        if !is_locked && !is_cut_off && settings.submissiondrafts == 0 {
-            return Ok(false);
-        }
-
-        let listed = self.snapshot.submission(user).and_then(Submission::stamp);
-        for &member in &self.snapshot.members[&self.snapshot.owner(user)] {
-            let record = Record::read_status(&self.moodle, &self.snapshot.grades, member)?;
-            let is_as_listed = record.latest().and_then(Submission::stamp) == listed;
-            if record.status.lastattempt.caneditowner || !is_as_listed {
-                return Ok(false);
+    /// Returns whether the work of `recipient` is closed. It counts as open if Moodle does not tell.
+    fn is_closed(&mut self, recipient: &Recipient<'_>) -> Result<bool, SyncError> {
+        match closing::is_closed(&self.moodle, &self.snapshot, recipient.user) {
+            Err(SyncError::Answer(reason)) => {
+                let id = recipient.student.id.as_str();
+                self.log_once(id, format!("no final report is sent: {reason}"));
+                Ok(false)
             }
+            result => result,
         }
-        Ok(true)
     }
 
     /// Returns the reason why Moodle would hide a report from `user`, if the lists show one.
@@ -236,9 +223,63 @@ impl Exchange<'_> {
         let entry = self.snapshot.gradebook.get(&user)?;
         (entry.gradeishidden == Some(true)).then_some(feedback::HIDDEN)
     }
-}
 
-/// Turns the failure to render one student's report into a fault that holds back only that student.
-fn hold_back(error: moulinette_cohort::CohortError) -> SyncError {
-    SyncError::Answer(error.to_string())
+    /// Returns the HTML of the report for `recipient`, or `None` if the upload is not graded yet.
+    fn render<'r>(
+        &self,
+        reports: &Reports<'r>,
+        recipient: &Recipient<'r>,
+        is_final: bool,
+    ) -> Result<Option<String>, SyncError> {
+        if recipient.lacks_group {
+            let submission = self.snapshot.submission(recipient.user);
+            let seconds = submission.map_or(0, |submission| submission.timemodified);
+            let submitted_at = Timestamp::from_second(seconds).unwrap_or_default();
+            return Ok(Some(reports.render_missing_group(submitted_at)));
+        }
+
+        let html = if is_final {
+            reports.render_final(recipient.student)
+        } else {
+            reports.render_interim(recipient.student)
+        };
+
+        // This kind of error holds back only the one student.
+        html.map_err(|error| SyncError::Answer(error.to_string()))
+    }
+
+    /// Sends the report `html` to `recipient`, and then adds its description `sent` to `memory`.
+    fn deliver(
+        &mut self,
+        memory: &mut Memory,
+        recipient: &Recipient<'_>,
+        html: &str,
+        mut sent: SentReport,
+    ) -> Result<(), SyncError> {
+        let workflow_state = self.snapshot.workflow_state(recipient.user).to_owned();
+        let report = Report {
+            user: recipient.user,
+            stamp: Some(&recipient.stamp),
+            html,
+            workflow_state: &workflow_state,
+            dir: &self.dir,
+        };
+
+        let id = recipient.student.id.as_str();
+        match feedback::send(&mut self.moodle, &mut self.snapshot.grades, &report)? {
+            Delivery::Outdated => self.is_outdated = true,
+            Delivery::Withheld(reason) => self.log_once(id, format!("no report is sent: {reason}")),
+            Delivery::Done { is_new, grade } => {
+                if is_new {
+                    let kind = if sent.is_final { "final" } else { "interim" };
+                    (self.log)(&format!("{id}: sent the {kind} report"));
+                }
+                self.logged.remove(id);
+
+                sent.saved = grade.map(|grade| grade.last_save());
+                memory.reports.insert(recipient.user, sent);
+            }
+        }
+        Ok(())
+    }
 }

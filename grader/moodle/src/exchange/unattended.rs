@@ -1,7 +1,7 @@
 //! Repeats rounds, and decides which faults are worth waiting out.
 
 use std::io;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use super::{Depth, Exchange};
 use crate::{Address, Connection, Log, SyncError, Token};
@@ -31,10 +31,11 @@ impl Connection {
         let mut outage = Outage::default();
         Self::open_with_retries(address, token, |error| {
             let is_unavailable = matches!(error, SyncError::Unavailable(_));
-            is_unavailable
-                && outage
-                    .extend(error, interval, log)
-                    .is_some_and(|wait| sleep(wait).is_ok())
+            if !is_unavailable {
+                return false;
+            }
+            let wait = outage.extend(error, interval, log);
+            wait.is_some_and(|wait| sleep(wait).is_ok())
         })
     }
 }
@@ -101,18 +102,22 @@ impl Exchange<'_> {
     /// Fails at once if the instructor must act, as on an expired token. Any other fault must last
     /// for hours.
     pub fn run_every(&mut self, interval: Duration) -> Result<(), SyncError> {
+        self.takes_turns = true;
+
         let mut until_full_read = Duration::ZERO;
         let mut retry_after = interval;
         let mut outage = Outage::default();
 
         loop {
+            let start = Instant::now();
             let is_full_read = until_full_read.is_zero();
             self.needs_page = is_full_read;
-            let result = self.run_round(if is_full_read {
+            let depth = if is_full_read {
                 Depth::Everything
             } else {
                 Depth::News
-            });
+            };
+            let result = self.run_round(depth);
 
             let is_stopped = self.host.sleep(Duration::ZERO).is_err();
             if is_stopped {
@@ -137,10 +142,10 @@ impl Exchange<'_> {
                 }
             }
 
+            until_full_read = until_full_read.saturating_sub(start.elapsed() + wait);
             if self.host.sleep(wait).is_err() {
                 return Ok(());
             }
-            until_full_read = until_full_read.saturating_sub(wait);
         }
     }
 }

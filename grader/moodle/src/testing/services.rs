@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::form::{Form, decode, parse_form};
-use super::site::{ACCOUNT, Files, Grading, Site};
+use super::site::{ACCOUNT, Files, Grading, MAX_FILE_SIZE, Site};
 
 const FUNCTIONS: &str = "gradereport_user_get_grade_items mod_assign_get_assignments \
     mod_assign_get_grades mod_assign_get_participant mod_assign_get_submission_status \
@@ -68,7 +68,12 @@ impl Services<'_> {
             "teamsubmission": u8::from(site.has_groups), "blindmarking": u8::from(site.is_blind),
             "revealidentities": 0, "attemptreopenmethod": site.reopen_method,
             "maxattempts": site.max_attempts, "markingworkflow": u8::from(site.has_workflow),
+            "markingallocation": 0,
             "configs": [
+                {
+                    "subtype": "assignsubmission", "plugin": "file",
+                    "name": "maxsubmissionsizebytes", "value": MAX_FILE_SIZE.to_string(),
+                },
                 plugin("assignsubmission", "file", true),
                 plugin("assignfeedback", "comments", true),
                 plugin("assignfeedback", "file", site.takes_feedback_files),
@@ -186,33 +191,35 @@ impl Services<'_> {
     fn flags(&self) -> Value {
         let mut items = Vec::new();
         for (id, user) in &self.site.users {
-            if user.extension != 0 || !user.workflow_state.is_empty() {
+            if user.extension != 0 || user.is_locked || !user.workflow_state.is_empty() {
                 items.push(json!({
-                    "userid": id, "locked": 0, "extensionduedate": user.extension,
-                    "workflowstate": user.workflow_state,
+                    "userid": id, "locked": u8::from(user.is_locked),
+                    "extensionduedate": user.extension, "workflowstate": user.workflow_state,
                 }));
             }
         }
         Self::list("userflags", items)
     }
 
-    fn participants(&self) -> Value {
+    fn participants(&mut self) -> Value {
         let mut people = Vec::new();
-        for (id, user) in self
-            .site
-            .users
-            .iter()
-            .filter(|(_, user)| !user.is_suspended)
-        {
-            let mut person = match self.site.is_blind {
-                true => {
-                    json!({"id": id, "fullname": format!("Participant {}", id + 500), "recordid": id + 500})
+        for (id, user) in &mut self.site.users {
+            if user.is_suspended {
+                continue;
+            }
+
+            let mut person = json!({"id": id, "recordid": -1});
+            if self.site.is_blind {
+                person["fullname"] = json!(format!("Participant {}", id + 500));
+                if user.has_number {
+                    person["recordid"] = json!(id + 500);
                 }
-                false => json!({
-                    "id": id, "fullname": format!("Example {id}"), "recordid": -1,
-                    "email": format!("s{id}@example.org"),
-                }),
-            };
+                user.has_number = true;
+            } else {
+                person["fullname"] = json!(format!("Example {id}"));
+                person["email"] = json!(format!("s{id}@example.org"));
+            }
+
             if self.site.has_groups && user.group != 0 {
                 person["groupid"] = json!(user.group);
                 person["groupname"] = json!(format!("Team {}", user.group));
@@ -226,10 +233,11 @@ impl Services<'_> {
         if self.site.has_filter {
             return error("userisfilteredout");
         }
-        match self.site.users[&self.user()].overridden_due {
-            0 => json!({"duedate": self.site.due}),
-            due => json!({"duedate": due}),
-        }
+        let due = match self.site.users[&self.user()].overridden_due {
+            0 => self.site.due,
+            due => due,
+        };
+        json!({"duedate": due, "cutoffdate": self.site.cutoff_of(self.user())})
     }
 
     fn status(&mut self) -> Value {
@@ -253,8 +261,12 @@ impl Services<'_> {
         } else {
             "notgraded"
         };
+
+        // Moodle ignores the student's overrides here.
+        let seems_open = site.is_open(id, site.cutoff);
         let mut answer = json!({"lastattempt": {
-            key: self.describe_submission(latest), "caneditowner": site.can_upload(id),
+            key: self.describe_submission(latest), "caneditowner": seems_open,
+            "locked": user.is_locked,
             "extensionduedate": user.extension, "gradingstatus": state,
         }});
 
@@ -278,9 +290,13 @@ impl Services<'_> {
         let mut previous = Vec::new();
         for index in attempts.into_iter().rev() {
             let number = site.submissions[index].attempt;
+            let mut grade = self.describe_grade(id, number);
+            if grade["grader"] == -1 {
+                grade["grader"] = Value::Null;
+            }
             previous.push(json!({
                 "attemptnumber": number, "submission": self.describe_submission(index),
-                "grade": self.describe_grade(id, number),
+                "grade": grade,
                 "feedbackplugins": self.describe_feedback(id, number),
             }));
         }
@@ -296,7 +312,8 @@ impl Services<'_> {
                 let item = json!({
                     "itemmodule": "assign", "iteminstance": 7, "itemnumber": 0,
                     "graderaw": user.gradebook, "gradeishidden": user.is_hidden,
-                    "gradeislocked": false, "gradeisoverridden": user.is_overridden,
+                    "gradeislocked": self.site.is_column_locked,
+                    "gradeisoverridden": user.is_overridden,
                 });
                 let total = json!({"itemmodule": null, "iteminstance": 7, "itemnumber": null});
                 rows.push(json!({"userid": id, "gradeitems": [total, item]}));
@@ -316,8 +333,7 @@ impl Services<'_> {
         }
 
         let item = self.form.get("plugindata[files_filemanager]");
-        let files =
-            item.map(|item| self.site.drafts[item.parse::<usize>().expect("an ID") - 1].clone());
+        let files = item.map(|item| self.take_draft(item));
         let names = Vec::from_iter(
             files
                 .iter()
@@ -338,6 +354,14 @@ impl Services<'_> {
         Value::Null
     }
 
+    /// Returns the files of the draft area `item`. Moodle silently drops those that are too large.
+    fn take_draft(&self, item: &str) -> Files {
+        let number: usize = item.parse().expect("an ID");
+        let mut files = self.site.drafts[number - 1].clone();
+        files.retain(|_, (_, contents)| contents.len() <= MAX_FILE_SIZE);
+        files
+    }
+
     fn submit_form(&mut self) -> Value {
         let data: String = serde_json::from_str(&self.form["jsonformdata"]).expect("a string");
         let fields = parse_form(data.as_bytes());
@@ -346,7 +370,8 @@ impl Services<'_> {
         let row = self.site.row(user, attempt).clone();
 
         let grade: Option<f64> = fields.get("grade").and_then(|it| it.parse().ok());
-        if !self.site.has_rubric && grade.is_some_and(|grade| grade > self.site.maximum) {
+        let has_grade_field = !self.site.has_rubric && !self.site.is_column_locked;
+        if has_grade_field && grade.is_some_and(|grade| grade > self.site.maximum) {
             return json!([{"warningcode": "couldnotsavegrade"}]);
         }
         if user != ACCOUNT {

@@ -11,6 +11,9 @@ pub const ACCOUNT: u64 = 3;
 /// A teacher who works in the browser.
 pub const TEACHER: u64 = 2;
 
+/// The course's limit on the size of a file, in bytes.
+pub const MAX_FILE_SIZE: usize = 1 << 20;
+
 /// The time and the contents of each file, by its path from `/`.
 pub type Files = BTreeMap<String, (i64, Vec<u8>)>;
 
@@ -21,11 +24,17 @@ pub struct Site {
     pub maximum: f64,
     pub due: i64,
     pub cutoff: i64,
+    /// The cut-off dates that overrides give to groups.
+    pub group_cutoffs: BTreeMap<u64, i64>,
+    /// The time from which submissions are allowed.
+    pub opens: i64,
     pub has_groups: bool,
     pub has_drafts: bool,
     pub is_blind: bool,
     pub has_workflow: bool,
     pub has_rubric: bool,
+    /// Whether the assignment's whole column is locked in the gradebook.
+    pub is_column_locked: bool,
     pub has_penalty: bool,
     pub takes_feedback_files: bool,
     /// `manual`, `automatic` or `untilpass`. Half of the maximum passes.
@@ -41,7 +50,7 @@ pub struct Site {
     /// The grades and the feedback, by user and attempt.
     pub grades: BTreeMap<(u64, u32), GradeRow>,
     pub(super) drafts: Vec<Files>,
-    /// What teachers have entered, by user and attempt. The services never change this.
+    /// The entries of teachers, by user and attempt. The services never change this field.
     pub entered: BTreeMap<(u64, u32), Entered>,
     /// The name of each request so far.
     pub requests: Vec<String>,
@@ -55,9 +64,14 @@ pub struct User {
     pub group: u64,
     /// Whether the student joined the group after its upload, and so has no entry of their own.
     pub is_latecomer: bool,
+    /// Whether the student was ever listed under blind marking, which gives them their number.
+    pub has_number: bool,
     pub is_suspended: bool,
     pub extension: i64,
     pub overridden_due: i64,
+    pub overridden_cutoff: Option<i64>,
+    /// Whether a teacher prevents changes to the submission.
+    pub is_locked: bool,
     pub workflow_state: String,
     pub gradebook: Option<f64>,
     pub is_overridden: bool,
@@ -174,11 +188,26 @@ impl Site {
         &mut self.submissions[index]
     }
 
+    /// Returns the cut-off date of `user`, with overrides but without an extension.
+    pub(super) fn cutoff_of(&self, user: u64) -> i64 {
+        let student = &self.users[&user];
+        let of_group = self.group_cutoffs.get(&student.group).copied();
+        student
+            .overridden_cutoff
+            .or(of_group)
+            .unwrap_or(self.cutoff)
+    }
+
     pub fn can_upload(&self, user: u64) -> bool {
-        let extension = self.users.get(&user).map_or(0, |it| it.extension);
-        let is_cut_off = self.cutoff != 0 && self.now > self.cutoff.max(extension);
+        self.is_open(user, self.cutoff_of(user))
+    }
+
+    /// Returns whether `user` could upload now with this `cutoff` date.
+    pub(super) fn is_open(&self, user: u64, cutoff: i64) -> bool {
+        let student = &self.users[&user];
+        let is_cut_off = cutoff != 0 && self.now > cutoff.max(student.extension);
         let is_final = self.has_drafts && self.status(user) == "submitted";
-        !is_cut_off && !is_final
+        self.opens <= self.now && !is_cut_off && !is_final && !student.is_locked
     }
 
     /// Replaces the files of the latest attempt of `user`. The clock does not move.
@@ -219,11 +248,14 @@ impl Site {
         };
     }
 
-    /// Opens the next attempt of `user`, if there is one.
+    /// Opens the next attempt of `user`, if there is one. That removes the student's lock.
     pub fn reopen(&mut self, user: u64) {
         let next = self.attempt(user) + 1;
         if next < self.max_attempts && !self.attempts(user).is_empty() {
             self.submission(user, next).status = "reopened";
+            if let Some(student) = self.users.get_mut(&user) {
+                student.is_locked = false;
+            }
         }
     }
 
@@ -277,7 +309,7 @@ impl Site {
         let old = self.row(user, attempt).clone();
         let is_overridden = self.users.get(&user).is_some_and(|it| it.is_overridden);
         let mut grade = match grading.grade {
-            _ if is_overridden => old.grade,
+            _ if is_overridden || self.is_column_locked => old.grade,
             _ if self.has_rubric => -1.0,
             Some(grade) => grade,
             None => old.grade,

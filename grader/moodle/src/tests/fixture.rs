@@ -277,16 +277,17 @@ impl Host for Stub<'_> {
     ) -> Result<(), SyncError> {
         for upload in uploads {
             (self.on_grade)()?;
-            let source = match class
-                .submission(&upload.key)?
-                .exercises
-                .into_values()
-                .next()
-            {
+            let submission = class.submission(&upload.key)?;
+            let source = match submission.exercises.values().next() {
                 Some(LoadOutcome::Received(sources)) => sources.files["src/lib.rs"].clone(),
                 _ => String::new(),
             };
-            class.improve(upload, &grade(&source))?;
+
+            let mut record = grade(&source);
+            if let Record::Graded(grading) = &mut record {
+                grading.session.notes = submission.notes;
+            }
+            class.improve(upload, &record)?;
             self.graded.push(source.trim().to_owned());
         }
         Ok(())

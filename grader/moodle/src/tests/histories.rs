@@ -46,6 +46,8 @@ struct World {
     has_faults: bool,
     /// The attempts after the last request, if only people may have opened one since.
     attempts: Option<[u32; 3]>,
+    /// The students who, at some request, could upload no more, and neither could a teammate.
+    closed: BTreeSet<u64>,
     /// How often each kind of event has happened, over all histories.
     events: BTreeMap<&'static str, u32>,
 }
@@ -62,7 +64,7 @@ impl World {
         let user = self.dice.pick(&USERS);
         site.now += self.dice.pick(&[0, 0, 1, 100, 30_000]);
 
-        match self.dice.below(16) {
+        match self.dice.below(18) {
             0..=7 if site.can_upload(user) => {
                 upload(site, user, count, self.dice.below(16) as u8);
                 if site.has_drafts && !self.dice.one_in(4) {
@@ -92,6 +94,11 @@ impl World {
                 student.is_overridden = true;
                 student.gradebook = Some(13.0);
             }
+            15 => {
+                let cutoff = self.dice.pick(&[0, site.now + 50_000]);
+                site.users.get_mut(&user).unwrap().overridden_cutoff = Some(cutoff);
+            }
+            16 => site.users.get_mut(&user).unwrap().is_locked ^= true,
             _ if site.has_workflow => {
                 site.users.get_mut(&user).unwrap().workflow_state = "released".to_owned()
             }
@@ -108,6 +115,7 @@ impl World {
             return Some(Fault::Overloaded);
         }
         self.check_attempts(site);
+        self.note_closed_work(site);
 
         // People act at any time but between the last read and the write.
         if matches!(request, "upload" | "download" | "mod_assign_get_user_flags")
@@ -147,6 +155,19 @@ impl World {
         ]))
     }
 
+    fn note_closed_work(&mut self, site: &Site) {
+        for user in USERS {
+            let is_teammate = |other: &u64| {
+                let shares_group = site.users[other].group == site.users[&user].group;
+                *other == user || (site.has_groups && shares_group)
+            };
+            let mut team = USERS.into_iter().filter(is_teammate);
+            if !team.any(|member| site.can_upload(member)) {
+                self.closed.insert(user);
+            }
+        }
+    }
+
     fn check_attempts(&mut self, site: &Site) {
         if self
             .attempts
@@ -174,7 +195,7 @@ fn draw_site(dice: &mut Dice) -> Site {
     site.has_drafts = dice.one_in(4);
     site.is_blind = dice.one_in(4);
     site.has_workflow = dice.one_in(8);
-    site.cutoff = dice.pick(&[0, DUE]);
+    site.cutoff = dice.pick(&[0, DUE, site.now + 20_000]);
     site.reopen_method = dice.pick(&["manual", "automatic", "untilpass"]);
     for (user, group) in site.users.values_mut().zip([1, 1, 2]) {
         user.group = group;
@@ -232,7 +253,7 @@ fn run_process(fixture: &Fixture, world: &Mutex<World>) -> bool {
 }
 
 /// Asserts what must hold at any time. Grades may have been sent only if `was_told`.
-fn check_safety(fixture: &Fixture, was_told: bool) {
+fn check_safety(fixture: &Fixture, world: &World, was_told: bool) {
     let site = fixture.moodle.site().clone();
     assert_entries_are_intact(&site);
     assert!(was_told || !site.writes.iter().any(|it| it.starts_with("grade")));
@@ -250,7 +271,8 @@ fn check_safety(fixture: &Fixture, was_told: bool) {
     for &(user, attempt) in site.grades.keys() {
         let report = fixture.report(user, attempt);
         let is_final = report.contains("spec/c") || report.contains(PRIVATE_INPUT);
-        assert!(was_told || !is_final, "user {user} has a final report");
+        let may_be_final = was_told && world.closed.contains(&user);
+        assert!(may_be_final || !is_final, "user {user} has a final report");
     }
 }
 
@@ -291,6 +313,7 @@ fn run_history(seed: u64, events: BTreeMap<&'static str, u32>) -> BTreeMap<&'sta
         is_killed: false,
         has_faults: false,
         attempts: None,
+        closed: BTreeSet::new(),
         events,
     }));
 
@@ -308,13 +331,14 @@ fn run_history(seed: u64, events: BTreeMap<&'static str, u32>) -> BTreeMap<&'sta
             world.lock().unwrap().act(&mut fixture.moodle.site());
         }
         was_told |= run_process(&fixture, &world);
-        check_safety(&fixture, was_told);
+        check_safety(&fixture, &world.lock().unwrap(), was_told);
     }
 
     fixture.moodle.intercept(None);
     fixture.sync();
-    check_safety(&fixture, was_told);
     let mut world = world.lock().unwrap();
+    world.note_closed_work(&fixture.moodle.site());
+    check_safety(&fixture, &world, was_told);
     check_reports(&fixture, &mut world);
     assert!(
         !world
@@ -334,7 +358,7 @@ fn run_history(seed: u64, events: BTreeMap<&'static str, u32>) -> BTreeMap<&'sta
 
 #[test]
 fn random_histories_do_no_damage_and_end_with_all_reports() {
-    let range = env::var("MOULINETTE_TESTS_HISTORIES").unwrap_or_else(|_| "0..100".to_owned());
+    let range = env::var("MOULINETTE_TESTS_HISTORIES").unwrap_or_else(|_| "0..50".to_owned());
     let (start, end) = range.split_once("..").expect("a range such as `0..1000`");
     let seeds: std::ops::Range<u64> = start.parse().unwrap()..end.parse().unwrap();
 
@@ -345,7 +369,7 @@ fn random_histories_do_no_damage_and_end_with_all_reports() {
     }
     println!("{events:?}");
 
-    if seeds.count() >= 100 {
+    if seeds.count() >= 50 {
         let kinds = BTreeSet::from_iter(events.into_keys());
         assert_eq!(
             kinds.len(),

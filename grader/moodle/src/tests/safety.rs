@@ -2,7 +2,7 @@
 
 use super::fixture::{CATALOG, DUE, Fixture, upload};
 use crate::SyncError;
-use crate::testing::{Entered, Site, TOKEN};
+use crate::testing::{Entered, MAX_FILE_SIZE, Site, TOKEN};
 use moulinette_cohort::export::Withheld;
 
 fn with_upload() -> Site {
@@ -95,6 +95,38 @@ fn teachers_entries_stay_and_hold_back_the_total() {
         (fixture.gradebook()[0], fixture.totals()[0]),
         (Some(14.0), None)
     );
+}
+
+#[test]
+fn teachers_file_that_moodle_would_drop_gets_no_report_beside_it() {
+    let mut site = with_upload();
+    let files = [("/scan.txt".to_owned(), vec![b'x'; MAX_FILE_SIZE + 1])].into();
+    site.enter(
+        11,
+        Entered {
+            files,
+            ..Entered::default()
+        },
+    );
+    let fixture = Fixture::new(site);
+
+    fixture.sync();
+    assert!(fixture.has_logged("Maximum submission size"));
+    assert_entries_are_intact(&fixture.moodle.site());
+}
+
+#[test]
+fn only_a_mark_that_is_set_for_the_whole_work_lifts_a_hold() {
+    let fixture = Fixture::new(with_upload());
+    fixture.sync();
+    fixture.moodle.site().remove_upload(11);
+    fixture.sync();
+
+    for (scope, expected) in [("exercise = 'ex',", None), ("", Some(9.0))] {
+        let adjustment = format!("{{ student = 'user-11', {scope} mark = 9, reason = 'A' }}");
+        fixture.adjust(&format!("adjustment = [{adjustment}]"));
+        assert_eq!(fixture.totals()[0], expected);
+    }
 }
 
 #[test]
@@ -243,7 +275,10 @@ fn moodle_that_stores_the_invalid_grade_gets_no_second_report() {
     let error = fixture
         .run(&mut fixture.stub(), |it| it.run_once())
         .unwrap_err();
-    assert!(matches!(error, SyncError::Damage(_)) && error.to_string().contains("from 14"));
+    assert!(matches!(error, SyncError::Damage { .. }) && error.to_string().contains("from 14"));
+
+    let next_run = fixture.run(&mut fixture.stub(), |it| it.run_once());
+    assert!(matches!(next_run, Err(SyncError::Damage { .. })));
     assert_eq!(fixture.moodle.site().writes.len(), 1);
 }
 

@@ -236,18 +236,21 @@ fn student_who_changes_groups_never_stops_the_class() {
     upload(&mut site, 13, 2, 0b0011);
     let fixture = Fixture::new(site);
     fixture.sync();
+    let join = |user, group| {
+        fixture.moodle.site().users.get_mut(&user).unwrap().group = group;
+        fixture.sync();
+    };
 
-    fixture.moodle.site().users.get_mut(&12).unwrap().group = 2;
-    fixture.sync();
-    assert_eq!(
-        fixture.column("mark"),
-        ["5.00", "10.00", "10.00", "10.00", ""]
-    );
+    // Nobody can tell whether the student wrote the work of the old group or of the new group.
+    for (group, total) in [(0, None), (1, Some(5.0)), (2, None)] {
+        join(12, group);
+        assert_eq!(fixture.totals()[1], total, "group {group}");
+    }
     assert!(fixture.report(12, 0).contains("work 2."));
 
     // An adjustment names the team that its last member leaves.
     fixture.adjust("adjustment = [{ team = 'Team 1', points = 1, reason = 'Example' }]");
-    fixture.moodle.site().users.get_mut(&11).unwrap().group = 2;
+    join(11, 2);
     upload(&mut fixture.moodle.site(), 13, 3, 0b0111);
     fixture.sync();
     assert_eq!(
@@ -257,7 +260,21 @@ fn student_who_changes_groups_never_stops_the_class() {
 
     fixture.adjust("");
     fixture.sync();
-    assert_eq!(fixture.totals()[0], Some(15.0));
+    upload(&mut fixture.moodle.site(), 11, 4, 0b1111);
+    fixture.sync();
+    assert_eq!(fixture.totals()[0], Some(20.0));
+}
+
+#[test]
+fn attempt_that_is_reopened_without_a_grade_is_served() {
+    let fixture = Fixture::new(Site::new(1));
+    upload(&mut fixture.moodle.site(), 11, 1, 0b0001);
+    fixture.sync();
+
+    fixture.moodle.site().reopen(11);
+    upload(&mut fixture.moodle.site(), 11, 2, 0b0011);
+    fixture.sync();
+    assert!(fixture.report(11, 1).contains("work 2."));
 }
 
 #[test]

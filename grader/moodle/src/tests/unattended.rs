@@ -69,6 +69,47 @@ fn frequent_uploader_is_graded_after_the_others() {
 }
 
 #[test]
+fn several_uploads_of_one_student_take_one_turn() {
+    let mut site = Site::new(2);
+    upload(&mut site, 11, 1, 0);
+    site.reopen(11);
+    upload(&mut site, 11, 2, 0b1111);
+    site.now += 1;
+    upload(&mut site, 12, 3, 0);
+    let fixture = Fixture::new(site);
+
+    let (result, graded) = run(&fixture, 1, |_| {});
+    result.unwrap();
+    assert!(graded.len() == 2 && fixture.report(11, 1).contains("work 2."));
+
+    run(&fixture, 2, |_| {}).0.unwrap();
+    assert_eq!(fixture.column("mark"), ["20.00", "0.00"]);
+}
+
+#[test]
+fn upload_during_a_long_round_is_fetched_before_it_is_replaced() {
+    let mut site = Site::new(18);
+    for user in 11..=27 {
+        upload(&mut site, user, user as u32, 0);
+    }
+    let fixture = Fixture::new(site);
+
+    // The last student uploads during the first batch of gradings, and again during the second.
+    let mut gradings = 0;
+    let mut stub = fixture.stub();
+    stub.on_grade = Box::new(|| {
+        gradings += 1;
+        if gradings == 1 || gradings == 17 {
+            upload(&mut fixture.moodle.site(), 28, 100 + gradings, 0);
+        }
+        Ok(())
+    });
+    fixture.run(&mut stub, |it| it.run_once()).unwrap();
+    assert_eq!(fixture.column("attempts")[17], "2");
+    assert!(fixture.report(28, 0).contains("work 117."));
+}
+
+#[test]
 fn second_upload_within_the_newest_second_is_not_missed() {
     let fixture = Fixture::new(Site::new(1));
     upload(&mut fixture.moodle.site(), 11, 1, 0);
@@ -152,21 +193,26 @@ fn lasting_fault_and_expired_token_end_the_run() {
 }
 
 #[test]
-fn file_that_never_arrives_holds_back_only_its_student() {
-    let mut site = Site::new(2);
-    upload(&mut site, 11, 1, 0b1111);
-    upload(&mut site, 12, 2, 0b1111);
+fn files_that_never_arrive_hold_back_only_their_students() {
+    let mut site = Site::new(5);
+    for user in 11..=15 {
+        upload(&mut site, user, user as u32, 0b1111);
+    }
     let fixture = Fixture::new(site);
 
-    // The first student's file is always the first download after the lists.
-    let mut is_first = true;
+    // The files of the first four students are always the first downloads after the lists.
+    let mut downloads = 0;
     fixture.moodle.intercept(Some(Box::new(move |_, request| {
-        is_first |= request == "mod_assign_list_participants";
-        (request == "download" && std::mem::take(&mut is_first)).then_some(Fault::NoAnswer)
+        match request {
+            "mod_assign_list_participants" => downloads = 0,
+            "download" => downloads += 1,
+            _ => {}
+        }
+        (request == "download" && downloads <= 4).then_some(Fault::NoAnswer)
     })));
     run(&fixture, 4, |_| {}).0.unwrap();
-    assert_eq!(fixture.totals(), [None, Some(20.0)]);
-    assert!(fixture.report(12, 0).contains("work 2."));
+    assert_eq!(fixture.totals(), [None, None, None, None, Some(20.0)]);
+    assert!(fixture.report(15, 0).contains("work 15."));
 }
 
 #[test]

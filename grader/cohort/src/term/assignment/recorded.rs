@@ -122,11 +122,15 @@ impl Graded {
         Some(self.note(most_urgent, &text))
     }
 
+    fn is_set_by_hand(&self, student: &Student, outcome: &Outcome) -> bool {
+        adjustments::sets_mark(&self.class, &self.decisions, student, outcome.attempt)
+    }
+
     /// Returns whether the LMS has a grade, a lock or an excuse for the student that the mark in
     /// `outcome` does not settle.
     fn is_disputed(&self, student: &Student, outcome: &Outcome) -> bool {
         let row = Row {
-            is_set_by_hand: adjustments::sets_mark(student, &self.decisions),
+            is_set_by_hand: self.is_set_by_hand(student, outcome),
             ..Row::recorded(student, outcome, &self.rules)
         };
 
@@ -170,7 +174,7 @@ impl Graded {
             return Err(NotFinal::Disputed { page });
         }
 
-        if student.is_held_back && !adjustments::sets_mark(student, &self.decisions) {
+        if student.is_held_back && !self.is_set_by_hand(student, outcome) {
             return Err(NotFinal::HeldBack { page });
         }
 

@@ -1,0 +1,144 @@
+//! Fetches the uploads that a round will grade, and the due dates that they are measured against.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+
+use super::{Exchange, Round, stamps_by_owner};
+use crate::SyncError;
+use crate::fetch::Fetcher;
+use crate::settings::first_due;
+use crate::snapshot::DEFAULT_GROUP;
+use moulinette_cohort::{Class, Stamp};
+use moulinette_course::catalog::Catalog;
+use moulinette_model::rules::HiddenResults;
+
+impl Exchange<'_> {
+    /// Downloads the uploads of `owners` that the class lacks, and reads their due dates.
+    pub(super) fn fetch(
+        &mut self,
+        round: &mut Round,
+        owners: &BTreeSet<String>,
+    ) -> Result<(), SyncError> {
+        let exercises = round.class.exercises();
+        let uploads = round.class.state.uploads.iter();
+        let stored = stamps_by_owner(uploads.filter(|it| !it.lacks_any_of(&exercises)));
+
+        for owner in owners {
+            let Some(latest) = self.snapshot.submissions.get(owner) else {
+                continue;
+            };
+            let attempt = latest.attemptnumber;
+            let own: &[&Stamp] = stored.get(owner.as_str()).map_or(&[], Vec::as_slice);
+
+            let is_new = latest.stamp().is_some_and(|stamp| !own.contains(&&stamp));
+            let may_lack_earlier = attempt > 0 && self.searched.get(owner) != Some(&attempt);
+            let is_complete = !is_new && !may_lack_earlier;
+            if is_complete || owner == DEFAULT_GROUP {
+                continue;
+            }
+
+            let fetcher = Fetcher {
+                moodle: &self.moodle,
+                snapshot: &self.snapshot,
+                class: &round.class,
+                catalog: &round.catalog,
+            };
+            let result = fetcher.fetch(owner, own, self.host);
+            let name = self.name_owner(&round.class, owner);
+            let effect = "the upload is not fetched";
+            let Some(uploads) = self.hold_back_on_fault(&name, effect, result)? else {
+                continue;
+            };
+
+            if !uploads.is_empty() {
+                (self.log)(&format!("{name}: fetched an upload"));
+            }
+            let was_replaced = is_new && uploads.is_empty();
+            self.is_outdated |= was_replaced;
+            self.searched.insert(owner.clone(), attempt);
+            round.fetched.extend(uploads);
+        }
+        self.read_due_dates(round, owners)
+    }
+
+    /// Fetches the uploads that have arrived during a long round, before later uploads replace them.
+    /// Returns whether there are any, which the next round must then serve.
+    pub(super) fn fetch_news(&mut self, round: &mut Round) -> Result<bool, SyncError> {
+        let mut owners = self.snapshot.poll(&self.moodle)?;
+        let has_news = !owners.is_empty();
+
+        owners.retain(|owner| self.is_known(owner));
+        self.fetch(round, &owners)?;
+        Ok(has_news)
+    }
+
+    /// Reads the due dates of the students of `owners`, as far as an override could matter.
+    fn read_due_dates(
+        &mut self,
+        round: &Round,
+        owners: &BTreeSet<String>,
+    ) -> Result<(), SyncError> {
+        let Some(due) = first_due(&round.catalog) else {
+            return Ok(());
+        };
+
+        let needs_all_dates = may_release_results(&round.catalog);
+        for owner in owners {
+            let Some(submission) = self.snapshot.submissions.get(owner) else {
+                continue;
+            };
+            let may_be_late = submission.timemodified > due;
+            if !may_be_late && !needs_all_dates {
+                continue;
+            }
+
+            for user in self.snapshot.members[owner].clone() {
+                let date = self.read_due_date(user)?;
+                self.snapshot.due_dates.insert(user, date);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the due date of `user`, or the reason why the student has none that can be used.
+    fn read_due_date(&mut self, user: u64) -> Result<Result<i64, String>, SyncError> {
+        let settings = &self.moodle.settings;
+        match self.moodle.client.read_dates(settings.id, user) {
+            Ok(dates) if dates.duedate == 0 && settings.duedate != 0 => {
+                let reason = "an override removes the student's due date; give it a date";
+                Ok(Err(reason.to_owned()))
+            }
+            Ok(dates) => Ok(Ok(dates.duedate)),
+            Err(SyncError::Answer(reason)) => Ok(Err(reason)),
+            Err(error) if self.moodle.concerns_one_student(&error) => {
+                self.fault = Some(error);
+                Ok(Err("the student's dates are not read yet".to_owned()))
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Returns the name of `owner` for the log. Blind marking must not show the ID of a user.
+    fn name_owner(&self, class: &Class, owner: &str) -> String {
+        if self.moodle.settings.has_groups() {
+            return owner.to_owned();
+        }
+
+        let user = self.snapshot.members[owner][0];
+        match class.state.id_of_user(user) {
+            Some(id) => id.to_string(),
+            None if self.moodle.settings.is_blind() => {
+                self.snapshot.people[&user].recordid.to_string()
+            }
+            None => owner.to_owned(),
+        }
+    }
+}
+
+/// Returns whether `hidden_results` now shows results to students who have no later due date.
+pub(super) fn may_release_results(catalog: &Catalog) -> bool {
+    let withholds_results = catalog.rules.hidden_results == HiddenResults::AfterDue;
+    let now = Timestamp::now().as_second();
+    withholds_results && first_due(catalog).is_some_and(|due| due <= now)
+}

@@ -1,0 +1,110 @@
+//! Decides which grades to send, and tells the instructor before any is sent.
+
+use super::{Outcome, Sender, Write, common_grade, explain_joint_grading};
+use crate::SyncError;
+use moulinette_cohort::export::{Decision, SentGrades, ShownGrade};
+
+impl Sender<'_> {
+    /// Decides about the `members` of one owner, logs the decisions, and returns the writes.
+    pub(super) fn plan(
+        &mut self,
+        members: &[u64],
+        sent: &mut SentGrades,
+        outcome: &mut Outcome,
+    ) -> Result<Vec<Write>, SyncError> {
+        let mut decisions = Vec::new();
+        for &user in members {
+            let shown = self.snapshot.read_grade(self.moodle, user)?;
+            if let Some(row) = self.rows.get(&user)
+                && sent.observe(&row.student.id, &shown)
+            {
+                outcome.concerned.insert(row.student.id.clone());
+            }
+            decisions.push((self.decide(sent, &shown), shown));
+        }
+
+        // The first member's grade would open the group's next attempt, and the other members'
+        // grades would then miss the gradebook. So one write must grade all members.
+        let attempt = self.snapshot.attempt(members[0]);
+        let is_joint = members.len() > 1 && self.moodle.settings.reopens_after(attempt);
+        let marks_differ = common_grade(decisions.iter().map(|(decision, _)| decision)).is_none();
+
+        let mut writes = Vec::new();
+        for (decision, shown) in decisions {
+            let user = shown.user;
+            match decision {
+                Decision::Keep(_) => {
+                    outcome.graded.insert(user);
+                }
+                Decision::Refuse(reason) => self.tell(user, &format!("no grade: {reason}")),
+                Decision::Send(_) if is_joint && marks_differ => {
+                    let reason = explain_joint_grading("different marks");
+                    self.tell(user, &format!("no grade: {reason}"));
+                }
+                Decision::Send(grade) => {
+                    self.tell(user, &self.describe_grade(grade, &shown));
+                    writes.push(Write {
+                        users: vec![user],
+                        grade,
+                        attempt,
+                    });
+                }
+            }
+        }
+
+        if is_joint && !writes.is_empty() {
+            writes.truncate(1);
+            writes[0].users = members.to_vec();
+        }
+        Ok(writes)
+    }
+
+    /// Describes the new `grade` of a student, for whom Moodle has `shown` the present grade.
+    fn describe_grade(&self, grade: f64, shown: &ShownGrade) -> String {
+        let mut text = format!("{grade:.2}");
+        if let Some(old) = shown.grade {
+            text += &format!(", in place of {old:.2}");
+        }
+
+        let concerns = self.rows[&shown.user].list_concerns();
+        if !concerns.is_empty() {
+            text += &format!("; needs attention: {concerns}");
+        }
+        text
+    }
+
+    /// Logs how many grades `writes` has, and what sending them does besides.
+    pub(super) fn announce(&self, writes: &[Write], unchanged: usize) {
+        let settings = &self.moodle.settings;
+        let count: usize = writes.iter().map(|write| write.users.len()).sum();
+        (self.log)(&format!(
+            "Grades to send, out of {}: {count}. Grades that Moodle has already: {unchanged}.",
+            settings.grade
+        ));
+        if count == 0 {
+            return;
+        }
+
+        let may_reopen = |write: &&Write| settings.reopens_after(write.attempt);
+        let reopening = writes.iter().filter(may_reopen).count();
+        if reopening > 0 {
+            let which = match settings.attemptreopenmethod.as_str() {
+                "untilpass" => "Each failing grade",
+                _ => "Each grade",
+            };
+            (self.log)(&format!(
+                "{which} reopens the attempt, so that up to {reopening} of these students or groups \
+                 can upload again. To prevent that, set \"Grant attempts\" to \"Manually\" first."
+            ));
+        }
+        if settings.markingworkflow != 0 {
+            (self.log)("Grades reach the gradebook once you release them in the marking workflow.");
+        }
+        if settings.is_blind() {
+            (self.log)("Grades reach the gradebook once you reveal the students' identities.");
+        }
+        if !self.sending.applies {
+            (self.log)("No grade was sent. Add `--apply` to send these.");
+        }
+    }
+}
