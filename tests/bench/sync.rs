@@ -4,8 +4,10 @@
 //! history. So the figures are means over enough uploads to include both.
 
 use std::fs::{self, Permissions};
+use std::io::{BufRead, BufReader, Lines};
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
+use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::SystemTime;
 
 use clap::Args;
@@ -20,6 +22,9 @@ const MAX_RATIO: f64 = 1.3;
 
 /// The most bytes by which the class may grow, beyond the upload and its results.
 const MAX_GROWTH: u64 = 100_000;
+
+/// The unit of the times in `/proc`.
+const TICKS_PER_SECOND: f64 = 100.0;
 
 /// The number of tests of the exercise.
 const TESTS: u32 = 20;
@@ -43,13 +48,14 @@ impl Sync {
         let program = self.measured.prepare()?;
         let home = tempfile::tempdir_in(crate::work()?)?;
         fs::set_permissions(&home, Permissions::from_mode(0o755))?;
-        let run = |arguments: &str| -> Result<f64> {
+        let command = |arguments: &str| {
             let mut command = program.command(&Vec::from_iter(arguments.split(' ')));
+            command.current_dir(&home);
+            command.env("MOULINETTE_MOODLE_TOKEN", TOKEN);
             command
-                .current_dir(&home)
-                .env("MOULINETTE_MOODLE_TOKEN", TOKEN);
-            Ok(clock::run(&mut command)?.0.cpu)
         };
+        let run =
+            |arguments: &str| -> Result<f64> { Ok(clock::run(&mut command(arguments))?.0.cpu) };
 
         write_crates(home.path())?;
         run("new course course --starters starters --solutions solutions")?;
@@ -68,10 +74,19 @@ impl Sync {
 
         // No work may be in the result cache, not even from an earlier benchmark.
         let start = SystemTime::UNIX_EPOCH.elapsed()?.as_secs();
+
+        // A single run starts the program and reads everything, so it costs more than a poll.
+        upload(&mut moodle.site(), 11, &source(&format!("{start} single")));
+        let single = run("sync class --sandbox auto")?;
+
+        let mut service = Service::start(command("sync class --sandbox auto --every 1s"))?;
+        upload(&mut moodle.site(), 11, &source(&format!("{start} first")));
+        service.wait_for_report()?;
+
         let class = home.path().join("class");
         let first_size = overhead(&class);
+        let first_cpu = service.read_cpu()?;
         let mut alone = 0.0;
-        let mut synced = 0.0;
         for number in 0..self.runs {
             let version = format!("{start} {number}");
             let work = source(&format!("{version} alone"));
@@ -80,19 +95,66 @@ impl Sync {
 
             let user = 11 + number % self.students;
             upload(&mut moodle.site(), user, &source(&version));
-            synced += run("sync class --sandbox auto")?;
+            service.wait_for_report()?;
         }
 
         let alone = alone / self.runs as f64;
-        let synced = synced / self.runs as f64;
+        let synced = (service.read_cpu()? - first_cpu) / self.runs as f64;
         let ratio = synced / alone;
         let growth = overhead(&class).saturating_sub(first_size) / self.runs;
-        println!("grade: {alone:.3} s of CPU; sync: {synced:.3} s, or {ratio:.2} times as much");
+        println!(
+            "grade: {alone:.3} s of CPU; sync --every: {synced:.3} s, or {ratio:.2} times as much"
+        );
+        println!("one single run of sync: {single:.3} s");
         println!("growth beyond the upload and its results: {growth} bytes");
         if ratio > MAX_RATIO || growth > MAX_GROWTH {
             return Err(format!("the limits are {MAX_RATIO} times and {MAX_GROWTH} bytes").into());
         }
         Ok(())
+    }
+}
+
+/// A running `sync --every`, which is killed when it is dropped.
+struct Service {
+    process: Child,
+    log: Lines<BufReader<ChildStdout>>,
+}
+
+impl Service {
+    fn start(mut command: Command) -> Result<Self> {
+        let mut process = command.stdout(Stdio::piped()).spawn()?;
+        let stdout = process.stdout.take().expect("the output is piped");
+        let log = BufReader::new(stdout).lines();
+        Ok(Self { process, log })
+    }
+
+    fn wait_for_report(&mut self) -> Result<()> {
+        for line in &mut self.log {
+            if line?.ends_with("sent the interim report") {
+                return Ok(());
+            }
+        }
+        Err("`sync` has ended".into())
+    }
+
+    /// Returns the CPU time so far of the process and of its finished children, in seconds.
+    fn read_cpu(&self) -> Result<f64> {
+        let stat = fs::read_to_string(format!("/proc/{}/stat", self.process.id()))?;
+        let after_name = stat.rsplit(") ").next().unwrap_or_default();
+
+        // These are the fields `utime`, `stime`, `cutime` and `cstime` of proc_pid_stat(5).
+        let mut ticks = 0.0;
+        for field in after_name.split(' ').skip(11).take(4) {
+            ticks += field.parse::<f64>()?;
+        }
+        Ok(ticks / TICKS_PER_SECOND)
+    }
+}
+
+impl Drop for Service {
+    fn drop(&mut self) {
+        let _ = self.process.kill();
+        let _ = self.process.wait();
     }
 }
 
