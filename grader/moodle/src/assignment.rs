@@ -86,7 +86,8 @@ impl Connection {
 
         if self.client.list_people(self.settings.id)?.is_empty() {
             return Err(refuse(
-                "the token's account sees no student; under separate groups, add it to every group",
+                "the token's account sees no student; under separate groups, give its role the \
+                 permission \"Access all groups\"",
             ));
         }
         Ok(self.settings.describe(catalog))
