@@ -211,7 +211,8 @@ mod tests {
 
             for example in examples {
                 let words = example.split_whitespace().take_while(|word| *word != ">");
-                let parsed = program.clone().try_get_matches_from(words);
+                let unquoted = words.map(|word| word.trim_matches('\''));
+                let parsed = program.clone().try_get_matches_from(unquoted);
                 assert!(parsed.is_ok(), "{example}: {parsed:?}");
             }
         }
