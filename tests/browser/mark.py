@@ -234,6 +234,8 @@ class Marking(PageTest):
         expect(self.scores(page).first).to_have_text("9")
 
         # The page opens at the first criterion without points, which is the other one.
+        self.press(page, "t", "f")
+        expect(page.locator("#toast")).to_contain_text("keeps the points from hand-marks.csv")
         self.press(page, "t")
         self.give(page, 12)
         page.click("button:text('Keep mine')")
@@ -326,6 +328,19 @@ class Marking(PageTest):
         with self.holding_calls(page):
             self.press(page, "n", "d", "9", "9", "Tab", "x", "Control+Enter", "n", "Escape", "f")
         expect(page.locator("#unused-keys")).to_have_text("n [Escape] f")
+
+    def test_waiting_keys_stop_at_an_editing_shortcut(self):
+        page = self.open(self.serve())
+        with self.holding_calls(page):
+            self.press(page, "n", "c", "x", "Control+a", "y")
+        expect(page.locator("#unused-keys")).to_have_text("[Ctrl+a] y")
+
+    def test_refused_points_name_their_student_after_a_reload(self):
+        page = self.open(self.serve())
+        page.keyboard.type("p25\nn")
+        expect(page.locator("#student")).to_have_text("Bob Example")
+        page.reload()
+        expect(page.locator("#alerts")).to_contain_text("Not saved for Ada Example")
 
     def test_copy_of_a_tab_does_not_play_its_waiting_keys(self):
         page = self.open(self.serve())

@@ -6,6 +6,7 @@ import http.client
 import json
 import os
 import re
+import shutil
 import socket
 import subprocess
 import threading
@@ -15,16 +16,18 @@ from playwright.sync_api import expect
 
 import mark
 import mark_example as example
-from proxy import HOST, Proxy
+from proxy import HOST, MANUAL, Proxy
 
 CLASS = {"call": "class"}
+
+WARNS_ON_CLOSING = "!dispatchEvent(new Event('beforeunload', { cancelable: true }))"
 
 
 class Server(mark.Server):
     """A running `moulinette mark`, on the port of its links."""
 
-    def __init__(self, folder):
-        super().__init__(folder, "prof")
+    def __init__(self, folder, *options):
+        super().__init__(folder, "prof", *options)
         self.public_url = next(line.strip() for line in self.process.stdout if "https://" in line)
 
 
@@ -57,8 +60,15 @@ class Links(mark.PageTest):
     def invite(self, *options):
         return re.findall(r"https://\S+#token=\w{64}", example.moulinette("mark", self.folder, *options))
 
-    def start(self):
-        server = Server(self.folder)
+    def refusal(self, *options):
+        """Returns the message with which `mark` refuses `options`."""
+        command = [os.environ["MOULINETTE"], "mark", self.folder, *options]
+        refused = subprocess.run(command, capture_output=True, text=True, timeout=60)
+        self.assertEqual(refused.returncode, 2, refused)
+        return refused.stderr
+
+    def start(self, *options):
+        server = Server(self.folder, *options)
         self.addCleanup(server.kill)
         return server
 
@@ -167,7 +177,10 @@ class Links(mark.PageTest):
         expect(page.locator("#adjustment-effect")).to_contain_text("37.18 → 42.18")
         self.assertEqual((self.folder / "adjustments.toml").read_text(), "# My notes")
         self.screenshot(page, "adjustment")
-        page.keyboard.press("Enter")
+        with self.holding_calls(page):
+            page.keyboard.press("Enter")
+            expect(page.locator("#adjustment")).to_be_hidden()
+            expect(page.locator("#saving")).to_have_text("Saving…")
         self.expect_mark(page, "42.18")
         expect(page.locator("#mark-remarks")).to_have_text('stock is adjusted from 74.36 to 84.36: One "typo" only')
         self.screenshot(page, "adjusted", scheme="dark")
@@ -178,8 +191,8 @@ class Links(mark.PageTest):
         text = (self.folder / "adjustments.toml").read_text()
         self.assertTrue(text.startswith("# My notes\n"))
         expected = [
-            {"student": "ada", "exercise": "stock", "points": 10, "reason": 'One "typo" only'},
-            {"team": "red", "exercise": "stock", "points": 5, "reason": "Kind"},
+            {"student": "ada", "exercise": "stock", "attempt": 1, "points": 10, "reason": 'One "typo" only'},
+            {"team": "red", "exercise": "stock", "attempt": 1, "points": 5, "reason": "Kind"},
         ]
         self.assertEqual(tomllib.loads(text)["adjustment"], expected)
 
@@ -225,10 +238,114 @@ class Links(mark.PageTest):
         [new_link] = self.invite("--invite", "kim")
         self.assertEqual((self.status(self.kim), self.status(new_link)), (401, 200))
 
-        command = [os.environ["MOULINETTE"], "mark", self.folder, "--revoke", "lee"]
-        refused = subprocess.run(command, capture_output=True, text=True)
-        self.assertEqual(refused.returncode, 2)
-        self.assertIn("has links for kim", refused.stderr)
+        self.assertIn("has links for kim", self.refusal("--revoke", "lee"))
+
+    def test_assistant_and_instructor_cannot_share_a_name(self):
+        self.assertIn("cannot share a name", self.refusal("--invite", "prof"))
+        self.assertIn("cannot share a name", self.refusal("--marker", "kim"))
+
+        # The links may be changed by other means, as when they are copied from another class.
+        path = self.folder / "links.json"
+        path.write_text(path.read_text().replace('"lee"', '"prof"'))
+        self.assertEqual((self.status(self.kim), self.status(self.lee)), (200, 403))
+
+    def test_server_that_finds_the_port_busy_does_not_move_the_links(self):
+        stored = (self.folder / "links.json").read_text()
+        self.serve("max", "--url", self.proxy.url)
+        self.assertEqual((self.folder / "links.json").read_text(), stored)
+
+    def test_hidden_names_stay_hidden_after_a_restart(self):
+        for options, has_names in [(["--hide-names"], False), ([], False), (["--hide-names=false"], True)]:
+            self.server.kill()
+            self.server = self.start(*options)
+            self.assertEqual("Ada Example" in json.dumps(self.call(self.kim, "class")), has_names, options)
+
+    def test_pasted_link_does_not_take_over_unsaved_work(self):
+        page = self.open_link(self.kim)
+        self.show(page, "Ada")
+        with self.holding_calls(page):
+            page.evaluate("link => { location = link }", self.lee)
+            page.keyboard.type("p999\nt")
+            self.press(page, "f")
+        expect(page.locator("#alerts")).to_contain_text("Open the address in a new tab")
+        expect(self.scores(page).filter(has_text="10")).to_have_count(1)
+        self.assertEqual([path.parts[-3] for path in self.folder.glob("marks/*/*/*")], ["kim"])
+
+        # The refused points are unsaved work too, until the marker dismisses them.
+        self.assertTrue(page.evaluate(WARNS_ON_CLOSING))
+        page.click("[data-focus=refusal]")
+        self.saved(page)
+        self.assertFalse(page.evaluate(WARNS_ON_CLOSING))
+
+        page.evaluate("link => { location = link }", self.lee)
+        expect(page.locator("#marker")).to_have_text("lee")
+
+    def test_change_of_a_deduction_is_refused_if_its_preview_is_outdated(self):
+        kim = self.open_link(self.kim)
+        self.show(kim, "Ada")
+        self.deduct(kim, 3, "Slow")
+        kim.click("button.change")
+        kim.keyboard.type("5\n")
+        expect(kim.locator("#effects li")).to_have_count(1)
+
+        lee = self.open_link(self.lee)
+        self.show(lee, "red")
+        lee.click("button.deduction")
+        self.saved(lee)
+
+        with self.holding_calls(kim):
+            self.press(kim, "Enter", "Escape")
+            expect(kim.locator("#saving")).to_have_text("Saving…")
+        expect(kim.locator("#alerts")).to_contain_text("since the preview")
+        expect(kim.locator("button.deduction")).to_contain_text("−3")
+
+        kim.click("button.change")
+        kim.keyboard.type("5\n")
+        expect(kim.locator("#effects")).to_contain_text("red")
+        self.press(kim, "Enter", "Escape")
+        expect(lee.locator("button.deduction")).to_contain_text("−5")
+
+    def test_manual_recipe_delivers_uploads_and_loses_nothing_on_the_server(self):
+        home = self.folder.with_name(f"{self.folder.name}-home")
+        shutil.copytree(self.root / "graded", home / "class")
+        deliver, fetch = re.findall(r"^```sh\n((?:(?:rsync| +) .*\n)+)", MANUAL.read_text(), re.MULTILINE)
+
+        def run(recipe):
+            script = recipe.replace("server:class", str(self.folder))
+            subprocess.run(["sh", "-ec", script], cwd=home, check=True)
+
+        def read_own_files():
+            paths = [self.folder / "links.json", self.folder / "adjustments.toml", *self.folder.glob("marks/*/*/*")]
+            return {path: path.read_text() for path in paths}
+
+        # The class at home has older versions of all the files that change on the server.
+        run(fetch)
+        page = self.open_link(self.kim)
+        self.show(page, "red")
+        self.give(page, 11)
+        self.server.request(self.adjustment(self.server.url, "red"))
+        run(fetch)
+        shutil.copy(self.folder / "links.json", home / "class")
+
+        self.addCleanup(example.write_crate, self.root / "uploads/ada", example.CLUMSY)
+        example.write_crate(self.root / "uploads/ada", {**example.CLUMSY, "ADD": example.TIDY["ADD"]})
+        example.grade(self.root, home / "class")
+
+        self.give(page, 12)
+        self.assertEqual(self.server.request(self.adjustment(self.server.url, "Ada"))[0].status, 200)
+        self.invite("--revoke", "lee")
+        own_files = read_own_files()
+        first_upload = self.subject("Ada")
+
+        run(deliver)
+        self.assertEqual(read_own_files(), own_files)
+        self.assertNotEqual(self.subject("Ada"), first_upload)
+
+        # The points that Ada got back are not for the upload that arrived meanwhile.
+        run(fetch)
+        example.moulinette("rescore", home / "class", "--apply")
+        self.assertIn("Kind", (home / "class/adjustments.toml").read_text().partition('"ada"')[2])
+        self.assertNotIn("Kind", (home / "class/reports/ada.html").read_text())
 
     def test_link_reaches_only_the_marking(self):
         token = token_of(self.kim)
@@ -308,9 +425,23 @@ class Links(mark.PageTest):
             try:
                 self.assertTrue(is_limited.wait(60))
                 self.assertEqual([self.status(self.kim) for _ in range(5)], [200] * 5)
+                self.assertEqual([self.proxy.request("", path="main.js")[0] for _ in range(5)], [200] * 5)
             finally:
                 is_over.set()
                 flood.join()
+
+    def test_proxy_limits_the_requests_of_one_address(self):
+        connection = self.enterContext(contextlib.closing(http.client.HTTPConnection(self.proxy.host)))
+        connection.connect = lambda: setattr(connection, "sock", self.proxy.connect("127.0.0.2"))
+
+        def get_icon():
+            connection.request("GET", "/lab1/icon.svg")
+            response = connection.getresponse()
+            response.read()
+            return response.status
+
+        self.assertIn(429, (get_icon() for _ in range(5000)))
+        self.assertEqual(self.status(self.kim), 200)
 
     def flood(self, token, is_limited, is_over):
         """Sends requests with `token` until `is_over` is set. Sets `is_limited` at the first 429."""

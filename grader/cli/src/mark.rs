@@ -15,7 +15,7 @@ use moulinette_model::advise;
 mod links;
 mod open;
 
-use links::LinkArgs;
+use links::{LinkArgs, Started};
 use open::{Opened, open};
 
 #[derive(Debug, Args)]
@@ -28,9 +28,11 @@ pub(super) struct MarkArgs {
     /// Your name as a marker; each marker needs a different name [default: your login]
     #[arg(long, value_name = "NAME")]
     marker: Option<MarkerName>,
-    /// Never send the students' names to the page
-    #[arg(long)]
-    hide_names: bool,
+    /// Never send the students' names to the page; the class remembers this until
+    /// `--hide-names=false`
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true)]
+    #[arg(default_missing_value = "true", hide_possible_values = true)]
+    hide_names: Option<bool>,
     #[command(flatten)]
     links: LinkArgs,
 }
@@ -41,7 +43,9 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
     if args.links.changes_links() {
         // This fails unless the directory is a class.
         Class::open(&args.dir)?;
-        args.links.change_links(&args.dir, args.port)?;
+        let login = login().ok();
+        args.links
+            .change_links(&args.dir, args.port, login.as_ref())?;
         return Ok(Exit::Done);
     }
 
@@ -54,8 +58,17 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
         Some(name) => name.clone(),
         None => login()?,
     };
-    let options = Options {
+
+    let server = bind(args, &marker)?;
+    let started = Started {
+        marker: &marker,
+        port: server.port(),
+        is_port_given: args.port.is_some(),
         hides_names: args.hide_names,
+    };
+    let links = args.links.remember(&args.dir, &started)?;
+    let options = Options {
+        hides_names: links.hides_names,
     };
 
     // The session calls the closure to read the class again when another command has changed it.
@@ -66,9 +79,6 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
         Err(error) => Err(error.message().into()),
     };
     let session = Session::new(marking, reopen, options)?;
-
-    let server = bind(args, &marker)?;
-    let links = args.links.remember_url(&args.dir, server.port())?;
     announce(&server, &marker, &links, common)?;
 
     let stop = signals::token();
@@ -124,9 +134,15 @@ fn announce(
         );
     }
 
+    if links.hides_names {
+        text +=
+            "The students' names are hidden. To show them, restart with `--hide-names=false`.\n";
+    }
+
+    let has_address = links.url.is_some() || !links.digests.is_empty();
     if serves_links {
         text += &format!("{}\n", links::describe_served(links, port));
-    } else if let Some(other) = links.port.filter(|_| !links.digests.is_empty()) {
+    } else if let Some(other) = links.port.filter(|_| has_address) {
         let warning = format!(
             "the personal links lead to port {other}, so they do not reach this server; unless \
              another server of this class has that port, free it and give `--port {other}`"

@@ -36,10 +36,12 @@ pub(crate) enum Refusal {
     #[error("this server answers only its own page; a proxy must pass on the header `Host`")]
     Origin,
     #[error(
-        "the token is missing, out of date or revoked; open the address that the server printed, \
-         or your personal link"
+        "this tab's link is incomplete, out of date or revoked; ask the instructor for a new link, \
+         or use the address that your own server printed, and paste it into this tab"
     )]
     Token,
+    #[error("the instructor marks under the name of this link; ask for a link with another name")]
+    NameOfInstructor,
     #[error("there are too many requests; wait a moment")]
     TooManyRequests,
     #[error("the server cannot read its `links.json`; tell the instructor")]
@@ -49,7 +51,7 @@ pub(crate) enum Refusal {
 impl Refusal {
     pub(crate) fn status(self) -> StatusCode {
         match self {
-            Self::Host | Self::Origin => StatusCode::FORBIDDEN,
+            Self::Host | Self::Origin | Self::NameOfInstructor => StatusCode::FORBIDDEN,
             Self::Token => StatusCode::UNAUTHORIZED,
             Self::TooManyRequests => StatusCode::TOO_MANY_REQUESTS,
             Self::UnreadableLinks => StatusCode::SERVICE_UNAVAILABLE,
@@ -57,22 +59,27 @@ impl Refusal {
     }
 }
 
-/// Returns the marker whose token is in `headers`, or `None` if no valid token is there.
+/// Returns the marker whose token is in `headers`.
 pub(crate) fn identify(
     headers: &HeaderMap,
     instructor: &Instructor,
     links: &Links,
-) -> Option<Marker> {
-    let token = Token::from_headers(headers)?;
+) -> Result<Marker, Refusal> {
+    let token = Token::from_headers(headers).ok_or(Refusal::Token)?;
     if token.digest() == instructor.token.digest() {
-        return Some(Marker {
+        return Ok(Marker {
             name: instructor.name.clone(),
             role: Role::Instructor,
         });
     }
 
-    let name = links::find_assistant(links, &token)?;
-    Some(Marker {
+    // Two markers with one name would replace each other's points.
+    let name = links::find_assistant(links, &token).ok_or(Refusal::Token)?;
+    if *name == instructor.name {
+        return Err(Refusal::NameOfInstructor);
+    }
+
+    Ok(Marker {
         name: name.clone(),
         role: Role::Assistant,
     })

@@ -25,6 +25,7 @@ const FILES: &[(&str, &str)] = embed![
     "index.html",
     "keyboard.js",
     "keys.js",
+    "link.js",
     "listing.js",
     "main.js",
     "mark-so-far.js",

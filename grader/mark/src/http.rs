@@ -7,7 +7,7 @@
 use std::convert::Infallible;
 use std::io;
 use std::net::Ipv4Addr;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -22,6 +22,7 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::access::{self, Instructor, Refusal};
 use crate::connections::{Activity, Connections};
+use crate::links::LinksFile;
 use crate::marker::Marker;
 use crate::rate_limit::{OpenCall, RateLimiter};
 use crate::token::Token;
@@ -68,8 +69,7 @@ pub struct Server {
 /// The state that all connections share.
 struct Site {
     instructor: Instructor,
-    /// The class directory, which has the links of the assistants.
-    dir: PathBuf,
+    links: LinksFile,
     rate_limiter: RateLimiter,
     handler: Box<Handler>,
 }
@@ -109,7 +109,7 @@ impl Server {
         let listener = TcpListener::from_std(self.listener)?;
         let site = Arc::new(Site {
             instructor: self.instructor,
-            dir: dir.to_owned(),
+            links: LinksFile::open(dir),
             rate_limiter: RateLimiter::default(),
             handler,
         });
@@ -158,42 +158,74 @@ async fn respond(
     Ok(response)
 }
 
+/// Counts `request` against the limits of its sender, and answers it.
 async fn route(
     request: Request<Incoming>,
     site: Arc<Site>,
     activity: Activity,
 ) -> Result<Reply, Refusal> {
-    // The links are read for each request, so that a revoked link stops working at once.
-    let links = Links::read(&site.dir).map_err(|_| Refusal::UnreadableLinks)?;
-    let public_url = links::public_url(&links);
-    access::require_same_origin(request.method(), request.headers(), public_url.as_ref())?;
+    // The limits come before any use of the disk, so they go by the links as they were last read.
+    let cached_links = site.links.cached();
+    let known_sender = access::identify(request.headers(), &site.instructor, &cached_links).ok();
+    let name = known_sender.as_ref().map(|marker| &marker.name);
 
-    let path = match &public_url {
-        Some(url) => url.strip_prefix(request.uri().path()),
-        None => request.uri().path(),
+    // All requests without a token share one limit. The page's files are still served beyond that
+    // limit, or one client could keep all markers from loading the page. Like a refusal, such a
+    // response comes from memory.
+    let Some(open_call) = site.rate_limiter.admit(name, Instant::now()) else {
+        let path = find_path(&request, &cached_links)?;
+        return find_asset(request.method(), path).ok_or(Refusal::TooManyRequests);
     };
 
-    // These files are the same for every class, so they need no token.
-    if request.method() == Method::GET
-        && let Some((media_type, text)) = assets::find(path)
-    {
-        return Ok(reply(StatusCode::OK, media_type, text));
-    }
-
-    let sender = access::identify(request.headers(), &site.instructor, &links);
-    let name = sender.as_ref().map(|marker| &marker.name);
-    let admitted = site.rate_limiter.admit(name, Instant::now());
-    let open_call = admitted.ok_or(Refusal::TooManyRequests)?;
-    let sender = sender.ok_or(Refusal::Token)?;
-
-    if request.method() != Method::POST || path != "/api" {
-        return Ok(failure(StatusCode::NOT_FOUND, "there is no such page"));
+    if known_sender.is_none() {
+        return answer(request, open_call, site).await;
     }
 
     activity.begin_call();
-    let response = call(request.into_body(), sender, open_call, site).await;
+    let response = answer(request, open_call, site).await;
     activity.end_call();
-    Ok(response)
+    response
+}
+
+/// Answers a request that is within the limits.
+async fn answer(
+    request: Request<Incoming>,
+    open_call: OpenCall,
+    site: Arc<Site>,
+) -> Result<Reply, Refusal> {
+    // The links are read for each request, so that a revoked link stops working at once.
+    let links = site.links.read().await.ok_or(Refusal::UnreadableLinks)?;
+
+    let path = find_path(&request, &links)?;
+    if let Some(asset) = find_asset(request.method(), path) {
+        return Ok(asset);
+    }
+
+    let sender = access::identify(request.headers(), &site.instructor, &links)?;
+    if request.method() != Method::POST || path != "/api" {
+        return Ok(failure(StatusCode::NOT_FOUND, "there is no such page"));
+    }
+    Ok(call(request.into_body(), sender, open_call, site).await)
+}
+
+/// Returns the path of `request`, without the path of the reverse proxy. Fails if the request has
+/// a foreign host or origin.
+fn find_path<'a>(request: &'a Request<Incoming>, links: &Links) -> Result<&'a str, Refusal> {
+    let public_url = links::public_url(links);
+    access::require_same_origin(request.method(), request.headers(), public_url.as_ref())?;
+
+    let path = request.uri().path();
+    Ok(match &public_url {
+        Some(url) => url.strip_prefix(path),
+        None => path,
+    })
+}
+
+/// Returns the response to a request for one of the page's files. These files are the same for
+/// every class, so they need no token.
+fn find_asset(method: &Method, path: &str) -> Option<Reply> {
+    let (media_type, text) = assets::find(path).filter(|_| method == Method::GET)?;
+    Some(reply(StatusCode::OK, media_type, text))
 }
 
 /// Reads the `body` of a call, and passes it to the handler.
@@ -215,7 +247,11 @@ async fn call(body: Incoming, sender: Marker, open_call: OpenCall, site: Arc<Sit
     };
     match tokio::task::spawn_blocking(work).await {
         Ok((status, json)) => reply(status, "application/json", json),
-        Err(panic) => failure(StatusCode::INTERNAL_SERVER_ERROR, panic),
+        // The text of a panic may quote the class, so it is only in the server's own output.
+        Err(_panic) => failure(
+            StatusCode::INTERNAL_SERVER_ERROR,
+            "moulinette has a bug; the server's terminal has the details",
+        ),
     }
 }
 

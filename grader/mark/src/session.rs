@@ -86,6 +86,8 @@ enum Call {
         student: String,
         upload: Option<String>,
         edit: DeductionEdit,
+        /// The keys of the students in the preview, if the marker confirmed a preview.
+        previewed: Option<Vec<String>>,
     },
     PreviewDeduction {
         edit: DeductionEdit,
@@ -112,7 +114,10 @@ enum Call {
 enum CallError {
     #[error("the request is invalid: {0}")]
     Malformed(#[from] serde_json::Error),
-    #[error("this server is for another class or marker than the one that this tab was opened for")]
+    #[error(
+        "this tab was opened for another class or marker; to save its changes, start the server \
+         as before and paste its address here; to mark this class, open your link in a new tab"
+    )]
     OtherOwner,
     #[error("only the instructor can make adjustments")]
     NotInstructor,
@@ -235,9 +240,11 @@ impl Session {
                 student,
                 upload,
                 edit,
+                previewed,
                 ..
             } => {
-                marking.save_deduction(marker, &id, edit)?;
+                let previewed = previewed.map(|keys| class.list_ids(&keys));
+                marking.save_deduction(marker, &id, edit, previewed.as_deref())?;
                 class.review(&student, upload.as_deref())?
             }
             Call::PreviewDeduction { edit } => json!({ "effects": class.preview(&edit)? }),
@@ -251,8 +258,8 @@ impl Session {
                 summary::mark_so_far(mark, sender.role)
             }
             Call::SaveAdjustment { student, edit, .. } => {
-                let mark = marking.save_adjustment(keys.id(&student)?, &edit)?;
-                summary::mark_so_far(mark, sender.role)
+                marking.save_adjustment(keys.id(&student)?, &edit)?;
+                class.review(&student, None)?
             }
         };
 
@@ -382,6 +389,17 @@ impl OpenClass {
         let mut review = views::review(key, self.version, &marks, &deductions, criteria);
         review["is_replaced"] = is_replaced.into();
         Ok(review)
+    }
+
+    /// Returns the IDs of the students and team members with these `keys`, skipping unknown keys.
+    fn list_ids(&self, keys: &[String]) -> Vec<&str> {
+        let mut ids = Vec::new();
+        for key in keys {
+            if let Ok(members) = self.keys.members(key) {
+                ids.extend(members.iter().map(|member| member.id.as_str()));
+            }
+        }
+        ids
     }
 
     /// Returns each student's points before and after `edit`, without saving the edit.

@@ -24,6 +24,17 @@ pub(super) struct LinkArgs {
     url: Option<PublicUrl>,
 }
 
+/// The options of a server that has been started.
+pub(super) struct Started<'a> {
+    pub(super) marker: &'a MarkerName,
+    /// The port that the server listens on.
+    pub(super) port: u16,
+    /// Whether `--port` chose that port.
+    pub(super) is_port_given: bool,
+    /// The value of `--hide-names`.
+    pub(super) hides_names: Option<bool>,
+}
+
 impl LinkArgs {
     /// Returns whether the command is to change links, and not to start a server.
     pub(super) fn changes_links(&self) -> bool {
@@ -31,10 +42,23 @@ impl LinkArgs {
     }
 
     /// Applies `--revoke`, `--invite` and `--url` to the class in `dir`, and prints the new links.
-    /// `port` is the value of `--port`.
-    pub(super) fn change_links(&self, dir: &Path, port: Option<u16>) -> Result<(), CliError> {
+    /// `port` is the value of `--port`, and `login` is the user's default name as a marker.
+    pub(super) fn change_links(
+        &self,
+        dir: &Path,
+        port: Option<u16>,
+        login: Option<&MarkerName>,
+    ) -> Result<(), CliError> {
         let _lock = Links::lock(dir)?;
         let mut links = Links::read(dir)?;
+
+        let instructor = links.instructor.as_ref().or(login);
+        if let Some(name) = instructor.filter(|name| self.invite.contains(name)) {
+            return Err(CliError::Usage(format!(
+                "`{name}` is the instructor's name as a marker, and two markers cannot share a \
+                 name; nothing was changed, so invite the assistant under another name"
+            )));
+        }
 
         let port = match port.or(links.port) {
             None | Some(0) => find_free_port()?,
@@ -60,22 +84,63 @@ impl LinkArgs {
         output::print(&paragraphs.join("\n\n"))
     }
 
-    /// Makes the class in `dir` remember `--url` and the server's `port`, if `--url` is given.
-    /// Returns the links of the class.
-    pub(super) fn remember_url(&self, dir: &Path, port: u16) -> Result<Links, CliError> {
-        if self.url.is_none() {
-            return Ok(Links::read(dir)?);
+    /// Makes the class in `dir` remember the options with which `server` was started, and returns
+    /// the links of the class.
+    ///
+    /// # Errors
+    ///
+    /// Fails if an assistant has the name of the server's marker.
+    pub(super) fn remember(&self, dir: &Path, server: &Started<'_>) -> Result<Links, CliError> {
+        // A class is locked and written only if there is something to remember.
+        let stored = Links::read(dir)?;
+        let mut links = stored.clone();
+        self.apply_start(&mut links, server)?;
+        if links == stored {
+            return Ok(links);
         }
 
         let _lock = Links::lock(dir)?;
         let mut links = Links::read(dir)?;
-        let notice = self.set_address(&mut links, port);
+        let notice = self.apply_start(&mut links, server)?;
         links.write(dir)?;
 
         if let Some(notice) = notice {
             output::print(&notice)?;
         }
         Ok(links)
+    }
+
+    /// Stores the options of `server` in `links`. Returns a notice if that moves existing links.
+    fn apply_start(
+        &self,
+        links: &mut Links,
+        server: &Started<'_>,
+    ) -> Result<Option<String>, CliError> {
+        let marker = server.marker;
+        if links.digests.contains_key(marker) {
+            return Err(CliError::Usage(format!(
+                "an assistant has a link for the name `{marker}`, and two markers cannot share a \
+                 name; give another `--marker`, or revoke that link with `--revoke {marker}`"
+            )));
+        }
+
+        // Only `--port` moves the links. A server that found their port busy must not.
+        let port = match links.port {
+            Some(port_of_links) if !server.is_port_given => port_of_links,
+            _ => server.port,
+        };
+        let mut notice = None;
+        if self.url.is_some() {
+            notice = self.set_address(links, port);
+        }
+
+        if links.port == Some(server.port) {
+            links.instructor = Some(marker.clone());
+        }
+        if let Some(hides_names) = server.hides_names {
+            links.hides_names = hides_names;
+        }
+        Ok(notice)
     }
 
     /// Stores `port` and `--url` in `links`. Returns a notice if that moves existing links.

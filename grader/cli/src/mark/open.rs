@@ -32,29 +32,33 @@ pub(super) fn open(dir: &Path, common: &Common) -> Result<Opened, CliError> {
     Ok(Opened { marking, warning })
 }
 
-/// Returns the parts of the course if that has the checks which graded `class`, so that an edit of a
-/// rubric needs no rescoring. Otherwise returns the parts that the class has stored, with a warning
-/// if the course exists.
+/// Chooses between the course and the parts of it that `class` has stored. Also returns a warning
+/// if the course exists, but is not used.
+///
+/// The course is preferred, so that an edit of a rubric needs no rescoring.
 fn choose_parts(class: &Class, common: &Common) -> Result<(CourseParts, Option<String>), CliError> {
+    let from_course = read_course(class, common);
+
+    // An option that asks for a course or an assignment is never ignored.
     let is_course_given = common.course.is_some() || common.rubrics.is_some();
     let is_other_assignment =
         common.assignment.is_some() && common.assignment != class.state.assignment;
+    if is_course_given || is_other_assignment {
+        return Ok((from_course?, None));
+    }
 
-    let of_course = match read_course(class, common) {
-        Ok(parts) if is_course_given || parts.materials.fit(class) => return Ok((parts, None)),
-        Err(error) if is_course_given || is_other_assignment => return Err(error),
-        unusable => unusable,
-    };
-
-    let Some(materials) = Materials::read(class)? else {
-        let parts = of_course.map_err(|error| require_course(&class.dir, &error))?;
-        return Ok((parts, None));
-    };
-
-    let problem = match &of_course {
+    let problem = match &from_course {
+        Ok(parts) if parts.materials.fit(class) => return Ok((from_course?, None)),
         Ok(_) => "it has other checks or exercises than the class was graded with",
         Err(error) => error.message(),
     };
+
+    // A class of version 1.1 has stored no parts, so it must use the course as it is.
+    let Some(materials) = Materials::read(class)? else {
+        let parts = from_course.map_err(|error| require_course(&class.dir, &error))?;
+        return Ok((parts, None));
+    };
+
     let warning = has_course_folder(&class.dir).then(|| {
         format!(
             "marking with the class's own rubrics and statements, because its course cannot be \

@@ -42,6 +42,9 @@ impl Marking {
     /// Creates a deduction, or changes it for every student who has it. The edit is on disk when
     /// this returns. A second call with the same `id` does nothing, so a caller may safely retry.
     ///
+    /// `previewed` has the IDs of the students in the preview that the marker confirmed, if there
+    /// was a preview. The edit is invalid if any other student has the deduction by now.
+    ///
     /// # Errors
     ///
     /// Fails with [`CohortError::Marking`] if the edit is invalid. Nothing is saved then.
@@ -50,6 +53,7 @@ impl Marking {
         marker: &MarkerName,
         id: &str,
         edit: DeductionEdit,
+        previewed: Option<&[&str]>,
     ) -> Result<(), CohortError> {
         require_id(id)?;
         let dir = &self.class.dir;
@@ -59,6 +63,14 @@ impl Marking {
         let deductions = self.store(&files).rules.deductions;
         if deductions.history.find(marker, id).is_some() {
             return Ok(());
+        }
+
+        if let Some(previewed) = previewed {
+            let effects = self.preview_deduction(&edit)?;
+            let was_previewed = |effect: &Effect| previewed.contains(&effect.student.as_str());
+            if !effects.iter().all(was_previewed) {
+                return Err(RequestError::OutdatedPreview.into());
+            }
         }
 
         let entry = self.define_deduction(marker, id, edit, &deductions)?;

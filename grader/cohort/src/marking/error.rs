@@ -24,6 +24,8 @@ pub enum RequestError {
     CriterionOfOtherExercise,
     #[error("a deduction cannot move to another criterion")]
     MovedDeduction,
+    #[error("another student has got the deduction since the preview; edit the deduction again")]
+    OutdatedPreview,
     #[error("another marker wrote this comment")]
     EditOfForeignComment,
     #[error("only its author can remove a comment")]
@@ -46,6 +48,8 @@ pub enum RequestError {
     InvalidAdjustmentPoints { maximum: Points },
     #[error("give a reason on one line, of at most {max_bytes} bytes")]
     InvalidReason { max_bytes: usize },
+    #[error("the student has no upload; write the adjustment in `adjustments.toml`")]
+    NoUpload,
     #[error("an earlier adjustment with these points was made for other work; give other points")]
     IneffectiveAdjustment,
 }

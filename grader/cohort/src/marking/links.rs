@@ -16,7 +16,7 @@ use crate::{CohortError, class};
 const FILE: &str = "links.json";
 const LOCK: &str = ".links.lock";
 
-/// The links of a class, and the address that they lead to.
+/// The links of a class, and the settings of the server that they lead to.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Links {
     format: Format,
@@ -24,6 +24,11 @@ pub struct Links {
     pub port: Option<u16>,
     /// The URL at which a reverse proxy shows the page, if there is such a proxy.
     pub url: Option<String>,
+    /// The marker who last started the server on `port`. No assistant may have this name.
+    pub instructor: Option<MarkerName>,
+    /// Whether the names of students are withheld from the page.
+    #[serde(default)]
+    pub hides_names: bool,
     /// The digest of each assistant's token, in hexadecimal. The tokens themselves are not stored.
     pub digests: BTreeMap<MarkerName, String>,
 }

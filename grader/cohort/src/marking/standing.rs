@@ -194,26 +194,35 @@ impl<'a> Standing<'a> {
         comments
     }
 
-    /// Returns whether a comment on other work needs no more attention. `entry` is in `group`, and
-    /// `remark` is its content.
-    ///
-    /// That is so once a marker has carried the comment over or dismissed it. A row of the sheet
-    /// that is kept for one attempt is also settled once the current upload has points from
-    /// elsewhere: its comment explains the points of that attempt, which may still count in a term.
+    /// Returns whether a comment on other work needs no more attention, as when a marker has
+    /// carried it over or dismissed it. `entry` is in `group`, and `remark` is its content.
     pub(super) fn is_settled(&self, group: &OtherWork<'a>, entry: &Entry, remark: &Remark) -> bool {
-        if self.is_reviewed(entry) {
-            return true;
-        }
+        self.is_reviewed(entry) || self.explains_other_attempt(group, entry, remark)
+    }
+
+    /// Returns whether a comment is in the sheet's row for another attempt, while the current
+    /// upload has points of its own for the comment's criterion.
+    ///
+    /// The row is then meant to stay, because the other attempt may still count in a term.
+    fn explains_other_attempt(
+        &self,
+        group: &OtherWork<'a>,
+        entry: &Entry,
+        remark: &Remark,
+    ) -> bool {
         let (Some(origin), Some(criterion)) = (&entry.sheet_origin, &remark.criterion) else {
             return false;
         };
+        let is_row_for_attempt = origin.is_for_one_attempt() && group.attempt.is_some();
+        if !is_row_for_attempt {
+            return false;
+        }
+
         let Some(current) = self.current.get(group.exercise) else {
             return false;
         };
-
-        let is_kept_for_attempt = origin.is_for_one_attempt() && group.attempt.is_some();
-        let assessments = current.assessments(criterion);
-        is_kept_for_attempt && assessments.iter().any(|it| it.row() != Some(origin.row))
+        let current_points = current.assessments(criterion);
+        current_points.iter().any(|it| it.row() != Some(origin.row))
     }
 
     /// Returns the entries in `group` that give points for `criterion` on other work, and that

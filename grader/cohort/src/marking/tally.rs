@@ -297,6 +297,7 @@ impl<'a> Assessment<'a> {
             time: times.max(),
             start: self.start.map(|start| start.points),
             problem: points.as_ref().err().map(Obstacle::to_string),
+            needs_page: matches!(points, Err(Obstacle::UnknownPreparedDeduction { .. })),
             points: points.ok(),
             overruled_by: self.overruled_by.iter().copied().cloned().collect(),
         }

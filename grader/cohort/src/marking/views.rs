@@ -90,6 +90,9 @@ pub struct Given {
     pub(super) points: Option<Points>,
     /// The reason why the points cannot be used, if there is one.
     pub(super) problem: Option<String>,
+    /// Whether the remedy in `problem` refers to the marking page.
+    #[serde(skip)]
+    pub(super) needs_page: bool,
     /// The markers whose points count instead, if any.
     pub(super) overruled_by: Vec<MarkerName>,
 }

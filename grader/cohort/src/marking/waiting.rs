@@ -62,9 +62,11 @@ impl<'a> Standing<'a> {
         for given in &counting {
             if let Some(problem) = &given.problem {
                 let marker = &given.marker;
-                texts.push(format!(
-                    "the points of {marker} for {criterion} wait: {problem}"
-                ));
+                let mut text = format!("the points of {marker} for {criterion} wait: {problem}");
+                if given.needs_page {
+                    text += &format!("; `{}` serves that page", self.mark_command());
+                }
+                texts.push(text);
             }
             if let Some(points) = given.points {
                 distinct_points.insert(points);

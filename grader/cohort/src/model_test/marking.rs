@@ -150,7 +150,7 @@ impl Site {
 
     fn define(&self, marker: &str, id: &str, edit: DeductionEdit) {
         self.open()
-            .save_deduction(&marker.parse().unwrap(), id, edit)
+            .save_deduction(&marker.parse().unwrap(), id, edit, None)
             .unwrap();
     }
 

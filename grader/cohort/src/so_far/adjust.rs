@@ -39,63 +39,70 @@ impl Marking {
         self.score_in(&self.apply_adjustment(student, edit)?, student)
     }
 
-    /// Adds `edit` to `adjustments.toml`, for the student with this ID and any team mates. Returns
-    /// the student's new mark. The rest of the file stays as it is.
+    /// Adds `edit` to `adjustments.toml`, for the student with this ID and any team mates. The rest
+    /// of the file stays as it is.
     ///
     /// Does nothing if the same adjustment applies already, so a caller may safely retry.
     ///
     /// # Errors
     ///
     /// Fails if the edit or the file is invalid, or if the student has another upload by now.
-    pub fn save_adjustment(
-        &self,
-        student: &str,
-        edit: &AdjustmentEdit,
-    ) -> Result<MarkSoFar, CohortError> {
+    pub fn save_adjustment(&self, student: &str, edit: &AdjustmentEdit) -> Result<(), CohortError> {
         let student = self.student(student)?;
         let _lock = class::lock_file(&self.class().dir, LOCK, || {})?;
         let adjusted = self.apply_adjustment(student, edit)?;
-        let mark = self.score_in(&adjusted, student)?;
 
         // If the file is a symbolic link, replace its target.
         let path = self.class().dir.join(ADJUSTMENTS);
         let path = path.canonicalize().unwrap_or(path);
         storage::write(&path, adjusted.state.adjustments.as_bytes())?;
-        Ok(mark)
+        Ok(())
     }
 
-    /// Returns a copy of the class whose adjustments are those of the file, followed by `edit`.
+    /// Returns a copy of the class in which `edit` applies to `student`. The adjustments of the
+    /// copy are those of the file, followed by `edit` unless the file has that adjustment already.
     fn apply_adjustment(
         &self,
         student: &Student,
         edit: &AdjustmentEdit,
     ) -> Result<Class, CohortError> {
         self.validate_adjustment(student, edit)?;
-        let number = self.shown_attempt(student);
+        let attempt = self.shown_attempt(student).ok_or(RequestError::NoUpload)?;
+
         let text = adjustments::read_file(&self.class().dir)?;
-
-        // An adjustment without `attempt` is listed for attention when a new upload replaces the
-        // work, so it is preferred. But it would also be for any later attempt that exists now, and
-        // it would share the judgement of an equal adjustment that was made for earlier work.
-        let mut candidates = vec![text.clone()];
-        if number.is_none_or(|number| number == student.attempts.len()) {
-            candidates.push(append_table(&text, student, edit, None));
+        let unchanged = self.copy_with_adjustments(text.clone())?;
+        if self.has_adjustment(&unchanged, student, attempt, edit)? {
+            return Ok(unchanged);
         }
-        candidates.push(append_table(&text, student, edit, number));
 
+        let extended = self.copy_with_adjustments(append_table(&text, student, edit, attempt))?;
+        if !self.has_adjustment(&extended, student, attempt, edit)? {
+            return Err(RequestError::IneffectiveAdjustment.into());
+        }
+        Ok(extended)
+    }
+
+    /// Returns a copy of the class that has read `text` as its `adjustments.toml`.
+    fn copy_with_adjustments(&self, text: String) -> Result<Class, CohortError> {
         let scale = self.catalog.rules.scale;
-        for candidate in candidates {
-            let mut class = self.class().clone();
-            class.state.adjustments = candidate;
-            class.state.judgements = adjustments::import(&class, &self.class().state, scale)?;
 
-            let decisions = adjustments::parse(&class, scale)?;
-            let (applied, _) = adjustments::select(&class, &decisions, student, number)?;
-            if applied.iter().any(|adjustment| edit.matches(adjustment)) {
-                return Ok(class);
-            }
-        }
-        Err(RequestError::IneffectiveAdjustment.into())
+        let mut class = self.class().clone();
+        class.state.adjustments = text;
+        class.state.judgements = adjustments::import(&class, &self.class().state, scale)?;
+        Ok(class)
+    }
+
+    /// Returns whether `class` applies an adjustment that equals `edit` to this `attempt`.
+    fn has_adjustment(
+        &self,
+        class: &Class,
+        student: &Student,
+        attempt: usize,
+        edit: &AdjustmentEdit,
+    ) -> Result<bool, CohortError> {
+        let decisions = adjustments::parse(class, self.catalog.rules.scale)?;
+        let (applied, _) = adjustments::select(class, &decisions, student, Some(attempt))?;
+        Ok(applied.iter().any(|adjustment| edit.matches(adjustment)))
     }
 
     fn validate_adjustment(
@@ -135,12 +142,10 @@ impl AdjustmentEdit {
 }
 
 /// Returns `text`, the contents of `adjustments.toml`, followed by a table for `edit`.
-fn append_table(
-    text: &str,
-    student: &Student,
-    edit: &AdjustmentEdit,
-    attempt: Option<usize>,
-) -> String {
+///
+/// The table names the `attempt` that the instructor saw, because the file may be copied to a class
+/// that has a later upload. There, a new table without `attempt` would count for that upload too.
+fn append_table(text: &str, student: &Student, edit: &AdjustmentEdit, attempt: usize) -> String {
     let quote = |text: &str| Value::from(text).to_string();
 
     let mut lines = vec!["[[adjustment]]".to_owned()];
@@ -149,7 +154,7 @@ fn append_table(
         team => format!("team = {}", quote(team)),
     });
     lines.push(format!("exercise = {}", quote(edit.exercise.as_str())));
-    lines.extend(attempt.map(|number| format!("attempt = {number}")));
+    lines.push(format!("attempt = {attempt}"));
     lines.push(format!("points = {}", edit.points.number()));
     lines.push(format!("reason = {}", quote(edit.reason.trim())));
 

@@ -1,8 +1,9 @@
 // The dialog in which the instructor gives points back, after a preview of the new mark.
 
 import { callNow } from "./api.js";
-import { byId, h, readPoints, toast } from "./dom.js";
+import { byId, h, readPoints } from "./dom.js";
 import { formatMark, markSoFar, reloadMark } from "./mark-so-far.js";
+import { send } from "./outbox.js";
 import { activeCriterion, nameOf, on, state } from "./state.js";
 import { findStudent } from "./students.js";
 
@@ -10,17 +11,17 @@ const dialog = byId("adjustment");
 const form = dialog.querySelector("form");
 const fields = form.elements;
 
-/** The student, the upload and the mark for which the dialog was opened. */
+/** The student, the upload and the mark for which the dialog was opened. Any input makes a new object. */
 let subject = null;
-/** The request whose effect is shown, as JSON. */
-let previewed = null;
+/** Whether the effect of the fields is shown. */
+let isPreviewed = false;
 
 function open() {
   const { student, upload, exercises } = state.work;
-  subject = { student, upload, owner: state.class.owner, name: nameOf(findStudent(student)), mark: markSoFar };
+  subject = { student, upload, mark: markSoFar };
 
-  byId("adjustment-title").textContent = `Give points back to ${subject.name}`;
-  byId("adjustment-scale").textContent = `Points, of ${markSoFar.scale}`;
+  byId("adjustment-title").textContent = `Give points back to ${nameOf(findStudent(student))}`;
+  byId("adjustment-scale").textContent = `Points to add, of ${markSoFar.scale}`;
   form.reset();
   fields.exercise.replaceChildren(...exercises.map(({ id, title }) => new Option(title, id)));
   fields.exercise.value = activeCriterion()?.exercise ?? exercises[0].id;
@@ -35,7 +36,8 @@ function showEffect(...paragraphs) {
 }
 
 function forgetPreview() {
-  previewed = null;
+  subject = { ...subject };
+  isPreviewed = false;
   showEffect(h("p.faint", {}, "The points are added after caps, penalties and lateness. You see the effect first."));
   byId("submit-adjustment").textContent = "Preview";
 }
@@ -45,15 +47,25 @@ function readRequest() {
   const points = readPoints(fields.points, subject.mark.scale);
   if (points === null) return null;
 
-  const { student, upload, owner } = subject;
-  return { student, owner, edit: { upload, exercise: fields.exercise.value, points, reason: fields.reason.value } };
+  const { student, upload } = subject;
+  return { student, edit: { upload, exercise: fields.exercise.value, points, reason: fields.reason.value } };
 }
 
+/** Shows the mark before and after `request`. Shows nothing if the dialog has changed meanwhile. */
 async function preview(request) {
-  const before = subject.mark;
-  const after = await callNow({ call: "preview_adjustment", ...request });
-  if (after.kind !== "scored") throw new Error("the student has no mark now");
+  const asked = subject;
 
+  let after;
+  try {
+    after = await callNow({ call: "preview_adjustment", ...request });
+    if (after.kind !== "scored") throw new Error("the student has no mark now");
+  } catch (error) {
+    if (subject === asked) showEffect(h("p.bad", {}, `Nothing was changed: ${error.message}.`));
+    return;
+  }
+  if (subject !== asked) return;
+
+  const before = subject.mark;
   const { exercise } = request.edit;
   const markOf = ({ exercises }) => exercises.find(({ id }) => id === exercise).mark;
   const row = (label, old, changed) => h("p", {}, `${label}: ${old} → `, h("strong", {}, `${changed}`));
@@ -62,41 +74,33 @@ async function preview(request) {
     row("Mark", formatMark(before), formatMark(after)),
     h("p.faint", {}, "This goes into adjustments.toml, where you can change or remove it."));
 
-  previewed = JSON.stringify(request);
+  isPreviewed = true;
   byId("submit-adjustment").textContent = "Give back";
 }
 
-// The server saves an adjustment only once, so the instructor can try again after any error.
-async function save(request) {
-  const { name } = subject;
-  await callNow({ call: "save_adjustment", ...request });
+function save(request) {
+  send({ call: "save_adjustment", ...request });
   dialog.close();
   byId("listing").focus({ preventScroll: true });
-  toast(`Saved the adjustment for ${name}.`);
-  reloadMark();
 }
 
-form.addEventListener("submit", async (event) => {
+form.addEventListener("submit", (event) => {
   event.preventDefault();
   const request = readRequest();
-  if (!request || form.ariaBusy === "true") return;
+  if (!request) return;
 
-  const isConfirmed = previewed === JSON.stringify(request);
-  form.ariaBusy = "true";
-  try {
-    await (isConfirmed ? save(request) : preview(request));
-  } catch (error) {
-    const mayBeSaved = isConfirmed && (error.status === 0 || error.status >= 500);
-    const text = mayBeSaved ? `Perhaps not saved: ${error.message}. Try again.` : `Not saved: ${error.message}.`;
-    showEffect(h("p.bad", {}, text));
+  if (isPreviewed) {
+    save(request);
+  } else {
+    preview(request);
   }
-  form.ariaBusy = "false";
 });
 
 form.addEventListener("input", forgetPreview);
 byId("cancel-adjustment").addEventListener("click", () => dialog.close());
 byId("give-back").addEventListener("click", open);
 
+on("saved", (request) => request.call === "save_adjustment" && reloadMark());
 on("mark-so-far", () => {
   const button = byId("give-back");
   button.hidden = state.class.role !== "instructor";

@@ -1,7 +1,7 @@
-// Calls the server, with the token that the printed address has in its fragment.
+// Calls the server, with the token that `link.js` has stored.
 
 import { setOthers } from "./state.js";
-import { load, store } from "./storage.js";
+import { load } from "./storage.js";
 
 /** The time after which a request counts as lost. The time doubles while requests run out of it. */
 const MIN_TIMEOUT_MS = 10_000;
@@ -23,30 +23,21 @@ export class CallError extends Error {
   }
 }
 
-/** Moves the token out of the address bar, into storage that only this tab and origin can read. */
-export function takeToken() {
-  const token = new URLSearchParams(location.hash.slice(1)).get("token");
-  if (token) {
-    store("token", token);
-    history.replaceState(null, "", location.pathname);
-  }
-}
-
-function post(request, options) {
+function post(request, token, options) {
   return fetch("api", {
     method: "POST",
-    headers: { "Authorization": `Bearer ${load("token")}`, "Content-Type": "application/json" },
+    headers: { "Authorization": `Bearer ${token}`, "Content-Type": "application/json" },
     body: JSON.stringify(request),
     ...options,
   });
 }
 
 /** Makes a call at once, and returns its reply. The call must only read. */
-export async function callNow(request) {
+export async function callNow(request, token = load("token")) {
   let response;
   let reply;
   try {
-    response = await post(request, { signal: AbortSignal.timeout(timeoutMs) });
+    response = await post(request, token, { signal: AbortSignal.timeout(timeoutMs) });
     reply = await response.json();
   } catch (error) {
     if (error.name === "TimeoutError") timeoutMs = Math.min(2 * timeoutMs, MAX_TIMEOUT_MS);
@@ -81,7 +72,7 @@ export async function call(request) {
 
 /** Sends a request that outlives the page. The request may be lost. */
 export function callWhileClosing(request) {
-  post(withNumber(request), { keepalive: true }).catch(() => {});
+  post(withNumber(request), load("token"), { keepalive: true }).catch(() => {});
 }
 
 /** Waits before the next try of a call. The pause grows with the number of earlier `failures`. */

@@ -50,12 +50,16 @@ function giveFullMarks(criterion) {
 
 /**
  * Gives full marks from the keyboard. Because a key is easily pressed once too often, this never
- * replaces existing points, and never gives points for missing work.
+ * replaces or contradicts existing points, and never gives points for missing work.
  */
 export function fillInFullMarks() {
   const criterion = activeCriterion();
+  const ofOther = marksOf(criterion).given.find((given) => !isMine(given) && !given.is_for_one_member);
+
   if (startOf(criterion) !== null || hasDeducted(criterion)) {
     toast(`${titleOf(criterion)} keeps the points that you gave.`);
+  } else if (ofOther) {
+    toast(`${titleOf(criterion)} keeps the points from ${ofOther.marker}.`);
   } else if (isMissing(criterion)) {
     toast(`${criterion.exercise} was not handed in, so it needs no points.`);
   } else {
@@ -97,7 +101,7 @@ function renderDeduction(deduction) {
     "onclick": () => applyDeduction(deduction),
   };
   const change = {
-    "aria-label": `Change: ${deduction.text}`,
+    "aria-label": `Edit: ${deduction.text}`,
     "data-focus": `change ${deduction.id}`,
     "onclick": () => changeDeduction(deduction),
   };

@@ -3,7 +3,7 @@
 import { call } from "./api.js";
 import { byId, count, h, readPoints } from "./dom.js";
 import { commentEdit, removalEdit, saveComment } from "./edits.js";
-import { newId, save, whenSaved } from "./outbox.js";
+import { newId, save, send, whenSaved } from "./outbox.js";
 import { activeCriterion, findCriterion, nameOf, state, titleOf } from "./state.js";
 import { findStudent } from "./students.js";
 import { offerUndo, remember } from "./undo.js";
@@ -17,23 +17,22 @@ const fields = form.elements;
  * `{ comment }` to turn a comment into a deduction. Any input makes a new object.
  */
 let subject = null;
-/** The effects that are shown, as JSON, or null if no preview is shown. */
-let shownEffects = null;
+/** The keys of the students in the preview, or null if no preview is shown. */
+let previewedStudents = null;
 
 /** Opens the dialog for a new deduction on one of `criteria`. The deduction replaces `comment`. */
 export function createDeduction(criteria, comment) {
   subject = { comment };
   const chosen = [findCriterion(comment.criterion), activeCriterion()].find((it) => criteria.includes(it)) ?? criteria[0];
-  show("New deduction", criteria, { criterion: chosen.name, text: comment.text });
+  show(criteria, { criterion: chosen.name, text: comment.text });
 }
 
 export function changeDeduction(deduction) {
   subject = { deduction };
-  show("Change a deduction", [findCriterion(deduction.criterion)], deduction);
+  show([findCriterion(deduction.criterion)], deduction);
 }
 
-function show(title, criteria, { criterion, points, text, is_bonus }) {
-  byId("deduction-title").textContent = title;
+function show(criteria, { criterion, points, text, is_bonus }) {
   fields.criterion.replaceChildren(...criteria.map((criterion) => new Option(titleOf(criterion), criterion.name)));
   fields.criterion.value = criterion;
   fields.criterion.disabled = criteria.length === 1;
@@ -57,8 +56,9 @@ function describeSubject({ deduction }) {
 
 function forgetPreview() {
   subject = { ...subject, isDeleting: false };
-  shownEffects = null;
+  previewedStudents = null;
   form.noValidate = false;
+  byId("deduction-title").textContent = subject.deduction ? "Change a deduction" : "New deduction";
   byId("delete-deduction").hidden = !subject.deduction;
   byId("effects").replaceChildren(h("p.faint", {}, describeSubject(subject)));
   byId("submit-deduction").textContent = subject.deduction ? "Preview" : "Create and apply";
@@ -109,37 +109,34 @@ function create(edit, comment) {
   close();
 }
 
-/**
- * Saves a change or a deletion if its effects are shown, and otherwise shows them. The effects are
- * loaded each time, because another marker may have applied the deduction since the preview.
- */
-async function previewOrChange(edit) {
+/** Shows whose points `edit` would change. Shows nothing if the dialog has changed meanwhile. */
+async function preview(edit) {
   const asked = subject;
-  const confirmedEffects = shownEffects;
-  const isStillAsked = () => dialog.open && subject === asked;
+  await whenSaved();
 
-  let effects;
   try {
-    await whenSaved();
-    ({ effects } = await call({ call: "preview_deduction", edit }));
+    const { effects } = await call({ call: "preview_deduction", edit });
+    if (subject === asked) showEffects(effects, edit.is_deleted);
   } catch (error) {
-    if (!isStillAsked()) return;
+    if (subject !== asked) return;
     forgetPreview();
     byId("effects").replaceChildren(h("p.bad", {}, `Nothing was changed: ${error.message}.`));
-    return;
   }
-  if (!isStillAsked()) return;
+}
 
-  if (JSON.stringify(effects) !== confirmedEffects) {
-    showEffects(effects, edit.is_deleted);
-    return;
-  }
-
-  const id = save(edit);
+/**
+ * Saves the change or the deletion whose preview is shown. The server refuses the edit if another
+ * student has got the deduction since the preview.
+ */
+function change(edit) {
+  const { deduction } = subject;
+  const { student, upload } = state.work;
+  const id = send({ call: "save_deduction", student, upload, edit, previewed: previewedStudents });
   close();
-  if (edit.is_deleted && asked.deduction.points !== null) {
+
+  if (edit.is_deleted && deduction.points !== null) {
     const versions = [`${state.class.marker}/${id}`];
-    offerUndo("Deleted a deduction", [redefine({ ...asked.deduction, versions })]);
+    offerUndo("Deleted a deduction", [redefine({ ...deduction, versions })]);
   }
 }
 
@@ -154,7 +151,7 @@ function showEffects(effects, isDeletion) {
   const action = isDeletion ? "Delete" : "Change";
   const summary = effects.length > 0 ? `This ${action.toLowerCase()}s it for ${students}:` : "Nobody has this deduction.";
 
-  shownEffects = JSON.stringify(effects);
+  previewedStudents = effects.map((effect) => effect.student);
   byId("effects").replaceChildren(h("p", {}, summary), h("ul", {}, rows));
   byId("submit-deduction").textContent = effects.length > 0 ? `${action} for ${students}` : action;
 }
@@ -164,10 +161,12 @@ form.addEventListener("submit", (event) => {
   const edit = readEdit();
   if (!edit) return;
 
-  if (subject.deduction) {
-    previewOrChange(edit);
-  } else {
+  if (!subject.deduction) {
     create(edit, subject.comment);
+  } else if (previewedStudents) {
+    change(edit);
+  } else {
+    preview(edit);
   }
 });
 
@@ -175,9 +174,10 @@ byId("delete-deduction").addEventListener("click", () => {
   forgetPreview();
   subject.isDeleting = true;
   form.noValidate = true;
+  byId("deduction-title").textContent = "Delete a deduction";
   byId("delete-deduction").hidden = true;
   byId("submit-deduction").focus();
-  previewOrChange(readEdit());
+  preview(readEdit());
 });
 
 form.addEventListener("input", forgetPreview);

@@ -47,15 +47,26 @@ export function move(target) {
   }
 }
 
+/** Returns the move to the next student of the list, or to the previous student if `direction` is -1. */
 function findNeighbour(direction) {
-  const returnsFromEnd = direction < 0 && unfinished?.to === "unmarked" && findStudent(state.position);
-  const key = returnsFromEnd ? state.position : following().at(direction > 0 ? 0 : -1)?.key;
-  return key ? { to: "student", key } : { to: "unmarked" };
+  const isBack = direction < 0;
+
+  // After a search that found nobody, the previous student is the student who was open last.
+  const hasFoundNobody = unfinished?.to === "unmarked";
+  if (isBack && hasFoundNobody && findStudent(state.position)) {
+    return { to: "student", key: state.position };
+  }
+
+  const others = following();
+  const neighbour = isBack ? others.at(-1) : others.at(0);
+  return neighbour ? { to: "student", key: neighbour.key } : { to: "unmarked" };
 }
 
 /**
- * Carries out a move. The event "moved" ends the move. The event has the reason why the waiting
- * keys may have been meant for other work, if there is such a reason, starting with `doubt`.
+ * Carries out a move, and then emits "moved", which plays the keys that were typed meanwhile.
+ *
+ * `doubt` is a reason not to play these keys, such as "The student has a new upload", or null. The
+ * caller may have a doubt, or the move may find one. "moved" carries the first doubt.
  */
 async function run(target, doubt = null) {
   setBusy(true);

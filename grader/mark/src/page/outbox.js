@@ -3,6 +3,7 @@
 // The queue survives a reload. Each edit has an ID, so sending it twice does no harm.
 
 import { call, pauseBeforeRetry } from "./api.js";
+import { keyboard } from "./keyboard.js";
 import { emit, state } from "./state.js";
 import { load, store } from "./storage.js";
 
@@ -11,7 +12,7 @@ const REFUSALS = [400, 413];
 
 const stored = load("outbox");
 
-/** Events: "outbox" and "unsent-text". */
+/** Events: "outbox" and "unsent-text", and "saved" with each request that the server has saved. */
 export const outbox = {
   /** The requests that are not saved yet. */
   pending: stored?.pending ?? [],
@@ -27,6 +28,12 @@ export const outbox = {
 let sending = null;
 
 export const newId = () => crypto.randomUUID();
+
+/** Returns whether closing the tab would lose something that the marker has typed. */
+export function hasUnsavedWork() {
+  const hasEdits = outbox.pending.length > 0 || outbox.refused.length > 0;
+  return hasEdits || Boolean(outbox.unsentText || keyboard.waiting || keyboard.unused);
+}
 
 /** Queues a request that writes, and returns its ID. */
 export function send(request) {
@@ -106,7 +113,10 @@ async function sendFirst() {
 
   outbox.pending.shift();
   outbox.error = null;
-  if (reply) emit("reply", reply);
+  if (reply) {
+    emit("reply", reply);
+    emit("saved", request);
+  }
   storeOutbox();
   return true;
 }

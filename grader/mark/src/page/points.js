@@ -12,33 +12,52 @@ import { remember } from "./undo.js";
  */
 export const isTypingPoints = () => document.activeElement.matches("#criteria input");
 
+/**
+ * Returns the field for the points of `criterion`.
+ *
+ * An *edit* lasts from the first key until Enter, or until the field loses the focus. Each key saves
+ * the points, and Undo takes back the whole edit.
+ */
 export function renderPointsField(criterion, placeholder) {
-  let isEdited = false;
-  /** The points before the first key, and the points that the last key saved. */
-  let before;
-  let saved;
+  /** The edit under way, or null. It has the points `before` its first key, and those last `saved`. */
+  let edit = null;
 
+  const field = h("input", {
+    "inputmode": "decimal",
+    "autocomplete": "off",
+    "data-focus": `points ${criterion.name}`,
+    "value": startOf(criterion),
+    "placeholder": placeholder,
+    "oninput": saveText,
+    "onblur": finishEdit,
+    "onkeydown": leaveOnEnter,
+  });
+
+  // An empty field is valid, and removes the points.
   const isValid = () => field.value.trim() === "" || parsePoints(field.value, criterion.maximum) !== null;
 
-  // Each key saves. If the text becomes invalid, the earlier points are restored, because the
-  // marker did not mean the valid start of that text.
-  function oninput() {
-    if (!isEdited) {
-      isEdited = true;
-      before = startOf(criterion);
-      saved = before;
-    }
+  function saveText() {
+    edit ??= { before: startOf(criterion), saved: startOf(criterion) };
     field.ariaInvalid = `${!isValid()}`;
     setUnsentText(isValid() ? null : "invalid");
 
-    const start = isValid() ? parsePoints(field.value, criterion.maximum) : before;
-    if (isValid() || start !== saved) savePoints(criterion, start);
-    saved = start;
+    if (isValid()) {
+      save(parsePoints(field.value, criterion.maximum));
+    } else if (edit.saved !== edit.before) {
+      // A marker who types "150" did not mean the 15 that the second key saved.
+      save(edit.before);
+    }
   }
 
-  function finish() {
-    if (!isEdited) return;
-    isEdited = false;
+  function save(points) {
+    edit.saved = points;
+    savePoints(criterion, points);
+  }
+
+  function finishEdit() {
+    if (!edit) return;
+    const { before, saved } = edit;
+    edit = null;
 
     if (!isValid()) {
       const reason = `“${field.value}” for ${titleOf(criterion)}. ${describeValidPoints(criterion.maximum)}`;
@@ -54,14 +73,12 @@ export function renderPointsField(criterion, placeholder) {
   }
 
   // The focus leaves even if the points are invalid, so that a following `n` opens the next student.
-  function onkeydown(event) {
+  function leaveOnEnter(event) {
     if (event.key !== "Enter") return;
     event.preventDefault();
-    finish();
+    finishEdit();
     byId("listing").focus({ preventScroll: true });
   }
 
-  const attributes = { "inputmode": "decimal", "autocomplete": "off", "data-focus": `points ${criterion.name}` };
-  const field = h("input", { ...attributes, value: startOf(criterion), placeholder, oninput, onblur: finish, onkeydown });
   return field;
 }

@@ -37,20 +37,31 @@ async function refresh() {
   }
 }
 
+/** Loads the marks on the open `work`, and anything else that has changed with the class. */
 async function refreshStudent(work) {
   const review = await call({ call: "review", student: work.student, upload: work.upload });
-  if (review.version !== state.class.version) {
+
+  const hasClassChanged = review.version !== state.class.version;
+  if (hasClassChanged) {
     // The marks are left for the next refresh, since the server may now be for another class.
     await loadClass();
   } else {
     updateMarks(review);
   }
 
+  // The server has results only for the upload that counts.
+  const areResultsOutdated = review.version !== resultsVersion;
+  if (areResultsOutdated && !review.is_replaced) await refreshResults(work);
+}
+
+/** Loads the automatic results of `work` again, unless the marker has left that work. */
+async function refreshResults(work) {
   const isStillOpen = () => state.work === work && !isMoving();
-  if (review.version === resultsVersion || review.is_replaced || !isStillOpen()) return;
+  if (!isStillOpen()) return;
 
   const reply = await call({ call: "student", student: work.student });
-  if (isStillOpen() && reply.work.upload === work.upload) {
+  const isSameUpload = reply.work.upload === work.upload;
+  if (isStillOpen() && isSameUpload) {
     resultsVersion = reply.review.version;
     updateResults(reply.work);
   }

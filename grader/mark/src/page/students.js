@@ -2,7 +2,7 @@
 
 import { CallError, call } from "./api.js";
 import { byId, h } from "./dom.js";
-import { outbox } from "./outbox.js";
+import { hasUnsavedWork } from "./outbox.js";
 import { changeSettings, emit, findCriterion, nameOf, on, state, takenCriteria, titleOf } from "./state.js";
 
 const STATUS_LABELS = {
@@ -54,11 +54,10 @@ function sortStudents() {
 export async function loadClass() {
   const loaded = await call({ call: "class" });
 
-  // The address of another server was pasted into this tab. Its edits belong to the first server.
+  // A server of another class accepts this tab's link. The tab's edits belong to the first class.
   if (state.class && loaded.owner !== state.class.owner) {
-    const isAllSaved = outbox.pending.length === 0 && !outbox.unsentText;
-    if (isAllSaved) location.reload();
-    throw new CallError(409, "this server is for another class or marker than the one that this tab was opened for");
+    if (!hasUnsavedWork()) location.reload();
+    throw new CallError(409, "this tab was opened for another class or marker; open your link in a new tab");
   }
 
   state.class = loaded;

@@ -10,9 +10,15 @@ import { load, store } from "./storage.js";
 
 const NAMED_KEYS = ["Enter", "Escape", "Tab", "Backspace", "Delete", "ArrowLeft", "ArrowRight", "ArrowUp", "ArrowDown"];
 
+/** The keys that start an accent or move the cursor in a field, and that a script cannot play. */
+const EDITING_KEYS = ["Dead", "Process", "Compose", "Home", "End", "PageUp", "PageDown"];
+/** The keys that edit a field when they are pressed with Ctrl or Cmd. */
+const EDITING_SHORTCUTS = ["a", "x", "y", "z", "Backspace", "Delete", "ArrowLeft", "ArrowRight", "ArrowUp", "ArrowDown"];
+
 /**
  * The inputs that wait, in order. An input is `{ press }` with the properties of a key's event,
- * `{ text }` for pasted text, or `{ move }` for a click that opens a student.
+ * `{ text }` for pasted text, `{ move }` for a click that opens a student, or `{ unplayable }` with
+ * the name of a key whose effect on a field a script cannot play.
  */
 const queue = load("typeahead") ?? [];
 
@@ -22,7 +28,16 @@ function isForBrowser(event) {
   return !isKnown || event.ctrlKey || event.metaKey;
 }
 
-const describe = ({ press, text }) => (press ? describeKey(press.key) : (text ?? describeKey("click")));
+/** Returns the name of the key, if a script cannot play the key's effect on a field. Otherwise returns null. */
+function nameUnplayable(event) {
+  if (EDITING_KEYS.includes(event.key)) return event.key;
+
+  const key = event.key.length === 1 ? event.key.toLowerCase() : event.key;
+  const isShortcut = (event.ctrlKey || event.metaKey) && !event.getModifierState("AltGraph");
+  return isShortcut && EDITING_SHORTCUTS.includes(key) ? `${event.metaKey ? "Cmd" : "Ctrl"}+${key}` : null;
+}
+
+const describe = ({ press, text, unplayable }) => text ?? describeKey(press?.key ?? unplayable ?? "click");
 
 function storeQueue() {
   store("typeahead", queue);
@@ -50,8 +65,12 @@ function intercept(event, input) {
 
 function onkeydown(event) {
   const { key, code, shiftKey, ctrlKey, altKey, metaKey, repeat } = event;
+  const unplayable = nameUnplayable(event);
+
   if (key === RESUME_KEY) {
     resumeKeyboard();
+  } else if (unplayable && isMoving()) {
+    intercept(event, { unplayable });
   } else if (!isForBrowser(event)) {
     intercept(event, { press: { key, code, shiftKey, ctrlKey, altKey, metaKey, repeat } });
   }
@@ -80,7 +99,7 @@ function performDefault(target, { key, shiftKey }) {
   }
 }
 
-function play({ press, text, move: target }) {
+function play({ press, text, move: target, unplayable }) {
   const element = document.activeElement;
   if (press) {
     const event = new KeyboardEvent("keydown", { ...press, bubbles: true, cancelable: true });
@@ -91,6 +110,8 @@ function play({ press, text, move: target }) {
     if (isRejected) stopKeyboard("The text in the field was not accepted", "");
   } else if (target) {
     move(target);
+  } else if (isField(element) && unplayable) {
+    stopKeyboard("The text cannot be edited with this key before the student is shown", describeKey(unplayable));
   } else if (isField(element)) {
     document.execCommand("insertText", false, text);
   }
