@@ -67,7 +67,7 @@ fn empty_and_corrupt_uploads_get_zero_and_the_reason() {
         .join(" ");
     for (upload, reason) in [
         ("empty", "no exercise was found"),
-        ("hw.zip", "it is not a .zip"),
+        ("hw.zip", "its contents are not a .zip"),
     ] {
         let outcome = run(
             root.path(),

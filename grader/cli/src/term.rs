@@ -72,6 +72,9 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     };
     let mut term = Term::open(&args.classes, &course, &edited, &read_catalog)?;
     term.language = common.lang.unwrap_or(term.language);
+    if moodle.is_some() {
+        term.hold_back_unsent_marks()?;
+    }
     let mut totals = term.totals()?;
 
     // `attention` lists all that the instructor should look at. Keep the items about marks that are

@@ -41,7 +41,7 @@ pub struct Row<'a> {
     pub(crate) status: Status,
     /// The explanation of the status, which is empty for the status `graded`.
     pub(crate) reason: String,
-    /// The scale of the marks. The scale has its default value if the student has no mark.
+    /// The scale of the marks.
     pub(crate) scale: Scale,
     /// The lowest passing mark on the course's scale.
     pub(crate) pass_mark: Points,
@@ -64,6 +64,8 @@ pub struct Row<'a> {
     pub(crate) attempt: Option<usize>,
     /// Whether an adjustment that applies sets the student's whole mark.
     pub(crate) is_set_by_hand: bool,
+    /// Whether the mark is the total of a term, which no adjustment can set.
+    pub(crate) is_total: bool,
     /// The things about this student that need attention, most urgent first.
     pub(crate) attention: Vec<Attention>,
 }
@@ -87,6 +89,7 @@ impl<'a> Row<'a> {
             exercises: BTreeMap::new(),
             attempt: None,
             is_set_by_hand: false,
+            is_total: false,
             attention: Vec::new(),
         }
     }

@@ -28,6 +28,7 @@ pub(super) use disputes::Dispute;
 pub use feedback::{Report, write_feedback};
 pub use history::History;
 pub use moodle::{Worksheet, WorksheetError};
+pub(super) use online::read_sent_marks;
 pub use online::{Decision, SentGrades, ShownGrade, match_rows};
 
 /// The name under which the history of the grades sent through Moodle's web services is stored.

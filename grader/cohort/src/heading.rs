@@ -98,7 +98,11 @@ fn heading(card: &Scorecard, students: &[&Student], rules: &CourseRules) -> Head
         return heading;
     };
     if let Some(upload) = &first.upload {
-        heading.upload = upload.label();
+        // The name that `sync` gives an upload, such as `user-5`, means nothing to a student.
+        heading.upload = match upload.stamp() {
+            Some(_) => upload.found.version.clone(),
+            None => upload.label(),
+        };
     }
     if let Some(time) = first.submitted_at {
         heading.submitted_at = Some(dates::show(time, &rules.time_zone));

@@ -12,7 +12,7 @@ use maud::{DOCTYPE, html};
 use crate::entry::Scorer;
 use crate::{Class, CohortError, Record, Row, Student, Upload, review, storage};
 use moulinette_course::catalog::Catalog;
-use moulinette_model::locale::{self, tr};
+use moulinette_model::locale::{self, msg, tr};
 
 mod interim;
 
@@ -134,6 +134,14 @@ impl<'a> Reports<'a> {
 
         interim::remove_private_results(&mut grading, self.scorer.catalog, &self.public);
         grading.session.submitted_at = submitted_at;
+
+        // Whether the versions have different marks may depend on secret tests, so always warn.
+        if upload.is_unordered_version() {
+            let version = upload.found.version.as_str();
+            let note = msg!("note-several-versions", version = version);
+            grading.session.notes.push(note);
+        }
+
         let mut card = grading.score(&self.public, &self.scorer.rules_of(student, 0));
         card.letter = None;
 

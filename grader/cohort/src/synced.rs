@@ -169,6 +169,12 @@ impl Upload {
         self.found.stamp.as_ref()
     }
 
+    /// Returns whether this is one of several versions in an upload, whose order is unknown.
+    pub(crate) fn is_unordered_version(&self) -> bool {
+        let mut notes = self.found.notes.iter();
+        !self.found.version.is_empty() && notes.any(|note| note.concern == Concern::Conflict)
+    }
+
     /// Returns whether the upload was stored before one of `exercises` was added to the class, so
     /// that it must be fetched again.
     pub fn lacks_any_of(&self, exercises: &[ExerciseId]) -> bool {

@@ -10,6 +10,7 @@ use super::entry::{self, Scorer};
 use super::{Attention, AttentionList, ClassState, CohortError, Concern, Row, Status, export};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_model::rules::CourseRules;
@@ -193,6 +194,28 @@ impl Term {
         parts
     }
 
+    /// Holds back the total of each student who has a mark in a synced class whose grade was not
+    /// sent. Such a student may still upload, and a total would show the results of secret tests.
+    /// Call this before computing totals that go straight to Moodle.
+    pub fn hold_back_unsent_marks(&mut self) -> Result<(), CohortError> {
+        for (index, graded) in self.assignments.iter().enumerate() {
+            let unsent = graded.list_unsent_marks()?;
+            let reason = format!(
+                "{}: the total is not sent, because it would show a mark whose grade is not sent \
+                 yet; run `{}` first",
+                graded.name,
+                advise!("sync {} --grades --apply", graded.class.dir.display())
+            );
+
+            for person in &mut self.people {
+                if person.places[index].is_some_and(|place| unsent.contains(&place)) {
+                    person.student.hold_back(&reason);
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Computes every student's total. Fails if late work must be scored again with free late days,
     /// and its stored results cannot be read.
     pub fn totals(&self) -> Result<Totals<'_>, CohortError> {
@@ -335,6 +358,7 @@ impl Term {
             passed: statement.total.map(|total| total >= pass_mark),
             scale: self.rules.scale,
             pass_mark,
+            is_total: true,
             attention,
             ..Row::unmarked(&person.student, status, reason)
         }

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 
 use crate::SyncError;
 use crate::answers::{Dates, Flags, Grade, GradeItem, Person, Settings, Status, Submission};
-use crate::client::Client;
+use crate::client::{Client, LIST_PEOPLE};
 
 /// The answer to a call that lists something for several assignments.
 #[derive(Deserialize)]
@@ -92,6 +93,18 @@ impl Client {
         }
     }
 
+    /// Fails unless the token's account may see the students of the assignment, as a teacher may.
+    pub(crate) fn require_teacher(&self, id: u64) -> Result<(), SyncError> {
+        let arguments = [
+            ("assignid", id.to_string()),
+            ("groupid", "0".to_owned()),
+            ("filter", String::new()),
+            ("limit", "1".to_owned()),
+            ("onlyids", "1".to_owned()),
+        ];
+        self.call::<IgnoredAny>(LIST_PEOPLE, &arguments).map(drop)
+    }
+
     /// Returns the students who are not suspended, by user.
     pub(crate) fn list_people(&self, id: u64) -> Result<BTreeMap<u64, Person>, SyncError> {
         let arguments = [
@@ -100,7 +113,7 @@ impl Client {
             ("filter", String::new()),
             ("includeenrolments", "0".to_owned()),
         ];
-        let people: Vec<Person> = self.call("mod_assign_list_participants", &arguments)?;
+        let people: Vec<Person> = self.call(LIST_PEOPLE, &arguments)?;
         Ok(people.into_iter().map(|it| (it.id, it)).collect())
     }
 

@@ -149,6 +149,7 @@ impl Connection {
 fn read_account_and_settings(client: &Client) -> Result<(u64, Settings), SyncError> {
     let account = read_account(client)?;
     let settings = read_settings(client, None)?;
+    client.require_teacher(settings.id)?;
     Ok((account, settings))
 }
 

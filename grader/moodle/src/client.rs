@@ -25,6 +25,9 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(20);
 /// The greatest size of an answer or a file, in bytes.
 pub(crate) const MAX_BYTES: u64 = 256 << 20;
 
+/// The call that lists the students. Being refused other calls may concern only one student.
+pub(crate) const LIST_PEOPLE: &str = "mod_assign_list_participants";
+
 /// The name and the value of each argument of a call.
 pub(crate) type Arguments<'a> = [(&'a str, String)];
 
@@ -199,6 +202,12 @@ impl Client {
             "invalidtoken" => SyncError::InvalidToken {
                 instructions: token::instructions(&self.address),
             },
+            "nopermission" | "nopermissions" if subject == LIST_PEOPLE => SyncError::Refused(
+                "the token's account may not grade this assignment; use the token of an account \
+                 with the role \"Non-editing teacher\" in the course. Under separate groups, add \
+                 that account to every group"
+                    .to_owned(),
+            ),
             "sitemaintenance" => SyncError::Unavailable(message),
             _ => SyncError::Answer(format!("Moodle refused {subject}: {message}")),
         })

@@ -11,7 +11,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::answers::{self, File, Grade};
+use crate::answers::{self, File, Grade, GradeItem};
 use crate::record::{Given, Grades, RELEASED, Record};
 use crate::{Connection, SyncError, memory};
 use moulinette_cohort::Stamp;
@@ -58,6 +58,17 @@ pub(crate) struct TeachersFile {
     contents: Vec<u8>,
 }
 
+/// The files that will replace the feedback files of one attempt. Moodle has them in a draft area.
+struct Draft<'a> {
+    attempt: u32,
+    /// The ID of the draft area.
+    item: u64,
+    /// The name of the report's file.
+    name: &'a str,
+    /// The teacher's files, which are in the draft area too.
+    kept: Vec<TeachersFile>,
+}
+
 /// Makes `report` the student's only report on its attempt, and keeps all other feedback.
 pub(crate) fn send(
     moodle: &mut Connection,
@@ -84,97 +95,151 @@ pub(crate) fn send(
             });
         }
 
-        // 1. Upload. The new files replace all feedback files, so a teacher's files go along. Moodle
-        // silently drops those above the course's limit, which a manager's files may be.
-        let kept = download_teachers_files(moodle, &given)?;
-        let safe_size = moodle.settings.safe_file_size();
-        if kept.iter().any(|kept| kept.file.filesize > safe_size) {
+        let Some(draft) = upload_draft(moodle, &name, report.html, attempt, &given)? else {
             return Ok(Delivery::Withheld(LARGE_FILE));
-        }
-        let item = upload(moodle, &name, report.html, &kept)?;
+        };
 
-        // 2. Read everything that the write depends on, the student's own record last.
-        moodle.refresh()?;
-        grades.refresh(moodle)?;
-        let entry = moodle.read_entry(report.user)?;
-        if !entry.is_locked() && could_rubric_do_damage(moodle, grades, &record, attempt) {
-            moodle.refuse_rubric()?;
-        }
+        // Read everything that the write depends on, the student's own record last.
+        let entry = read_settings_and_entry(moodle, grades, &record, attempt)?;
         record = Record::read(moodle, grades, report.user)?;
+        if let Some(reason) = find_gradebook_obstacle(moodle, &record, &entry, attempt) {
+            return Ok(Delivery::Withheld(reason));
+        }
 
-        // Under a lock Moodle ignores the invalid grade, and saves the present grade again.
-        let is_latest = attempt == record.latest_attempt();
-        if entry.is_locked() && is_latest && moodle.settings.reopens_after(attempt) {
-            return Ok(Delivery::Withheld(LOCKED));
-        }
-        if entry.gradeishidden == Some(true) {
-            return Ok(Delivery::Withheld(HIDDEN));
-        }
         let has_same_files = record.given(attempt).files == given.files;
-        if !has_same_files || find_obstacle(moodle, &record, report).is_some() {
-            continue;
+        if has_same_files && find_obstacle(moodle, &record, report).is_none() {
+            return save_and_read_back(moodle, grades, report, &record, &entry, &draft);
         }
-
-        // 3. Write. A teacher's feedback is on disk until it is seen in Moodle again.
-        let copy = report
-            .dir
-            .join(format!("kept/feedback-{}-{attempt}", report.user));
-        let copy = keep_copy(&copy, &record.given(attempt).comment, &kept)?;
-        save(moodle, &record, attempt, item, report)?;
-
-        // 4. Read the result back. Under a lock, Moodle may save the gradebook's grade.
-        let after = Record::read(moodle, grades, report.user)?;
-        if let Some(problem) = find_damage(moodle, &record, &after, attempt)
-            && !entry.is_locked()
-        {
-            return Err(memory::record_damage(report.dir, problem));
-        }
-        if let Some(copy) = copy {
-            require_teachers_feedback(&record.given(attempt), &after.given(attempt), &kept, &copy)?;
-            fs_err::remove_dir_all(&copy)?;
-        }
-        if !after.given(attempt).has_file(&name) {
-            let problem = "Moodle did not keep the report; check the course's maximum upload size";
-            return Err(SyncError::Answer(problem.to_owned()));
-        }
-
-        return Ok(Delivery::Done {
-            is_new: true,
-            grade: after.grade(attempt).cloned(),
-        });
     }
 
     let problem = "the feedback in Moodle keeps changing";
     Err(SyncError::Answer(problem.to_owned()))
 }
 
-/// Puts the report `html` and the `kept` files into a new draft area. Returns the ID of that area.
-fn upload(
+/// Puts the report `html` for `attempt` into a new draft area. The draft will replace all feedback
+/// files, so the teacher's files in `given` go along.
+///
+/// Returns `None` if a teacher's file may be above the course's limit, as a manager's files can be.
+/// Moodle would silently drop such a file.
+fn upload_draft<'a>(
     moodle: &Connection,
-    name: &str,
+    name: &'a str,
     html: &str,
-    kept: &[TeachersFile],
-) -> Result<u64, SyncError> {
+    attempt: u32,
+    given: &Given,
+) -> Result<Option<Draft<'a>>, SyncError> {
+    let kept = download_teachers_files(moodle, given)?;
+    let safe_size = moodle.settings.safe_file_size();
+    if kept.iter().any(|kept| kept.file.filesize > safe_size) {
+        return Ok(None);
+    }
+
     let client = &moodle.client;
     let item = client.upload(0, "/", name, html.as_bytes())?;
-    for TeachersFile { file, contents } in kept {
+    for TeachersFile { file, contents } in &kept {
         client.upload(item, &file.filepath, &file.filename, contents)?;
     }
-    Ok(item)
+    Ok(Some(Draft {
+        attempt,
+        item,
+        name,
+        kept,
+    }))
 }
 
-/// Returns whether a report on `attempt` could erase a grade or open an attempt, if a teacher has
-/// turned on a rubric. Looking for a rubric takes two requests.
-fn could_rubric_do_damage(
-    moodle: &Connection,
-    grades: &Grades,
+/// Reads the settings and the grades again, and returns the gradebook's entry for the student of
+/// `record`. Fails if a rubric would make a report on `attempt` do damage.
+fn read_settings_and_entry(
+    moodle: &mut Connection,
+    grades: &mut Grades,
     record: &Record,
     attempt: u32,
-) -> bool {
+) -> Result<GradeItem, SyncError> {
+    moodle.refresh()?;
+    grades.refresh(moodle)?;
+    let entry = moodle.read_entry(record.user)?;
+
+    // A rubric cannot erase a locked grade, and a locked column would be mistaken for a rubric.
+    if entry.is_locked() {
+        return Ok(entry);
+    }
+
+    // Under a rubric, a report erases the grade and can open an attempt. Looking for a rubric takes
+    // two requests, so look only if one of these can happen.
+    if may_have_grade(moodle, grades, record, attempt) || moodle.settings.reopens_after(attempt) {
+        moodle.refuse_rubric()?;
+    }
+    Ok(entry)
+}
+
+/// Returns whether `attempt` of the student of `record` may have a grade.
+fn may_have_grade(moodle: &Connection, grades: &Grades, record: &Record, attempt: u32) -> bool {
     let listed = grades.get(record.user, attempt);
-    let has_grade = listed.and_then(Grade::number).is_some();
-    let may_have_unlisted_grade = record.latest_attempt() > 0 || moodle.settings.has_groups();
-    has_grade || may_have_unlisted_grade || moodle.settings.reopens_after(attempt)
+    if listed.and_then(Grade::number).is_some() {
+        return true;
+    }
+
+    // Moodle's list of grades lacks earlier attempts, and students who joined a group after its
+    // upload.
+    let has_earlier_attempts = record.latest_attempt() > 0;
+    has_earlier_attempts || moodle.settings.has_groups()
+}
+
+/// Returns the reason why the student's `entry` in the gradebook rules out a report on `attempt`.
+fn find_gradebook_obstacle(
+    moodle: &Connection,
+    record: &Record,
+    entry: &GradeItem,
+    attempt: u32,
+) -> Option<&'static str> {
+    // Under a lock Moodle ignores the invalid grade, and saves the present grade again.
+    let would_reopen = attempt == record.latest_attempt() && moodle.settings.reopens_after(attempt);
+    if entry.is_locked() && would_reopen {
+        return Some(LOCKED);
+    }
+    (entry.gradeishidden == Some(true)).then_some(HIDDEN)
+}
+
+/// Saves `draft` as the feedback, and checks that nothing else has changed. `before` and `entry` are
+/// the student's record and entry in the gradebook just before.
+fn save_and_read_back(
+    moodle: &Connection,
+    grades: &mut Grades,
+    report: &Report<'_>,
+    before: &Record,
+    entry: &GradeItem,
+    draft: &Draft<'_>,
+) -> Result<Delivery, SyncError> {
+    let attempt = draft.attempt;
+    let old_feedback = before.given(attempt);
+
+    // A teacher's feedback stays on disk until it has been read back.
+    let stem = format!("kept/feedback-{}-{attempt}", report.user);
+    let copy = keep_copy(&report.dir.join(stem), &old_feedback.comment, &draft.kept)?;
+    save(moodle, before, attempt, draft.item, report)?;
+    let after = Record::read(moodle, grades, report.user)?;
+
+    // Under a lock Moodle may save the gradebook's grade, which is no damage.
+    if !entry.is_locked()
+        && let Some(problem) = find_damage(moodle, before, &after, attempt)
+    {
+        return Err(memory::record_damage(report.dir, problem));
+    }
+
+    let new_feedback = after.given(attempt);
+    if let Some(copy) = copy {
+        require_teachers_feedback(&old_feedback, &new_feedback, &draft.kept, &copy)?;
+        fs_err::remove_dir_all(&copy)?;
+    }
+    if !new_feedback.has_file(draft.name) {
+        let problem = "Moodle did not keep the report; check the course's maximum upload size";
+        return Err(SyncError::Answer(problem.to_owned()));
+    }
+
+    Ok(Delivery::Done {
+        is_new: true,
+        grade: after.grade(attempt).cloned(),
+    })
 }
 
 /// Returns the result for a report that `record` or the assignment's settings rule out.

@@ -82,14 +82,35 @@ impl Sender<'_> {
             match self.send(write, &mut sent) {
                 Ok(()) => {
                     count += write.users.len();
-                    outcome.graded.extend(&write.users);
+                    self.note_written(write, &mut sent, &mut outcome);
                 }
                 Err(error) => self.hold_back_on_fault(&write.users, error, &mut outcome)?,
             }
         }
+        for user in &outcome.graded {
+            sent.confirm_mark(self.rows[user]);
+        }
         sent.save()?;
         (self.log)(&format!("Grades sent: {count}."));
         Ok(outcome)
+    }
+
+    /// Takes note that Moodle has the grade of `write`, so that clearing that grade is noticed.
+    fn note_written(&self, write: &Write, sent: &mut SentGrades, outcome: &mut Outcome) {
+        for &user in &write.users {
+            let shown = ShownGrade {
+                user,
+                grade: Some(write.grade),
+                attempt: write.attempt,
+                ..ShownGrade::default()
+            };
+
+            let id = &self.rows[&user].student.id;
+            if sent.observe(id, &shown) {
+                outcome.concerned.insert(id.clone());
+            }
+            outcome.graded.insert(user);
+        }
     }
 
     /// Stores which students may now get a final report: those of `writes`, and those whose grade is

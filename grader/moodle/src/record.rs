@@ -195,6 +195,7 @@ pub(crate) fn show_grade(
     ShownGrade {
         user,
         grade: grade.and_then(Grade::number),
+        attempt: grade.map_or(0, |grade| grade.attemptnumber),
         is_of_earlier_attempt: false,
         is_by_other: grader.is_some_and(|grader| grader != moodle.account),
         is_locked: entry.is_locked(),

@@ -3,6 +3,7 @@
 mod closing;
 mod fixture;
 mod histories;
+mod holds;
 mod safety;
 mod scenarios;
 mod unattended;

@@ -99,8 +99,10 @@ fn subject(heading: &Heading) -> Markup {
     html! {
         dl.reason {
             @for (term, value) in facts {
-                dt { (term) }
-                dd { (escape::line(&value)) }
+                @if !value.is_empty() {
+                    dt { (term) }
+                    dd { (escape::line(&value)) }
+                }
             }
         }
     }

@@ -58,7 +58,9 @@ impl Default for Budget {
 #[derive(Debug, thiserror::Error)]
 pub enum ArchiveError {
     /// The content is in no supported format.
-    #[error("it is not a .zip, .tar.gz or .tar archive; submit one of these, or a folder")]
+    #[error(
+        "its contents are not a .zip, .tar.gz or .tar archive, whatever its name says; submit one of these, or a folder"
+    )]
     Unsupported,
     /// The archive is truncated, corrupt or encrypted.
     #[error("it is damaged or encrypted ({0}); create it again, without a password")]

@@ -81,6 +81,12 @@ impl<'a> Scorer<'a> {
         let number = entry.row.attempt;
         entry.row.is_set_by_hand =
             adjustments::sets_mark(self.class, &self.decisions, student, number);
+
+        // Advice on adjustments needs the scale even for a student who has no mark.
+        if entry.card.is_none() {
+            entry.row.scale = rules.scale;
+            entry.row.pass_mark = rules.scale.threshold(rules.pass_mark);
+        }
         Ok(entry)
     }
 
@@ -238,6 +244,10 @@ impl<'a> Scorer<'a> {
     /// Returns the message that asks the instructor to choose among `candidates`, the attempts that
     /// may each be the latest.
     fn describe_conflict(&self, student: &Student, candidates: &[Entry<'_>]) -> String {
+        if self.class.state.is_synced() {
+            return self.describe_versions(student, candidates);
+        }
+
         let mut options = Vec::new();
         for Entry { row, .. } in candidates {
             if let (Some(number), Some(mark)) = (row.attempt, row.mark) {
@@ -257,6 +267,29 @@ impl<'a> Scorer<'a> {
         };
         format!(
             "the latest upload{owner} may be {}; add a `[[choice]]` to adjustments.toml",
+            options.join(" or ")
+        )
+    }
+
+    /// Like [`Self::describe_conflict`], for a synced class. Its `candidates` are the versions in
+    /// one upload, and their numbers are not those of Moodle's attempts.
+    fn describe_versions(&self, student: &Student, candidates: &[Entry<'_>]) -> String {
+        let mut options = Vec::new();
+        for Entry { row, .. } in candidates {
+            if let (Some(number), Some(mark)) = (row.attempt, row.mark) {
+                let upload = self.class.state.upload_of(student.attempt(number));
+                options.push(format!(
+                    "`attempt = {number}` for `{}` (mark {})",
+                    upload.found.version,
+                    mark.number()
+                ));
+            }
+        }
+
+        format!(
+            "the last upload has several versions of the work; wait for the next upload, or add a \
+             `[[choice]]` to adjustments.toml with {}. These numbers count the versions of all \
+             uploads, and not Moodle's attempts",
             options.join(" or ")
         )
     }

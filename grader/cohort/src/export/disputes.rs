@@ -1,5 +1,5 @@
-//! Facts in the LMS that may contradict a student's mark: a grade that a teacher gave there, a
-//! lock, an override or an excuse.
+//! Facts in the LMS that may contradict a student's mark: a grade that a teacher gave or cleared
+//! there, a lock, an override or an excuse.
 //!
 //! The rule is the same for every way of reading the LMS. Until the instructor has settled such a
 //! *dispute*, the class lists the student, and the student gets no total for the term.
@@ -8,6 +8,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Attention, Concern, Row, Status, StudentId};
 use moulinette_model::exact::Exact;
+use moulinette_model::points::Points;
+
+/// Describes a [`Cause::Withdrawal`].
+pub(super) const WITHDRAWN: &str = "the grade that was sent has been cleared in the LMS";
 
 /// A fact about one student in the LMS that did not come from an export.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -29,6 +33,8 @@ pub(super) enum Cause {
     /// A teacher gave the grade.
     #[default]
     Grade,
+    /// A teacher cleared the grade that was exported.
+    Withdrawal,
     /// The grade is locked or overridden in Moodle's gradebook.
     Lock,
     /// The student is excused in Canvas.
@@ -42,6 +48,10 @@ impl Dispute {
     pub(crate) fn is_settled(&self, row: &Row<'_>) -> bool {
         if row.status == Status::Excused {
             return true;
+        }
+        // An adjustment may be older than a withdrawal, so only exporting anyway overrules that.
+        if self.cause == Cause::Withdrawal {
+            return row.status == Status::Absent;
         }
         let Some(grade) = self.grade else {
             return row.is_set_by_hand;
@@ -64,30 +74,75 @@ impl Dispute {
         if self.is_settled(&rows[index]) {
             return None;
         }
-        Some((index, Attention::new(Concern::Conflict, self.describe())))
+        let text = self.describe(&rows[index]);
+        Some((index, Attention::new(Concern::Conflict, text)))
     }
 
-    /// Returns the fact, with the ways to settle it.
-    pub(super) fn describe(&self) -> String {
+    /// Returns the fact, with the ways to settle it for the student with this `row`.
+    pub(super) fn describe(&self, row: &Row<'_>) -> String {
+        let keep = match self.grade {
+            Some(grade) => advise_on_keeping(grade, self.maximum, row),
+            None => "set the mark with an adjustment".to_owned(),
+        };
+        let remedy = match self.cause {
+            Cause::Grade => {
+                format!("{keep}; otherwise clear the grade in the LMS, and send the grades again")
+            }
+            Cause::Lock => {
+                format!("{keep}; otherwise undo that in Moodle, and send the grades again")
+            }
+            Cause::Withdrawal => "to send a grade all the same, add `--export-anyway overwrite`; \
+                otherwise enter a grade in the LMS, or excuse the student"
+                .to_owned(),
+            Cause::Excuse => format!("excuse the student here too, or {keep}"),
+        };
+        format!("{}; {remedy}", self.describe_fact())
+    }
+
+    /// Returns the fact alone.
+    pub(crate) fn describe_fact(&self) -> String {
         let maximum = self.maximum;
         match (self.cause, self.grade) {
-            (Cause::Grade, Some(grade)) => format!(
-                "the LMS has the grade {grade:.2} of {maximum}, which was not exported from here; \
-                 adjust the mark to keep it, or clear it in the LMS and export again"
-            ),
+            (Cause::Grade, Some(grade)) => {
+                format!("the LMS has the grade {grade:.2} of {maximum}, which somebody saved there")
+            }
             (Cause::Lock, Some(grade)) => format!(
-                "Moodle's gradebook has the locked or overridden grade {grade:.2} of {maximum}; \
-                 adjust the mark to keep it, or undo that in Moodle and export again"
+                "Moodle's gradebook has the locked or overridden grade {grade:.2} of {maximum}"
             ),
             (Cause::Grade | Cause::Lock, None) => {
-                "the grade is locked or overridden in Moodle's gradebook, and may differ from the \
-                 mark; set the mark with an adjustment, or undo that in Moodle and export again"
+                "the grade is locked or overridden in Moodle's gradebook, and may differ from the mark"
                     .to_owned()
             }
-            (Cause::Excuse, _) => {
-                "excused in Canvas; excuse the student here too, or set the mark with an adjustment"
-                    .to_owned()
-            }
+            (Cause::Withdrawal, _) => WITHDRAWN.to_owned(),
+            (Cause::Excuse, _) => "excused in Canvas".to_owned(),
         }
     }
+}
+
+/// Says how to make the mark of `row` agree with `grade`, which the LMS has out of `maximum`.
+pub(super) fn advise_on_keeping(grade: f64, maximum: f64, row: &Row<'_>) -> String {
+    match find_mark(grade, maximum, row).map(Points::number) {
+        Some(mark) if row.is_total => format!("to keep that grade, bring the total to {mark}"),
+        Some(mark) => format!("to keep that grade, add an adjustment with `mark = {mark}`"),
+        None => format!(
+            "no mark out of {} gives exactly that grade, so round the grade in the LMS to keep it",
+            row.scale.maximum().number()
+        ),
+    }
+}
+
+/// Returns a mark on the scale of `row` that gives `grade` out of `maximum`, if there is one.
+fn find_mark(grade: f64, maximum: f64, row: &Row<'_>) -> Option<Points> {
+    let full_mark = row.scale.maximum();
+    let nearest = Points::rounded(grade / maximum * full_mark.number());
+
+    // Near the pass mark, a grade is not rounded to the nearest hundredth.
+    let step = Points::from_hundredths(1);
+    let candidates = [nearest, nearest.less(step), nearest.plus(step)];
+
+    let maximum = Exact::decimal(maximum);
+    let gives_grade = |mark| row.scale.convert(mark, row.pass_mark, &maximum).number() == grade;
+    candidates
+        .into_iter()
+        .find(|&mark| mark <= full_mark && gives_grade(mark))
 }

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use super::disputes::{Cause, Dispute};
 use crate::storage::{self, Format, Remedy};
 use crate::{CohortError, StudentId, sheet};
+use moulinette_model::points::Points;
 
 /// The exports of one class or term to one LMS.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -22,6 +23,9 @@ pub struct History {
     format: Format,
     /// The history of each student, by [`LmsGrade::key`].
     lines: BTreeMap<String, LineHistory>,
+    /// The mark of each student whose grade was last sent or confirmed through the web services.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) sent_marks: BTreeMap<StudentId, Points>,
 }
 
 /// A student's grade as a CSV file from the LMS shows it.
@@ -45,8 +49,9 @@ pub(super) struct LmsGrade {
     #[serde(skip)]
     pub(super) is_locked: bool,
     /// Whether another account than ours saved the grade last. No sheet shows that.
-    #[serde(skip)]
     pub(super) is_by_other: bool,
+    /// Moodle's number of the attempt that has the grade, from 0. No sheet shows that.
+    pub(super) attempt: u32,
 }
 
 /// The history of the grades that were exported for one student.
@@ -58,6 +63,9 @@ struct LineHistory {
     is_ours: bool,
     /// The grades that were exported and have not been seen in the LMS yet, oldest first.
     sent: Vec<f64>,
+    /// The exported grade that the LMS last showed. It is kept while a teacher has withdrawn it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    imported: Option<LmsGrade>,
     /// The fact in the LMS that may contradict the student's mark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     dispute: Option<Dispute>,
@@ -70,6 +78,8 @@ pub(super) enum Standing {
     Replaceable,
     /// A teacher gave the grade in the LMS.
     Foreign,
+    /// A teacher has cleared a grade that came from an export.
+    Withdrawn,
     /// The CSV file from the LMS is older than a file that was given before, so the current grade
     /// is unknown.
     Outdated,
@@ -141,6 +151,9 @@ impl History {
         if seen.is_some_and(|seen| shown.is_older_than(seen)) {
             return Standing::Outdated;
         }
+        if record.is_some_and(|record| record.find_withdrawn(shown).is_some()) {
+            return Standing::Withdrawn;
+        }
 
         let is_ours = record.is_some_and(|record| record.accounts_for(shown));
         if shown.number().is_none() || is_ours {
@@ -174,6 +187,9 @@ impl History {
         // comes from an earlier export (`accounts_for`). It is also ours if it equals the grade
         // that we export now, whoever entered it.
         let agrees = grade.is_some_and(|grade| shown.equals(grade));
+        let is_imported = agrees || record.has_exported_number(shown);
+        let withdrawn = record.find_withdrawn(shown);
+        record.imported = withdrawn.or_else(|| is_imported.then(|| shown.clone()));
         record.is_ours = agrees || record.accounts_for(shown);
         record.seen = Some(shown.clone());
 
@@ -211,6 +227,7 @@ impl History {
             _ if shown.is_locked => (Cause::Lock, None),
             _ if shown.is_excused() => (Cause::Excuse, None),
             Standing::Foreign => (Cause::Grade, shown.number()),
+            Standing::Withdrawn => (Cause::Withdrawal, None),
             Standing::Replaceable => return None,
         };
         Some(Dispute {
@@ -244,14 +261,63 @@ impl History {
 
     /// Records that `grade` is exported for the student whose number in the LMS is `key`.
     pub(super) fn add(&mut self, key: &str, grade: f64) {
-        let sent = &mut self.lines.entry(key.to_owned()).or_default().sent;
-        if sent.last() != Some(&grade) {
-            sent.push(grade);
+        let record = self.lines.entry(key.to_owned()).or_default();
+
+        // Only the instructor's decision exports a grade after a withdrawal, and that ends it.
+        let seen = record.seen.as_ref();
+        if seen.is_some_and(|seen| record.find_withdrawn(seen).is_some()) {
+            record.imported = None;
+        }
+
+        if record.sent.last() != Some(&grade) {
+            record.sent.push(grade);
         }
     }
 }
 
 impl LineHistory {
+    /// Returns the exported grade that the LMS last showed. A history of version 1.1 has that grade
+    /// only in `seen`.
+    fn last_imported(&self) -> Option<&LmsGrade> {
+        let seen = self.seen.as_ref().filter(|_| self.is_ours);
+        let imported = self.imported.as_ref().or(seen);
+        imported.filter(|grade| grade.number().is_some())
+    }
+
+    /// Returns whether `shown` has the number of an export, even if a teacher has saved it again.
+    fn has_exported_number(&self, shown: &LmsGrade) -> bool {
+        let imported = self.last_imported();
+        let is_unchanged = imported.is_some_and(|imported| imported.number() == shown.number());
+        is_unchanged || self.sent.iter().any(|&sent| shown.may_stand_for(sent))
+    }
+
+    /// Returns the exported grade that a teacher has cleared, if `shown` lacks such a grade.
+    fn find_withdrawn(&self, shown: &LmsGrade) -> Option<LmsGrade> {
+        let Some(imported) = self.last_imported() else {
+            return self.find_withdrawn_unseen(shown);
+        };
+
+        // The web services show the grade of an earlier attempt in place of a cleared grade.
+        let is_gone = shown.number().is_none() || shown.attempt < imported.attempt;
+
+        // A sheet shows only the latest attempt, and a new attempt starts without a grade.
+        let is_same_work = shown.submitted_at == imported.submitted_at && !shown.is_reopened;
+        (is_gone && is_same_work && !shown.is_excused()).then(|| imported.clone())
+    }
+
+    /// Like [`Self::find_withdrawn`], for a grade that a killed run has sent but not read back. A
+    /// teacher who has saved an empty grade since then may have cleared that grade.
+    fn find_withdrawn_unseen(&self, shown: &LmsGrade) -> Option<LmsGrade> {
+        let sent = self.sent.last()?;
+        let seen = self.seen.as_ref()?;
+
+        let is_saved_since = shown.is_by_other && !seen.is_by_other;
+        (is_saved_since && shown.number().is_none()).then(|| LmsGrade {
+            grade: sent.to_string(),
+            ..shown.clone()
+        })
+    }
+
     /// Returns whether `shown`, the student's grade in the LMS, came from one of our exports. That
     /// is so in two cases:
     ///

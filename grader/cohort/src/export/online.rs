@@ -15,6 +15,7 @@ use crate::moodle::Stage;
 use crate::roster::Line;
 use crate::synced::Participant;
 use crate::{CohortError, Concern, Row, Student, StudentId, matching};
+use moulinette_model::points::Points;
 
 /// The grades that a class or a term has sent to one assignment in Moodle.
 #[derive(Debug)]
@@ -32,6 +33,8 @@ pub struct ShownGrade {
     pub user: u64,
     /// The grade of the latest attempt that has one.
     pub grade: Option<f64>,
+    /// Moodle's number of the attempt that has the grade, from 0.
+    pub attempt: u32,
     /// Whether a later attempt follows the attempt that has the grade.
     pub is_of_earlier_attempt: bool,
     /// Whether another account than ours saved the grade last.
@@ -60,6 +63,7 @@ impl ShownGrade {
             grade: self.grade.map(|it| format!("{it:.5}")).unwrap_or_default(),
             is_locked: self.is_locked,
             is_by_other: self.is_by_other,
+            attempt: self.attempt,
             ..LmsGrade::default()
         }
     }
@@ -95,6 +99,18 @@ impl SentGrades {
         self.history.add(&user.to_string(), grade);
     }
 
+    /// Records that Moodle has the grade for the mark of `row`, at the instructor's request.
+    pub fn confirm_mark(&mut self, row: &Row<'_>) {
+        if let Some(mark) = row.mark {
+            self.history.sent_marks.insert(row.student.id.clone(), mark);
+        }
+    }
+
+    /// Returns whether the mark of `row` is still the mark that was last sent.
+    pub fn has_sent_mark(&self, row: &Row<'_>) -> bool {
+        self.history.sent_marks.get(&row.student.id) == row.mark.as_ref()
+    }
+
     /// Returns the mark of `row` as a grade in Moodle, which is at most the maximum.
     pub fn grade_of(&self, row: &Row<'_>) -> Option<f64> {
         let mark = row.mark?.min(row.scale.maximum());
@@ -111,17 +127,7 @@ impl SentGrades {
         shown: &ShownGrade,
         allowed: &[Withheld],
     ) -> Decision {
-        // A grade stays with its attempt, so grading a later attempt erases nothing.
-        let may_pass_over = shown.is_of_earlier_attempt && allowed.contains(&Withheld::Overwrite);
-        if let Some(dispute) = self.find_dispute(&row.student.id, shown)
-            && !dispute.is_settled(row)
-            && !(may_pass_over && dispute.cause == Cause::Grade)
-        {
-            let mut reason = dispute.describe();
-            if shown.is_of_earlier_attempt && dispute.cause == Cause::Grade {
-                reason +=
-                    ". It is for an earlier attempt; `--export-anyway overwrite` grades the latest";
-            }
+        if let Some(reason) = self.explain_dispute(row, shown, allowed) {
             return Decision::Refuse(reason);
         }
 
@@ -152,6 +158,31 @@ impl SentGrades {
         Decision::Send(grade)
     }
 
+    /// Returns the reason why a dispute holds back the grade for `row`, if a dispute does.
+    fn explain_dispute(
+        &self,
+        row: &Row<'_>,
+        shown: &ShownGrade,
+        allowed: &[Withheld],
+    ) -> Option<String> {
+        let dispute = self.find_dispute(&row.student.id, shown)?;
+
+        // A grade stays with its attempt, so grading a later attempt erases nothing.
+        let is_earlier_grade = shown.is_of_earlier_attempt && dispute.cause == Cause::Grade;
+        let erases_nothing = is_earlier_grade || dispute.cause == Cause::Withdrawal;
+        let is_overruled = erases_nothing && allowed.contains(&Withheld::Overwrite);
+        if is_overruled || dispute.is_settled(row) {
+            return None;
+        }
+
+        let mut reason = dispute.describe(row);
+        if is_earlier_grade {
+            reason += ". The grade is for an earlier attempt; `--export-anyway overwrite` grades \
+                       the latest";
+        }
+        Some(reason)
+    }
+
     fn find_dispute(&self, student: &StudentId, shown: &ShownGrade) -> Option<Dispute> {
         let lms_grade = shown.to_lms_grade();
         let mut dispute = self
@@ -164,6 +195,12 @@ impl SentGrades {
         }
         Some(dispute)
     }
+}
+
+/// Reads the marks whose grades `sync` has last sent from the class in `dir`.
+pub(crate) fn read_sent_marks(dir: &Path) -> Result<BTreeMap<StudentId, Points>, CohortError> {
+    let history = History::read(dir, SERVICES)?.unwrap_or_default();
+    Ok(history.sent_marks)
 }
 
 /// Returns the row of each of `participants` who certainly has one among the `rows` of a term, by

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use jiff::tz::TimeZone;
 
-use super::disputes::Cause;
+use super::disputes::{self, Cause, WITHDRAWN};
 use super::history::{History, LmsGrade, Standing};
 use super::{Dispute, Filled, Withheld};
 use crate::matching::{self, NoCertainLine};
@@ -64,9 +64,11 @@ pub(super) enum Refusal {
     Withheld { kind: Withheld },
     #[error(
         "the LMS has the grade {old:.2}, which was not exported from here, so {new:.2} is not sent; add \
-         `--export-anyway overwrite` to replace it, or, for a single assignment, adjust the mark to it"
+         `--export-anyway overwrite` to replace it; {advice}"
     )]
-    ForeignGrade { old: f64, new: f64 },
+    ForeignGrade { old: f64, new: f64, advice: String },
+    #[error("{WITHDRAWN}; to send a grade all the same, add `--export-anyway overwrite`")]
+    Withdrawn,
     #[error(
         "Moodle shows a later submission than the graded one, and that submission is late; grade a new \
          download with this worksheet. If the files are the same, give the worksheet as `--roster` without a \
@@ -136,6 +138,7 @@ impl Table {
                 group: sheet.cell(cells, GROUP).to_owned(),
                 is_locked: matches!(sheet.cell(cells, EDITABLE), "No" | "Non"),
                 is_by_other: false,
+                attempt: 0,
             });
         }
         Ok(Self {
@@ -182,7 +185,7 @@ impl Table {
     /// `recipients` has, for each student in the CSV file from the LMS, the row of our grades to
     /// export. That row is replaced with a refusal in two cases:
     ///
-    /// - A teacher gave the student a different grade in the LMS.
+    /// - A teacher gave the student a different grade in the LMS, or cleared an exported grade.
     /// - The CSV file is older than one that an earlier export used, so the LMS's current grade is
     ///   unknown.
     ///
@@ -225,8 +228,10 @@ impl Table {
                 Standing::Outdated => *recipient = Err(Refusal::OutdatedSheet { student }),
                 Standing::Foreign if !shown.equals(new) => {
                     let old = shown.number().unwrap_or_default();
-                    *recipient = Err(Refusal::ForeignGrade { old, new });
+                    let advice = disputes::advise_on_keeping(old, maximum, row);
+                    *recipient = Err(Refusal::ForeignGrade { old, new, advice });
                 }
+                Standing::Withdrawn => *recipient = Err(Refusal::Withdrawn),
                 Standing::Foreign | Standing::Replaceable => {}
             }
         }

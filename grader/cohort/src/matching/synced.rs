@@ -3,9 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use super::remarks;
 use crate::roster::Roster;
-use crate::{Attempt, Student, Upload};
+use crate::{Attempt, Concern, Student, Upload};
 
 /// Returns the students of `roster`, sorted by ID, each with their uploads as attempts.
 pub(super) fn students(uploads: &[Upload], roster: &Roster) -> Vec<Student> {
@@ -31,10 +30,28 @@ pub(super) fn students(uploads: &[Upload], roster: &Roster) -> Vec<Student> {
             student.last_synced_upload = own.iter().copied().max_by_key(attempt_in_moodle);
         }
 
-        remarks::add_notes_of_uploads(&mut student, uploads);
+        add_notes_of_uploads(&mut student, uploads);
         students.push(student);
     }
 
     students.sort_by(|a, b| a.id.cmp(&b.id));
     students
+}
+
+/// Gives `student` the remarks on their uploads. The unknown order of the versions in an upload is
+/// no conflict once a later upload has replaced that upload.
+fn add_notes_of_uploads(student: &mut Student, uploads: &[Upload]) {
+    let last_stamp = student
+        .last_synced_upload
+        .and_then(|index| uploads[index].stamp());
+    for attempt in &student.attempts {
+        let upload = &uploads[attempt.upload];
+        let is_last = upload.stamp() == last_stamp;
+
+        let notes = upload.found.notes.iter();
+        let relevant = notes.filter(|note| is_last || note.concern != Concern::Conflict);
+        student.attention.extend(relevant.cloned());
+    }
+    student.attention.sort();
+    student.attention.dedup();
 }

@@ -1,5 +1,6 @@
 //! One class as a part of a term: its recorded marks, and the effect of free late days on them.
 
+use std::collections::BTreeSet;
 use std::error::Error;
 use std::path::Path;
 
@@ -108,6 +109,28 @@ impl Graded {
             }
         }
         Ok(notes)
+    }
+
+    /// Returns the indices of the students of a synced class who have uploaded work, and whose
+    /// present mark has not been sent as a grade.
+    pub(super) fn list_unsent_marks(&self) -> Result<BTreeSet<usize>, CohortError> {
+        let state = &self.class.state;
+        let mut unsent = BTreeSet::new();
+        if !state.is_synced() {
+            return Ok(unsent);
+        }
+
+        let sent_marks = export::read_sent_marks(&self.class.dir)?;
+        for (place, student) in state.students.iter().enumerate() {
+            let outcome = state.marks.get(&student.id);
+            let Some(mark) = outcome.and_then(|outcome| outcome.marks.overall) else {
+                continue;
+            };
+            if !student.attempts.is_empty() && sent_marks.get(&student.id) != Some(&mark) {
+                unsent.insert(place);
+            }
+        }
+        Ok(unsent)
     }
 
     /// Returns the adjustments that apply to an attempt of `student`. `attempt` is the number of

@@ -546,6 +546,7 @@ note-bad-archive = cannot extract `{ $archive }`: { $reason }
 note-many-archives = only the first { $limit } archives were opened
 note-skipped-entries = links, special files and invalid paths in `{ $archive }` were skipped ({ $count } in total)
 note-interim = this is an interim report, and its mark is not your grade: secret tests, hand marks and adjustments are left out, and so are the lints of an exercise with secret tests
+note-several-versions = the upload has several versions of the work, and nothing says which is the latest; this report is on `{ $version }`, but you may get no grade until you upload only one version or your teacher chooses one
 note-no-files = the submission has no files
 note-upload-too-large = the files were not read, because they are larger than { $limit } MiB
 note-invalid-file-name = the files were not read, because one has a name that cannot be stored

@@ -554,6 +554,7 @@ note-bad-archive = impossible d'extraire `{ $archive }` : { $reason }
 note-many-archives = seules les { $limit } premières archives ont été ouvertes
 note-skipped-entries = les liens, fichiers spéciaux et chemins invalides de `{ $archive }` ont été ignorés ({ $count } en tout)
 note-interim = ce rapport est intermédiaire, et sa note n'est pas votre note finale : les tests secrets, les notes manuelles et les ajustements n'y figurent pas, ni les lints d'un exercice qui a des tests secrets
+note-several-versions = le dépôt contient plusieurs versions du travail, et rien n'indique laquelle est la dernière ; ce rapport porte sur `{ $version }`, mais vous risquez de rester sans note tant que vous n'aurez pas déposé une seule version ou que votre enseignant n'en aura pas choisi une
 note-no-files = le dépôt ne contient aucun fichier
 note-upload-too-large = les fichiers n'ont pas été lus, car ils dépassent { $limit } Mio
 note-invalid-file-name = les fichiers n'ont pas été lus, car le nom de l'un d'eux ne peut pas être enregistré

@@ -147,14 +147,28 @@ impl Exchange<'_> {
         round.concerned.clear();
         self.needs_page = false;
 
-        for participant in news.participants {
-            if let Some(doubt) = participant.doubt
-                && let Some(id) = round.class.state.id_of_user(participant.user)
+        self.log_held_back(round, &news.participants);
+        Ok(())
+    }
+
+    /// Logs the students who are held back by a doubt, or by an upload with several versions.
+    fn log_held_back(&mut self, round: &Round, participants: &[Participant]) {
+        let state = &round.class.state;
+        for participant in participants {
+            if let Some(doubt) = &participant.doubt
+                && let Some(id) = state.id_of_user(participant.user)
             {
                 self.log_once(id.as_str(), format!("held back: {doubt}"));
             }
         }
-        Ok(())
+
+        for (id, outcome) in &state.marks {
+            if outcome.status == Status::Conflict {
+                let text = "held back: the upload has several versions of the work with different \
+                            marks, so there is no mark; `grades.csv` says how to choose one";
+                self.log_once(id.as_str(), text.to_owned());
+            }
+        }
     }
 
     /// Describes all students, given the class's `uploads`.

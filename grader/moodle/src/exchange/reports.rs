@@ -32,6 +32,13 @@ struct Recipient<'r> {
     lacks_group: bool,
 }
 
+/// The two kinds of report on an upload.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Interim,
+    Final,
+}
+
 impl Exchange<'_> {
     /// Brings the reports of the students of `owners` up to date.
     pub(super) fn send_reports(
@@ -96,19 +103,10 @@ impl Exchange<'_> {
         batch: &mut Batch<'r>,
         recipient: &Recipient<'r>,
     ) -> Result<(), SyncError> {
-        let earlier = batch.memory.reports.get(&recipient.user);
-        let earlier = earlier.filter(|report| report.upload == recipient.stamp.digest);
-        let has_final = earlier.is_some_and(|report| report.is_final);
-        let is_current = earlier.is_some_and(|report| self.is_current(batch, recipient, report));
-        if has_final && is_current {
+        let Some(kind) = self.choose_report(batch, recipient)? else {
             return Ok(());
-        }
-
-        // A final report is never taken back, and changes only along with the grade.
-        let is_final = self.has_its_grade(batch, recipient) && self.is_closed(recipient)?;
-        if !is_final && (has_final || is_current) {
-            return Ok(());
-        }
+        };
+        let is_final = kind == Kind::Final;
 
         if let Some(reason) = self.find_known_obstacle(recipient.user) {
             let id = recipient.student.id.as_str();
@@ -132,6 +130,41 @@ impl Exchange<'_> {
             saved: None,
         };
         self.deliver(batch.memory, recipient, &html, sent)
+    }
+
+    /// Returns the kind of report to send to `recipient`, or `None` if their report stays.
+    fn choose_report<'r>(
+        &mut self,
+        batch: &Batch<'r>,
+        recipient: &Recipient<'r>,
+    ) -> Result<Option<Kind>, SyncError> {
+        let sent = batch.memory.reports.get(&recipient.user);
+        let sent = sent.filter(|report| report.upload == recipient.stamp.digest);
+
+        // A final report is never taken back, and changes only along with the grade.
+        if let Some(report) = sent.filter(|report| report.is_final) {
+            if self.is_current(batch, recipient, report) {
+                return Ok(None);
+            }
+            return Ok(self.may_get_final(batch, recipient)?.then_some(Kind::Final));
+        }
+
+        if self.may_get_final(batch, recipient)? {
+            return Ok(Some(Kind::Final));
+        }
+        if sent.is_some_and(|report| self.is_current(batch, recipient, report)) {
+            return Ok(None);
+        }
+        Ok(Some(Kind::Interim))
+    }
+
+    /// Returns whether `recipient` has their grade, and can upload no more.
+    fn may_get_final<'r>(
+        &mut self,
+        batch: &Batch<'r>,
+        recipient: &Recipient<'r>,
+    ) -> Result<bool, SyncError> {
+        Ok(self.has_its_grade(batch, recipient) && self.is_closed(recipient)?)
     }
 
     /// Returns whether the student's own due date was read. If it was not, arranges for another try.
@@ -187,15 +220,20 @@ impl Exchange<'_> {
             _ => listed.and_then(|grade| grade.number()),
         };
 
-        let row = batch.reports.recorded_row(recipient.student);
-        let in_class = row.and_then(|row| batch.sent_grades.grade_of(&row));
+        let Some(row) = batch.reports.recorded_row(recipient.student) else {
+            return false;
+        };
+        let in_class = batch.sent_grades.grade_of(&row);
         let (Some(in_moodle), Some(in_class)) = (in_moodle, in_class) else {
             return false;
         };
 
         if in_moodle != in_class {
-            let text =
-                format!("Moodle has the grade {in_moodle}, but the mark now gives {in_class}");
+            let text = if batch.sent_grades.has_sent_mark(&row) {
+                format!("the grade was changed to {in_moodle} in Moodle; the mark gives {in_class}")
+            } else {
+                format!("the mark now gives {in_class}; Moodle still has the grade {in_moodle}")
+            };
             self.log_once(recipient.student.id.as_str(), text);
         }
         in_moodle == in_class

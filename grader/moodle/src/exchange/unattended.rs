@@ -71,6 +71,54 @@ impl Outage {
     }
 }
 
+/// Decides which rounds read everything.
+struct Schedule {
+    /// The time between two rounds.
+    interval: Duration,
+    /// The time left until everything is read.
+    until_full_read: Duration,
+    /// The time after which unfinished work is tried again. It doubles with each try.
+    retry_delay: Duration,
+}
+
+impl Schedule {
+    /// Returns a schedule whose first round reads everything.
+    fn new(interval: Duration) -> Self {
+        Self {
+            interval,
+            until_full_read: Duration::ZERO,
+            retry_delay: interval,
+        }
+    }
+
+    fn next_depth(&self) -> Depth {
+        if self.until_full_read.is_zero() {
+            Depth::Everything
+        } else {
+            Depth::News
+        }
+    }
+
+    /// Takes note of a round of this `depth` that did not fail. A round that `has_unfinished_work`,
+    /// such as a student who was held back, brings the next full read forward.
+    fn finish_round(&mut self, depth: Depth, has_unfinished_work: bool) {
+        if depth == Depth::Everything {
+            self.until_full_read = FULL_READ_INTERVAL;
+        }
+
+        if has_unfinished_work {
+            self.until_full_read = self.until_full_read.min(self.retry_delay);
+            self.retry_delay = (self.retry_delay * 2).min(FULL_READ_INTERVAL);
+        } else if depth == Depth::Everything {
+            self.retry_delay = self.interval;
+        }
+    }
+
+    fn advance(&mut self, elapsed: Duration) {
+        self.until_full_read = self.until_full_read.saturating_sub(elapsed);
+    }
+}
+
 impl Exchange<'_> {
     /// Brings the class and the students' reports up to date once.
     ///
@@ -103,20 +151,13 @@ impl Exchange<'_> {
     /// for hours.
     pub fn run_every(&mut self, interval: Duration) -> Result<(), SyncError> {
         self.takes_turns = true;
-
-        let mut until_full_read = Duration::ZERO;
-        let mut retry_after = interval;
+        let mut schedule = Schedule::new(interval);
         let mut outage = Outage::default();
 
         loop {
             let start = Instant::now();
-            let is_full_read = until_full_read.is_zero();
-            self.needs_page = is_full_read;
-            let depth = if is_full_read {
-                Depth::Everything
-            } else {
-                Depth::News
-            };
+            let depth = schedule.next_depth();
+            self.needs_page = depth == Depth::Everything;
             let result = self.run_round(depth);
 
             let is_stopped = self.host.sleep(Duration::ZERO).is_err();
@@ -124,25 +165,17 @@ impl Exchange<'_> {
                 return Ok(());
             }
 
-            let mut wait = interval;
-            if let Err(error) = result {
-                wait = outage.extend(&error, interval, self.log).ok_or(error)?;
-            } else {
-                outage.end(self.log);
-                if is_full_read {
-                    until_full_read = FULL_READ_INTERVAL;
+            let wait = match result {
+                Ok(()) => {
+                    outage.end(self.log);
+                    let has_unfinished_work = self.fault.is_some() || self.is_outdated;
+                    schedule.finish_round(depth, has_unfinished_work);
+                    interval
                 }
+                Err(error) => outage.extend(&error, interval, self.log).ok_or(error)?,
+            };
 
-                if self.fault.is_some() || self.is_outdated {
-                    // Try the students who were held back again, less and less often.
-                    until_full_read = until_full_read.min(retry_after);
-                    retry_after = (retry_after * 2).min(FULL_READ_INTERVAL);
-                } else if is_full_read {
-                    retry_after = interval;
-                }
-            }
-
-            until_full_read = until_full_read.saturating_sub(start.elapsed() + wait);
+            schedule.advance(start.elapsed() + wait);
             if self.host.sleep(wait).is_err() {
                 return Ok(());
             }

@@ -33,7 +33,8 @@ impl Sender<'_> {
         for (decision, shown) in decisions {
             let user = shown.user;
             match decision {
-                Decision::Keep(_) => {
+                Decision::Keep(grade) => {
+                    self.tell(user, &format!("{grade:.2}, which Moodle has already"));
                     outcome.graded.insert(user);
                 }
                 Decision::Refuse(reason) => self.tell(user, &format!("no grade: {reason}")),
@@ -68,7 +69,7 @@ impl Sender<'_> {
 
         let concerns = self.rows[&shown.user].list_concerns();
         if !concerns.is_empty() {
-            text += &format!("; needs attention: {concerns}");
+            text += &format!("; not held back, but listed for attention as `{concerns}`");
         }
         text
     }
@@ -94,8 +95,11 @@ impl Sender<'_> {
             };
             (self.log)(&format!(
                 "{which} reopens the attempt, so that up to {reopening} of these students or groups \
-                 can upload again. To prevent that, set \"Grant attempts\" to \"Manually\" first."
+                 can upload again."
             ));
+            if !self.sending.applies {
+                (self.log)("To prevent that, set \"Grant attempts\" to \"Manually\" first.");
+            }
         }
         if settings.markingworkflow != 0 {
             (self.log)("Grades reach the gradebook once you release them in the marking workflow.");

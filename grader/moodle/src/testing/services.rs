@@ -35,6 +35,10 @@ impl Services<'_> {
             "mod_assign_get_submissions" => self.submissions(),
             "mod_assign_get_grades" => self.grades(),
             "mod_assign_get_user_flags" => self.flags(),
+            "mod_assign_list_participants" if self.site.is_token_of_student => {
+                error("nopermission")
+            }
+            "mod_assign_list_participants" if self.number("onlyids") == 1 => json!([{"id": 11}]),
             "mod_assign_list_participants" => self.participants(),
             "mod_assign_get_participant" => self.participant(),
             "mod_assign_get_submission_status" => self.status(),

@@ -41,6 +41,8 @@ pub struct Site {
     pub reopen_method: &'static str,
     pub max_attempts: u32,
     pub is_token_expired: bool,
+    /// Whether the token's owner is a student, who may not list the participants.
+    pub is_token_of_student: bool,
     /// Whether the token's owner has a filter on the page of submissions.
     pub has_filter: bool,
     /// Whether this is a future Moodle that stores an invalid grade as "no grade".

@@ -44,7 +44,11 @@ pub fn assert_entries_are_intact(site: &Site) {
 
 #[test]
 fn unsafe_settings_are_refused_with_the_reason() {
-    let changes: [(fn(&mut Site), &str); 6] = [
+    let changes: [(fn(&mut Site), &str); 7] = [
+        (
+            |site| site.is_token_of_student = true,
+            "Non-editing teacher",
+        ),
         (|site| site.maximum = 0.0, "grade type"),
         (|site| site.maximum = -2.0, "grade type"),
         (|site| site.takes_feedback_files = false, "Feedback files"),

@@ -451,7 +451,7 @@ fn totals_are_sent_with_their_statements() {
     let class = Fixture::new(Site::new(3));
     upload(&mut class.moodle.site(), 11, 1, 0b0111);
     upload(&mut class.moodle.site(), 12, 2, 0b0111);
-    class.sync();
+    class.grades(true, &[]).unwrap();
 
     let mut site = Site::new(4);
     site.maximum = 100.0;
@@ -464,7 +464,8 @@ fn totals_are_sent_with_their_statements() {
     );
     let target = Fixture::new(site);
 
-    let term = class.term();
+    let mut term = class.term();
+    term.hold_back_unsent_marks().unwrap();
     let mut totals = term.totals().unwrap();
     term.publish(&mut totals, &class.path("term")).unwrap();
     for (applies, expected) in [(false, None), (true, Some(75.0)), (true, Some(75.0))] {

@@ -102,9 +102,25 @@ fn grade_of_a_teacher_is_replaced_on_request() {
 }
 
 #[test]
-fn grade_that_a_teacher_cleared_is_warned_of() {
+fn exported_grade_that_a_teacher_cleared_is_listed_until_it_is_sent_anyway() {
     let dir = tempfile::tempdir().unwrap();
+    export(&dir, &worksheet("", 0), 50.0, &[]);
     export(&dir, &worksheet("50.00", 1), 50.0, &[]);
+
+    let cleared = worksheet("", 2);
+    assert_eq!(export(&dir, &cleared, 50.0, &[]), "listed");
+    assert_eq!(export(&dir, &cleared, 60.0, &[]), "listed");
+    assert_eq!(
+        export(&dir, &cleared, 60.0, &[Withheld::Overwrite]),
+        "60.00"
+    );
+    assert_eq!(export(&dir, &cleared, 60.0, &[]), "60.00");
+}
+
+#[test]
+fn own_grade_that_a_teacher_cleared_is_warned_of() {
+    let dir = tempfile::tempdir().unwrap();
+    export(&dir, &worksheet("50.00", 1), 40.0, &[]);
 
     let students = students(&moodle(&["Ada_1"]), None);
     let mut cleared = Worksheet::parse(worksheet("", 2).as_bytes()).unwrap();

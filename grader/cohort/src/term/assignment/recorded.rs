@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use super::{Graded, final_mark, is_replaced};
+use crate::export::Dispute;
 use crate::layout::{ADJUSTMENTS, HAND_MARKS};
 use crate::moodle::Stage;
 use crate::outputs::PAGE;
@@ -49,8 +50,8 @@ enum NotFinal {
     Reopened { dir: PathBuf },
     #[error("a hand mark or an adjustment waits; for the reason and the remedy, see `{page}`")]
     WaitingDecision { page: PathBuf },
-    #[error("the LMS has another grade, or a locked, overridden or excused one; see `{page}`")]
-    Disputed { page: PathBuf },
+    #[error("{fact}; see `{page}`")]
+    Disputed { fact: String, page: PathBuf },
     #[error("Moodle shows something that the mark may not reflect; see `{page}`")]
     HeldBack { page: PathBuf },
     #[error("the status is `{status}`; see `{page}`")]
@@ -126,16 +127,15 @@ impl Graded {
         adjustments::sets_mark(&self.class, &self.decisions, student, outcome.attempt)
     }
 
-    /// Returns whether the LMS has a grade, a lock or an excuse for the student that the mark in
-    /// `outcome` does not settle.
-    fn is_disputed(&self, student: &Student, outcome: &Outcome) -> bool {
+    /// Returns a fact in the LMS about the student that the mark in `outcome` does not settle.
+    fn find_dispute(&self, student: &Student, outcome: &Outcome) -> Option<&Dispute> {
         let row = Row {
             is_set_by_hand: self.is_set_by_hand(student, outcome),
             ..Row::recorded(student, outcome, &self.rules)
         };
 
         let mut disputes = self.disputes.iter();
-        disputes.any(|dispute| dispute.student == student.id && !dispute.is_settled(&row))
+        disputes.find(|dispute| dispute.student == student.id && !dispute.is_settled(&row))
     }
 
     /// Returns the work of `student` as the class recorded it: excused, missing or marked. Fails
@@ -170,8 +170,9 @@ impl Graded {
             return Err(NotFinal::WaitingDecision { page });
         }
 
-        if self.is_disputed(student, outcome) {
-            return Err(NotFinal::Disputed { page });
+        if let Some(dispute) = self.find_dispute(student, outcome) {
+            let fact = dispute.describe_fact();
+            return Err(NotFinal::Disputed { fact, page });
         }
 
         if student.is_held_back && !self.is_set_by_hand(student, outcome) {
