@@ -48,6 +48,8 @@ struct World {
     attempts: Option<[u32; 3]>,
     /// The students who, at some request, could upload no more, and neither could a teammate.
     closed: BTreeSet<u64>,
+    /// For each student, the latest attempt from which an upload was removed.
+    emptied_attempts: BTreeMap<u64, u32>,
     /// How often each kind of event has happened, over all histories.
     events: BTreeMap<&'static str, u32>,
 }
@@ -87,7 +89,7 @@ impl World {
                 site.enter(user, entered);
             }
             11 => site.reopen(user),
-            12 if site.can_upload(user) => site.remove_upload(user),
+            12 if site.can_upload(user) => self.remove_upload(site, user),
             13 => site.users.get_mut(&user).unwrap().extension = site.now + 50_000,
             14 => {
                 let student = site.users.get_mut(&user).unwrap();
@@ -106,6 +108,21 @@ impl World {
                 site.users.get_mut(&user).unwrap().group = 1 + self.dice.below(2)
             }
             _ => {}
+        }
+    }
+
+    /// Removes the upload of `user`, which may be that of a group.
+    fn remove_upload(&mut self, site: &mut Site, user: u64) {
+        let last_attempt = |site: &Site, user| site.last_upload(user).map(|(attempt, _)| attempt);
+        let before = USERS.map(|user| last_attempt(site, user));
+        site.remove_upload(user);
+
+        for (user, attempt) in USERS.into_iter().zip(before) {
+            if let Some(attempt) = attempt
+                && last_attempt(site, user) != Some(attempt)
+            {
+                self.emptied_attempts.insert(user, attempt);
+            }
         }
     }
 
@@ -285,7 +302,12 @@ fn check_reports(fixture: &Fixture, world: &mut World) {
         };
         let is_unreleased = site.has_workflow && user.workflow_state != "released";
         let could_reopen = user.is_overridden && site.reopen_method != "manual";
-        if is_unreleased || could_reopen {
+        // Removing the last upload does not make an earlier attempt's upload the last one again.
+        let was_replaced = world
+            .emptied_attempts
+            .get(&id)
+            .is_some_and(|it| *it > attempt);
+        if is_unreleased || could_reopen || was_replaced {
             continue;
         }
 
@@ -314,6 +336,7 @@ fn run_history(seed: u64, events: BTreeMap<&'static str, u32>) -> BTreeMap<&'sta
         has_faults: false,
         attempts: None,
         closed: BTreeSet::new(),
+        emptied_attempts: BTreeMap::new(),
         events,
     }));
 
