@@ -210,7 +210,11 @@ fn main() {
             println!("{}", "7 ".repeat(200_000 + EXTRA));
             eprintln!("{}", "-".repeat(3 << 20));
         }
-        "deep" => println!("{}", depth(50_000)),
+        "deep" => {
+            let builder = std::thread::Builder::new().stack_size(1 << 30);
+            builder.spawn(|| depth(50_000)).unwrap().join().unwrap();
+            println!("{}", depth(50_000));
+        }
         _ => {
             let text = std::fs::read("/dev/stdin").unwrap();
             for path in ["/dev/stdout", "/dev/stderr", "/dev/fd/1"] {
