@@ -88,13 +88,18 @@ fn sync(example: &Example, moodle: &StandIn, options: &[&str]) {
 
 fn read_report(moodle: &StandIn, user: u64) -> String {
     let site = moodle.site();
-    let (_, contents) = site.grades[&(user, 0)].files.values().next().unwrap();
-    String::from_utf8(contents.clone()).unwrap()
+    let (_, contents) = site.grades[&(user, 0)]
+        .files
+        .values()
+        .next()
+        .expect("there is a report");
+    String::from_utf8(contents.clone()).expect("a report is text")
 }
 
 /// Replaces `old` with `new` in a file of the class, and applies that edit.
 fn edit_class(example: &Example, file: &str, old: &str, new: &str) {
-    let text = fs::read_to_string(example.path().join("class").join(file)).unwrap();
+    let text = fs::read_to_string(example.path().join("class").join(file))
+        .expect("the class has the file");
     assert_contains(&text, old);
     example.write("class", &[(file, &text.replace(old, new))]);
     example.run("rescore class --apply").expect(0);
