@@ -151,7 +151,7 @@ mod tests {
         for number in 1..=count {
             state.revision.number = number;
             state.students[number as usize].name = format!("Zoé {{{number}}}");
-            state.hand_marks.insert_str(0, "é");
+            state.hand_marks.insert(0, 'é');
             write(dir, &state, &serde_json::to_vec_pretty(&state).unwrap()).unwrap();
             states.push(state.clone());
         }

@@ -1,0 +1,68 @@
+"""Marks a class with two exercises and a team in Chromium. Run by `.ci/browser`."""
+
+from playwright.sync_api import expect
+
+import mark
+import mark_example as example
+
+
+class TwoExercises(mark.PageTest):
+    """Ada has handed in one of two exercises, and Bob and Cleo are a team. One criterion is hidden."""
+
+    write_example = staticmethod(example.write_two_exercises)
+
+    def open_team(self, server):
+        page = self.open(server)
+        page.click("#students button:text('red')")
+        expect(page.locator("#student")).to_contain_text("red")
+        return page
+
+    def test_missing_exercise_needs_and_gets_no_points(self):
+        page = self.open(self.serve())
+        self.press(page, "f", "f", "f", "t", "f")
+        self.saved(page)
+        expect(self.scores(page)).to_have_text(["–", "20", "10"])
+        expect(page.locator("#progress-text")).to_have_text("1 of 2 marked")
+        self.screenshot(page, "missing")
+        self.assertEqual(float(self.rescore()["ada"]), 50)
+
+    def test_row_of_a_team_member_is_shown_and_disputed(self):
+        sheet = "id,stock/design,stock/design comment\ncleo,9,Did **less**\n"
+        (self.folder / "hand-marks.csv").write_text(sheet)
+        page = self.open_team(self.serve())
+        self.press(page, "t")
+        self.give(page, 5)
+
+        expect(page.locator(".given.disputed")).to_contain_text("hand-marks.csv for Cleo Example9")
+        expect(page.locator(".comment .prose strong")).to_have_text("less")
+        self.screenshot(page, "team", scheme="dark")
+        expect(self.open(self.serve("lee")).locator("#progress-text")).to_contain_text("1 disputed")
+
+    def test_comment_is_hidden_while_a_hidden_criterion_is_outlined(self):
+        page = self.open(self.serve())
+        self.press(page, "f")
+        self.comment(page, "items.sort();", "For markers.")
+
+        page.locator(".line", has_text="*units -= count;").click()
+        page.keyboard.insert_text("For Ada.")
+        self.screenshot(page, "hidden")
+        page.select_option(".editor select", label="The student reads this")
+        self.press(page, "Escape", "f")
+        self.saved(page)
+
+        self.rescore()
+        report = (self.folder / "reports/ada.html").read_text()
+        self.assertEqual(("For Ada." in report, "For markers." in report), (True, False))
+
+    def test_file_outside_the_exercises_is_shown_once(self):
+        page = self.open_team(self.serve())
+        expect(page.locator("#tabs button")).to_have_text(["depot/src/lib.rs", "stock/src/lib.rs", "ANSWERS.md"])
+        self.comment(page, "Because", "Right.")
+        self.saved(page)
+        page.reload()
+        expect(page.locator(".line.commented")).to_have_count(1)
+        expect(page.locator(".criterion").first).to_contain_text("scaled to 16.67 of 100")
+
+        page.set_viewport_size({"width": 800, "height": 720})
+        expect(page.locator("#students")).to_be_in_viewport()
+        self.screenshot(page, "narrow")
