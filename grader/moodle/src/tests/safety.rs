@@ -44,7 +44,9 @@ pub fn assert_entries_are_intact(site: &Site) {
 
 #[test]
 fn unsafe_settings_are_refused_with_the_reason() {
-    let changes: [(fn(&mut Site), &str); 7] = [
+    type Change = fn(&mut Site);
+
+    let changes: [(Change, &str); 7] = [
         (
             |site| site.is_token_of_student = true,
             "Non-editing teacher",
