@@ -59,11 +59,13 @@ pub fn with_current(course: &Course, id: &ExerciseId, is_public: bool) -> Option
     let mut lock = read(course, id).ok()?;
     let files = current(course, id);
 
+    // A version that was only adopted must be recorded again when it is first published.
     let is_known = |it: &Version| it.files == files && (it.is_public || !is_public);
     if files.is_empty() || lock.starter.iter().any(is_known) {
         return None;
     }
 
+    // Replace that earlier record, so that the file has each version once.
     lock.starter.retain(|version| version.files != files);
     lock.starter.push(Version { is_public, files });
     Some(lock.to_toml())
@@ -96,12 +98,14 @@ fn read_earlier(course: &Course, id: &ExerciseId) -> Lock {
     lock
 }
 
+/// Returns the recorded kinds of file of the starter in `templates/`.
 fn current(course: &Course, id: &ExerciseId) -> Files {
     let folder = format!("templates/{id}/");
     let mut files = Files::new();
     for (path, bytes) in course.below(&folder) {
         let path = &path[folder.len()..];
         if is_recorded(path) {
+            // A checkout with other line endings must not count as another version.
             let text = String::from_utf8_lossy(bytes).replace("\r\n", "\n");
             files.insert(path.to_owned(), text);
         }

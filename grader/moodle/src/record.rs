@@ -26,6 +26,7 @@ pub(crate) struct Grades {
 impl Grades {
     /// Reads the grades that have changed since the last call.
     pub(crate) fn refresh(&mut self, moodle: &Connection) -> Result<(), SyncError> {
+        // Take the time first, so that the next call sees a change made during this request.
         let asked_at = moodle.client.time();
         for grade in moodle.client.list_grades(moodle.settings.id, self.since)? {
             let key = (grade.userid, grade.attemptnumber);
@@ -86,6 +87,7 @@ impl Record {
             latest_grade: None,
         };
 
+        // Under blind marking, the status lacks a grade that the list has.
         let feedback = record.status.feedback.as_ref();
         let in_status = feedback.and_then(|feedback| feedback.grade.as_ref());
         let listed = grades.get(user, record.latest_attempt());
@@ -124,6 +126,7 @@ impl Record {
         submissions.any(|submission| submission.stamp().as_ref() == Some(stamp))
     }
 
+    /// Returns Moodle's record of the grade of `attempt`, which counts from 0.
     pub(crate) fn grade(&self, attempt: u32) -> Option<&Grade> {
         if attempt == self.latest_attempt() {
             return self.latest_grade.as_ref();
@@ -145,6 +148,7 @@ impl Record {
         previous.map_or(&[], |previous| &previous.feedbackplugins)
     }
 
+    /// Returns the comment and the feedback files of `attempt`.
     pub(crate) fn given(&self, attempt: u32) -> Given {
         let plugins = self.plugins(attempt);
         let comment = answers::comment_of(plugins).map(|it| it.text.clone());
@@ -163,15 +167,19 @@ impl Record {
     /// student who joined a group after its upload, and the status may lack a grade that the
     /// gradebook does not have yet.
     pub(crate) fn may_hide_grade(&self, moodle: &Connection) -> bool {
+        // The list has a member of a group only if the member has a record of this attempt.
         let own = self.status.lastattempt.submission.as_ref();
         let is_listed = !moodle.settings.has_groups()
             || own.is_some_and(|own| own.attemptnumber == self.latest_attempt());
+
+        // In these cases the gradebook gets the grade late, and so does the status.
         let is_kept_back = moodle.settings.is_blind() || self.is_unreleased(moodle);
         !is_listed && is_kept_back && self.latest_grade.is_none()
     }
 
     /// Returns the grade that counts, with the student's `entry` in the gradebook.
     pub(crate) fn shown_grade(&self, moodle: &Connection, entry: &GradeItem) -> ShownGrade {
+        // A reopened attempt has no grade yet, so the grade of an earlier attempt still counts.
         let latest = self.latest_attempt();
         let mut newest_first = (0..=latest).rev().filter_map(|attempt| self.grade(attempt));
         let grade = newest_first.find(|grade| grade.number().is_some());

@@ -34,6 +34,8 @@ impl<'a> Linter<'a> {
         lint: &Lint,
         scope: &Scope<'a>,
     ) -> Result<Vec<LintFinding>, Stop> {
+        // 1. Collect the loops and the uses of paths. The graded builds ignore every `allow`, so
+        //    a lint that permits that attribute needs the copy.
         let mut uses = self.find_loops(lint)?;
         let mut graded_uses: &[Use<'a>] = &[];
         if lint.may_suppress {
@@ -51,6 +53,7 @@ impl<'a> Linter<'a> {
             build,
         } in uses.iter().chain(graded_uses)
         {
+            // 2. Keep the uses that this lint forbids. Clippy has reported those of all lints.
             let place = &places[0];
             let mut entries = lint.forbid.iter();
             let Some(entry) =
@@ -59,6 +62,7 @@ impl<'a> Linter<'a> {
                 continue;
             };
 
+            // 3. Skip the starter's code, other functions, and a use that another build has shown.
             let file = self.code.files.get(place.path);
             let is_supplied = file.is_some_and(|file| file.is_prescribed(&place.bytes));
             let is_free = is_supplied && !scope.includes_starter;
@@ -68,6 +72,7 @@ impl<'a> Linter<'a> {
                 continue;
             }
 
+            // 4. A use in the student's own tests is no finding.
             if build.map_or(Ok(true), |index| self.graded.counts(index, places))? {
                 found.insert(key);
                 let message = msg!("lint-forbidden", name = entry.as_str());
@@ -127,6 +132,7 @@ impl<'a> Linter<'a> {
             }
         }
 
+        // Finding the permitted uses may take two more runs of clippy, which clean code is spared.
         if !uses.is_empty() {
             let permitted = self.find_permitted()?;
             uses.retain(|it| !permitted.contains(&it.start()));
@@ -146,6 +152,7 @@ impl<'a> Linter<'a> {
             let uses = self.find_uses_in_copy(attributes)?;
             Ok(uses.iter().map(Use::start).collect())
         };
+        // A use is permitted if it disappears once the starter's attributes are in force.
         Ok(&starts(Attributes::None)? - &starts(Attributes::OfStarter)?)
     }
 
@@ -207,6 +214,7 @@ fn is_from_expansion(span: &Span) -> bool {
 /// Returns the place of the `keyword` of the loop at `place`. If a macro has put the loop together,
 /// that may be the start of the loop.
 fn narrow_to_keyword<'a>(place: &Place<'a>, keyword: &str) -> Place<'a> {
+    // Skip a label, whose name may contain the keyword, as in `'for_each: for`.
     let head = &place.text[..place.text.floor_char_boundary(MAX_LABEL_BYTES)];
     let has_label = head.starts_with('\'');
     let label_length = head.find(':').filter(|_| has_label).unwrap_or(0);

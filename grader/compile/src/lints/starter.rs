@@ -47,6 +47,7 @@ impl Starter {
         let id = &context.package.exercise.id;
         let current = reference::starter(course, &context.package);
 
+        // The current version also has the assets that the submission compiles as code.
         let mut starter = Self::default();
         let mut files = current.files.clone();
         for path in compiled {
@@ -56,6 +57,7 @@ impl Starter {
         }
         starter.manifests.push(StudentManifest::read(&current));
 
+        // Students may have begun with an earlier version, whose code and allowances stay free.
         let mut versions = vec![files];
         for mut files in published_starters::earlier(course, id) {
             starter.manifests.push(StudentManifest::read(&Sources {
@@ -109,6 +111,7 @@ impl Starter {
             }
         }
 
+        // A student has one version, so take the highest count and not the sum.
         raise(&mut self.counts, counts);
         raise(&mut self.definitions, definitions);
         self.keys_by_version.push(keys);

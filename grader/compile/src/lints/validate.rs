@@ -97,6 +97,8 @@ impl Linter<'_> {
     fn try_dumps(&self) -> Result<(), BuildError> {
         let root = self.builder.directory.join("known");
         let compilation = self.builder.compilation_of(KNOWN_CRATE, &root)?;
+
+        // Only the presence of a place matters here, so every span gets the same empty place.
         let locate = |_: &str, _| {
             Some(Place {
                 path: "",
@@ -110,6 +112,8 @@ impl Linter<'_> {
             Err(stop) => return Err(BuildError::LintTools(stop.into_unchecked()?.detail)),
         };
 
+        // The reader must see that `drop` implements a trait and calls `walk`, and that `walk` has
+        // each kind of loop.
         let find = |name: &str| items.iter().find(|item| item.name == name);
         let is_understood = find("drop").zip(find("walk")).is_some_and(|(drop, walk)| {
             let keywords = BTreeSet::from_iter(walk.loops.iter().map(|(keyword, _)| *keyword));
@@ -126,6 +130,7 @@ impl Linter<'_> {
 
     /// Returns a problem if the starter's manifest allows everything that `lint` asks for.
     fn validate_allowances(&self, lint: &Lint) -> Option<Diagnostic> {
+        // A wrong name also selects nothing, but has a message of its own.
         let has_lints = !lint.clippy.is_empty() && !self.names().ok()?.selected_by(lint).is_empty();
         let is_all_allowed = has_lints && self.selected_by(lint).ok()?.is_empty();
 
