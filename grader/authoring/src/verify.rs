@@ -37,6 +37,7 @@ pub mod samples;
 pub mod seeds;
 mod selection;
 mod starter;
+mod steps;
 mod study;
 mod translations;
 mod walk;
@@ -177,6 +178,11 @@ pub async fn exercise(
         problems.extend(mistakes);
         warnings.extend(weaknesses);
         warnings.extend(budgets::warn_of_unclear_blame(&package.checks));
+
+        // Compare the steps of a hand-written protocol with those that the checks take.
+        let (unused_steps, ungenerated_steps) = steps::examine(grader, package).await?;
+        problems.extend(unused_steps);
+        warnings.extend(ungenerated_steps);
 
         // A report may offer students a test that reproduces a failure. Prove that the test for
         // each mutant fails on that mutant and passes on the reference. A `Subject` is a case with

@@ -5,6 +5,7 @@
 //! measure. The runner is not optimised, because compiling takes longer than running it.
 
 use moulinette_course::catalog::Package;
+use moulinette_course::checks;
 use moulinette_model::exercise::BudgetUnit;
 
 /// The choice of what a runner program contains.
@@ -45,15 +46,21 @@ pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
     let has_driver = parts != Parts::Workloads;
     let has_workloads = parts != Parts::Driver;
 
-    // `scripts` and `works` are the source text of the two fields of `runner::Runner`: the function
-    // that starts the driver, and the list of workloads.
+    // `scripts`, `checks_rs` and `works` are the source text of the fields of `runner::Runner`: the
+    // functions that start the drivers, and the list of workloads.
     let mut scripts = "None".to_owned();
+    let mut checks_rs = "None".to_owned();
     if has_driver {
         main += "mod driver;\n";
-        scripts = format!(
-            "Some(|| {protocol}::serve(|| Box::new(<driver::Driver as Default>::default())))"
-        );
+        scripts = serve_function(&protocol, "driver");
         checks.clone_from(&package.driver);
+    }
+    if has_driver && package.has_checks_beside_judge() {
+        let module = checks::MODULE;
+        checks_rs = serve_function(
+            &format!("{protocol}::{module}"),
+            &format!("driver::{module}"),
+        );
     }
 
     let mut works = "&[]";
@@ -67,7 +74,8 @@ pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
     }
 
     // `main` seeds the module `hash_keys`, which gives each `HashMap` the same order in every run.
-    let run = format!("runner::run(&runner::Runner {{ scripts: {scripts}, works: {works} }})");
+    let fields = format!("scripts: {scripts}, checks_rs: {checks_rs}, works: {works}");
+    let run = format!("runner::run(&runner::Runner {{ {fields} }})");
     main +=
         &format!("fn main() -> std::process::ExitCode {{ hash_keys::seed(\"runner\"); {run} }}\n");
     main += include_str!("hash_keys.rs.in");
@@ -77,6 +85,12 @@ pub(crate) fn runner(package: &Package, parts: Parts) -> Scaffold {
         main,
         checks,
     }
+}
+
+/// Returns the source of an optional function that serves the scripts of `protocol` with the driver
+/// in the module `driver`.
+fn serve_function(protocol: &str, driver: &str) -> String {
+    format!("Some(|| {protocol}::serve(|| Box::new(<{driver}::Driver as Default>::default())))")
 }
 
 /// Returns whether the exercise has a budget on allocations, so that its workloads need an

@@ -9,6 +9,8 @@
 //! { unique(values) }                                driver.rs     public
 //! ```
 //!
+//! If the exercise has a hand-written judge, these files become its modules; see `placement`.
+//!
 //! The expansion has three steps:
 //!
 //! 1. `parse` sorts the items of the file into checks, budgets and helpers.
@@ -47,6 +49,7 @@ mod helpers;
 mod judge;
 mod operations;
 mod parse;
+mod placement;
 mod protocol;
 mod settings;
 mod shape;
@@ -55,6 +58,9 @@ mod syntax;
 mod workload;
 
 pub use compiler_error::{CompilerError, Highlight};
+pub use placement::MODULE;
+use placement::Placement;
+pub(crate) use placement::{DRIVER_MODULE_FILE, ROOT_FILES};
 pub(crate) use step_code::{CheckCode, OperationCode, Shows, step_code};
 
 /// The version of the generated code. Raise it in a release that generates other code from the
@@ -80,6 +86,7 @@ pub struct Expansion {
     requirements: Vec<(String, Range<usize>)>,
     /// The generated files, by their name in `exercises/ID/`.
     files: Vec<(&'static str, Code)>,
+    placement: Placement,
 }
 
 /// Expands `text` as the `checks.rs` of an exercise. Compiles nothing.
@@ -109,6 +116,15 @@ pub fn names(course: &Course, id: &ExerciseId) -> Vec<String> {
         return Vec::new();
     };
     expansion.checks.into_iter().map(|(name, _)| name).collect()
+}
+
+/// Returns whether the exercise's `checks.rs` declares a hidden check or a budget called `name`.
+pub fn declares(course: &Course, id: &ExerciseId, name: &str) -> bool {
+    let Ok(Some(expansion)) = read(course, id) else {
+        return false;
+    };
+    let is_check = expansion.checks.iter().any(|(check, _)| check == name);
+    is_check || expansion.budget_summaries.contains_key(name)
 }
 
 /// Returns the name and the text of each file that is generated from the exercise's `checks.rs`.
@@ -162,6 +178,7 @@ impl Expansion {
             budget_summaries: BTreeMap::new(),
             requirements: Vec::new(),
             files: Vec::new(),
+            placement: Placement::Alone,
         };
         for check in &file.checks {
             // `first` is the first step of the check's scripts. That step runs the function with
@@ -184,15 +201,10 @@ impl Expansion {
                 .insert(name, budget.summary.clone());
         }
 
-        // Generate only the files that are needed. An exercise with only budgets here may still
-        // have a hand-written judge.
+        // Generate only the files that are needed.
         if !file.checks.is_empty() {
-            let protocol_crate = format!("{}_protocol", id.crate_name());
-            expansion.files.extend([
-                ("protocol.rs", protocol::write(&file)),
-                ("driver.rs", driver::write(&file, &protocol_crate)?),
-                ("judge.rs", judge::write(&file, &protocol_crate)),
-            ]);
+            expansion.placement = choose_placement(files, id, &file);
+            expansion.write_checks(id, &file)?;
         }
         if !file.budgets.is_empty() {
             expansion
@@ -202,9 +214,26 @@ impl Expansion {
         Ok(expansion)
     }
 
-    /// Fails if the exercise declares hidden checks both in `checks.rs` and in hand-written files,
-    /// or declares budgets both in `checks.rs` and elsewhere. `self.files` has the names and the
-    /// code of the files that were generated from `checks.rs`.
+    /// Generates the protocol, the driver and the judge of the checks in `file`.
+    fn write_checks(&mut self, id: &ExerciseId, file: &parse::File<'_>) -> Result<(), Mistake> {
+        let protocol_path = self.placement.protocol_path(id);
+        let code = [
+            protocol::write(file),
+            driver::write(file, &protocol_path)?,
+            judge::write(file, &protocol_path, self.placement),
+        ];
+        self.files
+            .extend(self.placement.files().into_iter().zip(code));
+        Ok(())
+    }
+
+    /// Returns whether the exercise's `judge.rs` is generated, so that it has no further checks.
+    pub(crate) fn is_whole_judge(&self) -> bool {
+        !self.checks.is_empty() && self.placement == Placement::Alone
+    }
+
+    /// Fails if the author wrote a file that must be generated from `checks.rs`, or declares budgets
+    /// both in `checks.rs` and elsewhere.
     fn require_no_conflict(&self, course: &Course, exercise: &Exercise) -> Result<(), Diagnostic> {
         let id = &exercise.id;
         let conflict = |message: String, remedy: &str| {
@@ -230,8 +259,8 @@ impl Expansion {
             if is_hand_written {
                 return conflict(
                     format!("this file has a `#[check]`, but the exercise also has a `{name}`"),
-                    "move all hidden checks into `checks.rs` and delete `protocol.rs`, `driver.rs` \
-                     and `judge.rs`, or move all of them to `judge.rs`",
+                    "remove that file; a hand-written judge needs all of `protocol.rs`, \
+                     `driver.rs` and `judge.rs`, and no module `checks_rs`",
                 );
             }
         }
@@ -259,6 +288,22 @@ impl Expansion {
             self.requirements
                 .push((requirement.clone(), bytes(function)));
         }
+    }
+}
+
+/// Returns the place for the code of the checks in `file`. The course's `files` may already have the
+/// generated `judge.rs`, so only a judge with another text counts as hand-written.
+fn choose_placement(files: &Tree, id: &ExerciseId, file: &parse::File<'_>) -> Placement {
+    let Some(existing) = files.get(&format!("exercises/{id}/judge.rs")) else {
+        return Placement::Alone;
+    };
+
+    let alone = Placement::Alone;
+    let generated = judge::write(file, &alone.protocol_path(id), alone);
+    if **existing == *generated.text.as_bytes() {
+        Placement::Alone
+    } else {
+        Placement::BesideJudge
     }
 }
 

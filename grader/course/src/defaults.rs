@@ -103,12 +103,32 @@ pub(super) fn add_exercise_files(files: &mut Tree) {
         let manifest_path = format!("reference/{id}/Cargo.toml");
         add_if_missing(files, manifest_path, reference_manifest(&id, &settings));
 
-        for (name, text) in checks::generated_files(files, &id) {
-            add_if_missing(files, format!("exercises/{id}/{name}"), text);
-        }
+        add_generated_files(files, &id);
 
         if needs_judge(files, &id) {
             add_judge_files(files, &id, &settings);
+        }
+    }
+}
+
+/// Adds the files that are generated from the exercise's `checks.rs`. Beside a hand-written judge
+/// they are modules, which the hand-written files must declare.
+fn add_generated_files(files: &mut Tree, id: &ExerciseId) {
+    let driver_module = format!("exercises/{id}/{}", checks::DRIVER_MODULE_FILE);
+    let had_modules = files.contains_key(&driver_module);
+
+    for (name, text) in checks::generated_files(files, id) {
+        add_if_missing(files, format!("exercises/{id}/{name}"), text);
+    }
+    if had_modules || !files.contains_key(&driver_module) {
+        return;
+    }
+
+    // The declaration comes last, so that the author's lines keep their numbers.
+    let declaration = format!("\npub mod {};\n", checks::MODULE);
+    for name in checks::ROOT_FILES {
+        if let Some(bytes) = files.get_mut(&format!("exercises/{id}/{name}")) {
+            bytes.to_mut().extend(declaration.bytes());
         }
     }
 }

@@ -1,5 +1,5 @@
-//! Reads the declarations in an exercise's Rust files: hidden checks, steps and shims, and the
-//! doc comments of tests.
+//! Reads the declarations in an exercise's Rust files: hidden checks and shims, and the doc
+//! comments of tests.
 //!
 //! No code runs, so a submission cannot change the set of checks.
 
@@ -10,14 +10,13 @@ use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 mod functions;
 mod header;
 mod hidden;
-mod listed;
+mod invocation;
 mod shims;
 
 pub use functions::{Documented, functions};
 pub use header::Header;
 pub(crate) use header::starts_with_requirement;
 pub use hidden::hidden_checks;
-pub use listed::protocol_steps;
 pub use shims::shims;
 
 /// A mistake in an exercise's files.

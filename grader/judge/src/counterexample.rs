@@ -17,6 +17,7 @@ use crate::violation::Violation;
 mod call;
 mod loops;
 mod shorten;
+mod statements;
 
 /// The shortest failing script that was found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -162,6 +163,22 @@ impl Counterexample {
         }
     }
 
+    /// Removes the lines after the step with the index `step`.
+    pub(crate) fn end_at(&mut self, step: usize) {
+        self.lines.truncate(step.saturating_add(1));
+    }
+
+    /// Marks the step with the index `step` as the wrong call, by showing the expected and the
+    /// actual outcome below it.
+    pub(crate) fn mark_wrong_call(&mut self, step: usize) {
+        if let Some(line) = self.lines.get_mut(step)
+            && line.expected.is_none()
+        {
+            line.expected = Some(self.reason.expected.clone());
+            line.actual.clone_from(&self.reason.actual);
+        }
+    }
+
     /// Sets the counterexample's reason for a script whose step with the index `step` did not
     /// return. `transcript` holds the submission's answers.
     pub(crate) fn describe_unfinished<V>(&mut self, transcript: &Transcript<V>, step: usize) {
@@ -177,15 +194,16 @@ impl Counterexample {
         }
     }
 
-    /// Inserts the lines of set-up code `setup` before the steps, then shortens the counterexample:
-    /// similar consecutive calls become loops, the middle lines of a long script are omitted, and
-    /// long calls are cut.
+    /// Inserts the lines of set-up code `setup` before the steps, then lays out the counterexample:
+    /// similar consecutive calls become loops, each statement gets a line, the middle lines of a
+    /// long script are omitted, and long calls are cut.
     pub(crate) fn prepend_and_shorten(&mut self, setup: Vec<String>) {
         let mut lines: Vec<Line> = setup.into_iter().map(Line::without_response).collect();
         lines.append(&mut self.lines);
 
         let folded = loops::fold(&lines);
-        let bounded = shorten::omit_middle(folded);
+        let split = statements::split(folded);
+        let bounded = shorten::omit_middle(split);
         self.lines = shorten::cut_calls(bounded);
     }
 

@@ -35,6 +35,7 @@
 //!
 //! - [`PropertyRunner::forall`] checks a property on generated scripts. The property receives a
 //!   [`Case`] and may return a [`Violation`]. [`with_suffix`] gives the scripts a fixed ending.
+//! - [`PropertyRunner::epilogue`] lets time pass after each script, and repeats its queries.
 //! - [`PropertyRunner::every`] checks it on listed scripts. The options in [`shrink`] limit how
 //!   they are shrunk.
 //! - [`PropertyRunner::explore`] searches breadth first from given or generated states.
@@ -44,7 +45,7 @@
 //!   if the property called [`Case::expected`].
 //! - Every step must return: a panic, exit, signal, hang or invalid reply fails the check at that
 //!   step. So does a property that panics on the submission's responses but not on the reference's.
-//! - [`PropertyRunner::burst`] and [`PropertyRunner::tolerating_panics`] keep slowness and harmless
+//! - [`PropertyRunner::burst`] and [`PropertyRunner::tolerating_panics`] keep limits and harmless
 //!   panics from failing a critical check.
 //! - Shrinking removes steps and simplifies arguments, so the driver and the property must accept
 //!   every subsequence of a script. Arguments stay within the generated domain. A shrunk script on
@@ -91,10 +92,10 @@ pub use process::error::StartError;
 pub use process::launcher::Launcher;
 pub use process::monitor;
 pub use process::remote::Remote;
-pub use program::{Check, main, test};
+pub use program::{Check, main, main_with_checks_rs, test};
 pub use property::{
-    BURST, Case, Generated, Listed, Progress, PropertyRunner, Search, State, Verdict, Violation,
-    assuming, matches_reference, pairs, shrink, with_suffix,
+    BURST, Case, Epilogue, Generated, Listed, Progress, PropertyRunner, Search, State, Verdict,
+    Violation, assuming, matches_reference, pairs, shrink, with_suffix,
 };
 pub use reason::Reason;
 pub use replay::{ReplayedCall, StoredScript};
@@ -103,7 +104,7 @@ pub use timeouts::{Cost, Hang, Hangs, Timeouts};
 pub use timing::BenchError;
 
 #[doc(hidden)]
-pub use judge_macros::list_checks;
+pub use judge_macros::{list_checks, main_function};
 
 /// Makes the `main` of the judge program, and under `cargo test` a test that judges the reference.
 ///
@@ -119,7 +120,8 @@ macro_rules! main {
         };
 
         pub(crate) fn main() -> ::std::process::ExitCode {
-            $crate::main(CHECKS, || Box::new(<$driver as Default>::default()))
+            let run_judge = $crate::main_function!();
+            run_judge(CHECKS, || Box::new(<$driver as Default>::default()))
         }
 
         #[cfg(test)]

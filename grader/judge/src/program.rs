@@ -15,17 +15,20 @@ use crate::property::{PropertyRunner, Verdict};
 use crate::replay::StoredScript;
 use crate::sanitize::sanitize;
 use crate::subject::Subject;
+use crate::test_case::SELECT_CHECKS_RS;
 use crate::timeouts::{Hangs, Timeouts};
 use crate::timing::{Bench, InternalError};
-use crate::wire::{Budget, Event, Request, Status, Study};
+use crate::wire::{Budget, Event, Request, Status, Study, Survey};
 
 mod check_result;
 mod error;
+mod parts;
 mod pending;
 mod streams;
 
 use check_result::CheckResult;
 use error::JudgeError;
+use parts::Source;
 use pending::Pending;
 use streams::{Events, read_request};
 
@@ -40,13 +43,55 @@ pub struct Check<L: Protocol> {
 /// The `main` of a judge program. Reads the grader's request from standard input, and prints the
 /// results as events, one line of JSON each. `reference` creates a driver that calls the reference.
 pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode {
+    run(&|request, events| {
+        let mut judge = Judge::new(checks, reference, Source::Judge, events);
+        answer_request(&mut judge, request)
+    })
+}
+
+/// Like [`main`], for an exercise that has a `checks.rs` beside its judge. `generated` and
+/// `generated_reference` are the checks and the driver that come from that file.
+#[doc(hidden)]
+pub fn main_with_checks_rs<L: Protocol, G: Protocol>(
+    checks: &[Check<L>],
+    reference: Driver<L>,
+    generated: &[Check<G>],
+    generated_reference: Driver<G>,
+) -> ExitCode {
+    let source_of = |name: &str| {
+        if generated.iter().any(|check| check.name == name) {
+            Source::ChecksRs
+        } else {
+            Source::Judge
+        }
+    };
+
+    run(&|request, events| {
+        for (source, part) in parts::split(request, &source_of) {
+            if source == Source::ChecksRs {
+                let mut judge = Judge::new(generated, generated_reference, source, events);
+                answer_request(&mut judge, part)?;
+            } else {
+                let mut judge = Judge::new(checks, reference, source, events);
+                answer_request(&mut judge, part)?;
+            }
+        }
+        Ok(())
+    })
+}
+
+/// A function that carries out a request, and prints its results as events.
+type Answer<'a> = &'a dyn Fn(Request, &mut Events) -> Result<(), JudgeError>;
+
+/// Runs the judge program, and returns its exit status.
+fn run(answer: Answer<'_>) -> ExitCode {
     // Panics in checks are caught and reported as errors.
     panic::set_hook(Box::new(|info| {
         runner::os_error::report_panic(info);
         calls::record_panic(info);
     }));
 
-    match serve(checks, reference) {
+    match serve(answer) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             // The grader includes this in its error message.
@@ -56,34 +101,34 @@ pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode 
     }
 }
 
-/// Answers one request of the grader. If a check has a bug, also sends the check's name, so that
-/// the grader's error can name the file.
-fn serve<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> Result<(), JudgeError> {
-    let mut judge = Judge {
-        checks,
-        reference,
-        events: Events::take_standard_output()?,
-        pending: Pending::default(),
-    };
+/// Reads the grader's request from standard input, and answers it. The last event is
+/// [`Event::Done`] only if nothing went wrong. If a check has a bug, the last event has the check's
+/// name, so that the grader's error can name the file.
+fn serve(answer: Answer<'_>) -> Result<(), JudgeError> {
+    let mut events = Events::take_standard_output()?;
 
-    let result = answer_request(&mut judge);
-    if let Err(JudgeError::FaultyCheck { name, message }) = &result {
-        judge.events.emit(&Event::Faulty {
+    let result = answer(read_request()?, &mut events);
+    match &result {
+        Ok(()) => events.emit(&Event::Done)?,
+        Err(JudgeError::FaultyCheck { name, message }) => events.emit(&Event::Faulty {
             name: name.clone(),
             reason: message.clone(),
-        })?;
+        })?,
+        Err(_) => {}
     }
     result
 }
 
-/// Reads the grader's request from standard input, carries it out, and prints the results as
-/// events. The last event is [`Event::Done`] only if nothing went wrong.
+/// Carries out `request`, and prints the results as events.
 ///
-/// The request is to run checks, to replay stored counterexamples, to study the reference, or to
-/// measure performance budgets.
-fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeError> {
+/// The request is to run checks, to replay stored counterexamples, to study the reference, to
+/// survey the steps of checks, or to measure performance budgets.
+fn answer_request<L: Protocol>(
+    judge: &mut Judge<'_, L>,
+    request: Request,
+) -> Result<(), JudgeError> {
     let reference = judge.reference;
-    match read_request()? {
+    match request {
         Request::Check {
             launcher,
             checks: names,
@@ -125,6 +170,11 @@ fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeErro
                 judge.study(name)?;
             }
         }
+        Request::Survey { checks: names } => {
+            for name in names {
+                judge.survey(name)?;
+            }
+        }
         Request::Measure {
             candidate,
             baseline,
@@ -135,11 +185,10 @@ fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeErro
             // `candidate` and `baseline` are the commands that start the workloads, built with the
             // submission and with the reference respectively.
             let bench = Bench::for_grading(&candidate, &baseline, timeouts, hangs);
-            measure_budgets(bench, &budgets, &mut judge.events)?;
+            measure_budgets(bench, &budgets, judge.events)?;
         }
     }
-
-    judge.events.emit(&Event::Done)
+    Ok(())
 }
 
 /// Measures the budgets in order and emits an event for each.
@@ -183,11 +232,27 @@ enum Task {
 struct Judge<'a, L: Protocol> {
     checks: &'a [Check<L>],
     reference: Driver<L>,
-    events: Events,
+    source: Source,
+    events: &'a mut Events,
     pending: Pending<L>,
 }
 
 impl<'a, L: Protocol> Judge<'a, L> {
+    fn new(
+        checks: &'a [Check<L>],
+        reference: Driver<L>,
+        source: Source,
+        events: &'a mut Events,
+    ) -> Self {
+        Self {
+            checks,
+            reference,
+            source,
+            events,
+            pending: Pending::default(),
+        }
+    }
+
     fn find(&self, name: &str) -> Result<&'a Check<L>, JudgeError> {
         let check = self.checks.iter().find(|check| check.name == name);
         check.ok_or_else(|| JudgeError::UnknownCheck(name.to_owned()))
@@ -211,6 +276,20 @@ impl<'a, L: Protocol> Judge<'a, L> {
             answers: findings.answers,
             is_cut_short: findings.is_cut_short,
         }))
+    }
+
+    /// Finds the steps that the check `name` takes on the reference, and sends them to the grader.
+    fn survey(&mut self, name: String) -> Result<(), JudgeError> {
+        let check = self.find(&name)?;
+        let mut subject = InProcess::new(self.reference);
+        let mut reference = InProcess::new(self.reference);
+        let mut runner = PropertyRunner::new(&mut subject, &mut reference, 0, &name);
+
+        let (verdict, steps) = runner.survey(check.run);
+
+        // This fails if the check has a bug.
+        CheckResult::new(&name, verdict)?;
+        self.events.emit(&Event::Survey(Survey { name, steps }))
     }
 
     /// Replays stored counterexamples, and sends the results to the grader. Each element of `cases`
@@ -326,7 +405,11 @@ impl<'a, L: Protocol> Judge<'a, L> {
         // These are the crashes and hangs that did not recur when their script was repeated.
         let unreproduced = submission.take_unreproduced();
 
-        let result = result?;
+        let mut result = result?;
+        if self.source == Source::ChecksRs {
+            result.prepend_to_test(SELECT_CHECKS_RS);
+        }
+
         if !calls.is_empty() {
             self.pending.push(Event::Calls(calls), None);
         }

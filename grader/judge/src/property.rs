@@ -9,6 +9,7 @@ mod case;
 mod conclude;
 mod confirmation;
 mod derived_test;
+mod epilogue;
 mod evaluate;
 mod explore;
 mod failure;
@@ -17,9 +18,11 @@ mod listed;
 mod progress;
 mod races;
 mod replaying;
+mod retry;
 mod search;
 pub mod shrink;
 mod shrinker;
+mod survey;
 mod tolerance;
 mod verdict;
 
@@ -35,6 +38,7 @@ use crate::wire::Answers;
 pub use crate::violation::Violation;
 pub use case::{Case, assuming, matches_reference};
 pub(crate) use confirmation::Confirmation;
+pub use epilogue::Epilogue;
 pub use explore::{Search, State};
 pub use generated::{Generated, with_suffix};
 pub use listed::Listed;
@@ -82,7 +86,11 @@ pub struct PropertyRunner<'a, L: Protocol> {
     has_skipped_race: bool,
     /// The faults for which a script is skipped.
     tolerance: tolerance::Tolerance,
+    /// The steps that follow each generated or listed script.
+    epilogue: Option<Epilogue<L::Step>>,
     replaying: Option<replaying::Replaying>,
+    /// The steps that the check has taken, if it is being surveyed.
+    survey: Option<survey::Survey>,
     /// The only operations that [`Self::calls`] may call. `None` allows all.
     operations: Option<Vec<String>>,
     /// The findings, if the check is to study the reference instead of the subject.
@@ -114,7 +122,9 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             undecided: None,
             has_skipped_race: false,
             tolerance: tolerance::Tolerance::Nothing,
+            epilogue: None,
             replaying: None,
+            survey: None,
             operations: None,
             study: None,
             confirmations: HashMap::new(),

@@ -23,6 +23,9 @@ pub struct Reason {
     pub panic: Option<Panic>,
     /// One line for each turn that a thread took in a race.
     pub turns: Vec<String>,
+    /// Whether the failure appears only if one thread interrupts another.
+    #[serde(default)]
+    pub is_race: bool,
 }
 
 impl Reason {

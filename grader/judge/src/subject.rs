@@ -39,6 +39,12 @@ pub trait Subject<L: Protocol> {
     /// scripts. Called before each check and before shrinking.
     fn begin(&mut self) {}
 
+    /// Like [`Self::begin`], before a burst. Until the next call of `begin`, reaching a limit is no
+    /// fault of the subject: the script is not repeated, and later scripts keep their full limits.
+    fn begin_burst(&mut self) {
+        self.begin();
+    }
+
     /// Returns whether the scripts since [`Self::begin`] have each taken most of their time limit.
     fn is_slow(&self) -> bool {
         false
@@ -104,6 +110,26 @@ pub enum Termination {
     TooSlow,
     /// Sent an invalid reply or closed its channel.
     InvalidReply,
+}
+
+impl Termination {
+    /// Returns whether the runner reached a limit on its time, memory, stack or disk space. A
+    /// correct design may do that on a large enough script. Which limit it reaches first depends on
+    /// the host.
+    pub(crate) fn is_limit(self) -> bool {
+        match self {
+            Self::Hung(Hang::Busy | Hang::Idle)
+            | Self::TooSlow
+            | Self::OutOfMemory
+            | Self::StackOverflow
+            | Self::OutOfDisk(_) => true,
+            Self::Hung(Hang::Deadlock)
+            | Self::Exited(_)
+            | Self::Killed(_)
+            | Self::Unstartable
+            | Self::InvalidReply => false,
+        }
+    }
 }
 
 impl std::fmt::Display for Termination {

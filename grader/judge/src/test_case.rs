@@ -13,6 +13,11 @@ mod literal;
 /// offered to the student.
 const MAX_BYTES: usize = 48 << 10;
 
+/// The first lines of a test of a `checks.rs` beside a hand-written judge. Such a check has a
+/// protocol and a driver of its own.
+pub(crate) const SELECT_CHECKS_RS: &str = "use replay_support::protocol::checks_rs::*;\n\
+    let driver: &mut AnyDriver = &mut replay_support::ChecksDriver::default();\n";
+
 /// The condition under which a test fails, besides a panic, crash or hang.
 pub(crate) enum Assertion<'a> {
     /// Every call must return.

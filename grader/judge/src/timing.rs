@@ -274,7 +274,7 @@ impl Bench {
     }
 
     fn wrong_result(&self, violation: Violation) -> BenchError {
-        let rule = "Code that returns wrong results is not measured. Fix the other checks first.";
+        let rule = "Code that returns wrong results is not measured.";
         BenchError::Failed(violation.rule(rule).reason(&self.prepared).into())
     }
 }

@@ -1,6 +1,8 @@
 //! The protocol between the grader and a judge: one JSON request, answered by JSON lines. Both
 //! sides are trusted.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::counterexample::Counterexample;
@@ -52,6 +54,12 @@ pub enum Request {
     /// Run the hidden checks of a `checks.rs` on the reference alone, with many more scripts than a
     /// grading has. Each check is answered by an [`Event::Study`].
     Study {
+        /// The checks, by name.
+        checks: Vec<String>,
+    },
+    /// Find the steps that hand-written checks take on the reference. Each check is answered by an
+    /// [`Event::Survey`].
+    Survey {
         /// The checks, by name.
         checks: Vec<String>,
     },
@@ -169,6 +177,8 @@ pub enum Event {
     Calls(Vec<ReplayedCall>),
     /// The result of running one check on the reference alone.
     Study(Study),
+    /// The steps that one check takes.
+    Survey(Survey),
     /// Marks the end of the output.
     Done,
     /// Ends the output instead of `Done` if a check or a budget has a bug. The judge then fails.
@@ -192,6 +202,29 @@ pub struct Study {
     pub answers: Vec<Answers>,
     /// Whether the reference is so slow that the study had too few scripts to find a rare panic.
     pub is_cut_short: bool,
+}
+
+/// The steps that one hand-written check takes on the reference.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Survey {
+    /// The check's name.
+    pub name: String,
+    /// The check's strongest use of each step of the protocol, by the step's name.
+    pub steps: BTreeMap<String, StepUse>,
+}
+
+/// The ways in which a check can take a step, from the weakest to the strongest.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StepUse {
+    /// No script has the step.
+    #[default]
+    Unused,
+    /// Only listed scripts and probes have the step.
+    Fixed,
+    /// A generator or a search takes the step. A step that is a race or a whole burst counts too,
+    /// because it has no place in a generated history.
+    Generated,
 }
 
 /// Counts the reference's answers to the calls of one function.

@@ -42,6 +42,9 @@ pub struct Reason {
     /// One line for each turn that a thread took in a race.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub turns: Vec<String>,
+    /// Whether the failure appears only if one thread interrupts another.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_race: bool,
 }
 
 /// The two values that an assertion compared. Rust does not say which value is the expected one.

@@ -47,12 +47,19 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     }
 
     // The first check represents its group in reports. Prefer a check that can be about only one
-    // requirement, which then tells the student what is broken.
+    // requirement, which then tells the student what is broken, and then a check without threads.
     for failure in &mut failures {
-        let has_several_requirements = |check: &&CheckScore| candidates(exercise, check).len() > 1;
-        failure.checks.sort_by_cached_key(has_several_requirements);
+        failure.checks.sort_by_cached_key(|check| {
+            let has_several_requirements = candidates(exercise, check).len() > 1;
+            (has_several_requirements, has_threads(check))
+        });
     }
     failures
+}
+
+/// Returns whether the counterexample of `check` runs calls on two threads.
+fn has_threads(check: &CheckScore) -> bool {
+    check.reason.as_ref().is_some_and(|it| !it.turns.is_empty())
 }
 
 /// Returns whether two checks seem to fail because of the same mistake, so that a report can show

@@ -213,6 +213,9 @@ fn add_reason(rows: &mut Vec<Row>, reason: &Reason) {
     for turn in &reason.turns {
         add(rows, Label::Turn, turn);
     }
+    if reason.is_race {
+        add(rows, Label::Remark, &tr!("hint-race"));
+    }
 }
 
 /// Adds the rows of a check that has only a `detail`. The `verdict` then says what was expected.

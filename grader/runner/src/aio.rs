@@ -14,6 +14,8 @@ use tokio::task::JoinError;
 use crate::schedule::engine::Executor;
 use crate::schedule::{Raced, Schedule};
 
+mod waiters;
+
 /// A boxed future.
 pub type Boxed<'a, T = ()> = Pin<Box<dyn Future<Output = T> + 'a>>;
 /// A boxed future that is `Send`.
@@ -71,6 +73,13 @@ impl Runtime {
     /// Sleeps for `time` while tasks run. Takes no real time if the clock is paused.
     pub fn advance(&self, time: Duration) {
         self.block_on(async { tokio::time::sleep(time).await });
+    }
+
+    /// Lets `time` pass on the real clock, and on this runtime's paused clock. Use this if the
+    /// statement has a simulated clock: nothing may expire while only other clocks move.
+    pub fn advance_every_clock(&self, time: Duration) {
+        std::thread::sleep(time);
+        self.advance(time);
     }
 
     /// Calls tokio's `block_on` with a type-erased future, so that it is compiled only once.

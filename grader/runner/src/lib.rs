@@ -108,7 +108,7 @@ pub use aio::block_on;
 pub use alloc::Counting;
 pub use caught::unavailable;
 pub use protocol::default_setup;
-pub use run::{Runner, run};
+pub use run::{CHECKS_RS, Runner, run};
 pub use scripts::{Driver, Protocol, perform};
 pub use serving::serve;
 pub use work::{SLOWDOWN, Table, Work, shared_input, work, work_on};

@@ -36,6 +36,8 @@ pub struct Envelope<N, M> {
     /// The content.
     pub message: M,
     held: bool,
+    /// Whether the sender reached its [`CrashPoint`] before it could send this message.
+    is_unsent: bool,
     /// The message's ID in the trace, if it was sent while tracing.
     traced: Option<trace::MessageId>,
 }
@@ -44,6 +46,14 @@ impl<N: Copy + Ord, M> Envelope<N, M> {
     fn is_on_link(&self, from: N, to: N) -> bool {
         self.from == from && self.to == to
     }
+}
+
+/// A crash that happens between two messages of one node.
+#[derive(Clone, Copy)]
+struct CrashPoint<N> {
+    node: N,
+    /// The number of messages that the node still sends or receives.
+    messages_left: usize,
 }
 
 /// Messages of type `M` in flight between nodes with addresses of type `N`.
@@ -58,6 +68,7 @@ pub struct Network<N, M> {
     in_flight: VecDeque<Envelope<N, M>>,
     history: Vec<Envelope<N, M>>,
     crashed: Vec<N>,
+    crash_point: Option<CrashPoint<N>>,
     groups: Vec<Vec<N>>,
 }
 
@@ -72,6 +83,7 @@ impl<N: Copy + Ord, M> Network<N, M> {
             in_flight: VecDeque::new(),
             history: Vec::new(),
             crashed: Vec::new(),
+            crash_point: None,
             groups: Vec::new(),
         }
     }
@@ -165,8 +177,24 @@ impl<N: Copy + Ord, M> Network<N, M> {
         }
     }
 
-    /// Lets a node receive again.
+    /// Crashes `node` once it has sent or received this many further `messages`, which may be in the
+    /// middle of a broadcast. The node's later messages are never sent. Replaces an earlier call.
+    ///
+    /// The count includes each way of sending and delivering, so a driver needs no other change. It
+    /// learns of the crash from [`Self::is_up`].
+    pub fn crash_after(&mut self, node: N, messages: usize) {
+        self.crash_point = Some(CrashPoint {
+            node,
+            messages_left: messages,
+        });
+        if messages == 0 {
+            self.crash(node);
+        }
+    }
+
+    /// Lets a node receive and send again.
     pub fn restart(&mut self, node: N) {
+        self.crash_point.take_if(|point| point.node == node);
         self.crashed.retain(|other| *other != node);
         if trace::is_on() {
             trace::restart((self.name)(node));
@@ -213,12 +241,16 @@ impl<N: Copy + Ord, M> Network<N, M> {
     fn wrap(&mut self, from: N, to: N, message: M) -> Envelope<N, M> {
         self.sent += 1;
 
+        let is_unsent = self.has_reached_crash_point(from);
+
         let mut traced = None;
-        if trace::is_on() {
+        if trace::is_on() && !is_unsent {
             let sender = (self.name)(from);
             let receiver = (self.name)(to);
             traced = Some(trace::send(sender, receiver, (self.label)(&message)));
         }
+
+        self.count_message(from);
 
         Envelope {
             id: Id(self.sent),
@@ -226,7 +258,25 @@ impl<N: Copy + Ord, M> Network<N, M> {
             to,
             message,
             held: false,
+            is_unsent,
             traced,
+        }
+    }
+
+    fn has_reached_crash_point(&self, node: N) -> bool {
+        self.crash_point
+            .is_some_and(|point| point.node == node && point.messages_left == 0)
+    }
+
+    /// Counts a message that `node` has sent or received, and crashes the node at its crash point.
+    fn count_message(&mut self, node: N) {
+        if let Some(point) = &mut self.crash_point
+            && point.node == node
+        {
+            point.messages_left = point.messages_left.saturating_sub(1);
+        }
+        if self.has_reached_crash_point(node) {
+            self.crash(node);
         }
     }
 
@@ -249,12 +299,18 @@ impl<N: Copy + Ord, M> Network<N, M> {
 
     /// Returns `envelope` unless a crash or the partition loses the message. Records the delivery
     /// or the loss in the trace.
-    fn arrive(&self, envelope: Envelope<N, M>) -> Option<Envelope<N, M>> {
-        let arrives = self.is_up(envelope.to) && self.are_connected(envelope.from, envelope.to);
+    fn arrive(&mut self, envelope: Envelope<N, M>) -> Option<Envelope<N, M>> {
+        let is_reachable =
+            self.is_up(envelope.to) && self.are_connected(envelope.from, envelope.to);
+        let arrives = is_reachable && !envelope.is_unsent;
         match envelope.traced {
             Some(traced) if arrives => trace::deliver(traced),
             Some(traced) => trace::lose(traced),
             None => {}
+        }
+
+        if arrives {
+            self.count_message(envelope.to);
         }
         arrives.then_some(envelope)
     }

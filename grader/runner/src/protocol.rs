@@ -61,6 +61,12 @@ macro_rules! protocol {
             type Response = Response;
             type Driver = dyn $Trait;
 
+            const STEPS: &'static [&'static str] = STEPS;
+
+            fn name(step: &Step) -> &'static str {
+                match step { $( Step::$step { .. } => stringify!($step) ),* }
+            }
+
             $(fn setup(script: &[Step]) -> Vec<String> {
                 let setup: fn(&[Step]) -> Vec<String> = $setup;
                 setup(script)

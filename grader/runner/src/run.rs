@@ -12,11 +12,17 @@ const USAGE_ERROR: u8 = 2;
 /// The exit status after reading from or writing to the judge has failed.
 const CHANNEL_ERROR: u8 = 3;
 
+/// The argument, before the mode, that selects the steps of a `checks.rs` beside a hand-written
+/// judge.
+pub const CHECKS_RS: &str = "checks-rs";
+
 /// The scripts and workloads that a runner can execute. Each is optional.
 #[derive(Debug, Clone, Copy)]
 pub struct Runner {
     /// The function that executes the judge's scripts, by calling the protocol's `serve`.
     pub scripts: Option<fn() -> io::Result<()>>,
+    /// The same for the protocol of a `checks.rs` beside a hand-written judge.
+    pub checks_rs: Option<fn() -> io::Result<()>>,
     /// The workloads by name.
     pub works: Table,
 }
@@ -34,13 +40,17 @@ pub fn run(runner: &Runner) -> ExitCode {
     #[cfg(feature = "tokio")]
     let _fallback = crate::aio::enter_fallback();
 
-    let mut arguments = std::env::args().skip(1);
+    let mut arguments = std::env::args().skip(1).peekable();
+    let scripts = match arguments.next_if_eq(CHECKS_RS) {
+        Some(_) => runner.checks_rs,
+        None => runner.scripts,
+    };
     let mode = arguments.next();
     if arguments.next().is_some() {
         return ExitCode::from(USAGE_ERROR);
     }
 
-    let result = match (mode.as_deref(), runner.scripts) {
+    let result = match (mode.as_deref(), scripts) {
         (Some("scripts"), Some(serve_scripts)) => serve_scripts(),
         (Some("trace"), Some(serve_scripts)) => {
             crate::trace::start();

@@ -33,6 +33,12 @@ pub trait Protocol: 'static {
     /// The trait object that executes steps.
     type Driver: ?Sized;
 
+    /// The names of all steps.
+    const STEPS: &'static [&'static str];
+
+    /// Returns the name of a step.
+    fn name(step: &Self::Step) -> &'static str;
+
     /// Returns the lines of Rust code that a counterexample shows before the steps of `script`: the
     /// objects and settings that the driver provides by default.
     fn setup(_script: &[Self::Step]) -> Vec<String> {

@@ -70,6 +70,31 @@ fn crashes_and_partitions_apply_at_delivery() {
 }
 
 #[test]
+fn a_node_can_crash_between_any_two_of_its_messages() {
+    // Node 1 receives a request, and then broadcasts two messages.
+    let delivered_with = |messages| {
+        let mut network = network();
+        network.crash_after(1, messages);
+        network.send(0, 1, 'a');
+        let request = drain(&mut network);
+        network.send(1, 0, 'b');
+        network.send(1, 2, 'c');
+        (request + &drain(&mut network), network.is_up(1))
+    };
+
+    let expected = [
+        ("", false),
+        ("a", false),
+        ("ab", false),
+        ("abc", false),
+        ("abc", true),
+    ];
+    for (messages, (delivered, is_up)) in expected.into_iter().enumerate() {
+        assert_eq!(delivered_with(messages), (delivered.to_owned(), is_up));
+    }
+}
+
+#[test]
 fn random_orders_cover_exactly_the_fifo_interleavings() {
     let run = |seed| {
         let mut network = network();

@@ -85,7 +85,7 @@ fn lost(graded: &Graded) -> Vec<&str> {
 
 #[test]
 fn hand_written_file_beside_checks_rs_is_named() {
-    for (file, attribute) in [("judge.rs", "#[check]"), ("workload.rs", "#[budget]")] {
+    for (file, attribute) in [("driver.rs", "#[check]"), ("workload.rs", "#[budget]")] {
         let example = with_hidden_checks();
         example.write("course/exercises/lists", &[(file, "// By hand.\n")]);
 

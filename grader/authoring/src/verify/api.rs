@@ -29,7 +29,7 @@ pub(super) fn unused(reference: &[String], users: &[String]) -> BTreeSet<String>
 }
 
 /// Returns everything in `text` that could be an identifier, even in comments and strings.
-pub(super) fn words(text: &str) -> BTreeSet<String> {
+fn words(text: &str) -> BTreeSet<String> {
     text.split(|c: char| !c.is_alphanumeric() && c != '_')
         .filter(|word| !word.is_empty())
         .map(str::to_owned)

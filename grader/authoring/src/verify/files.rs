@@ -6,8 +6,6 @@ use super::{Problem, api, starter, translations};
 use crate::{samples, statement};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::discovery;
-use moulinette_model::ids::CheckKind;
 use moulinette_model::language::Language;
 use moulinette_model::rules::CourseRules;
 
@@ -73,9 +71,7 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
     }
 
     problems.extend(check_requirements(package));
-    if course.has_hidden_checks(&exercise.id) {
-        problems.extend(check_judge(course, package));
-    }
+
     // Every public item of the reference must be used by a check. An exercise with cases is exempt,
     // because cases reach the public items through `main`.
     if package.is_specified() && !package.suite.has_cases {
@@ -173,50 +169,6 @@ fn check_requirements(package: &Package) -> Vec<Problem> {
         let message =
             format!("no check covers `{requirement}`; write one, or drop the requirement");
         problems.push(Problem::new(format!("{folder}/exercise.toml"), message));
-    }
-    problems
-}
-
-/// Returns a problem if the judge has no hidden check, and for each step of the protocol that the
-/// judge never mentions.
-///
-/// The judge is the program that decides the hidden checks. The protocol declares the steps, or
-/// operations, that the judge can ask a submission to perform.
-fn check_judge(course: &Course, package: &Package) -> Vec<Problem> {
-    let folder = format!("exercises/{}", package.exercise.id);
-    let protocol_path = format!("{folder}/protocol.rs");
-    // `check_layout` reports a missing protocol.
-    let Some(protocol) = course.text(&protocol_path) else {
-        return Vec::new();
-    };
-    let steps = match discovery::protocol_steps(&protocol_path, &protocol) {
-        Ok(steps) => steps,
-        Err(invalid) => return vec![Problem::new(protocol_path, invalid.message)],
-    };
-
-    // Collect the words of the judge's source files. A step counts as used if its name is one of
-    // these words.
-    let mut judge_words = BTreeSet::new();
-    for (path, bytes) in course.below(&folder) {
-        if path.ends_with("judge.rs") || path.contains("/judge/") {
-            judge_words.extend(api::words(&String::from_utf8_lossy(bytes)));
-        }
-    }
-
-    let mut problems = Vec::new();
-    for step in steps {
-        if !judge_words.contains(&step) {
-            let message = format!("no judge uses the step `{step}`; use it in a check, or drop it");
-            problems.push(Problem::new(&protocol_path, message));
-        }
-    }
-
-    let mut checks = package.checks.iter();
-    if !checks.any(|check| check.id.kind() == CheckKind::Hidden) {
-        problems.push(Problem::new(
-            format!("{folder}/judge.rs"),
-            "has no hidden check",
-        ));
     }
     problems
 }

@@ -62,6 +62,13 @@ pub struct Package {
 }
 
 impl Package {
+    /// Returns whether the exercise has a second protocol and driver, which come from a `checks.rs`
+    /// beside a hand-written judge. A handout has that driver, but no `checks.rs`.
+    pub fn has_checks_beside_judge(&self) -> bool {
+        let mut paths = self.driver.iter().map(|(path, _)| path);
+        paths.any(|path| path == checks::DRIVER_MODULE_FILE)
+    }
+
     /// Returns whether every check other than the lints names a requirement.
     ///
     /// `verify` applies stricter rules to such an exercise. An adopted exercise has tests without

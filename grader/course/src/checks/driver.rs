@@ -29,8 +29,8 @@ const DATA_ADVICE: &str =
 const CHANGED_ADVICE: &str = "the value that the body leaves in this argument is compared, so the \
     body must not move it; lend it with `&mut`, or return the value to compare";
 
-/// Generates `driver.rs` from `file`, a parsed `checks.rs`. The driver has a method for each step,
-/// which runs the step's body on the submission. `protocol` is the name of the protocol's crate.
+/// Generates the driver from `file`, a parsed `checks.rs`. The driver has a method for each step,
+/// which runs the step's body on the submission. `protocol` is the Rust path of the protocol.
 ///
 /// Fails if a body uses an acceptance function (a check's `accept`, which students must not get).
 /// Also fails if a step returns the check's object, on which later steps call methods, in a form

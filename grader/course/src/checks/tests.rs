@@ -55,6 +55,26 @@ fn generators_and_acceptance_functions_stay_in_the_judge() {
 }
 
 #[test]
+fn beside_a_hand_written_judge_the_generated_files_are_modules() {
+    let id = "lab".parse().unwrap();
+    let text =
+        "/// R1: it doubles.\n#[check(n = 0..9)]\nfn doubles(n: u8) -> u8 { lab::double(n) }";
+    let names_with_judge = |judge: &str| {
+        let judge = Cow::Owned(judge.as_bytes().to_vec());
+        let files = Tree::from([("exercises/lab/judge.rs".to_owned(), judge)]);
+        let expansion = Expansion::new(&files, &id, text).unwrap();
+        Vec::from_iter(expansion.files.into_iter().map(|(name, _)| name))
+    };
+    let alone = expand_text(text).unwrap();
+
+    assert_eq!(names_with_judge(&file(&alone, "judge.rs").text), ROOT_FILES);
+    assert_eq!(
+        names_with_judge("// By hand."),
+        Placement::BesideJudge.files()
+    );
+}
+
+#[test]
 fn generated_code_maps_back_to_its_origin() {
     let text = "/// R1: é.\n#[check(n = 0..9)]\nfn f<'a>(n: &'a u8) -> &'a u8 { lab::wrong(n) }";
     let expansion = expand_text(text).unwrap();

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use syn::{FnArg, Item, ItemFn, ReturnType, Signature, Type};
 
 use super::header::{HeaderError, first_paragraph, starts_with_requirement};
-use super::listed::invocation;
+use super::invocation::invocation;
 use super::{Header, Problem, line_of, parse};
 use crate::module_tree::ModuleFolders;
 

@@ -130,37 +130,3 @@ fn mistakes_in_a_judge_name_file_and_line() {
         assert_eq!(problems.len(), 1, "{problems:?}");
     }
 }
-
-#[test]
-fn steps_are_listed_by_name() {
-    let protocol = r#"
-        runner::protocol! {
-            /// fn not_this();
-            pub trait Clocks {
-                /// A local event.
-                fn tick(c: Slot, node: String) => "fn c{c}; fn x";
-                fn merge(c: Slot) => {
-                    let fn_like = 1; format!("{}", fn_like)
-                };
-                fn get(c: Slot) -> fn() => |c| "fn".to_owned();
-            }
-        }
-    "#;
-    assert_eq!(
-        protocol_steps("protocol.rs", protocol).unwrap(),
-        ["tick", "merge", "get"]
-    );
-    assert_eq!(
-        protocol_steps("protocol.rs", "fn a() {}")
-            .unwrap_err()
-            .to_string(),
-        "protocol.rs: `runner::protocol!` is missing: add it at the top level of the file"
-    );
-    assert!(
-        protocol_steps("protocol.rs", "runner::protocol! { pub trait A {} }")
-            .unwrap_err()
-            .to_string()
-            .contains("declares no step")
-    );
-    assert!(protocol_steps("protocol.rs", &protocol.repeat(2)).is_err());
-}

@@ -72,17 +72,19 @@ pub enum RunError {
 }
 
 impl RunError {
-    /// Converts the `error` of a judge. If a check has a bug and the exercise has a `checks.rs`,
-    /// the error names that file.
+    /// Converts the `error` of a judge. If a check or a budget of a `checks.rs` has a bug, the error
+    /// names that file.
     pub(super) fn of_judge(error: JudgeError, context: &Context) -> Self {
         let course = &context.env.course;
-        let path = checks::path(&context.package.exercise.id);
+        let id = &context.package.exercise.id;
         match error {
-            JudgeError::Faulty { name, reason } if course.bytes(&path).is_some() => Self::Check {
-                file: course.label(&path),
-                name,
-                reason,
-            },
+            JudgeError::Faulty { name, reason } if checks::declares(course, id, &name) => {
+                Self::Check {
+                    file: course.label(&checks::path(id)),
+                    name,
+                    reason,
+                }
+            }
             other => other.into(),
         }
     }

@@ -55,6 +55,7 @@ pub(super) fn of_judge(judged: &judge::Reason, own_files: &OwnFiles) -> Box<Reas
         rule: judged.rule.clone(),
         call: judged.call.clone(),
         turns: judged.turns.clone(),
+        is_race: judged.is_race,
         ..reason
     })
 }

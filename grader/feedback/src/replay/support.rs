@@ -7,6 +7,7 @@ use super::rewrite::{Origin, Rewriter, SUPPORT};
 use super::starter_manifest;
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::Executable;
+use moulinette_course::checks;
 
 /// Returns the source files of the support module, by path relative to `tests/`. A test that
 /// reproduces a counterexample uses this module to call the student's library. The module has
@@ -29,7 +30,13 @@ pub(super) fn files(context: &Context, runner: &Executable) -> BTreeMap<String, 
         files: BTreeMap::new(),
     };
 
-    support.add("mod.rs", include_str!("support.rs.in").to_owned());
+    let mut mod_rs = include_str!("support.rs.in").to_owned();
+    if context.package.has_checks_beside_judge() {
+        let module = checks::MODULE;
+        mod_rs += &format!("\npub use self::driver::{module}::Driver as ChecksDriver;\n");
+    }
+
+    support.add("mod.rs", mod_rs);
     support.copy_driver(runner);
     support.copy_protocol();
     // The runner comes last, because the other files decide which of its modules are needed.

@@ -23,6 +23,23 @@ pub fn list_checks(_: TokenStream) -> TokenStream {
         .expect("names of functions and modules are tokens")
 }
 
+/// Expands to the path of the function that runs the judge's checks. If the exercise also has a
+/// `checks.rs`, the grader has appended the module `checks_rs` to `judge.rs`, and that module's
+/// `main` runs both kinds of check.
+#[proc_macro]
+pub fn main_function(_: TokenStream) -> TokenStream {
+    let root = package_folder().and_then(|package| Items::read(&package.join("judge.rs")));
+
+    // `list_checks!` reports a file that cannot be read.
+    let modules = root.map(|root| root.modules).unwrap_or_default();
+    let path = if modules.iter().any(|module| module == "checks_rs") {
+        "self::checks_rs::main"
+    } else {
+        "::judge::main"
+    };
+    path.parse().expect("a path consists of tokens")
+}
+
 /// The reason why the checks cannot be listed.
 enum ListError {
     OutsideCargo,
@@ -43,8 +60,7 @@ impl fmt::Display for ListError {
 /// Returns Rust code for the elements of the array that lists a judge's hidden checks: the checks
 /// of `judge.rs`, then the checks of its modules.
 fn write_all_elements() -> Result<String, ListError> {
-    let manifest_dir = env::var_os("CARGO_MANIFEST_DIR").ok_or(ListError::OutsideCargo)?;
-    let package = PathBuf::from(manifest_dir);
+    let package = package_folder()?;
 
     // The compiler reads these files too, so cargo expands the macro again when they change.
     let root = Items::read(&package.join("judge.rs"))?;
@@ -58,6 +74,11 @@ fn write_all_elements() -> Result<String, ListError> {
         }
     }
     Ok(elements)
+}
+
+fn package_folder() -> Result<PathBuf, ListError> {
+    let manifest_dir = env::var_os("CARGO_MANIFEST_DIR").ok_or(ListError::OutsideCargo)?;
+    Ok(PathBuf::from(manifest_dir))
 }
 
 /// The names of the hidden checks and of the modules at the top level of a file.

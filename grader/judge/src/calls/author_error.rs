@@ -77,8 +77,11 @@ thread_local! {
 
 /// Records the location of a panic. The judge's panic hook calls this function.
 pub(crate) fn record_panic(info: &PanicHookInfo<'_>) {
+    // The second file is the generated judge of an exercise that also has a hand-written judge.
+    let is_judge = |file: &str| file.ends_with("judge.rs") || file.ends_with("judge/checks_rs.rs");
+
     let origin = match info.location() {
-        Some(location) if location.file().ends_with("judge.rs") => Origin::Judge(location.line()),
+        Some(location) if is_judge(location.file()) => Origin::Judge(location.line()),
         Some(location) if location.file().contains("/proptest") => Origin::Proptest,
         _ => Origin::Elsewhere,
     };

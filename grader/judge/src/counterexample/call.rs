@@ -21,7 +21,7 @@ impl<'a> Call<'a> {
     ///
     /// Outside a string literal, digits stay text if they are part of a name or a float. Inside a
     /// string literal, such digits are numbers too. Digits with a leading zero always stay text,
-    /// and so does the one digit right after a backslash.
+    /// and so do the digits of an escape.
     ///
     /// For example, `put("k3", 30)` has the numbers 3 and 30, and the texts `put("k`, `", ` and
     /// `)`.
@@ -51,8 +51,8 @@ impl<'a> Call<'a> {
                     in_string = !in_string;
                     position += 1;
                 }
-                // The escaped byte is neither a quote nor a number.
-                b'\\' => position += 2,
+                // An escape has neither a quote nor a number.
+                b'\\' => position += escape_length(&call[position..]).unwrap_or(1),
                 _ => position += 1,
             }
         }
@@ -94,6 +94,10 @@ impl<'a> Call<'a> {
             if increment != 0
                 && let Some(quote) = find_open_string(&code)
             {
+                if open_format.is_none() {
+                    let start_of_string = code.split_off(quote);
+                    code += &escape_braces(&start_of_string);
+                }
                 let format = open_format.get_or_insert(FormatString {
                     start: quote,
                     arguments: String::new(),
@@ -116,7 +120,10 @@ impl<'a> Call<'a> {
             {
                 let (end_of_string, rest) = following.split_at(closing_quote + 1);
                 code.insert_str(format.start, "&format!(");
-                code += &format!("{end_of_string}{}){rest}", format.arguments);
+                code += &escape_braces(end_of_string);
+                code += &format!("{}){rest}", format.arguments);
+            } else if open_format.is_some() {
+                code += &escape_braces(following);
             } else {
                 code += following;
             }
@@ -127,6 +134,33 @@ impl<'a> Call<'a> {
         }
         code
     }
+}
+
+/// Doubles the braces in a part of a string literal, so that `format!` prints them. The braces of an
+/// escape such as `\u{1f}` stay single.
+fn escape_braces(text: &str) -> String {
+    let mut escaped = String::new();
+    let mut rest = text;
+    while let Some(first) = rest.chars().next() {
+        let length = escape_length(rest).unwrap_or(first.len_utf8());
+        let (piece, following) = rest.split_at(length);
+
+        escaped += piece;
+        if matches!(first, '{' | '}') {
+            escaped.push(first);
+        }
+        rest = following;
+    }
+    escaped
+}
+
+/// Returns the length in bytes of the escape with which `text` starts, such as `\n` or `\u{1f}`.
+fn escape_length(text: &str) -> Option<usize> {
+    if text.starts_with("\\u{") {
+        return Some(text.find('}')? + 1);
+    }
+    let escaped = text.strip_prefix('\\')?.chars().next()?;
+    Some(1 + escaped.len_utf8())
 }
 
 /// Returns the position after the digits that begin at `start`.

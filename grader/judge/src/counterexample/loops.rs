@@ -247,6 +247,15 @@ mod tests {
     }
 
     #[test]
+    fn braces_in_a_format_string_are_escaped() {
+        let calls = (3..9).map(|i| format!(r#"put("{{a:{i}}}{{7}}\u{{1f}}", "{{}}");"#));
+        assert_eq!(
+            folded(calls),
+            [r#"for i in 3..9 { put(&format!("{{a:{i}}}{{7}}\u{1f}"), "{}"); }"#]
+        );
+    }
+
+    #[test]
     fn a_body_may_have_several_calls() {
         let calls = (0..5).flat_map(|i| [format!("push({i});"), "flush();".to_owned()]);
         assert_eq!(

@@ -30,6 +30,11 @@ impl Launcher {
         }
     }
 
+    /// Makes the runners execute the steps of a `checks.rs` beside a hand-written judge.
+    pub(crate) fn select_checks_rs(&mut self) {
+        self.argv.push(runner::CHECKS_RS.to_owned());
+    }
+
     /// Counts a runner that is about to start among the runners that use the folder of the disk
     /// limit. That folder is emptied when the last of them has ended. Returns `None` if there is no
     /// disk limit.

@@ -57,6 +57,8 @@ pub struct Remote<L: Protocol> {
     /// Whether a script has already failed by running out of memory. Repeating such a script takes
     /// long, so later scripts are run step by step from the start.
     has_exhausted_memory: bool,
+    /// Whether the current script is a burst, which may reach any limit.
+    is_in_burst: bool,
     fault: Option<StartError>,
     /// The output of the last process that ended, if output is captured.
     output: Option<Vec<u8>>,
@@ -100,6 +102,7 @@ impl<L: Protocol> Remote<L> {
             batch_limit: FIRST_BATCH,
             terminated: false,
             has_exhausted_memory: false,
+            is_in_burst: false,
             fault: None,
             output: None,
             reference,
@@ -225,7 +228,9 @@ impl<L: Protocol> Remote<L> {
             failure.termination,
             Some(Termination::TooSlow | Termination::OutOfDisk(_))
         );
-        let needs_repetition = !is_step_known && !is_cumulative && self.fault.is_none();
+        let is_forgiven = failure.termination.is_some_and(|it| self.forgives(it));
+        let needs_repetition =
+            !is_step_known && !is_cumulative && !is_forgiven && self.fault.is_none();
         match failure.termination {
             Some(termination) if needs_repetition => {
                 let unfinished = &batch[transcripts.len()..];
@@ -234,6 +239,12 @@ impl<L: Protocol> Remote<L> {
             _ => transcripts.push(failure),
         }
         transcripts
+    }
+
+    /// Returns whether `termination` is a limit that a burst has reached. Such a run must leave no
+    /// trace, or later verdicts would depend on which limit came first.
+    fn forgives(&self, termination: Termination) -> bool {
+        self.is_in_burst && termination.is_limit()
     }
 
     /// Like [`Self::run_batch`], but gives each script a new runner with an empty folder.
@@ -282,6 +293,12 @@ impl<L: Protocol> Subject<L> for Remote<L> {
     fn begin(&mut self) {
         self.initial_usage = self.usage();
         self.initial_script = self.next_script;
+        self.is_in_burst = false;
+    }
+
+    fn begin_burst(&mut self) {
+        self.begin();
+        self.is_in_burst = true;
     }
 
     fn is_slow(&self) -> bool {

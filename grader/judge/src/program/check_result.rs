@@ -51,6 +51,15 @@ impl CheckResult {
         self.counterexample.as_ref()?.test.as_deref()
     }
 
+    /// Inserts `lines` before the Rust test that reproduces the counterexample, if there is a test.
+    pub(super) fn prepend_to_test(&mut self, lines: &str) {
+        if let Some(counterexample) = &mut self.counterexample
+            && let Some(test) = &mut counterexample.test
+        {
+            test.insert_str(0, lines);
+        }
+    }
+
     fn with_message(status: Status, message: &str) -> Self {
         Self {
             status,

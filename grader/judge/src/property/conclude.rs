@@ -5,10 +5,10 @@ use runner::wire::Answer;
 
 use super::failure::{Failure, Fault};
 use super::shrinker::{self, Origin};
-use super::{Property, PropertyRunner, Verdict};
+use super::{Property, PropertyRunner, Verdict, Violation};
 use crate::counterexample::{Counterexample, Expectation};
 use crate::replay::StoredScript;
-use crate::subject::Termination;
+use crate::subject::{Termination, Transcript};
 
 impl<L: Protocol> PropertyRunner<'_, L> {
     /// Returns the verdict for a failure that was found after trying `found_after` scripts.
@@ -157,6 +157,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // supply the expected value of the step that it blames.
         if let Fault::Violation(violation) = &failure.fault {
             counterexample.describe::<L>(&failure.script, &failure.transcript, violation);
+            if self.is_shown_by_its_prefix(failure, violation, property) {
+                counterexample.end_at(violation.step);
+            } else {
+                counterexample.mark_wrong_call(violation.step);
+            }
         } else if let Some(step) = failure.fault.unfinished_step() {
             counterexample.describe_unfinished(&failure.transcript, step);
         }
@@ -167,6 +172,30 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let setup_lines = L::setup(&failure.script);
         counterexample.prepend_and_shorten(setup_lines);
         counterexample
+    }
+
+    /// Returns whether the steps up to the wrong call give the same `violation` as the whole script,
+    /// so that a student need not read the later steps.
+    fn is_shown_by_its_prefix(
+        &mut self,
+        failure: &Failure<L>,
+        violation: &Violation,
+        property: Property<'_, L>,
+    ) -> bool {
+        let length = violation.step.saturating_add(1);
+        if length >= failure.script.len() {
+            return true;
+        }
+
+        // The property of a race may compare the whole script with other runs.
+        if has_race::<L>(&failure.script) {
+            return false;
+        }
+
+        let answers = failure.transcript.answers[..length].to_vec();
+        let transcript = Transcript::completed(answers, false);
+        let evaluation = self.evaluate(&failure.script[..length], &transcript, property);
+        evaluation.violation() == Some(violation)
     }
 
     /// Returns the reference's answers to the failing script if the property compares responses
@@ -192,6 +221,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
         Vec::new()
     }
+}
+
+fn has_race<L: Protocol>(script: &[L::Step]) -> bool {
+    let is_race = |step: &L::Step| L::schedule(&mut step.clone()).is_some();
+    script.iter().any(is_race)
 }
 
 impl Fault {

@@ -18,6 +18,16 @@ pub(super) struct Evaluation {
     pub(super) compared: bool,
 }
 
+impl Evaluation {
+    /// Returns the violation that the property reported, if it reported one.
+    pub(super) fn violation(&self) -> Option<&Violation> {
+        match &self.outcome {
+            Outcome::Violated(violation) => Some(violation),
+            Outcome::Holds | Outcome::Panicked(_) => None,
+        }
+    }
+}
+
 /// The way in which a call of a property ended.
 enum Outcome {
     Holds,

@@ -4,8 +4,10 @@ use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 use runner::Protocol;
 
+use super::epilogue::complete;
 use super::shrinker::{DOMAIN_SAMPLES, Origin};
 use super::{Case, Property, PropertyRunner, Verdict, Violation};
+use crate::wire::StepUse;
 
 /// Generates one script.
 type Draw<'a, S> = Box<dyn Fn(&mut TestRunner) -> Vec<S> + 'a>;
@@ -66,12 +68,17 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         scripts: &Generated<'_, L::Step>,
         property: Property<'_, L>,
     ) -> Verdict {
+        let epilogue = self.epilogue;
+        let draw =
+            |random: &mut TestRunner| complete((scripts.draw)(random), scripts.suffix, epilogue);
+
         let mut random = self.random();
-        let mut next = || {
-            let mut script = (scripts.draw)(&mut random);
-            script.extend_from_slice(scripts.suffix);
-            Some(script)
-        };
+        if self.is_surveyed() {
+            for _ in 0..self.cases {
+                self.record_steps(&draw(&mut random), StepUse::Generated);
+            }
+            return Verdict::Passed;
+        }
 
         // Shrinking a failing script needs sample scripts, from which it learns the valid
         // arguments. The samples are generated only after a failure, from the start of the same
@@ -79,9 +86,14 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let initial_random = self.random();
         let samples = || {
             let mut random = initial_random.clone();
-            (0..DOMAIN_SAMPLES)
-                .map(|_| (scripts.draw)(&mut random))
-                .collect()
+            let mut samples = Vec::new();
+            for _ in 0..DOMAIN_SAMPLES {
+                // The suffix is never simplified, so its arguments are no examples.
+                let mut script = draw(&mut random);
+                script.truncate(script.len() - scripts.suffix.len());
+                samples.push(script);
+            }
+            samples
         };
 
         // `origin` gives the search its number of scripts, and gives shrinking the suffix and the
@@ -91,6 +103,6 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             suffix: scripts.suffix,
             samples: &samples,
         };
-        self.search(&mut next, &origin, property)
+        self.search(&mut || Some(draw(&mut random)), &origin, property)
     }
 }

@@ -4,8 +4,10 @@ use std::fmt::Display;
 
 use runner::Protocol;
 
+use super::epilogue::complete;
 use super::shrinker::{MAX_EQUAL_SAMPLES, Origin};
 use super::{Case, Property, PropertyRunner, Verdict, Violation};
+use crate::wire::StepUse;
 
 /// The most steps that a script may have to be shrunk under `shrink::if_short`. A longer script
 /// takes too long to shrink.
@@ -66,7 +68,19 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 
     fn run_listed(&mut self, listed: Listed<L::Step>, property: Property<'_, L>) -> Verdict {
-        let Listed { scripts, shrinking } = listed;
+        let shrinking = listed.shrinking;
+        let epilogue = self.epilogue.filter(|_| shrinking != Shrinking::Never);
+
+        let mut scripts = Vec::new();
+        for script in listed.scripts {
+            let script = complete(script, &[], epilogue);
+            self.record_steps(&script, StepUse::Fixed);
+            scripts.push(script);
+        }
+
+        if self.is_surveyed() {
+            return Verdict::Passed;
+        }
         if shrinking == Shrinking::StepsAndArguments {
             return self.run_together(&scripts, property);
         }
@@ -185,6 +199,47 @@ mod tests {
         let shown = shown_steps(|runner| runner.every(scripts, matches_reference));
 
         assert_eq!(shown, 2);
+    }
+
+    #[test]
+    fn a_counterexample_ends_at_the_wrong_call() {
+        let scripts = shrink::never([[0, 2, 1].map(steps::echo)]);
+
+        let shown = shown_steps(|runner| runner.every(scripts, matches_reference));
+
+        assert_eq!(shown, 2);
+    }
+
+    #[test]
+    fn the_wrong_call_is_marked_if_later_steps_prove_it_wrong() {
+        let blames_the_first = |case: &Case<'_, Script>| match case.steps().count() {
+            1 => Ok(()),
+            _ => Err(Violation::new(0, "the last echo", "another number")),
+        };
+        let scripts = shrink::never([[0, 1].map(steps::echo)]);
+
+        let (verdict, _) = run(|runner| runner.every(scripts, blames_the_first));
+
+        let Verdict::Failed(counterexample) = verdict else {
+            panic!("{verdict:?}");
+        };
+        let marks = counterexample
+            .lines
+            .iter()
+            .map(|line| line.expected.as_deref());
+        assert!(marks.eq([Some("the last echo"), None]));
+    }
+
+    #[test]
+    fn a_retry_fails_only_if_every_attempt_does() {
+        let retry = |numbers: [u8; 3]| {
+            let attempts = numbers.map(|number| vec![steps::echo(number)]);
+            let (verdict, runs) = run(|runner| runner.retry(attempts, matches_reference));
+            (verdict == Verdict::Passed, runs)
+        };
+
+        assert_eq!(retry([2, 1, 3]), (true, 2));
+        assert_eq!(retry([2, 3, 4]), (false, 3));
     }
 
     #[test]

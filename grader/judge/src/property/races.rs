@@ -14,6 +14,7 @@ use runner::schedule::Schedule;
 
 use super::replaying::{Part, stale_verdict};
 use super::{Case, PropertyRunner, Verdict, Violation};
+use crate::wire::StepUse;
 use race::Oracle;
 
 pub(super) use race::schedule_of;
@@ -65,6 +66,19 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// Checks `scripts` under many thread schedules, or replays a stored script. `oracle` is the
     /// requirement on each run.
     fn check_races(&mut self, scripts: Vec<Vec<L::Step>>, oracle: &Oracle<'_, L>) -> Verdict {
+        if self.is_surveyed() {
+            for step in scripts.iter().flat_map(|script| script.chunks(1)) {
+                let is_race = schedule_of::<L>(step).is_some();
+                let step_use = if is_race {
+                    StepUse::Generated
+                } else {
+                    StepUse::Fixed
+                };
+                self.record_steps(step, step_use);
+            }
+            return Verdict::Passed;
+        }
+
         match self.begin_part() {
             Part::Search => self.search_races(scripts, None, oracle),
             Part::Replay(script) => self.replay_race(script, oracle),

@@ -8,6 +8,7 @@ use super::failure::Failure;
 use super::replaying::{Part, stale_verdict};
 use super::shrinker::Origin;
 use super::{Property, PropertyRunner, Verdict};
+use crate::wire::StepUse;
 
 /// The number of scripts in one request to the runner. Batching saves context switches; larger
 /// batches gain little.
@@ -104,6 +105,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             self.runs += transcripts.len() as u32;
 
             for transcript in transcripts {
+                // During a survey, only the scripts of a breadth-first search come here.
+                self.record_steps(&batch[index], StepUse::Generated);
+
                 if let Some(failure) = self.find_failure(&batch[index], transcript, property)
                     && !self.tolerance.covers(&failure.fault)
                 {

@@ -1,7 +1,7 @@
 //! Lets a critical check skip scripts that end in a fault which breaks no invariant.
 //!
 //! Normally every step must return. But a critical check caps the mark, and the cap is too harsh
-//! for slowness on a huge input, or for a panic on a call that must be refused. Ordinary checks and
+//! for the cost of a huge input, or for a panic on a call that must be refused. Ordinary checks and
 //! budgets report these faults. A skipped script is not judged or shrunk, and the search goes on
 //! with the next script.
 
@@ -12,6 +12,7 @@ use super::failure::Fault;
 use super::{Case, PropertyRunner, Verdict, Violation, shrink};
 use crate::subject::Termination;
 use crate::timeouts::Hang;
+use crate::wire::StepUse;
 
 #[cfg(test)]
 mod tests;
@@ -27,10 +28,10 @@ pub(super) enum Tolerance {
     Panics,
     /// A script is skipped if it ends in a panic or in a step that does not compile.
     PanicsAndMissingItems,
-    /// Exceeding the CPU limit of a script, or the total time limit, is harmless.
-    Slowness,
-    /// A script is skipped if it exceeds any time limit or deadlocks.
-    SlownessAndBlocking,
+    /// A script is skipped if it reaches any limit of its runner.
+    Limits,
+    /// A script is skipped if it reaches any limit or deadlocks.
+    LimitsAndDeadlocks,
 }
 
 impl Tolerance {
@@ -38,21 +39,20 @@ impl Tolerance {
     pub(super) fn covers(self, fault: &Fault) -> bool {
         let is_panic = matches!(fault, Fault::Panicked { .. });
         let is_missing = matches!(fault, Fault::Missing(_));
-        let is_slow = matches!(
-            fault.termination(),
-            Some(Termination::Hung(Hang::Busy) | Termination::TooSlow)
-        );
-        let is_blocked = matches!(
-            fault.termination(),
-            Some(Termination::Hung(Hang::Deadlock | Hang::Idle))
-        );
+        let is_deadlock = fault.termination() == Some(Termination::Hung(Hang::Deadlock));
+        let is_limit = match fault {
+            Fault::Ended { termination, .. } => termination.is_limit(),
+            // The limits on threads and on open files make a call fail, which usually panics.
+            Fault::Panicked { message, .. } => runner::os_error::mentions_shortage(message),
+            _ => false,
+        };
 
         match self {
             Self::Nothing => false,
             Self::Panics => is_panic,
             Self::PanicsAndMissingItems => is_panic || is_missing,
-            Self::Slowness => is_slow,
-            Self::SlownessAndBlocking => is_slow || is_blocked,
+            Self::Limits => is_limit,
+            Self::LimitsAndDeadlocks => is_limit || is_deadlock,
         }
     }
 }
@@ -60,8 +60,8 @@ impl Tolerance {
 impl<L: Protocol> PropertyRunner<'_, L> {
     /// Checks a script that is far larger than usual, to find a buffer that loses data when full.
     ///
-    /// A submission that is too slow for the script passes. A submission that deadlocks or keeps
-    /// waiting fails. The script is not shrunk.
+    /// A submission passes if it reaches any limit: on time, memory, stack, disk space or threads.
+    /// A submission that deadlocks fails. The script is not shrunk.
     ///
     /// ```ignore
     /// property.burst(&[push_many(BURST), pop_all()], loses_no_value)
@@ -71,7 +71,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         script: &[L::Step],
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
-        self.run_burst(Tolerance::Slowness, script, property)
+        self.run_burst(Tolerance::Limits, script, property)
     }
 
     /// Like [`Self::burst`], but a submission that blocks passes too. Use this if the statement
@@ -81,7 +81,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         script: &[L::Step],
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
-        self.run_burst(Tolerance::SlownessAndBlocking, script, property)
+        self.run_burst(Tolerance::LimitsAndDeadlocks, script, property)
     }
 
     /// Runs `check`, whose scripts contain calls that must be refused or ignored. Each of `probes`
@@ -139,6 +139,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     /// place when a stored counterexample is replayed, because the replay must tolerate the same
     /// faults as the original search.
     fn probe(&mut self, script: &[L::Step]) -> Option<Fault> {
+        self.record_steps(script, StepUse::Fixed);
         self.runs += 1;
         let transcript = self.subject.run(script);
         find_unfinished_step(&transcript, script.len())
@@ -153,7 +154,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         script: &[L::Step],
         property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
     ) -> Verdict {
-        self.subject.begin();
+        if script.len() == 1 {
+            self.record_steps(script, StepUse::Generated);
+        }
+
+        self.subject.begin_burst();
         let verdict = self.with_tolerance(tolerance, |runner| {
             runner.every(shrink::never([script]), property)
         });

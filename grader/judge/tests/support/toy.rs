@@ -420,6 +420,7 @@ fn main() -> ExitCode {
     let scripts: fn() -> std::io::Result<()> = || serve(|| Box::new(Submission::default()));
     runner::run(&runner::Runner {
         scripts: Some(scripts),
+        checks_rs: None,
         works,
     })
 }

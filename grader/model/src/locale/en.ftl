@@ -256,6 +256,7 @@ several-requirements = Requirements tested together: { $ids }
 likely-requirements = other failures point to { $ids }
 hint-reread = Reread requirement { $requirement } in `{ $command }`.
 hint-reread-statement = Reread requirement { $requirement } in the statement.
+hint-race = Hint: this is a race. The calls are right one after the other, and wrong if one interrupts the other. Look for a value that is read under a lock, and used after that lock is released.
 hint-concepts = Course concepts to review: { $concepts }.
 
 ## Terminal summary and explain

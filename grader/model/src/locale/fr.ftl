@@ -264,6 +264,7 @@ several-requirements = Exigences vérifiées ensemble : { $ids }
 likely-requirements = d'autres échecs désignent { $ids }
 hint-reread = Relisez l'exigence { $requirement } dans `{ $command }`.
 hint-reread-statement = Relisez l'exigence { $requirement } dans l'énoncé.
+hint-race = Indice : c'est une situation de compétition. Les appels sont justes l'un après l'autre, et faux si l'un interrompt l'autre. Cherchez une valeur lue sous un verrou, et utilisée une fois ce verrou relâché.
 hint-concepts = Notions du cours à revoir : { $concepts }.
 
 ## Terminal summary and explain

@@ -7,7 +7,7 @@ use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
 use super::requirements::is_called_by;
-use super::{Failure, candidates, group};
+use super::{Failure, candidates, group, has_threads};
 
 /// A group of failures that are about the same requirement or invariant.
 pub struct Section<'c> {
@@ -32,10 +32,14 @@ struct Rank {
     /// Whether the check hangs, and checks of unrelated requirements hang too. A check that gave a
     /// wrong answer is then a better clue to the bug than this check.
     is_one_of_many_hangs: bool,
+    /// Whether the counterexample has threads, although it fails with no preemption. A sequential
+    /// counterexample then shows the same bug more simply.
+    has_needless_threads: bool,
     /// Whether the failure is unrelated to the cap. That is so if the check is not critical, and no
     /// failed critical check tests the same requirement or calls the function that this requirement
     /// is about.
     is_unrelated_to_cap: bool,
+    is_race: bool,
     has_several_requirements: bool,
 }
 
@@ -91,6 +95,8 @@ impl<'c> Ranking<'c> {
         let may_explain_cap =
             matches!(tested.as_slice(), [only] if self.critical_requirements.contains(only));
 
+        let is_race = check.reason.as_ref().is_some_and(|reason| reason.is_race);
+
         Rank {
             is_inconclusive: failure.is_inconclusive(),
             is_not_run: check.verdict == Verdict::NotRun,
@@ -100,7 +106,9 @@ impl<'c> Ranking<'c> {
             is_one_of_many_hangs: hangs(check)
                 && !tested.is_empty()
                 && !self.hangs_share_a_requirement,
+            has_needless_threads: has_threads(check) && !is_race,
             is_unrelated_to_cap: self.favours_critical && !is_critical && !may_explain_cap,
+            is_race,
             has_several_requirements: tested.len() > 1,
         }
     }
@@ -114,45 +122,53 @@ fn hangs(check: &CheckScore) -> bool {
 }
 
 /// Returns the failures of `exercise` in the order in which to fix them. A failure is a group of
-/// checks with the same cause. Failures are sorted by [`Rank`], then by their number of checks,
-/// most first, then by the length of the counterexample, shortest first.
+/// checks with the same cause. Failures are sorted by [`Rank`], then by the length of the
+/// counterexample, shortest first, then by their number of checks, most first.
 pub(crate) fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     let ranking = Ranking::new(exercise, exercise.cap.is_some());
     let mut failures = group(exercise);
     failures.sort_by_cached_key(|failure| {
         (
             ranking.rank(failure),
+            counterexample_length(failure),
             Reverse(failure.checks.len()),
-            counterexample_length(failure.first()),
             !failure.is_critical(),
         )
     });
     failures
 }
 
-/// Returns a sort key for the counterexample of `check`: its number of steps, and the length of
-/// their text. A check without a counterexample sorts last.
-fn counterexample_length(check: &CheckScore) -> (usize, usize) {
-    let Some(example) = &check.counterexample else {
-        return (usize::MAX, 0);
-    };
+/// Returns a sort key for the shortest counterexample of `failure`: its number of steps, and the
+/// length of their text. A failure without a counterexample sorts last.
+fn counterexample_length(failure: &Failure<'_>) -> (usize, usize) {
+    let mut shortest = (usize::MAX, 0);
+    for check in &failure.checks {
+        let Some(example) = &check.counterexample else {
+            continue;
+        };
 
-    // Among counterexamples with equally many steps, the shorter text has fewer calls.
-    let text_length = example.steps.iter().map(|step| step.call.len()).sum();
-    (example.steps.len(), text_length)
+        // Among counterexamples with equally many steps, the shorter text has fewer calls.
+        let text_length = example.steps.iter().map(|step| step.call.len()).sum();
+        shortest = shortest.min((example.steps.len(), text_length));
+    }
+    shortest
 }
 
 /// Groups the failures of `exercise` into the sections of a report. A *failure* is a group of
 /// checks with the same cause, and a *section* has the failures about the same requirements.
 ///
 /// The sections are sorted by the [`Rank`] of their first failure, which puts the most informative
-/// failure first, and then by the position of their requirement in the statement.
+/// failure first, then by the number of steps of its counterexample, and then by the position of
+/// their requirement in the statement.
 pub(crate) fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
     // If a critical check did not pass, the points are capped. Failures that are related to that
     // check then rank before unrelated failures.
     let ranking = Ranking::new(exercise, exercise.failed_critical());
     let mut failures = group(exercise);
-    failures.sort_by_cached_key(|failure| (ranking.rank(failure), !failure.is_critical()));
+    failures.sort_by_cached_key(|failure| {
+        let (step_count, _) = counterexample_length(failure);
+        (ranking.rank(failure), step_count, !failure.is_critical())
+    });
 
     let mut sections: Vec<Section<'_>> = Vec::new();
     for failure in failures {
@@ -171,8 +187,10 @@ pub(crate) fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
     sections.sort_by_cached_key(|section| {
         let mut requirements = exercise.requirements.iter();
         let position = requirements.position(|it| Some(it) == section.requirement);
+        let (step_count, _) = counterexample_length(&section.failures[0]);
         (
             ranking.rank(&section.failures[0]),
+            step_count,
             position.unwrap_or(usize::MAX),
         )
     });

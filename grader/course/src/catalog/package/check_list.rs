@@ -56,25 +56,38 @@ fn mark_api_requirements(exercise: &Exercise, checks: &mut [CheckInfo]) {
     }
 }
 
-/// Returns the hidden checks that the exercise's checks.rs declares. If there are none, returns the
-/// hidden checks of the exercise's hand-written judge.rs and of that file's modules.
+/// Returns the hidden checks that the exercise's checks.rs declares, followed by those of its
+/// hand-written judge.rs and of that file's modules.
 pub(super) fn read_hidden_checks(
     course: &Course,
     id: &ExerciseId,
 ) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
     let expansion = checks::read(course, id).map_err(|problem| vec![problem])?;
+    let is_judge_generated = expansion.as_ref().is_some_and(|it| it.is_whole_judge());
 
     // Each element is a check's name with its header: the requirements and the summary from its doc
     // comment.
     let mut declared = expansion.map(|it| it.checks).unwrap_or_default();
 
-    if declared.is_empty() {
+    if !is_judge_generated {
         let path = format!("exercises/{id}/judge.rs");
         let text = required_text(course, &path)?;
         let modules = course.texts(&format!("exercises/{id}/judge"));
         let found = discovery::hidden_checks(&path, &text, &modules)
             .map_err(|problems| to_diagnostics(course, problems))?;
-        declared.extend(found.into_iter().map(|check| (check.name, check.header)));
+
+        for check in found {
+            if declared.iter().any(|(name, _)| *name == check.name) {
+                let message = format!("`{}` is also a check of the judge", check.name);
+                let file = course.label(&checks::path(id));
+                return Err(vec![Diagnostic::about(
+                    file,
+                    message,
+                    "rename one of the two",
+                )]);
+            }
+            declared.push((check.name, check.header));
+        }
     }
 
     let mut checks = Vec::new();

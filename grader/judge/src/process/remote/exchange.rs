@@ -88,7 +88,7 @@ impl<L: Protocol> Remote<L> {
 
             if let Some(termination) = transcript.termination {
                 self.end_process();
-                if replies == Replies::PerStep {
+                if replies == Replies::PerStep && !self.forgives(termination) {
                     // The step at fault is known. If it hung, later time limits may be reduced.
                     self.record_hang(termination, steps, transcript.answers.len());
                     self.has_exhausted_memory |= termination == Termination::OutOfMemory;

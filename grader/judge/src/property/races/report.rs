@@ -31,7 +31,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let log = self.locate_turns(race, schedule, &failure);
         let mut verdict = self.conclude(failure, None, race.number, property);
         if let Some(log) = log {
-            append_turns(&mut verdict, &log.turns);
+            append_turns(&mut verdict, &log.turns, schedule);
         }
         verdict
     }
@@ -67,7 +67,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 /// Appends a line for each of the first few `turns` to the message of the verdict's counterexample.
 /// A turn is a period in which one of the racing threads ran. Does nothing if the counterexample
 /// shows no steps.
-fn append_turns(verdict: &mut Verdict, turns: &[Turn]) {
+fn append_turns(verdict: &mut Verdict, turns: &[Turn], schedule: Schedule) {
     let (Verdict::Failed(counterexample)
     | Verdict::Crashed(counterexample, _)
     | Verdict::TimedOut(counterexample)) = verdict
@@ -77,6 +77,9 @@ fn append_turns(verdict: &mut Verdict, turns: &[Turn]) {
     if counterexample.lines.is_empty() {
         return;
     }
+
+    // The sequential schedules run first, so they have passed if another schedule fails.
+    counterexample.reason.is_race = !is_sequential(schedule);
 
     for turn in turns.iter().take(MAX_TURNS) {
         let line = describe_turn(turn);

@@ -38,6 +38,18 @@ const TOO_SLOW: u8 = 5;
 const IDLE: u8 = 6;
 const DEADLOCKS: u8 = 7;
 const OVERFLOWS: u8 = 8;
+const OUT_OF_MEMORY: u8 = 9;
+const OUT_OF_THREADS: u8 = 10;
+const ABORTS: u8 = 11;
+
+const LIMITS: [u8; 6] = [
+    BUSY,
+    TOO_SLOW,
+    IDLE,
+    OVERFLOWS,
+    OUT_OF_MEMORY,
+    OUT_OF_THREADS,
+];
 
 /// Answers scripts of one step as the constants above say.
 #[derive(Default)]
@@ -59,6 +71,12 @@ impl Faulty {
             IDLE => terminated(Termination::Hung(Hang::Idle)),
             DEADLOCKS => terminated(Termination::Hung(Hang::Deadlock)),
             OVERFLOWS => terminated(Termination::StackOverflow),
+            OUT_OF_MEMORY => terminated(Termination::OutOfMemory),
+            OUT_OF_THREADS => completed(Answer::Panicked(runner::panics::Panic {
+                message: format!("{:?}", std::io::Error::from_raw_os_error(nix::libc::EAGAIN)),
+                place: String::new(),
+            })),
+            ABORTS => terminated(Termination::Killed(nix::libc::SIGABRT)),
             _ => completed(Answer::Returned(Response::echo(RIGHT))),
         }
     }
@@ -91,7 +109,7 @@ fn scripts(numbers: &[u8]) -> Vec<Vec<Step>> {
 
 /// Returns the numbers for which `check` passes.
 fn passing(check: impl Fn(&mut Runner<'_>, u8) -> Verdict) -> Vec<u8> {
-    (RIGHT..=OVERFLOWS)
+    (RIGHT..=ABORTS)
         .filter(|number| run(|runner| check(runner, *number)) == Verdict::Passed)
         .collect()
 }
@@ -104,18 +122,20 @@ fn probe_and_check(runner: &mut Runner<'_>, probes: &[u8], numbers: &[u8]) -> Ve
 }
 
 #[test]
-fn a_burst_tolerates_only_slowness() {
+fn a_burst_tolerates_every_limit() {
     let passed = passing(|runner, number| runner.burst(&[echo(number)], matches_reference));
 
-    assert_eq!(passed, [RIGHT, BUSY, TOO_SLOW]);
+    assert_eq!(passed, [&[RIGHT], &LIMITS[..]].concat());
 }
 
 #[test]
-fn a_burst_that_may_block_tolerates_every_hang() {
+fn a_burst_that_may_block_tolerates_a_deadlock_too() {
     let passed =
         passing(|runner, number| runner.burst_that_may_block(&[echo(number)], matches_reference));
 
-    assert_eq!(passed, [RIGHT, BUSY, TOO_SLOW, IDLE, DEADLOCKS]);
+    let mut expected = [&[RIGHT, DEADLOCKS], &LIMITS[..]].concat();
+    expected.sort_unstable();
+    assert_eq!(passed, expected);
 }
 
 #[test]
@@ -134,14 +154,14 @@ fn the_search_goes_on_after_a_tolerated_panic() {
     let passed =
         passing(|runner, number| probe_and_check(runner, &[RIGHT, PANICS], &[PANICS, number]));
 
-    assert_eq!(passed, [RIGHT, PANICS]);
+    assert_eq!(passed, [RIGHT, PANICS, OUT_OF_THREADS]);
 }
 
 #[test]
 fn a_panic_is_tolerated_only_if_a_probe_panics() {
     let passed = passing(|runner, probe| probe_and_check(runner, &[probe], &[PANICS]));
 
-    assert_eq!(passed, [PANICS]);
+    assert_eq!(passed, [PANICS, OUT_OF_THREADS]);
 }
 
 #[test]
@@ -160,7 +180,7 @@ fn every_unless_panic_skips_panics_and_missing_items() {
         runner.every_unless_panic(scripts(&[PANICS, number]), matches_reference)
     });
 
-    assert_eq!(passed, [RIGHT, PANICS, MISSING]);
+    assert_eq!(passed, [RIGHT, PANICS, MISSING, OUT_OF_THREADS]);
 }
 
 #[test]

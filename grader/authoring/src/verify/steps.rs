@@ -1,0 +1,136 @@
+//! Finds the steps of a hand-written protocol that no check takes, and those that no critical check
+//! generates. A mistake that shows only after such a step cannot cap the mark.
+
+use std::collections::BTreeMap;
+
+use super::Problem;
+use super::warnings::Warning;
+use moulinette_course::catalog::Package;
+use moulinette_course::checks;
+use moulinette_engine::grade::{BuildStage, Grader};
+use moulinette_engine::run::RunError;
+use moulinette_engine::run::study::{self, StepUse, Survey};
+use moulinette_model::ids::{CheckId, CheckKind};
+
+/// The strongest uses of one step.
+#[derive(Debug, Clone, Copy, Default)]
+struct Uses {
+    by_any_check: StepUse,
+    by_critical_checks: StepUse,
+}
+
+/// Returns a problem for each step that no check takes. If the exercise has critical hidden checks,
+/// also returns a warning for each step that none of them generates.
+pub(super) async fn examine(
+    grader: &Grader,
+    package: &Package,
+) -> Result<(Vec<Problem>, Vec<Warning>), RunError> {
+    let names = hand_written_checks(grader, package);
+    if names.is_empty() {
+        return Ok((Vec::new(), Vec::new()));
+    }
+
+    let stage = BuildStage::new(grader, package);
+    let surveys = study::survey(stage.context().await?, names).await?;
+
+    let critical = &package.rubric.critical().checks;
+    let is_critical = |name: &str| critical.contains(&CheckId::new(CheckKind::Hidden, name));
+    let protocol_path = format!("exercises/{}/protocol.rs", package.exercise.id);
+    Ok(find_gaps(&surveys, &is_critical, &protocol_path))
+}
+
+/// Returns the names of the hidden checks that do not come from a `checks.rs`.
+fn hand_written_checks(grader: &Grader, package: &Package) -> Vec<String> {
+    let generated = checks::names(&grader.env.course, &package.exercise.id);
+
+    let mut names = Vec::new();
+    for check in &package.checks {
+        let name = check.id.name().to_owned();
+        if check.id.kind() == CheckKind::Hidden && !generated.contains(&name) {
+            names.push(name);
+        }
+    }
+    names
+}
+
+fn find_gaps(
+    surveys: &[Survey],
+    is_critical: &dyn Fn(&str) -> bool,
+    protocol_path: &str,
+) -> (Vec<Problem>, Vec<Warning>) {
+    let has_critical_checks = surveys.iter().any(|survey| is_critical(&survey.name));
+
+    let mut problems = Vec::new();
+    let mut warnings = Vec::new();
+    for (step, uses) in merge(surveys, is_critical) {
+        if uses.by_any_check == StepUse::Unused {
+            let message = format!("no check takes the step `{step}`; use it in one, or drop it");
+            problems.push(Problem::new(protocol_path, message));
+        } else if has_critical_checks {
+            warnings.extend(warn_unless_generated(step, uses.by_critical_checks));
+        }
+    }
+    (problems, warnings)
+}
+
+fn merge<'s>(surveys: &'s [Survey], is_critical: &dyn Fn(&str) -> bool) -> BTreeMap<&'s str, Uses> {
+    let mut merged: BTreeMap<&str, Uses> = BTreeMap::new();
+    for survey in surveys {
+        for (step, &step_use) in &survey.steps {
+            let uses = merged.entry(step).or_default();
+            uses.by_any_check = uses.by_any_check.max(step_use);
+            if is_critical(&survey.name) {
+                uses.by_critical_checks = uses.by_critical_checks.max(step_use);
+            }
+        }
+    }
+    merged
+}
+
+fn warn_unless_generated(step: &str, by_critical_checks: StepUse) -> Option<Warning> {
+    let gap = match by_critical_checks {
+        StepUse::Generated => return None,
+        StepUse::Fixed => "critical checks take this step only in fixed scripts",
+        StepUse::Unused => "no critical check takes this step",
+    };
+    let advice = "add it to a generator of a critical check, or say why no invariant depends on it";
+    Some(Warning::new("step", step, format!("{gap}; {advice}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use StepUse::{Fixed, Generated, Unused};
+
+    fn surveys() -> Vec<Survey> {
+        let survey = |name: &str, uses: [StepUse; 4]| {
+            let steps = ["put", "drop", "len", "peek"].map(String::from);
+            Survey {
+                name: name.to_owned(),
+                steps: steps.into_iter().zip(uses).collect(),
+            }
+        };
+        vec![
+            survey("safety", [Generated, Fixed, Unused, Unused]),
+            survey("details", [Fixed, Generated, Generated, Unused]),
+        ]
+    }
+
+    #[test]
+    fn only_a_critical_generator_covers_a_step() {
+        let (problems, warnings) = find_gaps(&surveys(), &|name| name == "safety", "protocol.rs");
+
+        let expected = [("drop", Fixed), ("len", Unused)];
+        let expected = expected.map(|(step, used)| warn_unless_generated(step, used).unwrap());
+        assert_eq!(warnings, expected);
+        assert_eq!(problems.len(), 1);
+        assert!(problems[0].message.contains("`peek`"));
+    }
+
+    #[test]
+    fn an_exercise_without_critical_checks_gets_no_warning() {
+        let (_, warnings) = find_gaps(&surveys(), &|_| false, "protocol.rs");
+
+        assert_eq!(warnings, []);
+    }
+}
