@@ -4,12 +4,11 @@ mod cleanup;
 mod contention;
 mod guards;
 mod leases;
-mod outlive;
 mod queries;
 
 use ex05::{FencingToken, LockGuard, LockService, LockServiceConfig};
 use ex05_protocol::{
-    Answer, At, Contest, Epoch, Info, LimitResult, Locks, Outlived, Refusal, Settings, Slot, Term, Timed, Token,
+    Answer, At, Contest, Epoch, Info, Locks, Refusal, Settings, Slot, Term, Timed, Token, WHOLE_MARGIN,
 };
 use runner::collections::VecMap;
 use runner::trace;
@@ -25,7 +24,9 @@ pub struct Driver {
     service: LockService,
     tokens: BTreeMap<Slot, u64>,
     /// For each lock, the latest possible end of its [`Term::Millis`] leases and renewals.
-    short: VecMap<String, Instant>,
+    short_lease_ends: VecMap<String, Instant>,
+    /// The token that was read last from a guard.
+    last_guard_token: u64,
 }
 
 impl Default for Driver {
@@ -35,7 +36,8 @@ impl Default for Driver {
             guards: VecMap::new(),
             service: start(&Settings::default()),
             tokens: BTreeMap::new(),
-            short: VecMap::new(),
+            short_lease_ends: VecMap::new(),
+            last_guard_token: 0,
         }
     }
 }
@@ -48,7 +50,10 @@ impl Driver {
     /// Records a requested lease, for `wait`.
     fn record_lease(&mut self, lock: &str, term: Term) {
         if let (Term::Millis(_), Some(time)) = (term, term.duration()) {
-            let end = self.short.entry(lock.to_owned()).or_insert_with(Instant::now);
+            let end = self
+                .short_lease_ends
+                .entry(lock.to_owned())
+                .or_insert_with(Instant::now);
             *end = Instant::now().max(*end) + time;
         }
     }
@@ -65,7 +70,7 @@ fn start(settings: &Settings) -> LockService {
         default_lease_duration: settings.default_ms,
         max_lease_duration: settings.max_ms,
         cleanup_interval: settings.cleanup_ms,
-        renewal_margin: f64::from(settings.margin_ppm) / 1e6,
+        renewal_margin: f64::from(settings.margin_ppm) / f64::from(WHOLE_MARGIN),
     })
 }
 
@@ -91,10 +96,6 @@ impl Locks for Driver {
         leases::acquire(self, t, lock, client, Term::Hours(1), metadata)
     }
 
-    fn try_acquire_for(&mut self, lock: String, client: String, millis: u64) -> Timed<LimitResult> {
-        leases::try_acquire_for(self, lock, client, millis)
-    }
-
     fn contend_for_many(&mut self, locks: u32) -> u32 {
         leases::contend_for_many(self, locks)
     }
@@ -105,10 +106,6 @@ impl Locks for Driver {
 
     fn renew(&mut self, lock: String, client: String, token: Token, term: Term) -> Timed<Result<At, Refusal>> {
         leases::renew(self, &lock, &client, token, term)
-    }
-
-    fn renew_for(&mut self, lock: String, client: String, token: Token, millis: u64) -> Timed<LimitResult> {
-        leases::renew_for(self, &lock, &client, token, millis)
     }
 
     fn is_valid(&mut self, lock: String, token: Token) -> Timed<bool> {
@@ -134,9 +131,11 @@ impl Locks for Driver {
     }
 
     fn wait(&mut self) {
+        let last_end = self.short_lease_ends.values().copied().max();
+
         // The slack allows for clocks that count whole milliseconds.
-        let end =
-            self.short.values().copied().max().unwrap_or_else(Instant::now) + Duration::from_nanos(2 * At::SLACK.0);
+        let slack = Duration::from_nanos(2 * At::SLACK.0);
+        let end = last_end.unwrap_or_else(Instant::now) + slack;
         sleep(end.saturating_duration_since(Instant::now()));
         trace::note("short leases expire");
     }
@@ -181,8 +180,9 @@ impl Locks for Driver {
         self.guards.remove(&g);
     }
 
-    fn outlive(&mut self, is_contested: bool) -> Outlived {
-        outlive::outlive(is_contested)
+    fn tick_while_valid(&mut self, lock: String, millis: u64) -> bool {
+        trace::local("service", format_args!("tick for {millis} ms"));
+        guards::tick_while_valid(self, &lock, Duration::from_millis(millis))
     }
 
     fn contest(&mut self, threads: u8, times: u8) -> Contest {

@@ -17,6 +17,9 @@ pub type Slot = u8;
 /// An hour in milliseconds.
 pub const HOUR_MS: u64 = 3_600_000;
 
+/// The renewal margin that covers a whole lease, in millionths.
+pub const WHOLE_MARGIN: u32 = 1_000_000;
+
 /// A duration, or an instant counted from the start of the script, in nanoseconds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize)]
 pub struct At(pub u64);
@@ -31,6 +34,18 @@ impl At {
     #[must_use]
     pub fn of(time: Duration) -> Self {
         Self(u64::try_from(time.as_nanos()).unwrap_or(u64::MAX))
+    }
+
+    /// Converts milliseconds, saturating.
+    #[must_use]
+    pub fn from_millis(millis: u64) -> Self {
+        Self(millis.saturating_mul(Self::MS.0))
+    }
+
+    /// Returns the whole milliseconds.
+    #[must_use]
+    pub fn millis(self) -> u64 {
+        self.0 / Self::MS.0
     }
 
     /// Adds a duration, saturating.
@@ -50,6 +65,12 @@ impl At {
     pub fn is_well_before(self, other: Self) -> bool {
         self.plus(Self::SLACK) < other
     }
+
+    /// Returns whether `self` is between `earliest` and `latest`, give or take the slack.
+    #[must_use]
+    pub fn is_about_between(self, earliest: Self, latest: Self) -> bool {
+        !self.is_well_before(earliest) && !latest.is_well_before(self)
+    }
 }
 
 impl fmt::Debug for At {
@@ -62,6 +83,15 @@ impl fmt::Debug for At {
     }
 }
 
+/// The times before and after a call.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Window {
+    /// Before it was called.
+    pub from: At,
+    /// After it returned.
+    pub to: At,
+}
+
 /// A return value with the times of the call.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Timed<T> {
@@ -71,6 +101,16 @@ pub struct Timed<T> {
     pub value: T,
     /// After it returned.
     pub to: At,
+}
+
+impl<T> Timed<T> {
+    /// Returns the times of the call.
+    pub fn window(&self) -> Window {
+        Window {
+            from: self.from,
+            to: self.to,
+        }
+    }
 }
 
 impl<T: fmt::Debug> fmt::Debug for Timed<T> {
@@ -99,19 +139,25 @@ impl Term {
         match self {
             Self::Default => None,
             Self::Exact(millis) => Some(Duration::from_millis(millis.max(1))),
-            Self::Hours(hours) => Some(Duration::from_secs(3600 * u64::from(hours.max(1)))),
+            Self::Hours(hours) => Some(Duration::from_millis(HOUR_MS * u64::from(hours.max(1)))),
             Self::Millis(millis) => Some(Duration::from_millis(u64::from(millis.max(1)))),
         }
     }
 
-    fn text(self) -> String {
+    /// Returns the term with which a guard is requested. A guard has no default.
+    #[must_use]
+    pub fn for_guard(self) -> Self {
+        if self == Self::Default { Self::Hours(1) } else { self }
+    }
+
+    fn option_code(self) -> String {
         match self {
             Self::Default => "None".to_owned(),
-            _ => format!("Some({})", self.plain()),
+            _ => format!("Some({})", self.duration_code()),
         }
     }
 
-    fn plain(self) -> String {
+    fn duration_code(self) -> String {
         match self {
             Self::Default => "Duration::from_hours(1)".to_owned(),
             Self::Exact(millis) => format!("Duration::from_millis({})", millis.max(1)),
@@ -150,7 +196,7 @@ impl Token {
         }
     }
 
-    fn text(self) -> String {
+    fn code(self) -> String {
         match self {
             Self::Of(slot) => format!("t{slot}"),
             Self::Wrapped(slot) => format!("FencingToken(t{slot}.0 + (1 << 32))"),
@@ -180,7 +226,7 @@ impl Default for Settings {
             default_ms: HOUR_MS,
             max_ms: 5000 * HOUR_MS,
             cleanup_ms: 1,
-            margin_ppm: 500_000,
+            margin_ppm: WHOLE_MARGIN / 2,
         }
     }
 }
@@ -224,22 +270,6 @@ pub enum Refusal {
     Other,
 }
 
-/// The result of requesting a duration that may exceed the maximum.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum LimitResult {
-    /// It was not refused.
-    Allowed,
-    /// `LeaseTooLong`.
-    LeaseTooLong {
-        /// The requested duration, in milliseconds.
-        requested: u64,
-        /// The maximum, in milliseconds.
-        max: u64,
-    },
-    /// Another error.
-    Error,
-}
-
 /// Mirrors `LockInfo`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Info {
@@ -255,15 +285,6 @@ pub struct Info {
     pub expires_at: At,
     /// The metadata.
     pub metadata: BTreeMap<String, String>,
-}
-
-/// The outcome of holding a guard beyond its lease.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Outlived {
-    /// It was held all the time.
-    Kept,
-    /// It was lost in every attempt.
-    Lost,
 }
 
 /// The outcome of threads contending for one lock.
@@ -309,39 +330,32 @@ runner::protocol! {
         /// Replaces the service, discarding all guards and tokens.
         fn configure(settings: Settings) => {
             let Settings { default_ms, max_ms, cleanup_ms, margin_ppm } = settings;
-            let margin = f64::from(*margin_ppm) / 1e6;
+            let margin = f64::from(*margin_ppm) / f64::from(WHOLE_MARGIN);
             format!("let mut service = LockService::new(LockServiceConfig {{ default_lease_duration: {default_ms}, max_lease_duration: {max_ms}, cleanup_interval: {cleanup_ms}, renewal_margin: {margin:?} }});")
         };
 
         /// Asks for a lock; the token goes into a slot.
         fn try_acquire(t: Slot, lock: String, client: String, term: Term) -> Timed<Answer> => {
-            format!("let t{t} = service.try_acquire({lock:?}, {client:?}, {}, HashMap::new())", term.text())
+            format!("let t{t} = service.try_acquire({lock:?}, {client:?}, {}, HashMap::new())", term.option_code())
         };
         /// Asks for a lock, for an hour, with metadata.
         fn try_acquire_with(t: Slot, lock: String, client: String, metadata: BTreeMap<String, String>) -> Timed<Answer> =>
             "let t{t} = service.try_acquire({lock:?}, {client:?}, Some(Duration::from_hours(1)), HashMap::from({metadata:?}))";
-        /// Asks for a lock for a time that may be too long. The token is not kept.
-        fn try_acquire_for(lock: String, client: String, millis: u64) -> Timed<LimitResult> =>
-            "service.try_acquire({lock:?}, {client:?}, Some(Duration::from_millis({millis})), HashMap::new())";
         /// One client acquires many locks, and another then asks for each. Returns how many were
         /// granted to both.
         fn contend_for_many(locks: u32) -> u32 =>
             "// \"A\" acquires {locks} locks for an hour; after `tick` and `cleanup_expired`, \"B\" asks for each: how many are granted to both";
         /// Releases a lock.
         fn release(lock: String, client: String, token: Token) -> Timed<Result<(), Refusal>> => {
-            format!("service.release(&{lock:?}, &{client:?}, {})", token.text())
+            format!("service.release(&{lock:?}, &{client:?}, {})", token.code())
         };
         /// Renews a lease.
         fn renew(lock: String, client: String, token: Token, term: Term) -> Timed<Result<At, Refusal>> => {
-            format!("service.renew(&{lock:?}, &{client:?}, {}, {})", token.text(), term.text())
-        };
-        /// Renews a lease for a time that may be too long.
-        fn renew_for(lock: String, client: String, token: Token, millis: u64) -> Timed<LimitResult> => {
-            format!("service.renew(&{lock:?}, &{client:?}, {}, Some(Duration::from_millis({millis})))", token.text())
+            format!("service.renew(&{lock:?}, &{client:?}, {}, {})", token.code(), term.option_code())
         };
         /// Returns whether a token is valid. An error counts as `false`.
         fn is_valid(lock: String, token: Token) -> Timed<bool> => {
-            format!("service.is_valid(&{lock:?}, {}).unwrap_or(false)", token.text())
+            format!("service.is_valid(&{lock:?}, {}).unwrap_or(false)", token.code())
         };
 
         /// Describes a lock.
@@ -366,7 +380,7 @@ runner::protocol! {
 
         /// Drops the guard in slot `g`, requests a new one and returns whether it was granted.
         fn guard(g: Slot, lock: String, client: String, term: Term) -> Timed<bool> => {
-            format!("let g{g} = LockClient::new({client:?}).acquire_with_auto_renew(&mut service, {lock:?}, {})", term.plain())
+            format!("let g{g} = LockClient::new({client:?}).acquire_with_auto_renew(&mut service, {lock:?}, {})", term.duration_code())
         };
         /// The token of a guard, which goes into the slot of the same number.
         fn guard_token(g: Slot) -> Timed<Option<u64>> => "let t{g} = g{g}.fencing_token();";
@@ -376,16 +390,10 @@ runner::protocol! {
         fn remaining(g: Slot) -> Timed<Option<At>> => "g{g}.time_remaining()";
         /// Drops a guard.
         fn drop_guard(g: Slot) => "drop(g{g});";
-        /// Holds a guard for several leases while ticking, on a separate service. If
-        /// `is_contested`, other calls on the guarded locks come first.
-        fn outlive(is_contested: bool) -> Outlived => {
-            let contest = if *is_contested {
-                "; one guard sees refused calls and a `renew`, one replaces a stale guard that is then dropped, and one is requested twice"
-            } else {
-                ""
-            };
-            format!("// \"A\" takes guards and drops one{contest}; `tick` runs every 5 ms for 4.5 leases, at the end with `cleanup_expired` and requests by \"B\"")
-        };
+        /// Ticks for some time. Returns `false` as soon as the token that was read last from a guard
+        /// is not valid for the lock.
+        fn tick_while_valid(lock: String, millis: u64) -> bool =>
+            "// for {millis} ms, every 5 ms: service.tick(), then service.is_valid(&{lock:?}, the last token above)";
 
         /// Threads that each acquire and release the same lock some times, through an
         /// `Arc<Mutex<_>>`.

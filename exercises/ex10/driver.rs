@@ -147,6 +147,10 @@ impl Chaos for Driver {
         failpoints::check_together(self, &name, tasks)
     }
 
+    fn idle(&mut self, millis: u32) {
+        self.runtime.advance_every_clock(Duration::from_millis(millis.into()));
+    }
+
     fn pause(&mut self) {
         std::thread::sleep(Duration::from_millis(6));
     }

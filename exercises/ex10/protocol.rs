@@ -284,6 +284,8 @@ runner::protocol! {
         fn check_together(name: String, tasks: u8) -> (u32, u64) => "/* {tasks} tasks at once */ registry.check({name:?}).await /* (errors, elapsed seconds) */";
         /// Lets real time pass.
         fn pause() => "std::thread::sleep(Duration::from_millis(6));";
+        /// Lets real time and tokio's time pass, while the simulated clock stands still.
+        fn idle(millis: u32) => "std::thread::sleep(Duration::from_millis({millis})); tokio::time::sleep(Duration::from_millis({millis})).await; // the simulated clock stands still";
         /// Hits a failpoint repeatedly and counts the errors.
         fn failures(name: String, times: u16) -> u32 => "/* errors in {times} calls of */ registry.maybe_fail({name:?}).await";
         /// Returns the hit count.

@@ -40,16 +40,20 @@ fn failpoint_off(size: usize) -> Work {
     })
 }
 
-/// Sends `size` bytes over a network without latency, losses or rules.
+/// Sends `size` bytes over a network without losses or rules.
+///
+/// `send` may sleep, and a sleep costs far more than the rest of a send, even for no time. So the
+/// network has a latency, for which the reference sleeps too, and the clock is paused.
 fn plain_send(size: usize) -> Work {
-    let runtime = Runtime::new(Flavor::CurrentThread);
+    let runtime = Runtime::new(Flavor::Paused);
     let config = NetworkConfig {
-        base_latency: Duration::ZERO,
+        base_latency: Duration::from_millis(1),
         jitter: Duration::ZERO,
         base_drop_rate: 0.0,
         bandwidth: None,
     };
-    let (from, to) = ("a".to_owned(), "b".to_owned());
+    let from = "a".to_owned();
+    let to = "b".to_owned();
 
     // A network that ignores its configuration would be quick too.
     let lossy_config = NetworkConfig {

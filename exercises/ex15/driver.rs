@@ -199,6 +199,11 @@ impl Clusters for Driver {
         self.running_cluster().elect(&starters, order)
     }
 
+    fn elect_with_crash(&mut self, starters: Vec<u64>, order: u16, victim: u64, messages: u8) -> Outcome {
+        self.running_cluster()
+            .elect_with_crash(&starters, order, victim, messages)
+    }
+
     fn expire(&mut self, order: u16) -> Outcome {
         self.running_cluster().expire(order)
     }

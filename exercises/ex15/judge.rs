@@ -7,6 +7,7 @@
 mod bully;
 mod clusters;
 mod detector;
+mod elections;
 mod fixed;
 mod health;
 mod leadership;

@@ -216,6 +216,10 @@ runner::protocol! {
         /// Starts elections, then delivers all messages in an order seeded by `order`.
         fn elect(starters: Vec<u64>, order: u16) -> Outcome =>
             "// start_election on {starters:?}; deliver all messages (order {order})";
+        /// Like `elect`, but `victim` stops unnoticed once it has sent or received this many
+        /// `messages`, or else after the last message.
+        fn elect_with_crash(starters: Vec<u64>, order: u16, victim: u64, messages: u8) -> Outcome =>
+            "// start_election on {starters:?}; deliver all messages (order {order}); node {victim} stops unnoticed after it has sent or received {messages} of them";
         /// Calls `on_timeout` from the highest node down, delivering all messages after each.
         fn expire(order: u16) -> Outcome => "// on_timeout on each, from the highest; deliver all messages each time (order {order})";
 

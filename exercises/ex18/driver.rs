@@ -172,9 +172,6 @@ impl Queues for Driver {
     fn take_meanwhile(&mut self, w: Slot, q: Slot, after: u16) -> Option<String> {
         rabbit::take_meanwhile(self, w, q, after)
     }
-    fn take_beside(&mut self, w: Slot, idle: Slot, q: Slot) -> Option<String> {
-        rabbit::take_beside(self, w, idle, q)
-    }
     fn take_together(&mut self, w: Slot, other: Slot, q: Slot) -> Vec<String> {
         rabbit::take_together(self, w, other, q)
     }
@@ -297,11 +294,12 @@ impl Queues for Driver {
     fn add_burst(&mut self, entries: u32) -> Option<u32> {
         redis::burst(self, entries)
     }
-    fn receive_together(&mut self) -> Option<[Received; 2]> {
-        nats::receive_together(self)
-    }
     fn put_elsewhere(&mut self, q: Slot) -> bool {
         rabbit::put_elsewhere(self, q)
+    }
+
+    fn while_waiting(&mut self, waiters: Vec<Op>, events: Vec<Op>) -> Vec<Outcome> {
+        races::while_waiting(self, waiters, events)
     }
 
     fn race(&mut self, a: Op, b: Vec<Op>, schedule: Schedule) -> Raced<Vec<Outcome>> {

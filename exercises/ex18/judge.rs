@@ -18,6 +18,7 @@ mod races;
 mod redis;
 mod safety;
 mod stream_groups;
+mod waiters;
 
 use ex18_protocol::{Script, Step};
 use proptest::{collection::vec, prelude::*};

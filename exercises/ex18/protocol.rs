@@ -357,8 +357,6 @@ runner::protocol! {
         /// Two consumers retry `next` while two messages are published. Returns the sorted
         /// payloads.
         fn take_together(w: Slot, other: Slot, q: Slot) -> Vec<String> => "tokio::join!(w{w}.next(), w{other}.next(), async {{ /* two messages for q{q} */ }})";
-        /// Like `take_meanwhile`, while `idle`, a consumer of another queue, has been waiting for longer.
-        fn take_beside(w: Slot, idle: Slot, q: Slot) -> Option<String> => "tokio::join!(w{idle}.next(), w{w}.next(), async {{ /* one message for q{q} */ }}).1";
         /// Acknowledges one of the messages that a consumer holds, and says whether it was
         /// accepted.
         fn ack(w: Slot, number: u8) -> Accepted => "w{w}.basic_ack(/* number {number} of those that it holds */).await.is_ok()";
@@ -445,8 +443,13 @@ runner::protocol! {
         fn requeue_burst(messages: u32) -> Option<u32> => "/* w0 takes {messages} messages and is dropped; w1 takes and acknowledges them, and is dropped; w2 takes the rest: the first that is lost or repeated */";
         /// Like `send_burst`, for a group of a stream.
         fn add_burst(entries: u32) -> Option<u32> => "/* {entries} times */ redis.xadd(\"x0\", /* an entry */).await; /* then read them all in a group: the first that is missing */";
-        /// Two new subscriptions wait while a message is published. Returns what each receives.
-        fn receive_together() -> Option<[Received; 2]> => "/* l0 and l1 subscribe to \"s0\" */ tokio::join!(l0.next(), l1.next(), async {{ sleep(..).await; client.publish(\"s0\", /* the next message */).await }})";
+        /// Starts each of `waiters` in a task of its own, and then runs `events` in order. Returns
+        /// the outcomes of the waiters, followed by those of the events.
+        fn while_waiting(waiters: Vec<Op>, events: Vec<Op>) -> Vec<Outcome> => {
+            let mut statements: Vec<String> = waiters.iter().map(|op| format!("spawn(async {{ {op} }});")).collect();
+            statements.extend(events.iter().map(|op| format!("{op};")));
+            statements.join(" ") + " // the results of the tasks, then of the other calls"
+        };
         /// Runs `a` on one thread, and the operations `b` on another.
         fn race(a: Op, b: Vec<Op>, schedule: Schedule) -> Raced<Vec<Outcome>> => {
             let b: Vec<String> = b.iter().map(Op::to_string).collect();

@@ -1,19 +1,26 @@
 //! Lock guards.
 
 use super::{Driver, trace_call};
-use ex05::LockClient;
+use ex05::{FencingToken, LockClient};
 use ex05_protocol::{At, Slot, Term, Timed};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+/// The time between two ticks of [`tick_while_valid`].
+const TICK_PERIOD: Duration = Duration::from_millis(5);
 
 pub(super) fn acquire(driver: &mut Driver, g: Slot, lock: String, client: String, term: Term) -> Timed<bool> {
     driver.guards.remove(&g);
-    let term = if term == Term::Default { Term::Hours(1) } else { term };
-    let (owner, time) = (LockClient::new(client.clone()), term.duration().unwrap_or_default());
-    let service = &mut driver.service;
+
+    let owner = LockClient::new(client.clone());
+    let duration = term.for_guard().duration().unwrap_or_default();
     let mut guard = None;
     let answer = driver.epoch.timed(|| {
-        guard = owner.acquire_with_auto_renew(service, lock.clone(), time).ok();
+        let result = owner.acquire_with_auto_renew(&mut driver.service, lock.clone(), duration);
+        guard = result.ok();
         guard.is_some()
     });
+
     driver.guards.extend(guard.map(|guard| (g, guard)));
     driver.record_lease(&lock, term);
     trace_call(&client, "guard", &lock, &answer);
@@ -22,9 +29,13 @@ pub(super) fn acquire(driver: &mut Driver, g: Slot, lock: String, client: String
 
 pub(super) fn token(driver: &mut Driver, g: Slot) -> Timed<Option<u64>> {
     let guard = driver.guards.get(&g);
-    let token = driver.epoch.timed(|| guard.map(|guard| guard.fencing_token().0));
-    driver.tokens.extend(token.value.map(|token| (g, token)));
-    token
+    let answer = driver.epoch.timed(|| guard.map(|guard| guard.fencing_token().0));
+
+    if let Some(token) = answer.value {
+        driver.tokens.insert(g, token);
+        driver.last_guard_token = token;
+    }
+    answer
 }
 
 pub(super) fn lock(driver: &Driver, g: Slot) -> Option<String> {
@@ -34,4 +45,22 @@ pub(super) fn lock(driver: &Driver, g: Slot) -> Option<String> {
 pub(super) fn remaining(driver: &Driver, g: Slot) -> Timed<Option<At>> {
     let guard = driver.guards.get(&g);
     driver.epoch.timed(|| guard.map(|guard| At::of(guard.time_remaining())))
+}
+
+pub(super) fn tick_while_valid(driver: &mut Driver, lock: &String, duration: Duration) -> bool {
+    let token = FencingToken(driver.last_guard_token);
+    let end = Instant::now() + duration;
+
+    loop {
+        let is_last_tick = Instant::now() >= end;
+        driver.service.tick();
+
+        if !matches!(driver.service.is_valid(lock, token), Ok(true)) {
+            return false;
+        }
+        if is_last_tick {
+            return true;
+        }
+        sleep(TICK_PERIOD);
+    }
 }

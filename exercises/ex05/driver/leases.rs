@@ -2,12 +2,11 @@
 
 use super::{Driver, trace_call};
 use ex05::{AcquireResult, LockError, LockService};
-use ex05_protocol::{Answer, At, LimitResult, Refusal, Slot, Term, Timed, Token};
+use ex05_protocol::{Answer, At, Epoch, Refusal, Slot, Term, Timed, Token};
 use std::collections::BTreeMap;
 use std::collections::HashMap;
-use std::time::Duration;
 
-fn refusal(error: LockError) -> Refusal {
+fn to_refusal(error: LockError) -> Refusal {
     match error {
         LockError::NotHolder(_) => Refusal::NotHolder,
         LockError::InvalidFencingToken { expected, actual } => Refusal::InvalidFencingToken { expected, actual },
@@ -15,10 +14,21 @@ fn refusal(error: LockError) -> Refusal {
     }
 }
 
-fn too_long(error: LockError) -> LimitResult {
-    match error {
-        LockError::LeaseTooLong { requested, max } => LimitResult::LeaseTooLong { requested, max },
-        _ => LimitResult::Error,
+fn to_answer(epoch: Epoch, result: Result<AcquireResult, LockError>) -> Answer {
+    match result {
+        Ok(AcquireResult::Acquired {
+            fencing_token,
+            expires_at,
+        }) => Answer::Acquired {
+            token: fencing_token.0,
+            expires_at: epoch.at(expires_at),
+        },
+        Ok(AcquireResult::AlreadyHeld { holder, expires_at }) => Answer::AlreadyHeld {
+            holder,
+            expires_at: epoch.at(expires_at),
+        },
+        Ok(_) => Answer::Other,
+        Err(_) => Answer::Error,
     }
 }
 
@@ -30,25 +40,13 @@ pub(super) fn acquire(
     term: Term,
     metadata: BTreeMap<String, String>,
 ) -> Timed<Answer> {
-    let (epoch, metadata): (_, HashMap<String, String>) = (driver.epoch, metadata.into_iter().collect());
+    let metadata: HashMap<String, String> = metadata.into_iter().collect();
     let service = &mut driver.service;
-    let answer = epoch.timed(
-        || match service.try_acquire(lock.clone(), client.clone(), term.duration(), metadata) {
-            Ok(AcquireResult::Acquired {
-                fencing_token,
-                expires_at,
-            }) => Answer::Acquired {
-                token: fencing_token.0,
-                expires_at: epoch.at(expires_at),
-            },
-            Ok(AcquireResult::AlreadyHeld { holder, expires_at }) => Answer::AlreadyHeld {
-                holder,
-                expires_at: epoch.at(expires_at),
-            },
-            Ok(_) => Answer::Other,
-            Err(_) => Answer::Error,
-        },
-    );
+    let answer = driver.epoch.timed(|| {
+        let result = service.try_acquire(lock.clone(), client.clone(), term.duration(), metadata);
+        to_answer(driver.epoch, result)
+    });
+
     if let Answer::Acquired { token, .. } = answer.value {
         driver.tokens.insert(t, token);
     }
@@ -57,17 +55,13 @@ pub(super) fn acquire(
     answer
 }
 
-pub(super) fn try_acquire_for(driver: &mut Driver, lock: String, client: String, millis: u64) -> Timed<LimitResult> {
-    let (epoch, service) = (driver.epoch, &mut driver.service);
-    epoch.timed(|| {
-        let answer = service.try_acquire(lock, client, Some(Duration::from_millis(millis)), HashMap::new());
-        answer.map_or_else(too_long, |_| LimitResult::Allowed)
-    })
-}
-
 pub(super) fn release(driver: &mut Driver, lock: &String, client: &String, token: Token) -> Timed<Result<(), Refusal>> {
-    let (epoch, token) = (driver.epoch, driver.token(token));
-    let answer = epoch.timed(|| driver.service.release(lock, client, token).map_err(refusal));
+    let token = driver.token(token);
+    let service = &mut driver.service;
+    let answer = driver
+        .epoch
+        .timed(|| service.release(lock, client, token).map_err(to_refusal));
+
     trace_call(client, "release", lock, &answer);
     answer
 }
@@ -79,39 +73,20 @@ pub(super) fn renew(
     token: Token,
     term: Term,
 ) -> Timed<Result<At, Refusal>> {
-    let (epoch, token) = (driver.epoch, driver.token(token));
+    let token = driver.token(token);
     let service = &mut driver.service;
-    let answer = epoch.timed(|| {
+    let answer = driver.epoch.timed(|| {
         let renewed = service.renew(lock, client, token, term.duration());
-        renewed.map(|expires_at| epoch.at(expires_at)).map_err(refusal)
+        renewed.map(|end| driver.epoch.at(end)).map_err(to_refusal)
     });
+
     driver.record_lease(lock, term);
     trace_call(client, "renew", lock, &answer);
     answer
 }
 
-pub(super) fn renew_for(
-    driver: &mut Driver,
-    lock: &String,
-    client: &String,
-    token: Token,
-    millis: u64,
-) -> Timed<LimitResult> {
-    let (epoch, token) = (driver.epoch, driver.token(token));
-    let service = &mut driver.service;
-    epoch.timed(|| {
-        let answer = service.renew(lock, client, token, Some(Duration::from_millis(millis)));
-        answer.map_or_else(too_long, |_| LimitResult::Allowed)
-    })
-}
-
 pub(super) fn contend_for_many(driver: &mut Driver, locks: u32) -> u32 {
     let service = &mut driver.service;
-    let is_granted = |service: &mut LockService, number: u32, client: &str| {
-        let (lock, lease) = (format!("lock-{number}"), Term::Hours(1).duration());
-        let answer = service.try_acquire(lock, client.to_owned(), lease, HashMap::new());
-        matches!(answer, Ok(AcquireResult::Acquired { .. }))
-    };
 
     let mut held = Vec::new();
     for number in 0..locks {
@@ -128,4 +103,11 @@ pub(super) fn contend_for_many(driver: &mut Driver, locks: u32) -> u32 {
         shared += u32::from(is_granted(service, number, "B"));
     }
     shared
+}
+
+/// Requests the lock with this `number` for an hour.
+fn is_granted(service: &mut LockService, number: u32, client: &str) -> bool {
+    let lease = Term::Hours(1).duration();
+    let answer = service.try_acquire(format!("lock-{number}"), client.to_owned(), lease, HashMap::new());
+    matches!(answer, Ok(AcquireResult::Acquired { .. }))
 }

@@ -2,236 +2,215 @@
 
 use ex05_protocol::{HOUR_MS, Script, Settings, Step, Term, Token, steps::*};
 use judge::{PropertyRunner, Verdict};
-use proptest::prelude::*;
+use proptest::{prelude::*, sample::select};
 
-use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, each, expired, many, related, wrong_tokens};
-use crate::judge::{
-    Aspect, FEWER, MANY, PAST_U8, PAST_U16_MS, PAST_U32_MS, acquiring, after, check_aspects, client, everything_held,
-    lock, long, predicate, releasing, script, slot, token,
-};
+use crate::judge::generators::{acquiring, after, client, everything_held, lock, long, releasing, script, slot, token};
+use crate::judge::scenarios::{AGAIN, FIRST, LONG, Lease, NEXT, SHORT, TOO_LONG, expired, many, related, wrong_tokens};
+use crate::judge::{CASES, MANY, NOTICEABLE_MS, PAST_U8, PAST_U16_MS, PAST_U32_MS, Rule, check};
 
 /// R1: a free lock is granted, and a held lock is refused to other clients.
 pub fn one_client_at_a_time_holds_a_lock(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(FEWER)
-        .forall(script(acquiring(), 16), predicate(&[Aspect::Grant]))
-        .and_then(|| {
-            let names = related(|a, b| vec![a.by(b).acquire(LONG), b.acquire(LONG), a.contend()]);
-            let large = many(
-                MANY,
-                &[FIRST.acquire(LONG)],
-                |lease| vec![lease.acquire(LONG)],
-                &[FIRST.contend()],
-            );
-            each(property, [names, large].concat(), &[Aspect::Grant])
-        })
+    let inexact_name_comparison =
+        related(|held, similar| vec![held.by(similar).acquire(LONG), similar.acquire(LONG), held.contend()]);
+    let table_is_bounded = many(
+        MANY,
+        &[FIRST.acquire(LONG)],
+        |lease| vec![lease.acquire(LONG)],
+        &[FIRST.contend()],
+    );
+
+    let fixed = [inexact_name_comparison, table_is_bounded];
+    check(property.cases(CASES), &[Rule::Grant], script(acquiring(), 16), &fixed)
 }
 
 /// R1: `AlreadyHeld` gives the holder and the end of its lease.
 pub fn already_held_returns_the_holder_and_expiry(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_aspects(property.cases(FEWER), script(acquiring(), 16), &[Aspect::Refused]).and_then(|| {
-        let mut scripts = related(|a, _| vec![a.contend()]);
-        scripts.push(expired(&[NEXT.acquire(LONG), AGAIN.acquire(LONG)]));
-        each(property, scripts, &[Aspect::Refused])
-    })
+    let holder_is_normalised = related(|held, _| vec![held.contend()]);
+    let expired_holder_is_named = expired(&[NEXT.acquire(LONG), AGAIN.acquire(LONG)]);
+
+    let fixed = [holder_is_normalised, vec![expired_holder_is_named]];
+    check(
+        property.cases(CASES),
+        &[Rule::AlreadyHeld],
+        script(acquiring(), 16),
+        &fixed,
+    )
 }
 
 /// R1: a lease lasts for the requested duration, or for the default if none is given.
 pub fn a_lease_lasts_as_long_as_asked(property: &mut PropertyRunner<Script>) -> Verdict {
     let term = prop_oneof![2 => long(), 1 => Just(Term::Default)];
-    let asking =
+    let requests =
         (slot(), lock(), client(), term).prop_map(|(t, lock, client, term)| try_acquire(t, lock, client, term));
-    check_aspects(
-        property.cases(FEWER),
-        after(configuring(), script(asking, 8)),
-        &[Aspect::Lease],
-    )
-    .and_then(|| {
-        let mut scripts = Vec::from(
-            [1, 50, 999, 1500, PAST_U16_MS, PAST_U32_MS].map(|millis| vec![FIRST.acquire(Term::Exact(millis))]),
-        );
-        scripts.extend([AGAIN, NEXT].map(|next| expired(&[next.acquire(Term::Default)])));
-        scripts.push(vec![
-            FIRST.acquire(LONG),
-            FIRST.release(),
-            pause(6),
-            AGAIN.acquire(SHORT),
-        ]);
-        each(property, scripts, &[Aspect::Lease])
-    })
+    let generated = after(configuring_the_default(), script(requests, 8));
+
+    let durations_ms = [1, 50, 999, 1500, PAST_U16_MS, PAST_U32_MS];
+    let duration_is_rounded = durations_ms.map(|millis| vec![FIRST.acquire(Term::Exact(millis))]);
+    let expired_duration_is_inherited = [AGAIN, NEXT].map(|next| expired(&[next.acquire(Term::Default)]));
+    let released_start_is_inherited = vec![
+        FIRST.acquire(LONG),
+        FIRST.release(),
+        pause(NOTICEABLE_MS),
+        AGAIN.acquire(SHORT),
+    ];
+
+    let fixed = [
+        duration_is_rounded.into(),
+        expired_duration_is_inherited.into(),
+        vec![released_start_is_inherited],
+    ];
+    check(property.cases(CASES), &[Rule::Duration], generated, &fixed)
 }
 
-fn configuring() -> impl Strategy<Value = Vec<Step>> {
+/// Generates a default lease of several hours that is not a whole number of seconds.
+fn configuring_the_default() -> impl Strategy<Value = Vec<Step>> {
+    const FRACTION_MS: u64 = 750;
+
     (1..100_u64).prop_map(|hours| {
         vec![configure(Settings {
-            default_ms: hours * HOUR_MS + 750,
+            default_ms: hours * HOUR_MS + FRACTION_MS,
             ..Settings::default()
         })]
     })
 }
 
-/// R1: a lease longer than the maximum is refused and grants nothing; the maximum itself is
-/// allowed.
-pub fn a_lease_beyond_the_maximum_is_refused(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scripts = Vec::new();
-    for max_ms in [900, 1500, 300_000, (1 << 32) + 500] {
-        let start = configure(Settings {
-            default_ms: 800,
-            max_ms,
-            ..Settings::default()
-        });
-        for millis in [max_ms - 1, max_ms, max_ms + 1, 2 * max_ms, (1 << 33) + 1, (1 << 53) + 1] {
-            let request = try_acquire_for(FIRST.lock.into(), FIRST.client.into(), millis);
-            scripts.push(vec![start.clone(), request, NEXT.acquire(Term::Default)]);
-        }
-    }
-    each(property, scripts, &[Aspect::Maximum, Aspect::Grant])
-}
-
 /// R1, R5: a client that requests a lock that it already holds still holds it afterwards.
 pub fn repeated_acquire_by_the_holder_keeps_the_lock(property: &mut PropertyRunner<Script>) -> Verdict {
-    let asking = |client| {
-        (slot(), client, long())
-            .prop_map(|(t, client, term): (u8, String, Term)| try_acquire(t, "orders".to_owned(), client, term))
-    };
+    let mostly_first = prop_oneof![5 => Just(FIRST), 1 => Just(NEXT)];
     let steps = prop_oneof![
-        3 => asking(Just("A".to_owned()).boxed()),
-        1 => asking(client().boxed()),
-        2 => slot().prop_map(|t| is_valid("orders".to_owned(), Token::Of(t))),
+        2 => (mostly_first, slot(), long()).prop_map(|(lease, slot, term)| Lease { slot, ..lease }.acquire(term)),
+        1 => slot().prop_map(|slot| Lease { slot, ..FIRST }.validate()),
     ];
-    property
-        .cases(FEWER)
-        .forall(
-            script(steps, 14),
-            predicate(&[Aspect::Grant, Aspect::Valid, Aspect::Invalid]),
-        )
-        .and_then(|| {
-            each(
-                property,
-                [vec![FIRST.acquire(LONG), too_long(), FIRST.contend()]],
-                &[Aspect::Exclusion],
-            )
-        })
+
+    // A refused request of the holder may shorten its lease, but not end it.
+    let refused_request_frees_the_lock = vec![FIRST.acquire(LONG), FIRST.acquire(TOO_LONG), FIRST.contend()];
+
+    let rules = &[Rule::Grant, Rule::Exclusion, Rule::Valid, Rule::Invalid];
+    check(
+        property.cases(CASES),
+        rules,
+        script(steps, 14),
+        &[vec![refused_request_frees_the_lock]],
+    )
 }
 
 /// R2: each grant has a greater token than all earlier grants, across all locks.
 pub fn tokens_increase_across_all_locks(property: &mut PropertyRunner<Script>) -> Verdict {
-    let asking =
-        (slot(), "[a-z]{1,4}", client(), long()).prop_map(|(t, lock, client, term)| try_acquire(t, lock, client, term));
-    check_aspects(property.cases(FEWER), script(asking, 16), &[Aspect::Order]).and_then(|| {
-        each(
-            property,
-            many(PAST_U8, &[], |lease| vec![lease.acquire(LONG)], &[]),
-            &[Aspect::Order],
-        )
-    })
+    let requests = (slot(), "[a-z]{1,4}", client(), long());
+    let steps = requests.prop_map(|(t, lock, client, term)| try_acquire(t, lock, client, term));
+    check(property.cases(CASES), &[Rule::Order], script(steps, 16), &[])
 }
 
 /// R2, R3: tokens keep increasing after a release.
 pub fn tokens_increase_after_a_release(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![2 => acquiring(), 1 => releasing()];
-    check_aspects(property.cases(FEWER), script(steps, 24), &[Aspect::Order]).and_then(|| {
-        each(
-            property,
-            many(MANY, &[], |_| vec![FIRST.acquire(LONG), FIRST.release()], &[]),
-            &[Aspect::Order],
-        )
-    })
+    check(property.cases(CASES), &[Rule::Order], script(steps, 24), &[])
 }
 
 /// Generates operations of two clients on one lock. Each releases with its own latest token.
 fn two_clients() -> impl Strategy<Value = Step> {
-    let who = prop_oneof![Just((0, "A")), Just((1, "B"))];
-    (who, any::<bool>(), long()).prop_map(|((t, client), acquires, term)| {
-        if acquires {
-            try_acquire(t, "orders".to_owned(), client.to_owned(), term)
-        } else {
-            release("orders".to_owned(), client.to_owned(), Token::Of(t))
-        }
-    })
+    let lease = || select(vec![FIRST, NEXT]);
+    prop_oneof![
+        (lease(), long()).prop_map(|(lease, term)| lease.acquire(term)),
+        lease().prop_map(Lease::release),
+    ]
 }
 
 /// R3: a lock is free as soon as its holder releases it.
 pub fn a_released_lock_is_free_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(FEWER)
-        .forall(script(two_clients(), 16), predicate(&[Aspect::Release, Aspect::Grant]))
-        .and_then(|| {
-            let scripts = related(|a, b| vec![b.by(a).acquire(LONG), a.release(), b.contend(), a.contend()]);
-            each(property, scripts, &[Aspect::Release, Aspect::Grant])
-        })
+    let similar_lock_is_released_too = related(|held, similar| {
+        vec![
+            similar.by(held).acquire(LONG),
+            held.release(),
+            similar.contend(),
+            held.contend(),
+        ]
+    });
+
+    let rules = &[Rule::Release, Rule::Grant];
+    check(
+        property.cases(CASES),
+        rules,
+        script(two_clients(), 16),
+        &[similar_lock_is_released_too],
+    )
 }
 
 /// R3: only the holder can release a lock, even if another client has the right token.
 pub fn another_client_cannot_release(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![2 => acquiring(), 3 => releasing()];
-    property
-        .cases(FEWER)
-        .forall(script(steps, 16), predicate(&[Aspect::ReleaseClient, Aspect::Grant]))
-        .and_then(|| {
-            each(
-                property,
-                related(|a, b| vec![a.by(b).release(), a.contend()]),
-                &[Aspect::ReleaseClient, Aspect::Exclusion],
-            )
-        })
+    let inexact_name_comparison = related(|held, similar| vec![held.by(similar).release(), held.contend()]);
+
+    let rules = &[Rule::ReleaseClient, Rule::Grant];
+    check(
+        property.cases(CASES),
+        rules,
+        script(steps, 16),
+        &[inexact_name_comparison],
+    )
+}
+
+/// Generates a release with any token.
+fn releasing_with_any_token() -> impl Strategy<Value = Step> {
+    (lock(), client(), token()).prop_map(|(lock, client, token)| release(lock, client, token))
 }
 
 /// R3: a lock cannot be released with any token but that of its current lease.
 pub fn release_with_a_wrong_token_fails(property: &mut PropertyRunner<Script>) -> Verdict {
-    let beginning = everything_held(long().boxed());
-    let releasing = (lock(), client(), token()).prop_map(|(lock, client, token)| release(lock, client, token));
-    let steps = prop_oneof![1 => acquiring(), 3 => releasing];
-    property
-        .cases(FEWER)
-        .forall(
-            after(beginning, script(steps, 12)),
-            predicate(&[Aspect::ReleaseToken, Aspect::Grant]),
-        )
-        .and_then(|| {
-            let mut scripts = wrong_tokens(release, &FIRST.contend());
-            scripts.extend([AGAIN, NEXT].map(|next| {
-                vec![
-                    FIRST.acquire(LONG),
-                    FIRST.release(),
-                    next.acquire(LONG),
-                    FIRST.release(),
-                    next.contend(),
-                ]
-            }));
-            each(property, scripts, &[Aspect::ReleaseToken, Aspect::Exclusion])
-        })
+    let steps = prop_oneof![1 => acquiring(), 3 => releasing_with_any_token()];
+    let generated = after(everything_held(long()), script(steps, 12));
+
+    let inexact_token_comparison = wrong_tokens(release, &FIRST.contend());
+    let old_token_frees_the_next_lease = [AGAIN, NEXT].map(|next| {
+        vec![
+            FIRST.acquire(LONG),
+            FIRST.release(),
+            next.acquire(LONG),
+            FIRST.release(),
+            next.contend(),
+        ]
+    });
+
+    let fixed = [inexact_token_comparison, old_token_frees_the_next_lease.into()];
+    check(
+        property.cases(CASES),
+        &[Rule::ReleaseToken, Rule::Grant],
+        generated,
+        &fixed,
+    )
 }
 
 /// R3: repeating a release succeeds as long as no client has acquired the lock since.
 pub fn repeated_release_succeeds(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(FEWER)
-        .forall(
-            script(two_clients(), 20),
-            predicate(&[Aspect::ReleaseAgain, Aspect::Grant]),
-        )
-        .and_then(|| {
-            let start = [FIRST.acquire(LONG), FIRST.release()];
-            let mut scripts = many(
-                MANY,
-                &start,
-                |lease| vec![lease.acquire(LONG), lease.release()],
-                &[FIRST.release()],
-            );
-            scripts.extend(related(|a, b| {
-                vec![a.release(), b.acquire(LONG), b.release(), a.release()]
-            }));
-            scripts.push(vec![
-                FIRST.acquire(SHORT),
-                FIRST.release(),
-                too_long(),
-                wait(),
-                cleanup(),
-                FIRST.release(),
-            ]);
-            each(property, scripts, &[Aspect::ReleaseAgain])
-        })
+    let released = [FIRST.acquire(LONG), FIRST.release()];
+    let old_releases_are_forgotten = many(
+        MANY,
+        &released,
+        |lease| vec![lease.acquire(LONG), lease.release()],
+        &[FIRST.release()],
+    );
+    let inexact_name_comparison =
+        related(|held, similar| vec![held.release(), similar.acquire(LONG), similar.release(), held.release()]);
+    let cleanup_or_refusal_forgets_the_release = vec![
+        FIRST.acquire(SHORT),
+        FIRST.release(),
+        FIRST.acquire(TOO_LONG),
+        wait(),
+        cleanup(),
+        FIRST.release(),
+    ];
+
+    let fixed = [
+        old_releases_are_forgotten,
+        inexact_name_comparison,
+        vec![cleanup_or_refusal_forgets_the_release],
+    ];
+    check(
+        property.cases(CASES),
+        &[Rule::ReleaseAgain, Rule::Grant],
+        script(two_clients(), 20),
+        &fixed,
+    )
 }
 
 /// R5: only the token of the lock's current lease is valid.
@@ -241,64 +220,47 @@ pub fn only_the_token_of_the_holder_is_valid(property: &mut PropertyRunner<Scrip
         1 => releasing(),
         3 => (lock(), token()).prop_map(|(lock, token)| is_valid(lock, token)),
     ];
-    check_aspects(
-        property.cases(FEWER),
+
+    let inexact_name_comparison = related(|held, similar| {
+        let on_similar_lock = is_valid(similar.lock.into(), Token::Of(held.slot));
+        vec![
+            on_similar_lock,
+            similar.acquire(LONG),
+            held.validate(),
+            held.release(),
+            held.validate(),
+        ]
+    });
+    let inexact_token_comparison = wrong_tokens(|lock, _, token| is_valid(lock, token), &FIRST.validate());
+    let stored_token_is_truncated = many(
+        PAST_U8,
+        &[FIRST.acquire(LONG)],
+        |lease| vec![lease.acquire(LONG), lease.validate()],
+        &[FIRST.validate()],
+    );
+
+    let fixed = [
+        inexact_name_comparison,
+        inexact_token_comparison,
+        stored_token_is_truncated,
+    ];
+    check(
+        property.cases(CASES),
+        &[Rule::Valid, Rule::Invalid],
         script(steps, 20),
-        &[Aspect::Valid, Aspect::Invalid],
-    )
-    .and_then(|| {
-        let names = related(|a, b| {
-            vec![
-                is_valid(b.lock.into(), Token::Of(a.slot)),
-                b.acquire(LONG),
-                a.validate(),
-                a.release(),
-                a.validate(),
-            ]
-        });
-        let tokens = wrong_tokens(|lock, _, token| is_valid(lock, token), &FIRST.validate());
-        let large = many(
-            PAST_U8,
-            &[FIRST.acquire(LONG)],
-            |lease| vec![lease.acquire(LONG), lease.validate()],
-            &[FIRST.validate()],
-        );
-        each(
-            property,
-            [names, tokens, large].concat(),
-            &[Aspect::Valid, Aspect::Invalid],
-        )
-    })
-}
-
-/// Requests [`FIRST`] for longer than the default maximum.
-fn too_long() -> Step {
-    try_acquire_for(FIRST.lock.into(), FIRST.client.into(), 2 * Settings::default().max_ms)
-}
-
-/// R2: the first token of each service is 1, even after a refused request.
-pub fn the_first_token_is_one(property: &mut PropertyRunner<Script>) -> Verdict {
-    each(
-        property,
-        [vec![FIRST.acquire(LONG)], vec![too_long(), OTHER.acquire(LONG)]],
-        &[Aspect::FirstToken, Aspect::Grant],
+        &fixed,
     )
 }
 
 /// R3: `release` returns `NotHolder` to another client, and `InvalidFencingToken` with both tokens
 /// for a wrong token.
 pub fn failed_release_returns_the_specified_error(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = (lock(), client(), token()).prop_map(|(lock, client, token)| release(lock, client, token));
-    check_aspects(
-        property.cases(FEWER),
-        after(everything_held(long().boxed()), script(steps, 8)),
-        &[Aspect::ErrorDetails],
+    let generated = after(everything_held(long()), script(releasing_with_any_token(), 8));
+    let extreme_token_is_misreported = wrong_tokens(release, &FIRST.by(NEXT).release());
+    check(
+        property.cases(CASES),
+        &[Rule::ErrorDetails],
+        generated,
+        &[extreme_token_is_misreported],
     )
-    .and_then(|| {
-        each(
-            property,
-            wrong_tokens(release, &FIRST.by(NEXT).release()),
-            &[Aspect::ErrorDetails],
-        )
-    })
 }

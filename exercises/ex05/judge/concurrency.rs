@@ -18,13 +18,14 @@ pub fn threads_hold_a_lock_one_at_a_time(property: &mut PropertyRunner<Script>) 
                 contest.holders <= 1,
                 Violation::new(at, "one holder at a time", "several threads held the lock at once")
             );
-            if contest.refused > 0 {
-                return Err(Violation::new(
+            ensure!(
+                contest.refused == 0,
+                Violation::new(
                     at,
                     "every release by the holder succeeds",
-                    "a release returned an error",
-                ));
-            }
+                    "a release returned an error"
+                )
+            );
             ensure!(
                 contest.tokens.is_sorted_by(|a, b| a < b),
                 Violation::new(at, "strictly increasing tokens", "a token repeated or decreased")

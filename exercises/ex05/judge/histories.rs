@@ -1,161 +1,323 @@
-//! Histories in which locks pass from holder to holder while all earlier tokens and guards stay in
-//! use.
+//! Generates the histories of the critical checks: locks pass from holder to holder, while all
+//! earlier tokens and guards stay in use.
+//!
+//! Sleeping is slow, so a history has several locks, which share the same pauses.
+
+use std::ops::RangeInclusive;
 
 use ex05_protocol::{Slot, Step, Term, Token, steps::*};
-use proptest::{collection::vec, prelude::*, sample::Index};
+use judge::Epilogue;
+use proptest::bool::weighted;
+use proptest::sample::{Index, select};
+use proptest::{collection::vec, prelude::*};
 
-use crate::judge::scenarios::{AGAIN, FIRST, LONG, Lease, NEXT, SHORT};
-use crate::judge::{CLIENTS, LOCKS};
+use crate::judge::scenarios::{CONTENDER_SLOT, LONG, Lease, SHORT, SHORT_MS, TOO_LONG, configure_rare_cleanups, ticks};
 
-/// A request of the history, with its own slot.
-#[derive(Clone, Copy)]
-struct Handle {
-    lease: Lease<'static>,
+/// A lease that is over before the next tick.
+const BRIEF: Term = Term::Millis(1);
+
+/// The time after which a [`SHORT`] lease has certainly expired, in milliseconds.
+const PAST_SHORT_MS: u8 = SHORT_MS + 4;
+/// The time for which the epilogue ticks, in milliseconds.
+const EPILOGUE_MS: u8 = 2 * SHORT_MS;
+
+/// The most turns on one lock. Each turn has a slot of its own.
+const MAX_TURNS: usize = 4;
+/// The first slot for the requests that are made during another client's turn.
+const SPARE_SLOTS: Slot = 100;
+
+const CLIENTS: [&str; 2] = ["A", "B"];
+
+/// After each history, `tick` runs until all short leases are over. Then each token is validated
+/// again, and each lock requested again.
+pub const TICKS_GO_ON: Epilogue<Step> = Epilogue {
+    pass_time: |history| {
+        let millis = if history.iter().any(has_short_term) {
+            EPILOGUE_MS
+        } else {
+            0
+        };
+        [ticks(tick_expired, millis), vec![tick_expired(), cleanup()]].concat()
+    },
+    is_query: |step| {
+        matches!(
+            step,
+            Step::is_valid { .. } | Step::try_acquire { t: CONTENDER_SLOT, .. }
+        )
+    },
+};
+
+fn has_short_term(step: &Step) -> bool {
+    match step {
+        Step::try_acquire { term, .. } | Step::guard { term, .. } | Step::renew { term, .. } => {
+            matches!(term, Term::Millis(_))
+        }
+        _ => false,
+    }
+}
+
+/// A kind of history. In each list of terms, a repeated term is more frequent.
+pub struct Shape {
+    /// The number of histories that a check generates.
+    pub cases: u32,
+    locks: RangeInclusive<usize>,
+    turns_per_lock: RangeInclusive<usize>,
+    /// The probability that a turn begins with a guard.
+    guard_probability: f64,
+    lease_terms: &'static [Term],
+    /// The number of calls during a lease, and again after its ending.
+    calls: RangeInclusive<usize>,
+    call_terms: &'static [Term],
+    endings: &'static [Ending],
+}
+
+/// The kinds of history, from the quickest to the slowest.
+pub const SHAPES: [Shape; 3] = [WITHOUT_EXPIRY, DISTURBED_LEASES, LAPSING_LEASES];
+
+/// Many calls with stale tokens and guards, and no sleep.
+const WITHOUT_EXPIRY: Shape = Shape {
+    cases: 96,
+    locks: 1..=2,
+    turns_per_lock: 2..=MAX_TURNS,
+    guard_probability: 0.4,
+    lease_terms: &[LONG],
+    calls: 0..=3,
+    call_terms: &[LONG, LONG, TOO_LONG],
+    endings: &[Ending::Release, Ending::Release, Ending::GiveUp, Ending::None],
+};
+
+/// Calls on running leases, which must move no end but the one that they return.
+const DISTURBED_LEASES: Shape = Shape {
+    cases: 24,
+    locks: 8..=8,
+    turns_per_lock: 1..=1,
+    guard_probability: 0.1,
+    lease_terms: &[SHORT, SHORT, LONG, Term::Default],
+    calls: 1..=2,
+    call_terms: &[BRIEF, SHORT, LONG, LONG, Term::Default, TOO_LONG],
+    endings: &[Ending::None],
+};
+
+/// Leases and guards that run out without a tick, and their successors.
+const LAPSING_LEASES: Shape = Shape {
+    cases: 32,
+    locks: 6..=8,
+    turns_per_lock: 2..=2,
+    guard_probability: 0.5,
+    lease_terms: &[SHORT, SHORT, SHORT, LONG],
+    calls: 0..=1,
+    call_terms: &[SHORT, LONG],
+    endings: &[Ending::None, Ending::None, Ending::None, Ending::Release],
+};
+
+/// One client's request for a lock, and the calls until the next such request.
+#[derive(Debug, Clone)]
+struct Turn {
+    client: &'static str,
     is_guard: bool,
+    term: Term,
+    calls_before_ending: Vec<Call>,
+    ending: Ending,
+    calls_after_ending: Vec<Call>,
 }
 
-impl Handle {
-    fn acquire(self, term: Term) -> Vec<Step> {
-        if self.is_guard {
-            vec![self.lease.guard(term), guard_token(self.lease.slot)]
-        } else {
-            vec![self.lease.acquire(term)]
-        }
-    }
-
-    /// Drops the guard, or releases a plain lease.
-    fn give_up(self) -> Vec<Step> {
-        if self.is_guard {
-            vec![drop_guard(self.lease.slot), tick_expired()]
-        } else {
-            vec![self.lease.release()]
-        }
-    }
-
-    /// Reads a guard's token again, and validates the token.
-    fn validate(self) -> Vec<Step> {
-        let read = self.is_guard.then(|| guard_token(self.lease.slot));
-        read.into_iter().chain([self.lease.validate()]).collect()
-    }
-}
-
-/// A way for a lease to end.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// The way in which a client ends its turn.
+#[derive(Debug, Clone, Copy)]
 enum Ending {
+    /// The lease runs on, or expires.
+    None,
     /// `release`, even for a guard, which then stays alive.
     Release,
+    /// A guard is dropped, and another lease released.
     GiveUp,
-    /// A short lease runs out, with no tick to renew it.
-    Expiry,
 }
 
-const ENDINGS: [Ending; 3] = [Ending::Release, Ending::GiveUp, Ending::Expiry];
-
-impl Ending {
-    fn term(self) -> Term {
-        if self == Self::Expiry { SHORT } else { LONG }
-    }
-
-    fn steps(self, handle: Handle) -> Vec<Step> {
-        let steps = match self {
-            Self::Release => vec![handle.lease.release()],
-            Self::GiveUp => handle.give_up(),
-            Self::Expiry => vec![wait()],
-        };
-        [steps, vec![handle.lease.validate()]].concat()
-    }
+/// A call during a turn.
+#[derive(Debug, Clone)]
+struct Call {
+    kind: CallKind,
+    /// Whether the caller is the client of the current turn.
+    is_by_holder: bool,
+    /// The turn, among those so far, whose token or guard the call uses.
+    handle: Index,
+    /// Makes the token from the slot of that turn.
+    token: fn(Slot) -> Token,
+    term: Term,
 }
 
-/// The number of calls that [`use_handle`] can make without sleeping. One more sleeps.
-const USES: u8 = 10;
-
-/// Returns a call with a current or stale handle, or a tick or cleanup.
-fn use_handle(kind: u8, handle: Handle, current: Handle) -> Vec<Step> {
-    let lease = handle.lease;
-    let on_current = Lease {
-        lock: current.lease.lock,
-        ..lease
-    };
-    match kind {
-        0 => vec![on_current.release()],
-        1 => vec![on_current.by(current.lease).release()],
-        2 => vec![Lease { client: "Z", ..lease }.release()],
-        3 => vec![on_current.renew(LONG)],
-        4 => vec![on_current.by(current.lease).renew(LONG)],
-        5 => vec![Lease { client: "Z", ..lease }.renew(LONG)],
-        6 => handle.give_up(),
-        7 => vec![tick_expired()],
-        8 => vec![cleanup()],
-        9 => vec![is_valid(current.lease.lock.into(), Token::Of(lease.slot))],
-        _ => vec![pause(6), current.lease.renew(SHORT), pause(6), cleanup()],
-    }
+#[derive(Debug, Clone, Copy)]
+enum CallKind {
+    Release,
+    Renew,
+    Validate,
+    Request,
+    RequestGuard,
+    DropGuard,
+    Tick,
+    Cleanup,
 }
 
-/// Generates two to four grants on two locks. Around the end of each lease, any handle so far may
-/// be used. Leases expire only if `sleeps`.
-pub fn successions(sleeps: bool) -> impl Strategy<Value = Vec<Step>> {
-    let uses = || vec((0..USES + u8::from(sleeps), any::<Index>()), 0..4);
-    let lock = prop_oneof![3 => Just(0_usize), 1 => Just(1_usize)];
-    let ending = prop::option::weighted(0.8, 0..2 + usize::from(sleeps));
-    let round = (lock, 0..2_usize, any::<bool>(), uses(), ending, uses());
-    vec(round, 2..5).prop_map(|rounds| {
-        let (mut script, mut handles) = (Vec::new(), Vec::new());
-        for ((lock, client, is_guard, before, ending, after), slot) in rounds.into_iter().zip(0..) {
-            let lease = Lease {
-                slot,
-                lock: LOCKS[lock],
-                client: CLIENTS[client],
-            };
-            let current = Handle { lease, is_guard };
-            let ending = ending.map(|ending| ENDINGS[ending]);
-            handles.push(current);
-            let expand = |uses: Vec<(u8, Index)>| -> Vec<Step> {
-                let steps = |(kind, index): (u8, Index)| use_handle(kind, *index.get(&handles), current);
-                uses.into_iter().flat_map(steps).collect()
-            };
-            script.extend(current.acquire(ending.map_or(LONG, Ending::term)));
-            script.extend(expand(before));
-            script.extend(probe(lease));
-            script.extend(ending.into_iter().flat_map(|ending| ending.steps(current)));
-            script.extend(expand(after));
-            script.extend(handles.iter().flat_map(|handle| handle.validate()));
+/// Generates a history of this `shape`.
+pub fn histories(shape: &Shape) -> impl Strategy<Value = Vec<Step>> + use<> {
+    let turns_of_lock = vec(turn(shape), shape.turns_per_lock.clone());
+    let locks = vec(turns_of_lock, shape.locks.clone());
+
+    (locks, weighted(0.25), weighted(0.4)).prop_map(|(locks, has_rare_cleanups, has_sweeps)| {
+        let mut script = Vec::from_iter(has_rare_cleanups.then(configure_rare_cleanups));
+        script.extend(interleave(&locks));
+
+        // A sweep would remove what an expired lease has left behind.
+        if !has_sweeps {
+            script.retain(|step| !matches!(step, Step::tick_expired {} | Step::cleanup {}));
         }
         script
     })
 }
 
-/// Lets a third client request the lock, and give it back if it was granted.
-fn probe(lease: Lease<'_>) -> [Step; 2] {
-    const OFFSET: Slot = 10;
-    let third = Lease {
-        slot: OFFSET + lease.slot,
-        client: "Z",
-        ..lease
-    };
-    [third.acquire(LONG), third.release()]
+fn turn(shape: &Shape) -> impl Strategy<Value = Turn> + use<> {
+    let calls = || vec(call(shape.call_terms), shape.calls.clone());
+    let request = (
+        select(&CLIENTS),
+        weighted(shape.guard_probability),
+        select(shape.lease_terms),
+    );
+
+    (request, calls(), select(shape.endings), calls()).prop_map(|(request, before, ending, after)| {
+        let (client, is_guard, term) = request;
+        Turn {
+            client,
+            is_guard,
+            term,
+            calls_before_ending: before,
+            ending,
+            calls_after_ending: after,
+        }
+    })
 }
 
-/// Returns a script for each kind of stale handle, each way in which it became stale, and each kind
-/// of successor. The stale handle is used in every way, before and after the next grant.
-pub fn stale_handles() -> Vec<Vec<Step>> {
-    let kinds = |lease| [false, true].map(|is_guard| Handle { lease, is_guard });
-    let mut scripts = Vec::new();
-    for stale in kinds(FIRST) {
-        for ending in ENDINGS {
-            for next in [AGAIN, NEXT].into_iter().flat_map(kinds) {
-                let parts = [
-                    stale.acquire(ending.term()),
-                    ending.steps(stale),
-                    vec![FIRST.renew(LONG), FIRST.validate()],
-                    next.acquire(LONG),
-                    stale.validate(),
-                    vec![FIRST.renew(Term::Millis(1)), FIRST.release(), tick_expired()],
-                    stale.give_up(),
-                    vec![cleanup(), FIRST.validate(), FIRST.contend(), next.lease.validate()],
-                ];
-                scripts.push(parts.concat());
+fn call(terms: &'static [Term]) -> impl Strategy<Value = Call> {
+    use CallKind::*;
+    let kind = prop_oneof![
+        2 => Just(Release),
+        4 => Just(Renew),
+        1 => Just(Validate),
+        2 => Just(Request),
+        2 => Just(RequestGuard),
+        2 => Just(DropGuard),
+        1 => Just(Tick),
+        1 => Just(Cleanup),
+    ];
+
+    let granted: fn(Slot) -> Token = Token::Of;
+    let forged: Vec<fn(Slot) -> Token> = vec![Token::Above, Token::Below, Token::Wrapped];
+    let token = prop_oneof![4 => Just(granted), 1 => select(forged)];
+
+    let fields = (kind, weighted(0.4), any::<Index>(), token, select(terms));
+    fields.prop_map(|(kind, is_by_holder, handle, token, term)| Call {
+        kind,
+        is_by_holder,
+        handle,
+        token,
+        term,
+    })
+}
+
+/// Returns the first turn on each lock, then the second, and so on. Short leases expire in between.
+fn interleave(locks: &[Vec<Turn>]) -> Vec<Step> {
+    let rounds = locks.iter().map(Vec::len).max().unwrap_or(0);
+
+    let mut script = Vec::new();
+    for round in 0..rounds {
+        if script.iter().any(has_short_term) {
+            script.push(pause(PAST_SHORT_MS));
+        }
+        for (number, turns) in locks.iter().enumerate() {
+            if let Some(turns_so_far) = turns.get(..=round) {
+                script.extend(steps_of_last_turn(number, turns_so_far));
             }
         }
     }
-    scripts
+    script
+}
+
+/// Returns the steps of the last of `turns` on the lock with this `number`.
+fn steps_of_last_turn(number: usize, turns: &[Turn]) -> Vec<Step> {
+    let lock = format!("lock-{number}");
+    let slots = Vec::from_iter((0..turns.len()).map(|round| (number * MAX_TURNS + round) as Slot));
+
+    let turn = &turns[turns.len() - 1];
+    let lease = Lease {
+        slot: slots[slots.len() - 1],
+        lock: &lock,
+        client: turn.client,
+    };
+
+    let mut steps = request(lease, turn.is_guard, turn.term);
+    for call in &turn.calls_before_ending {
+        steps.extend(call.steps(lease, &slots));
+    }
+
+    steps.extend(lease.probe());
+    steps.extend(turn.ending.steps(lease, turn.is_guard));
+    for call in &turn.calls_after_ending {
+        steps.extend(call.steps(lease, &slots));
+    }
+
+    for (earlier, &slot) in turns.iter().zip(&slots) {
+        steps.extend(earlier.is_guard.then(|| guard_token(slot)));
+        steps.push(Lease { slot, ..lease }.validate());
+    }
+    steps
+}
+
+/// Returns the steps that request `lease`, and put its token into its slot.
+fn request(lease: Lease<'_>, is_guard: bool, term: Term) -> Vec<Step> {
+    if is_guard {
+        vec![lease.guard(term), guard_token(lease.slot)]
+    } else {
+        vec![lease.acquire(term)]
+    }
+}
+
+impl Ending {
+    fn steps(self, lease: Lease<'_>, is_guard: bool) -> Vec<Step> {
+        match self {
+            Self::None => Vec::new(),
+            Self::GiveUp if is_guard => vec![drop_guard(lease.slot), tick_expired()],
+            Self::GiveUp | Self::Release => vec![lease.release()],
+        }
+    }
+}
+
+impl Call {
+    /// Returns the steps of this call during the turn of `current`. `slots` are those of the turns so
+    /// far on its lock.
+    fn steps(&self, current: Lease<'_>, slots: &[Slot]) -> Vec<Step> {
+        let rival = if current.client == CLIENTS[0] {
+            CLIENTS[1]
+        } else {
+            CLIENTS[0]
+        };
+        let client = if self.is_by_holder { current.client } else { rival };
+        let lock = current.lock.to_owned();
+
+        let slot = *self.handle.get(slots);
+        let token = (self.token)(slot);
+        let spare = Lease {
+            slot: SPARE_SLOTS + current.slot,
+            client,
+            ..current
+        };
+
+        match self.kind {
+            CallKind::Release => vec![release(lock, client.to_owned(), token)],
+            CallKind::Renew => vec![renew(lock, client.to_owned(), token, self.term)],
+            CallKind::Validate => vec![is_valid(lock, token)],
+            CallKind::Request => request(spare, false, self.term),
+            CallKind::RequestGuard => request(spare, true, self.term),
+            CallKind::DropGuard => vec![drop_guard(slot)],
+            CallKind::Tick => vec![tick_expired()],
+            CallKind::Cleanup => vec![cleanup()],
+        }
+    }
 }

@@ -1,34 +1,110 @@
-//! Guards against vacuous passes by services that never grant a lock.
+//! Checks that a service makes progress. A service that never grants a lock breaks no other rule.
 
-use ex05_protocol::{Answer, Response, Script, Step, Term, steps::*};
-use judge::{Progress, PropertyRunner, Verdict};
-use proptest::prelude::*;
+use ex05_protocol::{Answer, At, Response, Script, Step, Term, Timed, steps::*};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
+use runner::Protocol;
 
-use crate::judge::model::{Aspect, predicate};
-
-/// Enforces the `wanted` aspects on `scripts`, then requires that the service grants some lock.
-pub fn check_aspects(
-    property: &mut PropertyRunner<Script>,
-    scripts: impl Strategy<Value = Vec<Step>>,
-    wanted: &'static [Aspect],
-) -> Verdict {
-    let verdict = property.forall(scripts, predicate(wanted));
-    require_grant(property, verdict)
-}
+use crate::judge::scenarios::{FIRST, LONG, Lease, NEXT, OTHER, SHORT, TICK_MS, expired, with_ticks};
 
 /// Fails a vacuous pass: a new service must grant at least one of three different requests.
 pub fn require_grant(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let ask =
-        |(t, lock, client, term): (u8, &str, &str, Term)| try_acquire(t, lock.to_owned(), client.to_owned(), term);
+    let third = Lease { lock: "été", ..NEXT };
     let script = [
-        (0, "orders", "A", Term::Hours(1)),
-        (1, "users", "B", Term::Default),
-        (2, "été", "C", Term::Millis(5)),
+        FIRST.acquire(LONG),
+        OTHER.by(NEXT).acquire(Term::Default),
+        third.acquire(SHORT),
     ];
+
     let text = "`try_acquire` grants no lock, although all are free";
-    let progress = Progress::new(&script.map(ask), text, |seen| match seen {
+    let progress = Progress::new(&script, text, |response| match response {
         Response::try_acquire(answer) => matches!(answer.value, Answer::Acquired { .. }),
         _ => false,
     });
     property.require_progress(verdict, progress)
+}
+
+/// R1, R3, R4, R6, R10: a free lock is granted with a valid token and can be renewed. After a
+/// release, an expiry or the drop of its guard, then ticks and a cleanup, it is granted again.
+pub fn locks_are_granted_and_become_free_again(property: &mut PropertyRunner<Script>) -> Verdict {
+    const GUARD_MS: u8 = 100;
+    /// The lock may stay held until the guard's last lease expires, which may be twice as long.
+    const PAST_GUARD_MS: u8 = 2 * GUARD_MS + 3 * TICK_MS;
+
+    let reuse = [tick_expired(), cleanup(), NEXT.acquire(LONG), NEXT.validate()];
+    let whole_lease = [
+        FIRST.acquire(LONG),
+        FIRST.validate(),
+        FIRST.renew(LONG),
+        FIRST.release(),
+        pause(TICK_MS),
+    ];
+    let dropped_guard = [FIRST.guard(Term::Millis(GUARD_MS)), drop_guard(FIRST.slot)];
+
+    let release_keeps_the_lock = [&whole_lease[..], &reuse].concat();
+    let second_lock_is_refused = vec![
+        FIRST.acquire(LONG),
+        OTHER.guard(LONG),
+        guard_token(OTHER.slot),
+        OTHER.validate(),
+    ];
+    let expiry_keeps_the_lock = expired(&reuse);
+    let dropped_guard_is_still_renewed = with_ticks(&dropped_guard, tick_expired, PAST_GUARD_MS, &reuse);
+
+    let scripts = [
+        release_keeps_the_lock,
+        second_lock_is_refused,
+        expiry_keeps_the_lock,
+        dropped_guard_is_still_renewed,
+    ];
+    property.every(shrink::never(scripts), every_call_succeeds)
+}
+
+fn every_call_succeeds(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut grant_rule = "R1: a free lock is granted.";
+    for (at, step, response) in case.steps() {
+        grant_rule = rule_of_next_grant(step).unwrap_or(grant_rule);
+        let violation = |expected| Violation::new(at, expected, Script::show(response));
+
+        match response {
+            // That delays the next grant, which is harmless.
+            Response::try_acquire(answer) if is_made_much_longer(step, answer) => return Ok(()),
+            Response::try_acquire(answer) if !matches!(answer.value, Answer::Acquired { .. }) => {
+                return Err(violation("Acquired, because the lock is free").rule(grant_rule));
+            }
+            Response::guard(answer) if !answer.value => {
+                return Err(violation("a guard, because the lock is free").rule("R10: a guard acquires a free lock."));
+            }
+            Response::renew(answer) if answer.value.is_err() => {
+                let rule = "R4: the holder can renew its lease.";
+                return Err(violation("Ok, because the caller holds the lock").rule(rule));
+            }
+            // Either the grant or `is_valid` may be at fault, so no rule is named.
+            Response::is_valid(answer) if !answer.value => {
+                return Err(violation("true, because this lease was just granted"));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Returns the rule that is broken if the lock is refused after `step`.
+fn rule_of_next_grant(step: &Step) -> Option<&'static str> {
+    match step {
+        Step::release { .. } => Some("R3: a released lock is granted again."),
+        Step::wait { .. } => Some("R6: an expired lock is granted again."),
+        Step::drop_guard { .. } => Some("R10: a lock is granted again after the drop of its guard."),
+        _ => None,
+    }
+}
+
+/// Returns whether `step` has asked for a short lease, and got a lease that outlasts `wait`.
+fn is_made_much_longer(step: &Step, answer: &Timed<Answer>) -> bool {
+    let Answer::Acquired { expires_at, .. } = answer.value else {
+        return false;
+    };
+    let Step::try_acquire { term, .. } = step else {
+        return false;
+    };
+    matches!(term, Term::Millis(_)) && answer.to.plus(At::SLACK).is_well_before(expires_at)
 }

@@ -1,21 +1,27 @@
 //! Building blocks of fixed scripts: related names, large tables and successive leases.
 
-use ex05_protocol::{HOUR_MS, Script, Settings, Slot, Step, Term, Token, steps::*};
+use ex05_protocol::{HOUR_MS, Settings, Slot, Step, Term, Token, steps::*};
 use judge::generators::{long_lengths, related_names};
-use judge::{PropertyRunner, Verdict};
-
-use crate::judge::model::{Aspect, predicate};
 
 /// A lease that outlasts any script.
 pub const LONG: Term = Term::Hours(1);
 /// A lease that survives a few calls and expires during `wait`.
-pub const SHORT: Term = Term::Millis(12);
+pub const SHORT: Term = Term::Millis(SHORT_MS);
+pub const SHORT_MS: u8 = 12;
+/// A lease far above the maximum.
+pub const TOO_LONG: Term = Term::Exact(1 << 40);
 
-/// A duration far above the maximum.
-const TOO_LONG_MS: u64 = 1 << 40;
+/// The time between two [`ticks`], in milliseconds.
+pub const TICK_MS: u8 = 4;
+
+/// The slot of the unrelated client of [`Lease::contend`].
+pub const CONTENDER_SLOT: Slot = 200;
+
+/// The length of two names that differ only in their last character.
+const LONG_NAME: usize = 257;
 
 /// A client's request for a lock, and the slot of its token.
-#[derive(Clone, Copy)]
+#[derive(Debug, Clone, Copy)]
 pub struct Lease<'a> {
     pub slot: Slot,
     pub lock: &'a str,
@@ -78,14 +84,6 @@ impl Lease<'_> {
         renew(self.lock.into(), self.client.into(), Token::Of(self.slot), term)
     }
 
-    pub fn acquire_too_long(self) -> Step {
-        try_acquire_for(self.lock.into(), self.client.into(), TOO_LONG_MS)
-    }
-
-    pub fn renew_too_long(self) -> Step {
-        renew_for(self.lock.into(), self.client.into(), Token::Of(self.slot), TOO_LONG_MS)
-    }
-
     pub fn validate(self) -> Step {
         is_valid(self.lock.into(), Token::Of(self.slot))
     }
@@ -96,12 +94,20 @@ impl Lease<'_> {
 
     /// Requests the same lock as an unrelated client.
     pub fn contend(self) -> Step {
+        self.contender().acquire(LONG)
+    }
+
+    /// Requests the same lock as an unrelated client, who releases it if it is granted.
+    pub fn probe(self) -> [Step; 2] {
+        [self.contend(), self.contender().release()]
+    }
+
+    fn contender(self) -> Self {
         Self {
-            slot: 9,
+            slot: CONTENDER_SLOT,
             client: "Z",
             ..self
         }
-        .acquire(LONG)
     }
 
     /// Uses this lock and token with the client of `other`.
@@ -120,8 +126,8 @@ pub fn refused_calls() -> Vec<Step> {
 
     script.extend([
         FIRST.acquire(LONG),
-        FIRST.acquire_too_long(),
-        FIRST.renew_too_long(),
+        FIRST.acquire(TOO_LONG),
+        FIRST.renew(TOO_LONG),
         NEXT.guard(LONG),
     ]);
     for caller in [FIRST.by(NEXT), AGAIN] {
@@ -145,58 +151,59 @@ pub fn refused_calls() -> Vec<Step> {
 /// than [`LONG`]. Neither may change when a lease ends.
 pub fn configure_rare_cleanups() -> Step {
     configure(Settings {
-        default_ms: 8,
+        default_ms: u64::from(SHORT_MS - TICK_MS),
         cleanup_ms: 2 * HOUR_MS,
         ..Settings::default()
     })
 }
 
-/// Enforces the `wanted` aspects on each script.
-pub fn each(
-    property: &mut PropertyRunner<Script>,
-    scripts: impl Into<Vec<Vec<Step>>>,
-    wanted: &'static [Aspect],
-) -> Verdict {
-    property.every(scripts.into(), predicate(wanted))
-}
-
 /// For pairs of leases with easily confused names, acquires the first and appends `rest`.
 pub fn related(rest: for<'a> fn(Lease<'a>, Lease<'a>) -> Vec<Step>) -> Vec<Vec<Step>> {
-    let others = related_names("job")
-        .into_iter()
-        .skip(1)
-        .chain(["", "jobé", "job/", "job/1", "job:1"].map(String::from));
-    let pairs = others.flat_map(|other| [["job".into(), other.clone()], [other, "job".into()]]);
-    let long = ["a", "b"].map(|end| "j".repeat(256) + end);
+    let named = |slot, name| Lease {
+        slot,
+        lock: name,
+        client: name,
+    };
+
+    let pairs = related_pairs();
+    let mut scripts = Vec::new();
+    for [first, second] in &pairs {
+        let held = named(FIRST.slot, first);
+        let similar = named(AGAIN.slot, second);
+        scripts.push([vec![held.acquire(LONG)], rest(held, similar)].concat());
+    }
+    scripts
+}
+
+/// Returns pairs of names that an inexact comparison confuses.
+fn related_pairs() -> Vec<[String; 2]> {
+    let name = "job".to_owned();
+    let mut others = related_names(&name);
+    others.retain(|other| *other != name);
+    others.extend(["", "jobé", "job/", "job/1", "job:1"].map(String::from));
+
+    let mut pairs = Vec::new();
+    for other in others {
+        pairs.push([name.clone(), other.clone()]);
+        pairs.push([other, name.clone()]);
+    }
+    pairs.push(["a", "b"].map(|end| "j".repeat(LONG_NAME - 1) + end));
     pairs
-        .chain([long])
-        .map(|names| {
-            let [a, b] = [0, 1].map(|slot| {
-                let name = &names[usize::from(slot)];
-                Lease {
-                    slot,
-                    lock: name,
-                    client: name,
-                }
-            });
-            [vec![a.acquire(LONG)], rest(a, b)].concat()
-        })
-        .collect()
 }
 
 /// Runs `each_lock` on 17, 65, ... and up to `max` other locks, between `start` and `end`.
 pub fn many(max: usize, start: &[Step], each_lock: fn(Lease<'_>) -> Vec<Step>, end: &[Step]) -> Vec<Vec<Step>> {
-    long_lengths(max)
-        .map(|length| {
-            let middle = (0..length).flat_map(|number| {
-                each_lock(Lease {
-                    lock: &format!("lock-{number}"),
-                    ..OTHER
-                })
-            });
-            start.iter().cloned().chain(middle).chain(end.iter().cloned()).collect()
-        })
-        .collect()
+    let mut scripts = Vec::new();
+    for length in long_lengths(max) {
+        let mut script = start.to_vec();
+        for number in 0..length {
+            let lock = format!("lock-{number}");
+            script.extend(each_lock(Lease { lock: &lock, ..OTHER }));
+        }
+        script.extend_from_slice(end);
+        scripts.push(script);
+    }
+    scripts
 }
 
 /// Lets [`FIRST`] expire, then appends `rest`.
@@ -204,22 +211,22 @@ pub fn expired(rest: &[Step]) -> Vec<Step> {
     [&[FIRST.acquire(Term::Millis(2)), wait()], rest].concat()
 }
 
-/// Repeats `tick` every 4 ms for at least `millis`, between `start` and `end`.
+/// Repeats `tick` for at least `millis`.
+pub fn ticks(tick: fn() -> Step, millis: u8) -> Vec<Step> {
+    let count = millis.div_ceil(TICK_MS);
+    (0..count).flat_map(|_| [pause(TICK_MS), tick()]).collect()
+}
+
+/// Repeats `tick` for at least `millis`, between `start` and `end`.
 pub fn with_ticks(start: &[Step], tick: fn() -> Step, millis: u8, end: &[Step]) -> Vec<Step> {
-    let ticks: Vec<_> = (0..millis.div_ceil(4)).flat_map(|_| [pause(4), tick()]).collect();
-    [start, &ticks, end].concat()
+    [start, &ticks(tick, millis), end].concat()
 }
 
 /// Tries `call` with each of [`WRONG_TOKENS`] while [`FIRST`] is held, then runs `query`.
 pub fn wrong_tokens(call: fn(String, String, Token) -> Step, query: &Step) -> Vec<Vec<Step>> {
-    WRONG_TOKENS
-        .map(|token| {
-            vec![
-                OTHER.acquire(LONG),
-                FIRST.acquire(LONG),
-                call(FIRST.lock.into(), FIRST.client.into(), token),
-                query.clone(),
-            ]
-        })
-        .into()
+    let script = |token| {
+        let wrong_call = call(FIRST.lock.into(), FIRST.client.into(), token);
+        vec![OTHER.acquire(LONG), FIRST.acquire(LONG), wrong_call, query.clone()]
+    };
+    WRONG_TOKENS.map(script).into()
 }

@@ -9,7 +9,7 @@ use std::ops::Range;
 use ex10_protocol::{
     Delay, EventKind, Fault, Kind, Lifetime, Node, Op, Outcome, Plan, Response, Script, Sent, Step, steps::*,
 };
-use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{BURST, Case, Epilogue, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::sample::{Index, select};
 use proptest::{collection::vec, option, prelude::*};
 use runner::schedule::Schedule;
@@ -18,10 +18,12 @@ use crate::judge::network::{any_partition, network_fault, separate};
 use crate::judge::plans::{action, run_plan};
 use crate::judge::{CERTAIN, MANY_NODES, SEED, SMALL_BURST, named};
 
-/// The lifetimes of generated faults. They are long, so that real time never reaches one.
-const LIFETIME_MS: Range<u32> = 30_000..90_000;
+/// The lifetime of a fault in a fixed script. Real time never reaches it.
+const LONG_LIFETIME_MS: u32 = 30_000;
+/// The lifetimes of generated faults. They are short, so that real time can outlast them.
+const LIFETIME_MS: Range<u32> = 10..30;
 /// The longest generated wait.
-const LONGEST_WAIT_MS: u32 = 60_000;
+const LONGEST_WAIT_MS: u32 = 20;
 /// Enough messages to detect a certain loss that spares one in a hundred.
 const MANY_MESSAGES: u16 = 1000;
 /// The latency of a rule or fault, which must not affect what is blocked.
@@ -370,6 +372,12 @@ fn probe_faults() -> Vec<Step> {
     steps
 }
 
+/// Every clock but the simulated one passes the end of each generated fault.
+const OTHER_CLOCKS_RUN: Epilogue<Step> = Epilogue {
+    pass_time: |_| vec![idle(LIFETIME_MS.end)],
+    is_query: |step| matches!(step, Step::heal_expired {} | Step::traffic { .. } | Step::check { .. }),
+};
+
 /// Runs each step as a scenario of its own, and probes the faults after it.
 fn probed(plan: Vec<Plan>) -> Vec<Step> {
     let mut script = vec![invariant(CONDITION.into(), vec![true])];
@@ -386,7 +394,7 @@ fn inject(id: &str, fault: &Fault, life: Option<u32>) -> Plan {
 
 /// Returns scripts in which `fault` must outlast a similar fault, and an earlier one with its ID.
 fn outlasting(fault: &Fault) -> [Vec<Step>; 2] {
-    let life = LIFETIME_MS.start;
+    let life = LONG_LIFETIME_MS;
     let remove = || Plan::RemoveFault("f1".into());
 
     let mut twins = probed(vec![inject("f10", fault, None), inject("f1", fault, None), remove()]);
@@ -409,7 +417,7 @@ fn outlasting(fault: &Fault) -> [Vec<Step>; 2] {
 /// Returns scripts in which a fault is removed or expires beside a partition and loss rules that
 /// were added directly, and that resemble its own.
 fn ending_beside_rules() -> Vec<Vec<Step>> {
-    let life = LIFETIME_MS.start;
+    let life = LONG_LIFETIME_MS;
     let faults = [
         Fault::NetworkPartition(Kind::Bidirectional, vec![0, 1]),
         Fault::NetworkDrop(CERTAIN, vec![2, 3]),
@@ -476,7 +484,12 @@ pub fn injected_fault_stays_active_until_it_ends(property: &mut PropertyRunner<S
     let verdict = property
         .every(shrink::by_steps(fixed), keeps_faults_active)
         .and_then(|| property.every(shrink::by_steps(ending_beside_rules()), keeps_rules))
-        .and_then(|| property.cases(32).forall(generated, keeps_faults_active))
+        .and_then(|| {
+            property
+                .cases(32)
+                .epilogue(OTHER_CLOCKS_RUN)
+                .forall(generated, keeps_faults_active)
+        })
         .and_then(|| property.burst(&burst_of_faults(), keeps_faults_active));
 
     let script = [run_plan(&[inject("f1", &Fault::ProcessCrash, None)])];

@@ -69,6 +69,16 @@ impl Cluster {
         self.outcome(is_quiet)
     }
 
+    /// Like [`Self::elect`], but `victim` stops once it has sent or received this many `messages`.
+    pub fn elect_with_crash(&mut self, starters: &[u64], order: u16, victim: u64, messages: u8) -> Outcome {
+        self.network.crash_after(victim, messages.into());
+        let is_quiet = self.elect(starters, order).is_quiet;
+
+        // The election may have ended before the victim had that many messages.
+        self.crash(victim, false);
+        self.outcome(is_quiet)
+    }
+
     /// Times out each node, from the highest down.
     pub fn expire(&mut self, order: u16) -> Outcome {
         self.winners.clear();

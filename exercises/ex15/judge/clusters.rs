@@ -1,11 +1,10 @@
 //! Elections in simulated clusters, with crashes and varying message orders.
 
-use std::collections::BTreeSet;
-
-use ex15_protocol::{Algorithm, Message, Outcome, Response, Script, Step, steps::*};
+use ex15_protocol::{Algorithm, Message, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
 
+use crate::judge::elections::elections;
 use crate::judge::fixed;
 use crate::judge::specified::matches_if_specified;
 
@@ -45,65 +44,28 @@ pub(super) fn scripts(algorithm: Algorithm, crashes: Crashes) -> impl Strategy<V
     })
 }
 
-/// An `elect` or `expire` step.
-pub struct Election {
-    /// The step.
-    pub at: usize,
-    /// The nodes that run.
-    pub live: BTreeSet<u64>,
-    /// The running nodes that started the election.
-    pub starters: Vec<u64>,
-    /// Whether all crashes were announced, or the timeouts have elapsed.
-    pub is_final: bool,
-    /// The result.
-    pub outcome: Outcome,
-}
+/// Generates a bully election in which a node crashes between two of its messages. The highest node
+/// may have crashed before, so that the victim has answered but cannot announce itself yet.
+pub(super) fn interrupted_elections() -> impl Strategy<Value = Vec<Step>> {
+    /// More messages than a node sends and receives in most elections.
+    const MAX_MESSAGES: u8 = 8;
 
-/// The elections of a script.
-pub fn elections(case: &Case<'_, Script>) -> Vec<Election> {
-    // Makes shrinking keep the step that creates the cluster.
-    if !matches!(case.steps().next(), Some((_, Step::cluster { .. }, _))) {
-        return Vec::new();
-    }
-    let mut live = BTreeSet::new();
-    let mut all = Vec::new();
-    let (mut is_known, mut candidates) = (true, Vec::new());
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            (Step::cluster { ids, .. }, _) => {
-                (live, is_known) = (ids.iter().copied().collect(), true);
-                candidates.clear();
-                // Shrinking may produce duplicate IDs.
-                if live.len() < ids.len() {
-                    return Vec::new();
-                }
-            }
-            (Step::crash { id, is_noticed }, _) => {
-                let ran = live.remove(id);
-                is_known = *is_noticed || (is_known && !ran);
-                candidates.clear();
-            }
-            (Step::revive { id }, _) => {
-                live.insert(*id);
-                is_known = true;
-                candidates.clear();
-            }
-            (Step::elect { starters, .. }, _) => {
-                candidates = starters.iter().copied().filter(|id| live.contains(id)).collect();
-            }
-            _ => {}
+    let ids = subsequence((1..9_u64).collect::<Vec<_>>(), 3..7);
+    (ids, any::<bool>()).prop_flat_map(|(ids, has_earlier_crash)| {
+        let mut beginning = vec![cluster(Algorithm::Bully, ids.clone())];
+        let mut live = ids;
+        if has_earlier_crash {
+            beginning.extend(live.pop().map(|highest| crash(highest, false)));
         }
-        if let Response::elect(outcome) | Response::expire(outcome) = seen {
-            all.push(Election {
-                at,
-                live: live.clone(),
-                starters: candidates.clone(),
-                is_final: is_known || matches!(step, Step::expire { .. }),
-                outcome: outcome.clone(),
-            });
-        }
-    }
-    all
+
+        let starters = subsequence(live.clone(), 1..=2);
+        let victim = prop_oneof![Just(live[live.len() - 1]), select(live)];
+        (starters, any::<u16>(), victim, 0..=MAX_MESSAGES).prop_map(move |(starters, order, victim, messages)| {
+            let mut script = beginning.clone();
+            script.push(elect_with_crash(starters, order, victim, messages));
+            script
+        })
+    })
 }
 
 /// Checks that all nodes recognise the highest running node, and that no other became leader.

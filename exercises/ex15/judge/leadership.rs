@@ -5,13 +5,18 @@ use std::collections::BTreeSet;
 
 use ex15_protocol::{Algorithm, Message, Outgoing, Response, Script, State, Step, steps::*};
 use judge::generators::swarm;
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence};
 
-use crate::judge::clusters::{self, Crashes, elections};
+use crate::judge::clusters::{self, Crashes};
+use crate::judge::elections::{Election, elections};
 use crate::judge::fixed;
 use crate::judge::members::others;
 use crate::judge::{BEATS, LOCAL, LONG_SILENCE};
+
+/// The rounds of timeouts after which a bully election must be over: one to restart the election
+/// of a node that got an `Ok`, and one to win it.
+const BULLY_TIMEOUT_ROUNDS: u32 = 2;
 
 fn sent(seen: &Response) -> &[Outgoing] {
     match seen {
@@ -158,67 +163,97 @@ pub fn bully_node_yields_to_higher_nodes(property: &mut PropertyRunner<Script>) 
         })
 }
 
-/// Requires that an election has one winner, and that all running nodes follow one of them. Bully
-/// nodes have two rounds of timeouts to get there.
+/// Requires that an election has one winner, and that all running nodes then follow one leader.
 fn agrees_on_one_leader(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let steps: Vec<&Step> = case.steps().map(|(_, step, _)| step).collect();
-    let is_ring = matches!(
-        steps.first(),
-        Some(Step::cluster {
-            algorithm: Algorithm::Ring,
-            ..
-        })
-    );
-    let is_timeout = |at: usize| matches!(steps[at], Step::expire { .. });
+    let rounds_needed = match case.steps().next() {
+        Some((_, Step::cluster { algorithm, .. }, _)) if *algorithm == Algorithm::Ring => 0,
+        _ => BULLY_TIMEOUT_ROUNDS,
+    };
+
     let mut winners = BTreeSet::new();
     for election in elections(case) {
-        let (at, leaders) = (election.at, &election.outcome.leaders);
-        if !is_timeout(at) {
+        if election.timeout_rounds == 0 {
             winners.clear();
         }
-        winners.extend(election.outcome.winners.iter().copied());
-        let leading = leaders.iter().filter(|(id, leader)| *leader == Some(*id));
-        let leading: BTreeSet<u64> = leading.map(|(id, _)| *id).collect();
-        if let Some(several) = [&winners, &leading].into_iter().find(|nodes| nodes.len() > 1) {
-            return Err(Violation::new(
-                at,
-                "at most one leader",
-                format!("nodes {several:?} became leader"),
-            ));
-        }
-        let is_over = !election.starters.is_empty() && (is_ring || (is_timeout(at) && is_timeout(at - 1)));
-        let is_agreed = leading
-            .first()
-            .is_some_and(|one| leaders.iter().all(|(_, leader)| *leader == Some(*one)));
-        if is_over && !is_agreed {
-            let expected = "leader() is the same running node everywhere";
-            return Err(Violation::new(at, expected, format!("by node: {leaders:?}")));
+        winners.extend(&election.outcome.winners);
+        winners.retain(|winner| Some(*winner) != election.victim);
+
+        require_at_most_one(election.at, &winners)?;
+        require_at_most_one(election.at, &own_leaders(&election))?;
+
+        let is_over = !election.starters.is_empty() && election.timeout_rounds >= rounds_needed;
+        if is_over {
+            require_agreement(&election)?;
         }
     }
     Ok(())
 }
 
+/// Returns the running nodes that consider themselves the leader.
+fn own_leaders(election: &Election) -> BTreeSet<u64> {
+    let mut nodes = BTreeSet::new();
+    for &(id, leader) in &election.outcome.leaders {
+        if leader == Some(id) {
+            nodes.insert(id);
+        }
+    }
+    nodes
+}
+
+fn require_at_most_one(at: usize, leaders: &BTreeSet<u64>) -> Result<(), Violation> {
+    let actual = format!("nodes {leaders:?} became leader");
+    ensure!(leaders.len() <= 1, Violation::new(at, "at most one leader", actual));
+    Ok(())
+}
+
+/// Requires that all running nodes follow the same running node.
+fn require_agreement(election: &Election) -> Result<(), Violation> {
+    let leaders = &election.outcome.leaders;
+
+    // A victim that has announced itself has ended the election, and nothing reveals its crash.
+    let follows_victim = election.victim.is_some() && leaders.iter().any(|(_, leader)| *leader == election.victim);
+
+    let winner = own_leaders(election).first().copied();
+    let is_agreed = winner.is_some() && leaders.iter().all(|(_, leader)| *leader == winner);
+
+    let expected = "leader() is the same running node everywhere";
+    let violation = Violation::new(election.at, expected, format!("by node: {leaders:?}"));
+    ensure!(is_agreed || follows_victim, violation);
+    Ok(())
+}
+
+/// Returns `steps` with the rounds of timeouts that a bully election may need after each election.
+fn with_timeouts(steps: Vec<Step>) -> Vec<Step> {
+    let mut script = Vec::new();
+    for step in steps {
+        match step {
+            Step::elect { order, .. } | Step::elect_with_crash { order, .. } => {
+                script.push(step);
+                script.extend((0..BULLY_TIMEOUT_ROUNDS).map(|_| expire(order)));
+            }
+            Step::expire { .. } => {}
+            _ => script.push(step),
+        }
+    }
+    script
+}
+
 /// R4: a bully election ends with one leader that all running nodes follow, also after crashes and
-/// restarts.
+/// restarts, and if a node crashes during the election.
 pub fn bully_cluster_agrees_on_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
-    let with_timeouts = |steps: Vec<Step>| {
-        let round = |step: Step| match step {
-            Step::elect { order, .. } => vec![step, expire(order), expire(order)],
-            Step::expire { .. } => Vec::new(),
-            step => vec![step],
-        };
-        steps.into_iter().flat_map(round).collect::<Vec<_>>()
-    };
-    let scripts = select(vec![Crashes::Noticed, Crashes::Silent])
-        .prop_flat_map(|crashes| clusters::scripts(Algorithm::Bully, crashes));
+    let crashes_between_elections = select(vec![Crashes::Noticed, Crashes::Silent])
+        .prop_flat_map(|crashes| clusters::scripts(Algorithm::Bully, crashes))
+        .prop_map(with_timeouts);
+    let crashes_during_elections = clusters::interrupted_elections().prop_map(with_timeouts);
+
+    let ids = fixed::EXTREME_IDS.to_vec();
+    let extreme_ids = with_timeouts(vec![cluster(Algorithm::Bully, ids.clone()), elect(ids, 0)]);
+
     property
         .cases(96)
-        .forall(scripts.prop_map(with_timeouts), agrees_on_one_leader)
-        .and_then(|| {
-            let ids = fixed::EXTREME_IDS.to_vec();
-            let script = with_timeouts(vec![cluster(Algorithm::Bully, ids.clone()), elect(ids, 0)]);
-            fixed::run(property, vec![script], &agrees_on_one_leader)
-        })
+        .forall(crashes_between_elections, agrees_on_one_leader)
+        .and_then(|| property.forall(crashes_during_elections, agrees_on_one_leader))
+        .and_then(|| fixed::run(property, vec![extreme_ids], &agrees_on_one_leader))
 }
 
 /// R5: a ring election ends with one leader that all running nodes follow, however many tokens

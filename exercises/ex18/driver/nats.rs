@@ -213,21 +213,3 @@ pub(super) fn burst(driver: &mut Driver, messages: u32) -> Option<u32> {
         None
     })
 }
-
-pub(super) fn receive_together(driver: &mut Driver) -> Option<[Received; 2]> {
-    let message = driver.next_message();
-    let client = client(driver)?;
-    driver.runtime.block_on(async {
-        let mut one = client.subscribe("s0").await.ok()?;
-        let mut other = client.subscribe("s0").await.ok()?;
-        let published = async {
-            sleep(TIMEOUT).await;
-            client.publish("s0", message.as_bytes()).await.is_ok()
-        };
-
-        let after = TIMEOUT.as_millis() as u16;
-        let (first, second, is_accepted) =
-            tokio::join!(biased; wait(&mut one, after), wait(&mut other, after), published);
-        is_accepted.then_some([first, second])
-    })
-}

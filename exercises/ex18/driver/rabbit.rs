@@ -163,24 +163,6 @@ pub(super) fn take_meanwhile(driver: &mut Driver, w: Slot, q: Slot, after: u16) 
     Some(hold(driver, w, message?))
 }
 
-pub(super) fn take_beside(driver: &mut Driver, w: Slot, idle: Slot, q: Slot) -> Option<String> {
-    let payload = driver.next_message();
-    let channel = driver.rabbit.channels.last()?;
-    let consumer = driver.rabbit.consumers.get(&w)?;
-    let idle = driver.rabbit.consumers.get(&idle)?;
-    let queue = name('q', q);
-
-    let message = driver.runtime.block_on(async {
-        let published = async {
-            sleep(TIMEOUT).await;
-            let _ = channel.basic_publish("", &queue, payload.as_bytes()).await;
-        };
-        let (_, message, ()) = tokio::join!(biased; retry_next(idle), retry_next(consumer), published);
-        message
-    });
-    Some(hold(driver, w, message?))
-}
-
 pub(super) fn take_together(driver: &mut Driver, w: Slot, other: Slot, q: Slot) -> Vec<String> {
     let payload = [driver.next_message(), driver.next_message()];
     let queue = name('q', q);

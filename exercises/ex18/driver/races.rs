@@ -1,4 +1,4 @@
-//! Operations on two threads. The module of each system prepares its own.
+//! Operations on two threads, or in several tasks. The module of each system prepares its own.
 
 use super::job::{Finish, Job};
 use super::{Driver, kafka, nats, rabbit, redis};
@@ -36,6 +36,14 @@ async fn run(jobs: Vec<Job>) -> Vec<Finish> {
         finishes.push(job.start().await);
     }
     finishes
+}
+
+pub(super) fn while_waiting(driver: &mut Driver, waiters: Vec<Op>, events: Vec<Op>) -> Vec<Outcome> {
+    let waiters = waiters.into_iter().map(|op| prepare(driver, op).start()).collect();
+    let events = events.into_iter().map(|op| prepare(driver, op).start()).collect();
+
+    let finishes = driver.runtime.while_waiting(waiters, events);
+    finishes.into_iter().map(|finish| finish(driver)).collect()
 }
 
 pub(super) fn race(driver: &mut Driver, a: Op, b: Vec<Op>, schedule: Schedule) -> Raced<Vec<Outcome>> {

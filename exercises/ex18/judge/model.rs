@@ -10,7 +10,7 @@ mod nats;
 mod rabbit;
 mod redis;
 
-use ex18_protocol::Step;
+use ex18_protocol::{RACE_TIMEOUT_MS, Step};
 use judge::Violation;
 
 use crate::judge::Case;
@@ -18,6 +18,12 @@ use history::Call;
 
 /// The expected and the actual outcome of a step.
 type Mismatch = (String, String);
+
+/// Returns the mismatch that `receiver` was not woken, although `payload` was there for it.
+fn not_woken(receiver: &str, payload: &str) -> Mismatch {
+    let expected = format!("the waiting call of {receiver} is woken, and returns {payload}");
+    (expected, format!("it still waits after {RACE_TIMEOUT_MS} ms"))
+}
 
 /// The model of one system. It ignores the steps of the others.
 trait Model {

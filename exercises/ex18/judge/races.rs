@@ -1,14 +1,13 @@
 //! Conflicting operations on two threads.
 
-use ex18_protocol::{
-    Op, Outcome, RACE_TIMEOUT_MS, Received, Reset::Earliest, Response, Script, Slot, Step, StreamId, steps::*,
-};
-use judge::{PropertyRunner, Verdict, Violation, shrink};
+use ex18_protocol::{Op, Outcome, RACE_TIMEOUT_MS, Reset::Earliest, Response, Script, Slot, Step, StreamId, steps::*};
+use judge::{PropertyRunner, Verdict, Violation};
 use runner::schedule::Schedule;
 
 use crate::judge::Case;
 use crate::judge::model::delivers_once;
 use crate::judge::safety::{poll_everything, require_delivery};
+use crate::judge::waiters::{HOLDER, check_waiting_consumers, check_waiting_subscribers};
 
 fn script(before: &[Step], a: Op, b: &[Op], after: &[Step]) -> Vec<Step> {
     [before, &[race(a, b.to_vec(), Schedule::default())], after].concat()
@@ -50,45 +49,6 @@ fn delivers_and_wakes(case: &Case<'_>) -> Result<(), Violation> {
     } else {
         Ok(())
     }
-}
-
-/// Checks that one message wakes both of two waiting subscribers.
-fn wakes_both(case: &Case<'_>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        if let Response::receive_together(Some(received)) = response
-            && received.contains(&Received::StillWaiting)
-        {
-            return Err(Violation::new(
-                at,
-                "both calls return the message",
-                format!("{received:?}"),
-            ));
-        }
-    }
-    Ok(())
-}
-
-/// Returns scripts in which two consumers wait at once, on one queue and on two.
-fn waiting_consumers() -> [Vec<Step>; 2] {
-    let script = |q, wait| vec![declare(0), declare(1), consume(0, 0), consume(1, q), wait];
-    [script(0, take_together(0, 1, 0)), script(1, take_beside(0, 1, 0))]
-}
-
-/// Checks that no consumer keeps waiting while its queue has a message.
-fn wakes_consumers(case: &Case<'_>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        let is_stuck = match response {
-            Response::take_together(payloads) => payloads.len() < 2,
-            Response::take_beside(payload) => payload.is_none(),
-            _ => false,
-        };
-        if is_stuck {
-            let expected = "each waiting consumer of q0 receives a message";
-            return Err(Violation::new(at, expected, "one still waits after a second")
-                .rule("R12: a message that arrives later is received by a waiting `next`."));
-        }
-    }
-    Ok(())
 }
 
 /// R20: concurrent calls lose no message and deliver none twice.
@@ -136,8 +96,8 @@ pub fn concurrent_calls_lose_and_repeat_nothing(property: &mut PropertyRunner<Sc
 
     let verdict = property
         .races(scripts, delivers_and_wakes)
-        .and_then(|| property.every(shrink::never([[receive_together()]]), wakes_both))
-        .and_then(|| property.every(shrink::never(waiting_consumers()), wakes_consumers));
+        .and_then(|| check_waiting_subscribers(property))
+        .and_then(|| check_waiting_consumers(property, &[Op::Put]));
     require_delivery(property, verdict, &[&grouped[..], &read_all].concat())
 }
 
@@ -156,7 +116,8 @@ pub fn concurrent_acknowledgements_lose_and_repeat_nothing(property: &mut Proper
         script(&pending, Op::GroupAck, &[Op::GroupClaim(1)], &claimed),
         script(&pending, Op::GroupAck, &[Op::GroupRead(0)], &claimed),
     ];
-    let verdict = property.races(scripts, delivers_and_wakes);
+    let verdict = check_waiting_consumers(property, &[Op::DropConsumer(HOLDER), Op::Put])
+        .and_then(|| property.races(scripts, delivers_and_wakes));
     require_delivery(property, verdict, &[&holding[..], &requeued].concat())
 }
 

@@ -1,178 +1,206 @@
 //! The model of cleanup and ticks.
 //!
-//! Each expiry must be reported once, unless another call may have swept it first.
+//! Each expiry must be reported once, unless another call may have removed the lock first.
 
 use std::collections::BTreeSet;
 
-use ex05_protocol::{At, Timed};
+use ex05_protocol::{At, Timed, WHOLE_MARGIN, Window};
 
-use super::{Aspect, Held, Model, Phase, State, Window, from_millis};
+use super::lease::{Ending, Lease, Phase};
+use super::{Model, Rule};
+
+/// The rules for the expiries that one method reports.
+#[derive(Clone, Copy)]
+struct ExpiryRules {
+    each_once: Rule,
+    no_other: Rule,
+}
+
+const CLEANUP: ExpiryRules = ExpiryRules {
+    each_once: Rule::Cleanup,
+    no_other: Rule::CleanupOther,
+};
+const TICK: ExpiryRules = ExpiryRules {
+    each_once: Rule::Expiry,
+    no_other: Rule::ExpiryOther,
+};
 
 impl Model<'_> {
-    pub(super) fn cleaned(&mut self, answer: &Timed<Vec<String>>) {
-        let window = Window::from(answer);
-        for name in &answer.value {
-            self.reported(name, None, window, (Aspect::Cleanup, Aspect::CleanupOther));
+    /// Checks and records a call of `cleanup_expired`.
+    pub(super) fn clean_up(&mut self, answer: &Timed<Vec<String>>) {
+        for lock in &answer.value {
+            self.check_reported_expiry(CLEANUP, lock, None, answer.window());
         }
-        let seen = self.touched.max(self.ticked);
-        self.missed(window, Aspect::Cleanup, |held| seen.plus(At::SLACK) >= held.expires_at);
-        self.touched = window.to;
-        self.ticked = window.to;
+
+        // A tick may have taken an expiry too.
+        let last_removal = self.last_change.max(self.last_sweep);
+        self.check_unreported_expiries(CLEANUP, answer.from, last_removal);
+
+        self.last_change = answer.to;
+        self.last_sweep = answer.to;
     }
 
-    pub(super) fn check_expiries(&mut self, answer: &Timed<Vec<(String, String)>>) {
-        let window = Window::from(answer);
-        for (name, holder) in &answer.value {
-            self.reported(name, Some(holder), window, (Aspect::Expiry, Aspect::ExpiryOther));
+    /// Checks and records a tick, of which the script sees the lock and holder of each `LockExpired`.
+    pub(super) fn tick_with_expiries(&mut self, answer: &Timed<Vec<(String, String)>>) {
+        for (lock, holder) in &answer.value {
+            self.check_reported_expiry(TICK, lock, Some(holder), answer.window());
         }
-        // Only expiries older than the cleanup interval are due.
-        let from = window.from.minus(from_millis(self.settings.cleanup_ms));
-        let touched = self.touched;
-        self.missed(Window { from, ..window }, Aspect::Expiry, |held| {
-            touched.plus(At::SLACK) >= held.expires_at
-        });
-        self.end_tick(window);
+
+        // Only expiries that are older than the cleanup interval are due.
+        let due_before = answer.from.minus(At::from_millis(self.settings.cleanup_ms));
+        self.check_unreported_expiries(TICK, due_before, self.last_change);
+        self.end_tick(answer.window());
     }
 
-    pub(super) fn warned(&mut self, answer: &Timed<Vec<(String, String, At)>>) {
-        let window = Window::from(answer);
-        let mut names = BTreeSet::new();
-        for (name, holder, remaining) in &answer.value {
-            if !names.insert(name.clone()) {
-                self.expect(false, Aspect::WarningOther, format!("at most one warning for {name:?}"));
-            }
-            let (state, phase) = self.state_during(name, window);
-            match (&state, phase) {
-                (State::Held(_), Some(Phase::Expired)) => {
-                    self.expect(
-                        false,
-                        Aspect::WarningOther,
-                        format!("no warning for {name:?}, which has expired"),
-                    );
-                }
-                (State::Free, _) => self.expect(
-                    false,
-                    Aspect::WarningOther,
-                    format!("no warning for {name:?}, which is free"),
-                ),
-                (State::Held(held), Some(phase)) => {
-                    let right = *holder == held.holder;
-                    self.expect(
-                        right,
-                        Aspect::Warning,
-                        format_args!("holder {:?} for {name:?}", held.holder),
-                    );
-                    let (least, most) = (held.expires_at.minus(window.to), held.expires_at.minus(window.from));
-                    let right = !remaining.is_well_before(least) && !most.is_well_before(*remaining);
-                    let known = phase == Phase::Active && !held.at_least;
-                    if known && !right {
-                        self.report_remaining(Aspect::Warning, *remaining < least);
-                    }
-                    let early = window.to.is_well_before(self.margin(held, held.lease.1));
-                    if early && known && !held.again {
-                        let text = format!("no warning for {name:?}, because more than the margin is left");
-                        self.expect(false, Aspect::WarningOther, text);
-                    }
-                }
-                _ => {}
-            }
-            if let Some(held) = self.held(name) {
-                held.warned = true;
-            }
-        }
-        if self.is_due(window) {
-            self.unwarned(window);
-        }
-        self.touched = window.to;
-        self.end_tick(window);
-    }
+    /// Checks one reported expiry of `lock`. Only a tick names the `holder`.
+    fn check_reported_expiry(&mut self, rules: ExpiryRules, name: &str, holder: Option<&String>, window: Window) {
+        let lock = self.locks.entry(name.to_owned()).or_default();
+        let Some(index) = lock.last_lease else {
+            return self
+                .report
+                .reject(rules.no_other, format!("no expiry of {name:?}, which was free"));
+        };
+        let lease = &mut self.leases[index];
 
-    /// Returns the time at which the renewal margin begins, for a lease of this duration.
-    fn margin(&self, held: &Held, lease: At) -> At {
-        let part = u128::from(lease.0) * u128::from(self.settings.margin_ppm) / 1_000_000;
-        held.expires_at.minus(At(u64::try_from(part).unwrap_or(u64::MAX)))
-    }
+        let may_have_expired = lease.ending.is_none() && lease.phase(window) != Phase::Held;
+        let may_be_this_lease = may_have_expired && holder.is_none_or(|holder| *holder == lease.holder);
+        let may_be_earlier_lease = lock.unreported_expiries > 0;
 
-    fn unwarned(&mut self, window: Window) {
-        let missing = self.locks.iter().find(|(_, lock)| match &lock.state {
-            State::Held(held) => {
-                held.phase(window) == Phase::Active
-                    && !held.warned
-                    && !held.at_least
-                    && !held.again
-                    && self.margin(held, held.lease.0).is_well_before(window.from)
-            }
-            State::Free | State::Unknown => false,
-        });
-        if let Some(text) = missing.map(|(name, _)| format!("LockExpiringSoon for {name:?}")) {
-            self.expect(false, Aspect::Warning, text);
+        // A lease whose end is not known may well run on, so it gets the benefit of the doubt.
+        if may_be_this_lease && (lease.is_end_exact || !may_be_earlier_lease) {
+            lease.ending = Some(Ending::Reported);
+        } else if may_be_earlier_lease {
+            lock.unreported_expiries -= 1;
+        } else if may_have_expired {
+            let expected = format!("the expiry of {name:?} with holder {:?}", lease.holder);
+            self.report.reject(rules.each_once, expected);
+        } else if lease.ending == Some(Ending::Reported) {
+            self.report
+                .reject(rules.each_once, format!("no second report of the expiry of {name:?}"));
+        } else {
+            let state = if lease.ending.is_some() {
+                "was free"
+            } else {
+                "is still held"
+            };
+            self.report
+                .reject(rules.no_other, format!("no expiry of {name:?}, which {state}"));
         }
     }
 
-    /// Checks one reported expiry.
-    fn reported(&mut self, name: &str, holder: Option<&String>, window: Window, aspects: (Aspect, Aspect)) {
-        let (state, phase) = self.state_during(name, window);
-        let lock = self.lock(name);
-        match (state, phase) {
-            (State::Unknown, _) => {}
-            (State::Held(held), Some(Phase::Expired | Phase::Unsure))
-                if holder.is_none_or(|last_info| *last_info == held.holder) =>
-            {
-                lock.state = State::Free;
-                lock.expiry_reported = true;
-            }
-            // This is the expiry of an earlier lease.
-            _ if lock.maybe_lapsed => lock.maybe_lapsed = false,
-            (State::Held(_), Some(Phase::Active)) => {
-                self.expect(false, aspects.1, format!("no expiry of {name:?}, which is still held"));
-            }
-            (State::Held(held), _) => {
-                self.expect(
-                    false,
-                    aspects.0,
-                    format!("the expiry of {name:?} with holder {:?}", held.holder),
-                );
-            }
-            (State::Free, _) if lock.expiry_reported => {
-                self.expect(false, aspects.0, format!("no second report of the expiry of {name:?}"));
-            }
-            (State::Free, _) => self.expect(false, aspects.1, format!("no expiry of {name:?}, which was free")),
-        }
-    }
-
-    /// Checks that every lease that ended before `window` was reported, unless it may have been
-    /// swept.
-    fn missed(&mut self, window: Window, aspect: Aspect, swept: impl Fn(&Held) -> bool) {
-        let mut missed = None;
+    /// Requires that each lease that expired before `due_before` has been reported, unless it had
+    /// expired by `last_removal`, when another call may have removed it.
+    fn check_unreported_expiries(&mut self, rules: ExpiryRules, due_before: At, last_removal: At) {
         for (name, lock) in &mut self.locks {
-            let State::Held(held) = &lock.state else { continue };
-            if held.phase(window) != Phase::Expired {
+            let Some(index) = lock.last_lease else { continue };
+            let lease = &mut self.leases[index];
+            if lease.ending.is_some() || !lease.has_expired(due_before) {
                 continue;
             }
-            if swept(held) {
-                lock.maybe_lapsed = true;
-            } else if missed.is_none() {
-                missed = Some(format!("a report that {name:?} has expired"));
+
+            lease.ending = Some(Ending::Swept);
+            if last_removal.is_well_before(lease.expires_at) {
+                let expected = format!("a report that {name:?} has expired");
+                self.report.fail(rules.each_once, expected, "no such report");
+            } else {
+                lock.unreported_expiries += 1;
             }
-            lock.state = State::Free;
-        }
-        if let Some(text) = missed {
-            self.report(aspect, text, "no such report");
         }
     }
 
-    /// Returns whether a millisecond clock has certainly advanced since the last tick.
-    fn is_due(&self, window: Window) -> bool {
-        self.ticked.plus(At::MS).is_well_before(window.from)
+    /// Checks and records a tick, of which the script sees the fields of each `LockExpiringSoon`.
+    pub(super) fn tick_with_warnings(&mut self, answer: &Timed<Vec<(String, String, At)>>) {
+        let window = answer.window();
+
+        let mut warned = BTreeSet::new();
+        for (lock, holder, time_left) in &answer.value {
+            let is_first = warned.insert(lock);
+            self.report.require(
+                is_first,
+                Rule::WarningOther,
+                format_args!("at most one warning for {lock:?}"),
+            );
+            self.check_warning(lock, holder, *time_left, window);
+        }
+
+        // A clock that counts milliseconds may not have moved since the last tick.
+        let has_clock_moved = self.last_sweep.plus(At::MS).is_well_before(window.from);
+        if has_clock_moved {
+            self.check_missing_warnings(window);
+        }
+
+        self.last_change = window.to;
+        self.end_tick(window);
+    }
+
+    fn check_warning(&mut self, lock: &str, holder: &str, time_left: At, window: Window) {
+        let last_lease = self.last_lease(lock);
+        let Some(index) = last_lease.filter(|index| self.leases[*index].phase(window) != Phase::Over) else {
+            let expected = format!("no warning for {lock:?}, which is free or has expired");
+            return self.report.reject(Rule::WarningOther, expected);
+        };
+        self.leases[index].was_warned = true;
+
+        let lease = &self.leases[index];
+        let expected = format_args!("holder {:?} for {lock:?}", lease.holder);
+        self.report.require(holder == lease.holder, Rule::Warning, expected);
+        if lease.phase(window) != Phase::Held || !lease.is_end_exact {
+            return;
+        }
+
+        let least = lease.expires_at.minus(window.to);
+        let most = lease.expires_at.minus(window.from);
+        if !time_left.is_about_between(least, most) {
+            self.report
+                .fail_time_left(Rule::Warning, self.report.at, time_left, least);
+        }
+
+        let is_too_early = window
+            .to
+            .is_well_before(self.start_of_margin(lease, lease.max_duration));
+        if is_too_early && !lease.is_repeated {
+            let expected = format!("no warning for {lock:?}, because more than the margin is left");
+            self.report.reject(Rule::WarningOther, expected);
+        }
+    }
+
+    /// Requires that each lease within its renewal margin has had a warning.
+    fn check_missing_warnings(&mut self, window: Window) {
+        for (name, lock) in &self.locks {
+            let Some(index) = lock.last_lease else { continue };
+            let lease = &self.leases[index];
+
+            let is_known = lease.phase(window) == Phase::Held && lease.is_end_exact && !lease.is_repeated;
+            let is_within_margin = self
+                .start_of_margin(lease, lease.min_duration)
+                .is_well_before(window.from);
+            if is_known && is_within_margin && !lease.was_warned {
+                return self
+                    .report
+                    .reject(Rule::Warning, format!("LockExpiringSoon for {name:?}"));
+            }
+        }
+    }
+
+    /// Returns the time at which the renewal margin of `lease` begins, if the lease has this
+    /// `duration`.
+    fn start_of_margin(&self, lease: &Lease, duration: At) -> At {
+        let margin = u128::from(duration.0) * u128::from(self.settings.margin_ppm) / u128::from(WHOLE_MARGIN);
+        lease.expires_at.minus(At(u64::try_from(margin).unwrap_or(u64::MAX)))
     }
 
     /// Records a tick, by which the locks of dropped guards must be free.
     fn end_tick(&mut self, window: Window) {
-        self.ticked = window.to;
+        self.last_sweep = window.to;
+
         for lock in self.locks.values_mut() {
-            if matches!(&lock.state, State::Held(held) if held.dropped) {
-                lock.state = State::Free;
-                lock.maybe_lapsed = true;
+            let Some(index) = lock.last_lease else { continue };
+            let lease = &mut self.leases[index];
+
+            // After several grants, the effect of one drop is unspecified.
+            if lease.has_dropped_guard && !lease.is_repeated && lease.ending.is_none() {
+                lease.ending = Some(Ending::Swept);
+                lock.unreported_expiries += 1;
             }
         }
     }

@@ -1,164 +1,145 @@
 //! The model of guards.
 
-use ex05_protocol::{At, HOUR_MS, Slot, Term, Timed};
+use ex05_protocol::{At, Slot, Timed};
+use judge::Violation;
 
-use super::{Aspect, Model, Phase, State, Window, asked, from_millis};
+use super::lease::{Phase, Reading, Request};
+use super::{Guard, Model, Rule};
 
 impl Model<'_> {
-    pub(super) fn guarded(&mut self, g: Slot, name: &str, client: &str, term: Term, answer: &Timed<bool>) {
+    /// Checks and records a call of `acquire_with_auto_renew`, whose guard goes into the slot `g`.
+    pub(super) fn acquire_guard(&mut self, g: Slot, request: &Request<'_>, is_granted: bool) {
         self.drop_guard(g);
-        let window = Window::from(answer);
-        let lease = if term == Term::Default {
-            from_millis(HOUR_MS)
+
+        if !is_granted && !request.is_too_long && self.is_free(request) {
+            self.report
+                .fail(Rule::Guard, "a guard, because the lock is free", "an error");
+        }
+        if is_granted && let Some(holder) = self.other_holder(request) {
+            let expected = format!("an error, because {holder:?} holds the lock");
+            self.report.fail(Rule::Guard, expected, "a guard");
+        }
+
+        if is_granted {
+            self.grant_guard(g, request);
         } else {
-            asked(term, &self.settings)
-        };
-        let (state, phase) = self.state_during(name, window);
-        let mut expires_at = window.from.plus(lease);
-        // The client's first grant, if it already holds the lock.
-        let mut again = None;
-        match (&state, phase) {
-            (State::Free, _) | (_, Some(Phase::Expired)) => {
-                if !answer.value {
-                    self.report(Aspect::Guard, "a guard, because the lock is free", "an error");
-                }
-            }
-            (State::Held(held), _) => {
-                let text = format!("an error, because {:?} holds the lock", held.holder);
-                let is_own = held.holder == client;
-                if is_own {
-                    // The guard may adopt the existing lease.
-                    (again, expires_at) = (Some(held.first), expires_at.min(held.expires_at));
-                }
-                let right = is_own || !answer.value || phase == Some(Phase::Unsure);
-                if !right {
-                    self.report(Aspect::Guard, text, "a guard");
-                }
-            }
-            (State::Unknown, _) => (again, expires_at) = (Some(0), window.to),
+            self.refuse(request);
         }
-        if answer.value {
-            let mut new = self.held_by(client, window, expires_at, lease);
-            new.at_least = true;
-            new.again = again.is_some();
-            new.first = again.unwrap_or(new.first);
-            self.guards.insert(g, (name.to_owned(), new.serial));
-            if phase.is_some_and(|phase| phase != Phase::Active) {
-                self.lock(name).maybe_lapsed = true;
-            }
-            self.grant(name, new);
-        }
-        self.touched = window.to;
+        self.last_change = request.window.to;
     }
 
-    pub(super) fn guard_token(&mut self, g: Slot, answer: &Timed<Option<u64>>) {
-        let Some(token) = answer.value else { return };
-        self.tokens.insert(g, token);
-        let Some((name, serial)) = self.guards.get(&g).cloned() else {
+    fn grant_guard(&mut self, g: Slot, request: &Request<'_>) {
+        let index = self.grant(request, None);
+
+        // A guard may renew its lease at any time, and may adopt the holder's earlier lease.
+        let lease = &mut self.leases[index];
+        lease.lose_track_of_end(request.window.from.plus(request.duration), request.reliable_end());
+        lease.is_guarded = true;
+        lease.unread_guards += 1;
+        lease.latest_token = None;
+        lease.latest_guard = Some(g);
+
+        let guard = Guard {
+            lock: request.lock.to_owned(),
+            lease: index,
+            token: None,
+        };
+        self.guards.insert(g, guard);
+    }
+
+    /// Checks and records a call of `fencing_token`. The token is `None` if the slot has no guard.
+    pub(super) fn read_guard_token(&mut self, g: Slot, token: Option<u64>) {
+        let (Some(token), Some(guard)) = (token, self.guards.get_mut(&g)) else {
             return;
         };
-        let known = |lock: &super::Lock| lock.grants.iter().any(|(_, known)| *known == token);
-        let is_taken = self.locks.values().any(known);
-        let (holder, right, previous) = match self.held(&name) {
-            Some(held) if held.serial == serial => {
-                let right = held.again || held.token.map_or(!is_taken && token > 0, |known| known == token);
-                held.token.get_or_insert(token);
-                (held.holder.clone(), right, (!held.again).then_some(held.previous_token))
+        self.slots.insert(g, token);
+
+        let index = guard.lease;
+        let is_repeated = self.leases[index].is_repeated;
+        match guard.token {
+            None => {
+                guard.token = Some(token);
+                let lock = guard.lock.clone();
+                self.learn_guard_token(g, &lock, index, token);
             }
-            // A stale guard must not adopt its successor's token.
-            Some(held) if !held.again && held.token == Some(token) => {
-                return self.report(
-                    Aspect::GuardIdentity,
-                    "the token of the guard's own grant",
-                    "that of a later grant",
-                );
+            Some(own_token) if token != own_token && !is_repeated => {
+                let expected = format!("{own_token}, the token of the guard's own grant");
+                self.report.reject(Rule::GuardIdentity, &expected);
+
+                let violation = Violation::new(self.report.at, expected, token);
+                self.report
+                    .add(Rule::Fencing, violation.rule("R10: a guard keeps its own token."));
             }
-            _ => return,
-        };
-        self.lock(&name).grants.insert((holder, token));
-        self.greatest = self.greatest.max(token);
-        self.expect(
-            right,
-            Aspect::GuardIdentity,
-            "the token of the guard's own grant, which no other grant has",
-        );
-        if let Some(previous) = previous {
-            self.expect(
-                token > previous,
-                Aspect::Order,
-                format_args!("a token greater than {previous}"),
-            );
+            Some(_) => {}
         }
     }
 
-    pub(super) fn guard_lock(&mut self, g: Slot, answer: Option<&str>) {
-        if let Some((name, _)) = self.guards.get(&g).cloned() {
-            self.expect(
-                answer == Some(&name),
-                Aspect::GuardIdentity,
-                format_args!("Some({name:?})"),
-            );
+    /// Records the token of the guard `g`, which the script has read for the first time.
+    fn learn_guard_token(&mut self, g: Slot, lock: &str, index: usize, token: u64) {
+        let is_own = self.leases[index].is_repeated || !self.tokens.contains(&token);
+        let expected = "the token of the guard's own grant, which no other grant has";
+        self.report.require(is_own, Rule::GuardIdentity, expected);
+        self.add_token(lock, index, token);
+
+        let lease = &mut self.leases[index];
+        lease.unread_guards -= 1;
+        if lease.latest_guard == Some(g) {
+            lease.latest_token = Some(token);
         }
     }
 
-    pub(super) fn remains(&mut self, g: Slot, answer: &Timed<Option<At>>) {
-        let window = Window::from(answer);
-        let (Some((name, serial)), Some(time)) = (self.guards.get(&g).cloned(), answer.value) else {
+    pub(super) fn check_guard_lock(&mut self, g: Slot, answer: Option<&str>) {
+        if let Some(guard) = self.guards.get(&g) {
+            let expected = format_args!("Some({:?})", guard.lock);
+            self.report
+                .require(answer == Some(&guard.lock), Rule::GuardIdentity, expected);
+        }
+    }
+
+    /// Requires a time left that is possible for the guard's lease, whenever it was last renewed.
+    pub(super) fn check_time_remaining(&mut self, g: Slot, answer: &Timed<Option<At>>) {
+        let (Some(time_left), Some(guard)) = (answer.value, self.guards.get(&g)) else {
             return;
         };
-        let (state, phase) = self.state_during(&name, window);
-        let State::Held(held) = &state else {
+        let lease = &mut self.leases[guard.lease];
+        let at = self.report.at;
+
+        // A renewal that counts from the old end can nearly double the time left.
+        let least = lease.expires_at.minus(answer.to);
+        let most = lease.max_duration.plus(lease.max_duration);
+        if lease.phase(answer.window()) == Phase::Held && !time_left.is_about_between(least, most) {
+            self.report.fail_time_left(Rule::Remaining, at, time_left, least);
+        }
+
+        lease.reading = Some(Reading {
+            at,
+            window: answer.window(),
+            time_left,
+        });
+    }
+
+    /// Records the `expires_at` that `get_lock_info` has returned for the lease `index`. If that end
+    /// was the same before a call of `time_remaining`, it determines the result of that call.
+    pub(super) fn confirm_time_remaining(&mut self, index: usize, expires_at: At) {
+        let lease = &mut self.leases[index];
+        let earlier_end = lease.described_end.replace(expires_at);
+        let Some(reading) = lease.reading.take() else {
             return;
         };
-        if held.serial != serial {
-            return;
-        }
-        // A guard may be renewed at any time, but its lease is never shortened by that.
-        let least = held.expires_at.minus(window.to);
-        let most = held.lease.1.plus(held.lease.1);
-        let right = !time.is_well_before(least) && !most.is_well_before(time);
-        if !right && phase == Some(Phase::Active) {
-            self.report_remaining(Aspect::Remaining, time < least);
-        }
-        if let Some((last_info, expires_at)) = self.last_info.get(&name)
-            && *last_info == serial
-        {
-            self.remaining.push((self.at, name, serial, window, time, *expires_at));
-        }
-    }
 
-    /// Checks pending `time_remaining` results if the lease end was the same before and after them.
-    pub(super) fn compare_remaining(&mut self, name: &str, serial: u32, expires_at: At) {
-        for (at, asked, grant, window, time, before) in std::mem::take(&mut self.remaining) {
-            if asked != name || grant != serial || before != expires_at {
-                continue;
-            }
-            let (least, most) = (expires_at.minus(window.to), expires_at.minus(window.from));
-            if time.is_well_before(least) || most.is_well_before(time) {
-                self.at = at;
-                self.report_remaining(Aspect::Remaining, time < least);
-            }
+        let least = expires_at.minus(reading.window.to);
+        let most = expires_at.minus(reading.window.from);
+        if earlier_end == Some(expires_at) && !reading.time_left.is_about_between(least, most) {
+            self.report
+                .fail_time_left(Rule::Remaining, reading.at, reading.time_left, least);
         }
-    }
-
-    /// Reports a wrong remaining time, without clock readings.
-    pub(super) fn report_remaining(&mut self, aspect: Aspect, is_short: bool) {
-        let actual = if is_short { "a shorter time" } else { "a longer time" };
-        self.report(aspect, "the time left until the lock's expires_at, within 2 ms", actual);
     }
 
     pub(super) fn drop_guard(&mut self, g: Slot) {
-        if let Some((name, serial)) = self.guards.remove(&g)
-            && let Some(held) = self.held(&name)
-            && held.first <= serial
-        {
-            if held.again {
-                // The client acquired the lock several times, so the effect of one drop is
-                // unspecified.
-                self.lock(&name).state = State::Unknown;
-            } else {
-                held.dropped = true;
-            }
+        if let Some(guard) = self.guards.remove(&g) {
+            let lease = &mut self.leases[guard.lease];
+            lease.is_given_up = true;
+            lease.has_dropped_guard = true;
         }
     }
 }

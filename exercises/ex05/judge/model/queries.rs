@@ -2,138 +2,218 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex05_protocol::{Info, Timed, Token};
+use ex05_protocol::{Info, Timed, Window};
+use judge::Violation;
 
-use super::leases::{direction, is_end};
-use super::{Aspect, Held, Model, Phase, State, Window};
+use super::lease::{Lease, Phase};
+use super::{Model, Rule, describe_error};
+
+/// A wrong field of a `LockInfo`.
+struct WrongField {
+    expected: String,
+    actual: String,
+}
 
 impl Model<'_> {
-    pub(super) fn validated(&mut self, name: &str, token: Token, answer: &Timed<bool>) {
-        let token = self.token(token);
-        let (state, phase) = self.state_during(name, Window::from(answer));
-        let (right, text) = match (&state, phase) {
-            (State::Held(held), Some(Phase::Active)) => match held.token {
-                Some(held) if held == token => (true, "true, because this is the token of the current lease"),
-                Some(_) if !held.again => (false, "false, because the current lease has another token"),
-                _ => return,
-            },
-            (State::Held(_), Some(Phase::Expired)) => (false, "false, because the lease has expired"),
-            (State::Free, _) => (false, "false, because the lock is free"),
-            _ => return,
-        };
-        let aspect = if right { Aspect::Valid } else { Aspect::Invalid };
-        self.expect(answer.value == right, aspect, text);
-    }
-
-    pub(super) fn informed(&mut self, name: &str, answer: &Timed<Option<Info>>) {
-        let (state, phase) = self.state_during(name, Window::from(answer));
-        match (&state, phase, &answer.value) {
-            (State::Held(held), Some(Phase::Active), None) => {
-                self.report(Aspect::Info, format_args!("the lease of {:?}", held.holder), "None");
-            }
-            (State::Held(_), Some(Phase::Expired), Some(_)) => {
-                self.expect(false, Aspect::Info, "None, because the lease has expired")
-            }
-            (State::Free, _, Some(_)) => self.expect(false, Aspect::Info, "None, because the lock is free"),
-            (State::Held(held), _, Some(info)) => {
-                if let Some([expected, actual]) = contradiction(held, name, info) {
-                    self.report(Aspect::Info, expected, actual);
-                }
-                self.expect(
-                    is_end(held, info.expires_at),
-                    Aspect::End,
-                    format_args!("expires_at unchanged ({:?})", held.expires_at),
-                );
-                self.compare_remaining(name, held.serial, info.expires_at);
-                self.last_info.insert(name.to_owned(), (held.serial, info.expires_at));
-            }
-            _ => {}
+    /// Returns the phase of the last lease of `lock`. A lock that was never granted is free too.
+    fn phase(&self, lock: &str, window: Window) -> Phase {
+        match self.last_lease(lock) {
+            Some(index) => self.leases[index].phase(window),
+            None => Phase::Over,
         }
     }
 
-    pub(super) fn described(&mut self, name: &str, answer: &Timed<Option<BTreeMap<String, String>>>) {
-        let (state, phase) = self.state_during(name, Window::from(answer));
-        let (State::Held(held), Some(Phase::Active)) = (&state, phase) else {
+    /// Returns the reason why `lock`, whose last lease is over, is free.
+    fn why_free(&self, lock: &str) -> &'static str {
+        match self.last_lease(lock) {
+            Some(index) if self.leases[index].ending.is_none() => "the lease has expired",
+            _ => "the lock is free",
+        }
+    }
+
+    /// Checks and records a call of `is_valid`.
+    pub(super) fn check_validity(&mut self, lock: &str, token: u64, answer: &Timed<bool>) {
+        if answer.value {
+            self.check_accepted_token(lock, token, answer.window());
+        } else {
+            self.check_refused_token(lock, token, answer.window());
+        }
+    }
+
+    fn check_accepted_token(&mut self, lock: &str, token: u64, window: Window) {
+        if let Some(reason) = self.why_stale(lock, token, window.from) {
+            let violation = Violation::new(self.report.at, format!("false, because {reason}"), "true");
+            let requirement = "R5: `is_valid` accepts only the token of the current lease.";
+            self.report.add(Rule::Fencing, violation.rule(requirement));
+        }
+
+        match self.phase(lock, window) {
+            Phase::Over => {
+                let expected = format!("false, because {}", self.why_free(lock));
+                self.report.reject(Rule::Invalid, expected);
+            }
+            Phase::Held if self.lease_of_token(lock, token).is_none() => {
+                self.report
+                    .reject(Rule::Invalid, "false, because the current lease has another token");
+            }
+            Phase::Held | Phase::Unknown => {}
+        }
+    }
+
+    fn check_refused_token(&mut self, lock: &str, token: u64, window: Window) {
+        let Some(index) = self.last_lease(lock) else {
             return;
         };
-        let right = held.again || answer.value.as_ref() == Some(&held.metadata);
-        self.expect(right, Aspect::Metadata, format_args!("Some({:?})", held.metadata));
+        let lease = &mut self.leases[index];
+
+        if lease.phase(window) == Phase::Held && lease.latest_token == Some(token) {
+            self.report
+                .reject(Rule::Valid, "true, because this is the token of the current lease");
+        }
+
+        // Two calls may round the end of a lease differently.
+        let is_near_end = lease.is_end_exact && lease.expires_at.is_about_between(window.from, window.to);
+        if lease.tokens.contains(&token) && !is_near_end {
+            lease.invalid_tokens.insert(token);
+        }
     }
 
-    pub(super) fn listed(&mut self, client: Option<&String>, answer: &Timed<Vec<Info>>) {
-        let window = Window::from(answer);
-        let aspect = if client.is_some() {
-            Aspect::ClientList
-        } else {
-            Aspect::List
+    /// Checks a call of `get_lock_info`.
+    pub(super) fn check_info(&mut self, lock: &str, answer: &Timed<Option<Info>>) {
+        let phase = self.phase(lock, answer.window());
+        if phase == Phase::Over {
+            let expected = format!("None, because {}", self.why_free(lock));
+            return self.report.require(answer.value.is_none(), Rule::Info, expected);
+        }
+        let Some(index) = self.last_lease(lock) else {
+            return;
         };
-        let mut names = BTreeSet::new();
+
+        let lease = &self.leases[index];
+        let Some(info) = &answer.value else {
+            let expected = format_args!("the lease of {:?}", lease.holder);
+            return self.report.require(phase != Phase::Held, Rule::Info, expected);
+        };
+
+        if let Some(field) = find_wrong_field(lease, lock, info) {
+            self.report.fail(Rule::Info, field.expected, field.actual);
+        }
+        let has_right_end = lease.is_given_up || lease.may_end_at(info.expires_at);
+        let expected = format_args!("expires_at unchanged ({:?})", lease.expires_at);
+        self.report.require(has_right_end, Rule::End, expected);
+
+        self.confirm_time_remaining(index, info.expires_at);
+    }
+
+    pub(super) fn check_metadata(&mut self, lock: &str, answer: &Timed<Option<BTreeMap<String, String>>>) {
+        let Some(index) = self.last_lease(lock) else {
+            return;
+        };
+
+        let lease = &self.leases[index];
+        if lease.phase(answer.window()) == Phase::Held && !lease.is_repeated {
+            let expected = format_args!("Some({:?})", lease.metadata);
+            self.report
+                .require(answer.value.as_ref() == Some(&lease.metadata), Rule::Metadata, expected);
+        }
+    }
+
+    /// Checks a call of `list_client_locks`, or of `list_locks` if there is no `client`.
+    pub(super) fn check_list(&mut self, client: Option<&String>, answer: &Timed<Vec<Info>>) {
+        let rule = if client.is_some() { Rule::ClientList } else { Rule::List };
+        let is_wanted = |holder: &String| client.is_none_or(|client| holder == client);
+
+        let mut listed = BTreeSet::new();
         for info in &answer.value {
-            if !names.insert(info.lock.clone()) {
-                self.report(aspect, "each lock once", format!("{:?} is listed twice", info.lock));
+            let lock = &info.lock;
+            if !listed.insert(lock) {
+                self.report
+                    .fail(rule, "each lock once", format!("{lock:?} is listed twice"));
             }
-            if client.is_some_and(|client| info.holder != *client) {
-                self.report(
-                    aspect,
-                    "only this client's locks",
-                    format!("{:?}, held by {:?}", info.lock, info.holder),
-                );
+            if !is_wanted(&info.holder) {
+                let actual = format!("{lock:?}, held by {:?}", info.holder);
+                self.report.fail(rule, "only this client's locks", actual);
             }
-            let (state, phase) = self.state_during(&info.lock, window);
-            let wrong = match (&state, phase) {
-                (State::Held(_), Some(Phase::Expired)) => {
-                    Some(["not listed, because it has expired", "listed"].map(String::from))
-                }
-                (State::Held(held), _) => contradiction(held, &info.lock, info),
-                (State::Free, _) => Some(["not listed, because it is free", "listed"].map(String::from)),
-                (State::Unknown, _) => None,
-            };
-            if let Some([expected, actual]) = wrong {
-                self.report(aspect, format_args!("{:?}: {expected}", info.lock), actual);
+            self.check_listed_lock(rule, info, answer.window());
+        }
+
+        for (name, lock) in &self.locks {
+            let Some(index) = lock.last_lease else { continue };
+            let lease = &self.leases[index];
+
+            let must_be_listed = lease.phase(answer.window()) == Phase::Held && is_wanted(&lease.holder);
+            if must_be_listed && !listed.contains(name) {
+                let actual = format!("{} locks without it", listed.len());
+                return self.report.fail(rule, format!("a list that includes {name:?}"), actual);
             }
         }
-        let missing = self.locks.iter().find(|(name, lock)| match &lock.state {
-            State::Held(held) => {
-                held.phase(window) == Phase::Active
-                    && client.is_none_or(|client| held.holder == *client)
-                    && !names.contains(*name)
-            }
-            State::Free | State::Unknown => false,
-        });
-        if let Some(text) = missing.map(|(name, _)| format!("a list that includes {name:?}")) {
-            self.report(aspect, text, format_args!("{} locks without it", names.len()));
+    }
+
+    fn check_listed_lock(&mut self, rule: Rule, info: &Info, window: Window) {
+        let lock = &info.lock;
+        if self.phase(lock, window) == Phase::Over {
+            let expected = format!("{lock:?} is not listed, because {}", self.why_free(lock));
+            self.report.fail(rule, expected, "it is listed");
+        } else if let Some(index) = self.last_lease(lock)
+            && let Some(field) = find_wrong_field(&self.leases[index], lock, info)
+        {
+            self.report
+                .fail(rule, format!("{lock:?}: {}", field.expected), field.actual);
         }
     }
 }
 
-/// Returns the expected and actual text of the first wrong field of `info`.
-fn contradiction(held: &Held, name: &str, info: &Info) -> Option<[String; 2]> {
-    let (earliest, latest) = (held.acquired_at.from, held.acquired_at.to);
-    if info.lock != name {
-        Some([name, &info.lock].map(|id| format!("lock_id {id:?}")))
-    } else if info.holder != held.holder {
-        Some([&held.holder, &info.holder].map(|id| format!("holder {id:?}")))
-    } else if let Some(token) = held.token.filter(|token| info.token != *token) {
-        Some([token, info.token].map(|token| format!("fencing_token {token}")))
-    } else if !is_end(held, info.expires_at) {
-        Some(
-            [
-                "expires_at as returned by the last grant or renewal",
-                direction(info.expires_at, held.expires_at),
-            ]
-            .map(String::from),
-        )
-    } else if !held.again && (info.acquired_at.is_well_before(earliest) || latest.is_well_before(info.acquired_at)) {
-        Some(
-            [
-                "acquired_at at the time of the grant",
-                direction(info.acquired_at, earliest),
-            ]
-            .map(String::from),
-        )
-    } else if !held.again && info.metadata != held.metadata {
-        Some([&held.metadata, &info.metadata].map(|metadata| format!("metadata {metadata:?}")))
-    } else {
-        None
+/// Returns the first field in which `info` contradicts `lease`, the last lease of `lock`.
+fn find_wrong_field(lease: &Lease, lock: &str, info: &Info) -> Option<WrongField> {
+    let wrong = |expected: String, actual: String| Some(WrongField { expected, actual });
+
+    if info.lock != lock {
+        return wrong(format!("lock_id {lock:?}"), format!("lock_id {:?}", info.lock));
     }
+    if info.holder != lease.holder {
+        return wrong(
+            format!("holder {:?}", lease.holder),
+            format!("holder {:?}", info.holder),
+        );
+    }
+
+    // A release may have undone the latest of several grants.
+    if lease.is_given_up {
+        return None;
+    }
+    if let Some(token) = lease.latest_token.filter(|token| *token != info.token) {
+        return wrong(
+            format!("fencing_token {token}"),
+            format!("fencing_token {}", info.token),
+        );
+    }
+    if !lease.may_end_at(info.expires_at) {
+        let expected = "expires_at as returned by the last grant or renewal";
+        return wrong(
+            expected.into(),
+            describe_error(info.expires_at, lease.expires_at).into(),
+        );
+    }
+
+    // A repeated request may keep or replace the other fields.
+    if lease.is_repeated {
+        return None;
+    }
+    if !info
+        .acquired_at
+        .is_about_between(lease.acquired.from, lease.acquired.to)
+    {
+        let expected = "acquired_at at the time of the grant";
+        return wrong(
+            expected.into(),
+            describe_error(info.acquired_at, lease.acquired.from).into(),
+        );
+    }
+    if info.metadata != lease.metadata {
+        return wrong(
+            format!("metadata {:?}", lease.metadata),
+            format!("metadata {:?}", info.metadata),
+        );
+    }
+    None
 }

@@ -17,6 +17,8 @@ pub struct Call {
     pub response: Response,
     /// The number of the first message or entry that the step adds, if any.
     pub number: u32,
+    /// Whether the call waited until its timeout, long after the last message had become available.
+    pub has_timed_out: bool,
 }
 
 /// Numbers messages and entries as the driver does.
@@ -41,7 +43,27 @@ impl Counters {
             step,
             response,
             number,
+            has_timed_out: false,
         }
+    }
+
+    /// Returns the calls of a `while_waiting` step: the events, then the waiters that returned in
+    /// time, and then the other waiters.
+    fn waiting_calls(&mut self, at: usize, waiters: &[Op], events: &[Op], outcomes: &[Outcome]) -> Vec<Call> {
+        let (waiter_outcomes, event_outcomes) = outcomes.split_at(waiters.len());
+        let events = events.iter().zip(event_outcomes);
+        let waiters = waiters.iter().zip(waiter_outcomes);
+
+        let mut calls = Vec::new();
+        for (op, outcome) in events.chain(waiters) {
+            if let Some((step, response)) = as_step(*op, outcome.clone()) {
+                let mut call = self.call(at, step, response);
+                call.has_timed_out = matches!(outcome, Outcome::AtTimeout(_));
+                calls.push(call);
+            }
+        }
+        calls.sort_by_key(|call| call.has_timed_out);
+        calls
     }
 }
 
@@ -49,6 +71,12 @@ impl Counters {
 pub fn orders(case: &Case<'_>) -> Vec<Vec<Call>> {
     let (mut counters, mut orders) = (Counters::default(), vec![Vec::new()]);
     for (at, step, response) in case.steps() {
+        if let (Step::while_waiting { waiters, events }, Response::while_waiting(outcomes)) = (step, response) {
+            let calls = counters.waiting_calls(at, waiters, events, outcomes);
+            orders.iter_mut().for_each(|order| order.extend_from_slice(&calls));
+            continue;
+        }
+
         let (Step::race { a, b, .. }, Response::race(raced)) = (step, response) else {
             let call = counters.call(at, step.clone(), response.clone());
             orders.iter_mut().for_each(|order| order.push(call.clone()));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ex18_protocol::{Received, Response, Slot, Step, name};
 
-use super::{Call, Mismatch, Model};
+use super::{Call, Mismatch, Model, not_woken};
 
 struct Published {
     payload: String,
@@ -42,6 +42,12 @@ impl Model for Nats {
                     is_accepted: *is_accepted,
                 });
                 self.subjects.entry(*s).or_default().extend(published);
+            }
+            (Step::receive { l }, _) if call.has_timed_out => {
+                let subscriber = self.subscribers.get(l);
+                if let Some((_, payload)) = subscriber.and_then(|subscriber| self.owed(subscriber)) {
+                    return Err(not_woken(&format!("l{l}"), payload));
+                }
             }
             (Step::receive { l }, Response::receive(Some(Received::Message(payload)))) => {
                 return self.deliver(*l, payload);

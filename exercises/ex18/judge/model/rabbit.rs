@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ex18_protocol::{Accepted, Response, Slot, Step, name};
 
-use super::{Call, Mismatch, Model};
+use super::{Call, Mismatch, Model, not_woken};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum State {
@@ -57,6 +57,11 @@ impl Model for Rabbit {
                 self.consumers.extend(is_accepted.then_some((*w, consumer)));
             }
             (Step::drop_consumer { w }, _) => self.drop_consumer(*w),
+            (Step::take { w }, _) if call.has_timed_out => {
+                if let Some(message) = self.available_to(*w) {
+                    return Err(not_woken(&format!("w{w}"), &message.payload));
+                }
+            }
             (Step::take { w }, Response::take(Some(payload))) => return self.deliver(*w, payload),
             (Step::take_all { w }, Response::take_all(payloads)) => {
                 return payloads.iter().try_for_each(|payload| self.deliver(*w, payload));
@@ -88,6 +93,13 @@ impl Model for Rabbit {
 }
 
 impl Rabbit {
+    /// Returns the oldest message that the consumer `w` could take.
+    fn available_to(&self, w: Slot) -> Option<&Queued> {
+        let queue = self.consumers.get(&w)?.q;
+        let is_available = |message: &&Queued| message.q == queue && message.is_owed && message.state == State::Ready;
+        self.messages.iter().find(is_available)
+    }
+
     fn put(&mut self, q: Slot, number: u32) {
         self.messages.push(Queued {
             payload: format!("m{number}"),

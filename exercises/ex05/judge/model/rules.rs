@@ -1,0 +1,174 @@
+//! The rules that a check can enforce, and the first violation of these rules.
+
+use std::fmt::Display;
+
+use ex05_protocol::{At, Response, Script, Step};
+use judge::Violation;
+use runner::Protocol;
+
+/// A rule that a check can enforce.
+///
+/// The first three are the invariants. They accept every refusal, whatever its error.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Rule {
+    /// A held lock is not granted to another client.
+    Exclusion,
+    /// Each grant of a free lock has a greater token.
+    Order,
+    /// No stale token is accepted.
+    Fencing,
+
+    /// A free lock is granted, and a held lock gives `AlreadyHeld`.
+    Grant,
+    /// `AlreadyHeld` has the right fields.
+    AlreadyHeld,
+    /// A lease has the requested duration.
+    Duration,
+
+    /// The holder can release.
+    Release,
+    /// Other clients cannot release.
+    ReleaseClient,
+    /// Other tokens cannot release.
+    ReleaseToken,
+    /// A repeated release succeeds.
+    ReleaseAgain,
+    /// A wrong client or token gives the specified error.
+    ErrorDetails,
+
+    /// The holder can renew.
+    Renew,
+    /// Other clients cannot renew.
+    RenewClient,
+    /// Other tokens cannot renew.
+    RenewToken,
+    /// A free lock cannot be renewed.
+    RenewFree,
+    /// A renewal has the requested duration.
+    Extension,
+
+    /// The current token is valid.
+    Valid,
+    /// Other tokens are invalid.
+    Invalid,
+    /// `get_lock_info` is accurate.
+    Info,
+    /// `get_lock_info` gives the right end of the lease.
+    End,
+    /// Metadata is kept.
+    Metadata,
+    /// `list_locks` is accurate.
+    List,
+    /// `list_client_locks` is accurate.
+    ClientList,
+
+    /// A cleanup returns each expired lock once.
+    Cleanup,
+    /// A cleanup returns no other lock.
+    CleanupOther,
+    /// A tick reports each expiry once.
+    Expiry,
+    /// A tick reports no other expiry.
+    ExpiryOther,
+    /// A tick warns about leases within the margin.
+    Warning,
+    /// A tick warns about no other lease.
+    WarningOther,
+
+    /// A guard is granted exactly for a free lock.
+    Guard,
+    /// A guard reports its lock and token.
+    GuardIdentity,
+    /// A guard reports the time left.
+    Remaining,
+}
+
+/// Collects the first violation of the rules that a check enforces.
+#[derive(Default)]
+pub(super) struct Report<'c> {
+    rules: &'static [Rule],
+    /// The index of the current step.
+    pub at: usize,
+    response: Option<&'c Response>,
+    violation: Option<Violation>,
+    /// The requirement of the last call that may have freed a lock by mistake.
+    last_suspect: Option<&'static str>,
+}
+
+impl<'c> Report<'c> {
+    pub fn new(rules: &'static [Rule]) -> Self {
+        Self {
+            rules,
+            ..Self::default()
+        }
+    }
+
+    pub fn begin_step(&mut self, at: usize, response: &'c Response) {
+        self.at = at;
+        self.response = Some(response);
+    }
+
+    /// Returns the first violation that `step` has caused.
+    pub fn end_step(&mut self, step: &Step) -> Result<(), Violation> {
+        self.last_suspect = requirement_if_freed_by(step).or(self.last_suspect);
+        self.violation.take().map_or(Ok(()), Err)
+    }
+
+    /// Records `violation` if the check enforces `rule`.
+    pub fn add(&mut self, rule: Rule, violation: Violation) {
+        if self.rules.contains(&rule) {
+            self.violation.get_or_insert(violation);
+        }
+    }
+
+    /// Records that the current step breaks `rule`.
+    pub fn fail(&mut self, rule: Rule, expected: impl Display, actual: impl Display) {
+        self.add(rule, Violation::new(self.at, expected, actual));
+    }
+
+    /// Records that the current response breaks `rule`.
+    pub fn reject(&mut self, rule: Rule, expected: impl Display) {
+        self.fail(rule, expected, self.response.map(Script::show).unwrap_or_default());
+    }
+
+    /// Records that the current response breaks `rule`, unless `holds`.
+    pub fn require(&mut self, holds: bool, rule: Rule, expected: impl Display) {
+        if !holds {
+            self.reject(rule, expected);
+        }
+    }
+
+    /// Records that the current step has granted a lock on which `holder` relies.
+    pub fn fail_exclusion(&mut self, holder: &str) {
+        let expected = format!("a refusal, because {holder:?} has not given up its lease, which has not expired");
+        let violation = Violation::new(self.at, expected, "the lock is granted to a second client");
+
+        let requirement = self
+            .last_suspect
+            .unwrap_or("R1: a held lock is refused to other clients.");
+        self.add(Rule::Exclusion, violation.rule(requirement));
+    }
+
+    /// Records that the step `at` has returned a wrong time left, which is below or above `least`.
+    /// The message has no clock reading, which would vary between runs.
+    pub fn fail_time_left(&mut self, rule: Rule, at: usize, time_left: At, least: At) {
+        let expected = "the time left until the lock's expires_at, within 2 ms";
+        let actual = if time_left < least {
+            "a shorter time"
+        } else {
+            "a longer time"
+        };
+        self.add(rule, Violation::new(at, expected, actual));
+    }
+}
+
+/// Returns the requirement that is broken if `step` frees a lock that should stay held.
+fn requirement_if_freed_by(step: &Step) -> Option<&'static str> {
+    match step {
+        Step::release { .. } => Some("R3: only the holder releases a lock, with the token of the current lease."),
+        Step::renew { .. } => Some("R4: after a renewal or a refused renewal, the lease lasts until its end."),
+        Step::drop_guard { .. } => Some("R10: the drop of a guard frees only its own lease."),
+        Step::cleanup { .. } | Step::tick_expired { .. } => Some("R6: a lock stays held until `expires_at`."),
+        _ => None,
+    }
+}
