@@ -4,7 +4,7 @@ use ex15_protocol::{Algorithm, Message, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{prelude::*, sample::select, sample::subsequence};
 
-use crate::judge::clusters::{Election, elections};
+use crate::judge::elections::{Election, elections};
 use crate::judge::fixed;
 use crate::judge::specified::matches_if_specified;
 

@@ -125,11 +125,21 @@ fn add_generated_files(files: &mut Tree, id: &ExerciseId) {
     }
 
     // The declaration comes last, so that the author's lines keep their numbers.
-    let declaration = format!("\npub mod {};\n", checks::MODULE);
     for name in checks::ROOT_FILES {
         if let Some(bytes) = files.get_mut(&format!("exercises/{id}/{name}")) {
-            bytes.to_mut().extend(declaration.bytes());
+            bytes.to_mut().extend(module_declaration(name).bytes());
         }
+    }
+}
+
+/// Returns the text by which the hand-written `file` declares its generated module.
+fn module_declaration(file: &str) -> String {
+    let module = checks::MODULE;
+    if file == "protocol.rs" {
+        // This file is a crate root, so rustc would look for the module beside it.
+        format!("\n#[path = \"protocol/{module}.rs\"]\npub mod {module};\n")
+    } else {
+        format!("\npub mod {module};\n")
     }
 }
 
