@@ -119,6 +119,8 @@ struct Turn {
     calls_before_ending: Vec<Call>,
     ending: Ending,
     calls_after_ending: Vec<Call>,
+    /// The call after a short lease has expired, and before the next turn.
+    late_call: Call,
 }
 
 /// The way in which a client ends its turn.
@@ -175,22 +177,25 @@ pub fn histories(shape: &Shape) -> impl Strategy<Value = Vec<Step>> + use<> {
 }
 
 fn turn(shape: &Shape) -> impl Strategy<Value = Turn> + use<> {
-    let calls = || vec(call(shape.call_terms), shape.calls.clone());
+    let some_calls = || vec(call(shape.call_terms), shape.calls.clone());
+    let calls = (some_calls(), some_calls(), call(shape.call_terms));
     let request = (
         select(&CLIENTS),
         weighted(shape.guard_probability),
         select(shape.lease_terms),
     );
 
-    (request, calls(), select(shape.endings), calls()).prop_map(|(request, before, ending, after)| {
+    (request, calls, select(shape.endings)).prop_map(|(request, calls, ending)| {
         let (client, is_guard, term) = request;
+        let (calls_before_ending, calls_after_ending, late_call) = calls;
         Turn {
             client,
             is_guard,
             term,
-            calls_before_ending: before,
+            calls_before_ending,
             ending,
-            calls_after_ending: after,
+            calls_after_ending,
+            late_call,
         }
     })
 }
@@ -228,46 +233,88 @@ fn interleave(locks: &[Vec<Turn>]) -> Vec<Step> {
 
     let mut script = Vec::new();
     for round in 0..rounds {
-        if script.iter().any(has_short_term) {
-            script.push(pause(PAST_SHORT_MS));
+        let mut turns = Vec::new();
+        for (number, turns_of_lock) in locks.iter().enumerate() {
+            turns.extend(
+                turns_of_lock
+                    .get(..=round)
+                    .map(|so_far| CurrentTurn::new(number, so_far)),
+            );
         }
-        for (number, turns) in locks.iter().enumerate() {
-            if let Some(turns_so_far) = turns.get(..=round) {
-                script.extend(steps_of_last_turn(number, turns_so_far));
-            }
+        script.extend(turns.iter().flat_map(CurrentTurn::steps));
+
+        let is_last_round = round + 1 == rounds;
+        if !is_last_round && script.iter().any(has_short_term) {
+            script.push(pause(PAST_SHORT_MS));
+            script.extend(turns.iter().flat_map(CurrentTurn::late_steps));
+            script.push(tick_expired());
         }
     }
     script
 }
 
-/// Returns the steps of the last of `turns` on the lock with this `number`.
-fn steps_of_last_turn(number: usize, turns: &[Turn]) -> Vec<Step> {
-    let lock = format!("lock-{number}");
-    let slots = Vec::from_iter((0..turns.len()).map(|round| (number * MAX_TURNS + round) as Slot));
+/// The latest turn on a lock.
+struct CurrentTurn<'t> {
+    lock: String,
+    /// The turns on the lock so far, of which this is the last.
+    turns: &'t [Turn],
+    /// The slot of each of these turns.
+    slots: Vec<Slot>,
+}
 
-    let turn = &turns[turns.len() - 1];
-    let lease = Lease {
-        slot: slots[slots.len() - 1],
-        lock: &lock,
-        client: turn.client,
-    };
-
-    let mut steps = request(lease, turn.is_guard, turn.term);
-    for call in &turn.calls_before_ending {
-        steps.extend(call.steps(lease, &slots));
+impl<'t> CurrentTurn<'t> {
+    fn new(lock_number: usize, turns: &'t [Turn]) -> Self {
+        let slot_of_round = |round| (lock_number * MAX_TURNS + round) as Slot;
+        Self {
+            lock: format!("lock-{lock_number}"),
+            turns,
+            slots: (0..turns.len()).map(slot_of_round).collect(),
+        }
     }
 
-    steps.extend(lease.probe());
-    steps.extend(turn.ending.steps(lease, turn.is_guard));
-    for call in &turn.calls_after_ending {
-        steps.extend(call.steps(lease, &slots));
+    fn turn(&self) -> &Turn {
+        &self.turns[self.turns.len() - 1]
     }
 
-    for (earlier, &slot) in turns.iter().zip(&slots) {
-        steps.extend(earlier.is_guard.then(|| guard_token(slot)));
-        steps.push(Lease { slot, ..lease }.validate());
+    fn lease(&self) -> Lease<'_> {
+        Lease {
+            slot: self.slots[self.slots.len() - 1],
+            lock: &self.lock,
+            client: self.turn().client,
+        }
     }
-    steps
+
+    /// Returns the steps from the request to the validation of all the lock's tokens.
+    fn steps(&self) -> Vec<Step> {
+        let turn = self.turn();
+        let lease = self.lease();
+
+        let mut steps = request(lease, turn.is_guard, turn.term);
+        for call in &turn.calls_before_ending {
+            steps.extend(call.steps(lease, &self.slots));
+        }
+
+        steps.extend(lease.probe());
+        steps.extend(turn.ending.steps(lease, turn.is_guard));
+        for call in &turn.calls_after_ending {
+            steps.extend(call.steps(lease, &self.slots));
+        }
+
+        for (earlier, &slot) in self.turns.iter().zip(&self.slots) {
+            steps.extend(earlier.is_guard.then(|| guard_token(slot)));
+            steps.push(Lease { slot, ..lease }.validate());
+        }
+        steps
+    }
+
+    /// Returns the steps after the pause, when the lease may have expired without a successor.
+    fn late_steps(&self) -> Vec<Step> {
+        let lease = self.lease();
+
+        let mut steps = vec![lease.validate()];
+        steps.extend(self.turn().late_call.steps(lease, &self.slots));
+        steps
+    }
 }
 
 /// Returns the steps that request `lease`, and put its token into its slot.

@@ -55,6 +55,13 @@ pub(crate) fn add(course: &Course, exercise: &Exercise, suite: &Suite, checks: &
         }
     }
 
+    // Beside a hand-written judge, the majority of all hidden checks decides. A few checks with
+    // known calls would hide that the calls of the others are unknown.
+    let generated_module = reader.parse_exercise_file(checks::DRIVER_MODULE_FILE);
+    if generated_module.is_some() {
+        return;
+    }
+
     // 2. Hidden checks come second, because their reduced checks depend on the budgets' calls.
     let is_budget = |check: &&CheckInfo| check.id.kind() == CheckKind::Budget;
     let budgets = Vec::from_iter(checks.iter().filter(is_budget).cloned());
