@@ -33,7 +33,7 @@ pub struct VerifyArgs {
     share: u64,
     /// Run only the mutants and samples whose name contains TEXT, or the case `reference`,
     /// `template`, `core` or `lazy`. Can be repeated
-    #[arg(long = "case", value_name = "TEXT", conflicts_with_all = ["mutants", "seeds"])]
+    #[arg(long = "case", value_name = "TEXT", conflicts_with = "mutants")]
     patterns: Vec<String>,
     /// Ignore cached results
     #[arg(long)]
@@ -74,7 +74,8 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     // exercise, selects mutants or samples by name (`patterns`), or takes only one in N of them
     // (`one_in`).
     let is_whole_course = selected.is_empty() && args.patterns.is_empty() && args.one_in == 1;
-    if is_whole_course || args.mutants || args.seeds.is_some() {
+    let has_all_seed_cases = args.seeds.is_some() && args.patterns.is_empty();
+    if is_whole_course || args.mutants || has_all_seed_cases {
         machine = machine.with_optimised_judges();
     }
     let grader = machine.into_grader(
@@ -88,7 +89,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     // With `--seeds`, mutants and samples are graded on that many seeds, in place of the usual
     // verification.
     let mut is_valid = match args.seeds {
-        Some(seeds) => verify_seeds(&grader, &catalog, seeds.into())?,
+        Some(seeds) => verify_seeds(&grader, &catalog, seeds.into(), &args.patterns)?,
         None => verify_exercises(&grader, &catalog, args, common)?,
     };
     // Only the whole course can cover all concepts of the syllabus. An empty `selected` stands for
@@ -328,11 +329,22 @@ fn verify_generated_mutants(grader: &Grader, package: &Package) -> Result<bool, 
 }
 
 /// Runs each exercise on the seeds 1 to `seeds`, and prints the results. Returns whether every
-/// seed gave the expected results.
-fn verify_seeds(grader: &Grader, catalog: &Catalog, seeds: u64) -> Result<bool, CliError> {
+/// seed gave the expected results. `patterns` are the values of `--case`.
+fn verify_seeds(
+    grader: &Grader,
+    catalog: &Catalog,
+    seeds: u64,
+    patterns: &[String],
+) -> Result<bool, CliError> {
+    let selection = Selection {
+        one_in: 1,
+        share: 0,
+        patterns,
+    };
+
     let mut is_valid = true;
     for (id, package) in &catalog.packages {
-        let work = verify::seeds::run(grader, package, seeds);
+        let work = verify::seeds::run(grader, package, seeds, selection);
         let report = session::run_interruptible(grader, work)??;
         is_valid &= report.problems.is_empty();
         output::print(&format!("{id}: {report}"))?;

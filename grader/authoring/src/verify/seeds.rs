@@ -8,7 +8,7 @@ use tokio::sync::OnceCell;
 
 use super::batch::{Batches, Member};
 use super::case::VerifyCase;
-use super::{Problem, mutants, samples};
+use super::{Problem, Selection, mutants, samples};
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
@@ -45,10 +45,16 @@ impl fmt::Display for SeedReport {
 }
 
 /// Grades the safety mutants and the correct samples of an exercise on each of the seeds 1 to
-/// `seeds`, and reports those whose result is wrong on some seed.
+/// `seeds`, and reports each whose result is wrong on some seed. The patterns of `selection` choose
+/// among the mutants and samples.
 ///
 /// A safety mutant has a mistake that must fail a critical check, which caps its points.
-pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedReport, RunError> {
+pub async fn run(
+    grader: &Grader,
+    package: &Package,
+    seeds: u64,
+    selection: Selection<'_>,
+) -> Result<SeedReport, RunError> {
     let course = &grader.env.course;
     let mut problems = Vec::new();
 
@@ -66,12 +72,14 @@ pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedR
         }
         Err(invalid) => problems = invalid,
     }
+    cases.retain(|case| selection.matches(&case.location));
     let mutant_count = cases.len();
 
     // The correct samples run only the hidden checks, whose inputs all come from the seed.
     cases.extend(samples::correct_cases(course, package, |id| {
         id.kind() == CheckKind::Hidden
     }));
+    cases.retain(|case| selection.matches(&case.location));
 
     problems.extend(run_cases(grader, package, &cases, seeds).await?);
     Ok(SeedReport {
