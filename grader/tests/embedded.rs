@@ -29,7 +29,12 @@ fn the_built_in_course_needs_no_defaults() {
     let course = Course::embedded(moulinette::embedded());
 
     for (path, _) in course.below("exercises").chain(course.below("reference")) {
-        assert!(repository().join(path).is_file(), "{path} is a default");
+        let is_generated_from_checks = path.ends_with("/checks_rs.rs");
+        let is_written = repository().join(path).is_file();
+        assert!(
+            is_written || is_generated_from_checks,
+            "{path} is a default"
+        );
     }
 }
 

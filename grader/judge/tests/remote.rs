@@ -461,21 +461,21 @@ fn equal_requests_have_equal_answers() {
 
 #[test]
 fn shrinking_can_be_disabled() {
-    let (shrunk_runs, shrunk_lines) = runs_and_lines(true);
-    let (unshrunk_runs, unshrunk_lines) = runs_and_lines(false);
+    let (shrunk_runs, shrunk_size) = runs_and_size(true);
+    let (unshrunk_runs, unshrunk_size) = runs_and_size(false);
 
     assert!(
         unshrunk_runs < shrunk_runs,
         "{unshrunk_runs} < {shrunk_runs}"
     );
     assert!(
-        shrunk_lines < unshrunk_lines,
-        "{shrunk_lines} < {unshrunk_lines}"
+        shrunk_size < unshrunk_size,
+        "{shrunk_size} < {unshrunk_size}"
     );
 }
 
-/// Returns the number of scripts that a failing check runs, and the length of its counterexample.
-fn runs_and_lines(shrinks: bool) -> (u32, usize) {
+/// Returns the number of scripts that a failing check runs, and the bytes of its failing script.
+fn runs_and_size(shrinks: bool) -> (u32, usize) {
     let events = ask(&Request::Check {
         launcher: Launcher::new(launcher(""), None),
         checks: vec!["careless_sums".to_owned()],
@@ -499,7 +499,10 @@ fn runs_and_lines(shrinks: bool) -> (u32, usize) {
         panic!("one check was asked for")
     };
     assert_eq!(*verdict, Status::Failed);
-    (*runs, counterexample.as_ref().unwrap().lines.len())
+
+    // The lines of a counterexample end at the wrong call, even if the script is not shrunk.
+    let script = &counterexample.as_ref().unwrap().script;
+    (*runs, serde_json::to_vec(script).unwrap().len())
 }
 
 /// Returns the error message of a request that makes the judge fail.

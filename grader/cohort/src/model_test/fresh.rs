@@ -351,6 +351,15 @@ impl Drop for Sequence {
     }
 }
 
+/// In this sequence, a cell gets 0 for one attempt, then other points, and then 0 for a later
+/// attempt. When the first attempt counts again, the second 0 must not apply to it.
+#[test]
+fn repeated_points_do_not_return_to_earlier_work() {
+    let mut sequence = Sequence::new(2261);
+    sequence.play();
+    sequence.compare();
+}
+
 #[test]
 fn changed_classes_agree_with_new_ones() {
     let range = env::var("MOULINETTE_TESTS_CHANGES").unwrap_or_else(|_| "0..200".to_owned());

@@ -190,25 +190,6 @@ fn converting_points_does_not_pass_their_number_to_other_work() {
 }
 
 #[test]
-fn repeated_points_do_not_return_to_earlier_work() {
-    let mut scene = Scene::new(Source::Roster, &[0, 1]);
-    let give = |scene: &mut Scene, points: u32| {
-        scene.fill(&format!("11,,,{points},"));
-        scene.class.run(PLAN, &Delivery::default(), false).unwrap();
-    };
-
-    // The first attempt gets 0 and then 7. The second 0 is meant for the second attempt.
-    give(&mut scene, 0);
-    give(&mut scene, 7);
-    scene.upload(&[0]);
-    give(&mut scene, 0);
-
-    scene.adjust("choice = [{ student = '11', attempt = 1 }]");
-    scene.class.run(PLAN, &Delivery::default(), false).unwrap();
-    assert_eq!(scene.summary()[0], "awaiting decision");
-}
-
-#[test]
 fn points_apply_once_a_mistyped_attempt_is_taken_out() {
     let mut scene = Scene::new(Source::Roster, &[0, 1]);
     scene.fill("11,,7,5,");
