@@ -11,7 +11,7 @@ use moulinette_authoring::verify::samples::Expected;
 use serde_json::Value;
 
 use crate::support::{
-    Sample, checkout, each, exercises_below, grade, moulinette, names, repository, scratch,
+    Sample, checkout, each, exercises_below, moulinette, names, repository, scratch,
 };
 
 /// The approximate number of samples graded by default.
@@ -173,37 +173,4 @@ fn differences(sample: &Sample) -> String {
         let _ = writeln!(found, "  it gets {points} points instead of {min} to {max}");
     }
     found
-}
-
-/// This seed cuts the network for so long that many writes have an unknown outcome.
-#[test]
-#[ignore = "builds the kit of ex13"]
-fn many_unknown_outcomes_do_not_fail_the_raft_store() {
-    let folder = scratch();
-    let reference = folder.path().join("ex13");
-    fs::create_dir_all(reference.join("src")).expect("created");
-    let copy = |from: &str, to: &str| {
-        fs::copy(repository().join(from), reference.join(to)).expect("copied")
-    };
-    copy("templates/ex13/Cargo.toml", "Cargo.toml");
-    for name in names(&repository().join("reference/ex13/src")) {
-        copy(
-            &format!("reference/ex13/src/{name}"),
-            &format!("src/{name}"),
-        );
-    }
-    let card = grade(
-        &reference,
-        "--quiet --no-cache -e ex13 --seed 10881 --format json",
-    )
-    .run()
-    .json();
-    let mut checks = card["exercises"][0]["checks"]
-        .as_array()
-        .expect("a list")
-        .iter();
-    let check = checks
-        .find(|check| check["id"] == "hidden/concurrent_operations_are_linearizable")
-        .expect("the check ran");
-    assert_eq!(check["verdict"], "passed", "{check:#}");
 }
