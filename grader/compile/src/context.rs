@@ -79,9 +79,10 @@ impl Context {
         package: &Package,
         queue: &Queue,
     ) -> Result<Self, KitError> {
-        // Kits share one target directory, so they are built one at a time. Waiting for this
-        // asynchronous lock keeps the builds in order, and blocks no thread.
-        static BUILDING: Mutex<()> = Mutex::const_new(());
+        // The kits with a judge share one target directory, and the other kits another. Waiting for
+        // these asynchronous locks keeps the builds in order, and blocks no thread.
+        static BUILDING_JUDGED: Mutex<()> = Mutex::const_new(());
+        static BUILDING_UNJUDGED: Mutex<()> = Mutex::const_new(());
 
         let package = Arc::new(package.clone());
         let validate_or_build = {
@@ -96,13 +97,14 @@ impl Context {
         let kit = if is_built {
             queue.run(Stage::Kit, validate_or_build).await?
         } else {
-            // Only kits with a judge take long enough to be worth a progress event.
             let exercise = package.exercise.id.clone();
-            if env.course.has_judge(&exercise) {
+            let _building = if env.course.has_judge(&exercise) {
+                // Only kits with a judge take long enough to be worth a progress event.
                 env.observer.on(Event::KitQueued { exercise });
-            }
-
-            let _building = BUILDING.lock().await;
+                BUILDING_JUDGED.lock().await
+            } else {
+                BUILDING_UNJUDGED.lock().await
+            };
             queue.run_now(Stage::Kit, validate_or_build).await?
         };
 

@@ -4,7 +4,7 @@
 //! checks or budgets, it also holds the protocol crate, the runner runtime and the judge. Cargo
 //! builds it; after that, grading needs neither cargo nor the network.
 //!
-//! All kits of one toolchain share a directory and a cargo target, so third-party crates are
+//! All kits of one toolchain share a directory and cargo's targets, so third-party crates are
 //! compiled once. Within it, names are content digests: `<kit>` covers the two runtimes and the
 //! third-party versions, and `<ex>` the exercise's sources. Versions of a course therefore coexist.
 //!
@@ -17,7 +17,8 @@
 //!     ex00-<ex>-<kit>.judge/   the judge program
 //!     ex00-<ex>-<kit>.json     the `ExerciseKit`, written last to mark the build complete
 //!     ex00-<ex>-<kit>.tests    the list of tests, if the course's `tests.lock` is out of date
-//!     target/                  cargo's target directory
+//!     target/                  cargo's target directory for the exercises with a judge
+//!     target-unjudged/         the same for the other exercises
 //!     baselines/               see `compile::prebuilt` and `grade::reference`
 //! ```
 
@@ -44,6 +45,7 @@ mod error;
 mod files;
 mod first_error;
 mod judge_build;
+mod locks;
 mod package_graph;
 mod prune;
 pub mod published;
@@ -145,7 +147,8 @@ impl Kit {
     /// Returns the exercise's part of the kit, first building its files if they are missing or
     /// damaged. `observer` receives progress events.
     ///
-    /// An interrupted build resumes, and concurrent builds wait for each other.
+    /// An interrupted build resumes, and a build waits for other graders only if they write the
+    /// same files.
     pub fn prepare(
         &self,
         course: &Course,
@@ -158,21 +161,28 @@ impl Kit {
             return published::prepare(handout, &exercise.id, &self.directory);
         }
 
-        // Reuse an existing kit if its judge is optimised as far as `judge_build` asks (`serves`),
-        // and no file differs from its recorded digest.
         if let Some(kit) = self.find(course, &exercise.id)
-            && kit.serves(self.judge_build)
-            && kit.damaged().is_empty()
+            && self.can_reuse(&kit)
         {
             return Ok(kit);
         }
 
-        fs::create_dir_all(&self.directory)?;
-        let lock_path = self.directory.join("lock");
-        let _lock = cache::lock(&lock_path).map_err(file_error("lock", &lock_path))?;
+        let _pruning_lock = self.lock_against_pruning()?;
+        let _exercise_lock = self.lock_exercise(course, &exercise.id)?;
 
         // Another grader may have built or repaired the kit while this grader waited for the lock.
         let previous = self.find(course, &exercise.id);
+        if let Some(kit) = &previous
+            && self.can_reuse(kit)
+        {
+            return Ok(kit.clone());
+        }
+
+        // A repair may delete files in the target directory, even if cargo is not needed.
+        let target = self.target(course, &exercise.id);
+        let uses_target = previous.is_some() || needs_cargo(course, exercise);
+        let _target_lock = uses_target.then(|| target.lock()).transpose()?;
+
         let mut judge_build = self.judge_build;
         if let Some(kit) = &previous {
             let damaged_files = kit.damaged();
@@ -182,12 +192,10 @@ impl Kit {
                     exercise: exercise.id.clone(),
                     file,
                 });
-                repair::remove(&damaged_files, &self.directory)?;
+                repair::remove(&damaged_files, &self.directory, &target.directory)?;
 
                 // Keep the judge at least as optimised as it was.
                 judge_build = judge_build.max(kit.judge_build);
-            } else if kit.serves(judge_build) {
-                return Ok(kit.clone());
             }
         }
 
@@ -198,7 +206,7 @@ impl Kit {
         // intermediate file is damaged too, so build again from scratch.
         let original = previous.filter(|previous| previous.judge_build == kit.judge_build);
         if original.is_some_and(|original| original.digests != kit.digests) {
-            repair::remove_all(&self.directory)?;
+            repair::remove_all(&self.directory, &target.directory)?;
             kit = build()?;
         }
 
@@ -210,11 +218,17 @@ impl Kit {
         Ok(kit)
     }
 
+    /// Returns whether the judge of `kit` is optimised as far as this grader asks, and no file
+    /// differs from its recorded digest.
+    fn can_reuse(&self, kit: &ExerciseKit) -> bool {
+        kit.serves(self.judge_build) && kit.damaged().is_empty()
+    }
+
     /// Builds the exercise's part of the kit, and returns a description of the files. Writes the
     /// cargo workspaces, runs cargo if the exercise needs any crate, and compiles the harness.
     ///
     /// `judge_build` says whether the judge is optimised, and `observer` receives progress events.
-    /// The caller holds the kit's lock.
+    /// The caller holds the [locks].
     fn build(
         &self,
         course: &Course,
@@ -237,12 +251,10 @@ impl Kit {
         if has_judge {
             workspace::write_runtime(&runtime, course)?;
         }
-        let has_dependencies = workspace::write_exercise(&folder, &runtime_name, course, exercise)?;
+        workspace::write_exercise(&folder, &runtime_name, course, exercise)?;
 
-        // Cargo is needed for the judge of hidden checks, for third-party crates, and for code that
-        // a build script generates.
         let mut kit = ExerciseKit::default();
-        if has_judge || has_dependencies || exercise.generated {
+        if needs_cargo(course, exercise) {
             let build = cargo_build::Build {
                 has_judge,
                 judge_build,
@@ -251,7 +263,7 @@ impl Kit {
                 // This says whether the exercise has checks that look for races between threads.
                 has_races: has_races(course, id),
                 workspace: &folder,
-                target: &self.directory.join("target"),
+                target: &self.target(course, id).directory,
                 libraries: &libraries,
                 judges: &folder.with_extension("judge"),
                 generated: exercise.generated.then(|| folder.with_extension("out")),
@@ -301,6 +313,17 @@ impl Kit {
     fn stamp(&self, course: &Course, exercise: &ExerciseId) -> PathBuf {
         self.folder(course, exercise).with_extension("json")
     }
+}
+
+/// Returns whether cargo must build a part of the exercise's kit: a judge, third-party crates, or
+/// code that a build script generates.
+fn needs_cargo(course: &Course, exercise: &Exercise) -> bool {
+    let allowed = dependencies::allowed(course, exercise);
+    let for_tests = dependencies::for_tests(course, exercise);
+    let has_dependencies =
+        !allowed.dependencies().is_empty() || !for_tests.dependencies().is_empty();
+
+    course.has_judge(&exercise.id) || has_dependencies || exercise.generated
 }
 
 /// Returns whether the exercise's protocol has a step that races threads.

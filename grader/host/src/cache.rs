@@ -188,7 +188,18 @@ pub fn digest(path: &Path) -> io::Result<String> {
 /// announced to the user, and announced again whenever its description changes, because the lock
 /// has a new holder or the holder was suspended.
 pub fn lock(path: &Path) -> io::Result<File> {
+    wait_for_lock(path, File::try_lock)
+}
+
+/// Like [`lock`], but other callers of this function can hold the lock at the same time.
+pub fn lock_shared(path: &Path) -> io::Result<File> {
+    wait_for_lock(path, File::try_lock_shared)
+}
+
+fn wait_for_lock(path: &Path, try_lock: fn(&File) -> Result<(), TryLockError>) -> io::Result<File> {
+    // NFS grants a shared lock only on a file that is open for reading.
     let file = File::options()
+        .read(true)
         .create(true)
         .truncate(false)
         .write(true)
@@ -209,7 +220,7 @@ pub fn lock(path: &Path) -> io::Result<File> {
             }
         }
 
-        match file.try_lock() {
+        match try_lock(&file) {
             Ok(()) => return Ok(file),
             Err(TryLockError::WouldBlock) if !scheduler::is_cancelled() => {
                 std::thread::sleep(Duration::from_millis(20))

@@ -11,18 +11,18 @@ use std::time::Duration;
 use fs_err as fs;
 use tempfile::TempDir;
 
-use super::{Kit, KitError, PROFILE, cargo, file_error, workspace};
+use super::{Kit, KitError, PROFILE, cargo, workspace};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::listing::{Listed, TargetKind};
 use moulinette_course::manifest::{self, Manifest};
-use moulinette_host::cache;
 use moulinette_host::toolchain::Toolchain;
 
 /// The keys of a cargo profile that change what code does, and that `--release` turns off.
 const DEBUG_CHECKS: [&str; 2] = ["overflow-checks", "debug-assertions"];
 
-/// A temporary folder in which cargo can test one exercise. No kit is built while it exists.
+/// A temporary folder in which cargo can test one exercise. The exercise's target directory is
+/// locked while the folder exists.
 pub struct CargoTest<'a> {
     folder: TempDir,
     /// Cargo's target directory.
@@ -30,7 +30,7 @@ pub struct CargoTest<'a> {
     profile: &'static str,
     package: &'a Package,
     toolchain: &'a Toolchain,
-    _lock: File,
+    _locks: [File; 2],
 }
 
 /// The place of an exercise's crate in a [`CargoTest`].
@@ -50,20 +50,19 @@ impl Kit {
         package: &'a Package,
         toolchain: &'a Toolchain,
     ) -> Result<CargoTest<'a>, KitError> {
-        fs::create_dir_all(&self.directory)?;
-        let lock_path = self.directory.join("lock");
-        let lock = cache::lock(&lock_path).map_err(file_error("lock", &lock_path))?;
+        let target = self.target(course, &package.exercise.id);
+        let locks = [self.lock_against_pruning()?, target.lock()?];
 
         // With the kit's cargo profile, the crates that were compiled for the kit are reused. That
         // is not possible for an exercise with a judge, whose kit is instrumented for race checks.
         let has_judge = course.has_judge(&package.exercise.id);
         Ok(CargoTest {
             folder: tempfile::tempdir_in(&self.directory)?,
-            target: self.directory.join("target"),
+            target: target.directory,
             profile: if has_judge { "test" } else { PROFILE },
             package,
             toolchain,
-            _lock: lock,
+            _locks: locks,
         })
     }
 }

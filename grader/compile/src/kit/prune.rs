@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use fs_err as fs;
 
+use super::locks::TARGETS;
 use super::{Kit, PROFILE};
 use moulinette_model::ids::ExerciseId;
 
@@ -40,13 +41,14 @@ impl Kit {
         others
     }
 
-    /// Returns the files in cargo's target directory that were built from an exercise, or from an
+    /// Returns the files in cargo's target directories that were built from an exercise, or from an
     /// old version of the crates `judge` and `runner`.
     fn unused_artifacts(&self) -> Vec<PathBuf> {
         let exercise_crates = self.exercise_crates();
 
         let mut unused = Vec::new();
-        for (_, platform) in entries(&self.directory.join("target")) {
+        let targets = TARGETS.map(|name| self.directory.join(name));
+        for (_, platform) in targets.iter().flat_map(|target| entries(target)) {
             let output = platform.join(PROFILE);
             for (file_name, path) in entries(&output).chain(entries(&output.join("deps"))) {
                 let name = file_name.strip_prefix("lib").unwrap_or(&file_name);

@@ -1,6 +1,7 @@
 //! Removes damaged files from a kit. Cargo only compares modification times, so it would not
 //! rebuild them otherwise.
 
+use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
@@ -9,17 +10,14 @@ use walkdir::WalkDir;
 
 use super::KitError;
 
-/// Cargo's target directory.
-const TARGET: &str = "target";
-
 /// The directory of the programs that are built from references. These programs link the libraries
 /// that cargo built.
 const BASELINES: &str = "baselines";
 
 /// Removes the `damaged` files of the kit in the directory `kit`, and their hard links in cargo's
-/// target directory, so that cargo rebuilds these files and their dependents.
-pub(super) fn remove(damaged: &[PathBuf], kit: &Path) -> Result<(), KitError> {
-    let links = hard_links(damaged, &kit.join(TARGET));
+/// directory `target`, so that cargo rebuilds these files and their dependents.
+pub(super) fn remove(damaged: &[PathBuf], kit: &Path, target: &Path) -> Result<(), KitError> {
+    let links = hard_links(damaged, target);
     for path in links.iter().chain(damaged) {
         if path.exists() {
             fs::remove_file(path)?;
@@ -28,7 +26,7 @@ pub(super) fn remove(damaged: &[PathBuf], kit: &Path) -> Result<(), KitError> {
 
     if !links.is_empty() {
         // Programs of other exercises may have been built with the damaged libraries.
-        discard(kit, BASELINES)?;
+        discard(kit, &kit.join(BASELINES))?;
     }
     Ok(())
 }
@@ -54,23 +52,32 @@ fn hard_links(files: &[PathBuf], folder: &Path) -> Vec<PathBuf> {
     links
 }
 
-/// Removes all compiled files from the directory `kit`: cargo's target directory, and the programs
+/// Removes all compiled files from the directory `kit`: cargo's directory `target`, and the programs
 /// that were built from references.
-pub(super) fn remove_all(kit: &Path) -> Result<(), KitError> {
-    discard(kit, TARGET)?;
-    discard(kit, BASELINES)
+pub(super) fn remove_all(kit: &Path, target: &Path) -> Result<(), KitError> {
+    discard(kit, target)?;
+    discard(kit, &kit.join(BASELINES))
 }
 
 /// Removes the subfolder `folder` of `kit`, and the JSON files that mark each exercise's kit as
 /// complete. Cargo then checks each exercise again.
-fn discard(kit: &Path, folder: &str) -> Result<(), KitError> {
+fn discard(kit: &Path, folder: &Path) -> Result<(), KitError> {
     for entry in fs::read_dir(kit)?.flatten() {
         let path = entry.path();
         let is_stamp = path.extension() == Some("json".as_ref());
-        if path.ends_with(folder) {
-            fs::remove_dir_all(&path)?;
+        let removed = if path == folder {
+            fs::remove_dir_all(&path)
         } else if is_stamp {
-            fs::remove_file(&path)?;
+            fs::remove_file(&path)
+        } else {
+            continue;
+        };
+
+        // A grader that repairs the other target directory may have been quicker.
+        if let Err(error) = removed
+            && error.kind() != ErrorKind::NotFound
+        {
+            return Err(error.into());
         }
     }
     Ok(())
@@ -123,7 +130,8 @@ mod tests {
         fs::hard_link(path("target/deps/liba.rlib"), path("ex00.lib/liba.rlib"))
             .expect("it can be linked");
 
-        remove(&[path("ex00.judge/judge")], kit.path()).expect("it can be removed");
+        remove(&[path("ex00.judge/judge")], kit.path(), &path("target"))
+            .expect("it can be removed");
         let left = [
             "ex00.lib/liba.rlib",
             "ex01.json",
@@ -133,7 +141,7 @@ mod tests {
         assert_eq!(files(kit.path()), left, "a copy has no link in the target");
 
         let damaged = [path("ex00.lib/liba.rlib"), path("ex00.lib/gone.rlib")];
-        remove(&damaged, kit.path()).expect("all can be removed");
+        remove(&damaged, kit.path(), &path("target")).expect("all can be removed");
         assert_eq!(
             files(kit.path()),
             ["target/deps/libb.rlib"],
@@ -149,7 +157,7 @@ mod tests {
             "target/kit/judge",
             "baselines/ex00/bench",
         ]);
-        remove_all(kit.path()).expect("all can be removed");
+        remove_all(kit.path(), &kit.path().join("target")).expect("all can be removed");
         assert_eq!(files(kit.path()), ["ex00-1/Cargo.toml"]);
     }
 }

@@ -35,8 +35,7 @@ pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError
     Ok(())
 }
 
-/// Writes into `root` the Cargo workspace from which one exercise's kit is built. Returns whether
-/// submissions or their tests may use any crate besides the standard library.
+/// Writes into `root` the Cargo workspace from which one exercise's kit is built.
 ///
 /// The workspace has two Cargo packages without code: `allowed` depends on the crates that
 /// submissions may use, and `dev` on the crates of the tests. The judge and the reference are
@@ -47,7 +46,7 @@ pub(super) fn write_exercise(
     runtime: &str,
     course: &Course,
     exercise: &Exercise,
-) -> Result<bool, KitError> {
+) -> Result<(), KitError> {
     let id = &exercise.id;
     let checks = format!("exercises/{id}");
     let reference = format!("reference/{id}");
@@ -72,10 +71,8 @@ pub(super) fn write_exercise(
 
     let allowed = dependencies::allowed(course, exercise);
     let dev = dependencies::for_tests(course, exercise);
-    let has_dependencies = !allowed.dependencies().is_empty() || !dev.dependencies().is_empty();
     write_empty_package(&root.join("allowed"), format!("{id}-allowed"), allowed)?;
-    write_empty_package(&root.join("dev"), format!("{id}-dev"), dev)?;
-    Ok(has_dependencies)
+    write_empty_package(&root.join("dev"), format!("{id}-dev"), dev)
 }
 
 /// Moves the protocol of exercise `id` into a Cargo package of its own, in the workspace at `root`.
