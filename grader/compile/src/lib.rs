@@ -37,6 +37,7 @@ pub mod partial;
 pub mod prebuilt;
 pub mod programs;
 pub mod reference;
+mod runners;
 pub mod rustc;
 pub mod scaffold;
 mod shims;

@@ -7,7 +7,7 @@
 //! Budgets are measured without debug assertions. Most submissions have none, and their library is
 //! compiled once. The others get a second library and runner for their budgets.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::context::{Context, PrepareError};
@@ -15,10 +15,11 @@ use super::interface;
 use super::partial::Losses;
 use super::prebuilt;
 use super::reference::{self, is_reference};
+use super::runners::{BuiltRunners, Runners};
 use super::rustc::{
-    BuildError, Builder, Compilation, Crates, Emit, Executable, NotCompiled, Program, Purpose,
+    BuildError, Builder, Compilation, Emit, Executable, NotCompiled, Program, Purpose,
 };
-use super::scaffold::{self, Parts};
+use super::scaffold::Parts;
 use super::suite::{self, Tests};
 use crate::rustc::is_test_data;
 use moulinette_course::listing::TargetKind;
@@ -310,41 +311,31 @@ pub(super) fn build_checks(
         Err(rejected) => return Ok(Err(rejected)),
     };
 
+    // Cases need no test program, since they run a program among `crates`.
+    let build_tests = || {
+        if !needs_tests(context, scope) {
+            return Ok(BTreeMap::new());
+        }
+        suite::build(context, builder, admitted, &crates, &selected_tests)
+    };
     let runners = Runners {
         context,
         builder: &runner_builder,
         workdir,
         crates: &crates,
     };
-
-    // Try to build one program for both the budgets and the hidden checks. If that fails, the
-    // hidden checks get a runner without the workloads.
-    let mut bench = None;
-    if builds_bench {
-        let parts = if has_hidden_checks {
-            Parts::Both
-        } else {
-            Parts::Workloads
-        };
-        bench = runners.try_bench(parts)?;
-    }
-    let runner = match &bench {
-        _ if !has_hidden_checks => None,
-        Some(shared) => Some(Arc::clone(shared)),
-        None => Some(runners.build(Parts::Driver)?),
+    let built = runners.build_beside(has_hidden_checks, builds_bench, build_tests);
+    let (BuiltRunners { runner, bench }, programs) = match built {
+        Ok(built) => built,
+        Err(BuildError::Refused(findings)) => return Ok(Err(RunResults::Refused { findings })),
+        Err(error) => return Err(error),
     };
 
     let mut compilations = Compilations::default();
     compilations.add(&crates.compilations, workdir);
 
-    // Build the test programs. Cases need none, since they run a program among `crates`.
     let mut tests = None;
     if needs_tests(context, scope) {
-        let programs = match suite::build(context, builder, admitted, &crates, &selected_tests) {
-            Ok(programs) => programs,
-            Err(BuildError::Refused(findings)) => return Ok(Err(RunResults::Refused { findings })),
-            Err(error) => return Err(error),
-        };
         let built = programs.values().flatten();
         compilations.add(built.flat_map(|program| &program.compilation), workdir);
 
@@ -406,41 +397,6 @@ fn are_tests_of_first_crate(suite: &Suite, selected: &BTreeSet<usize>) -> bool {
         && selected
             .iter()
             .all(|index| programs[*index].kind == first_kind)
-}
-
-/// Builds runners against the compiled crates of one submission.
-struct Runners<'a> {
-    context: &'a Context,
-    builder: &'a Builder<'a>,
-    workdir: &'a Arc<Workdir>,
-    crates: &'a Crates,
-}
-
-impl Runners<'_> {
-    fn build(&self, parts: Parts) -> Result<Arc<Executable>, BuildError> {
-        let sources = scaffold::runner(&self.context.package, parts);
-        Ok(Arc::new(Executable {
-            program: self.builder.program(&sources, self.crates)?,
-            workdir: Arc::clone(self.workdir),
-        }))
-    }
-
-    /// Tries to build a runner with the workloads, and with the driver too if `parts` says so.
-    /// Returns `None` if the workloads need a separate build. That is so if the code of the checks
-    /// does not compile, or if the exercise both has races and counts allocations.
-    fn try_bench(&self, parts: Parts) -> Result<Option<Arc<Executable>>, BuildError> {
-        // The allocator's counters are atomic, so a race would preempt threads at every allocation.
-        if self.context.kit.has_races && scaffold::counts_allocations(&self.context.package) {
-            return Ok(None);
-        }
-
-        match self.build(parts) {
-            Ok(bench) => Ok(Some(bench)),
-            // An error that only the workloads cause must cost only the budgets.
-            Err(BuildError::Checks { .. }) => Ok(None),
-            Err(error) => Err(error),
-        }
-    }
 }
 
 /// Compiles the submission `admitted` without debug assertions, and builds a bench that serves only

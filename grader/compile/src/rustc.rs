@@ -62,7 +62,7 @@ pub const OUT: &str = "out";
 
 /// A build of known-good code, which shows whether the host can compile at all. See
 /// [`moulinette_host::retry`].
-pub trait Control {
+pub trait Control: Sync {
     /// Builds known-good code into the programs of the checks.
     fn compile(&self) -> Result<(), BuildError>;
 

@@ -58,8 +58,8 @@ pub struct RunOptions {
     pub trace: Option<trace::Trace>,
 }
 
-/// Runs the checks selected by `scope` on a submission's compiled `programs`: public checks, then
-/// hidden checks, then budgets. Lints need no programs, and are left to [`lints`].
+/// Runs the checks selected by `scope` on a submission's compiled `programs`: public checks first,
+/// and then hidden checks beside budgets. Lints need no programs, and are left to [`lints`].
 ///
 /// Public checks are cargo's tests and the cases of programs. Hidden checks are decided by the
 /// exercise's judge. Both are called *functional* checks, in contrast to budgets, which limit
@@ -71,33 +71,37 @@ pub(crate) async fn run_checks(
     options: &RunOptions,
 ) -> Result<RunResults, RunError> {
     let all_ids = context.package.checks.iter().map(|check| check.id.clone());
-    let (budgets, functional): (Vec<_>, Vec<_>) = all_ids
+    let (budgets, mut functional): (Vec<_>, Vec<_>) = all_ids
         .filter(|id| scope.contains(id) && id.kind() != CheckKind::Lint)
         .partition(|id| id.kind() == CheckKind::Budget);
 
-    let mut checks = Vec::new();
-    // After a confirmed hang, later checks get shorter time limits.
-    let mut hangs = Hangs::default();
-    if programs.tests.is_some() || programs.runner.is_some() {
-        // `FailFast` runs small chunks and stops after the first chunk with a failure. Any other
-        // scope puts all checks in one chunk, so they all run.
-        let chunk_size = match scope {
-            Scope::FailFast(_) => FAIL_FAST_BATCH,
-            _ => usize::MAX,
-        };
-        for ids in functional.chunks(chunk_size) {
-            checks.extend(run_functional(context, programs, ids, options, &mut hangs).await?);
-            if checks.iter().any(|check| !check.verdict.earns()) {
-                break;
-            }
-        }
+    if programs.tests.is_none() && programs.runner.is_none() {
+        functional.clear();
     }
+
+    // After a confirmed hang in a public check, later checks get shorter time limits.
+    let mut hangs = Hangs::default();
+    let (mut checks, mut budgets) = if let Scope::FailFast(_) = scope {
+        let checks = run_until_failure(context, programs, &functional, options, &mut hangs).await?;
+        let budgets = run_budgets(context, programs, budgets, options, hangs).await?;
+        (checks, budgets)
+    } else {
+        let (public, hidden) = split_public(&functional);
+        let mut checks = run_public(context, programs, &public, options, &mut hangs).await?;
+
+        // The budgets are one long job, so they start first.
+        let measuring = run_budgets(context, programs, budgets, options, hangs);
+        let judging = run_hidden(context, programs, &hidden, options, hangs);
+        let (budgets, judged) = tokio::try_join!(biased; measuring, judging)?;
+        checks.extend(judged);
+        (checks, budgets)
+    };
+    checks.sort_by_cached_key(|record| functional.iter().position(|id| *id == record.id));
 
     // Partial compilation may have disabled code that no test runs. All public checks can then pass
     // although `cargo test` would not compile. In that case, fail one of them.
     public::charge_uncompiled(&context.package.suite, programs, &mut checks);
 
-    let mut budgets = run_budgets(context, programs, budgets, options, hangs).await?;
     working_code::require(context, programs, options, &checks, &mut budgets).await?;
     checks.extend(budgets);
 
@@ -107,22 +111,31 @@ pub(crate) async fn run_checks(
     })
 }
 
-/// Runs public and hidden checks, and returns their records in the order of `ids`.
-async fn run_functional(
+/// Runs the public and hidden checks `ids` in small chunks, and stops after the first chunk in
+/// which a check fails.
+async fn run_until_failure(
     context: &Context,
     programs: &Programs,
     ids: &[CheckId],
     options: &RunOptions,
     hangs: &mut Hangs,
 ) -> Result<Vec<CheckRecord>, RunError> {
-    let (public, hidden): (Vec<_>, Vec<_>) =
-        ids.iter().cloned().partition(|id| id.kind().is_test());
+    let mut records = Vec::new();
+    for chunk in ids.chunks(FAIL_FAST_BATCH) {
+        let (public, hidden) = split_public(chunk);
+        records.extend(run_public(context, programs, &public, options, hangs).await?);
+        records.extend(run_hidden(context, programs, &hidden, options, *hangs).await?);
 
-    let mut records = run_public(context, programs, &public, options, hangs).await?;
-    records.extend(run_hidden(context, programs, &hidden, options, *hangs).await?);
-
-    records.sort_by_cached_key(|record| ids.iter().position(|id| *id == record.id));
+        if records.iter().any(|record| !record.verdict.earns()) {
+            break;
+        }
+    }
     Ok(records)
+}
+
+/// Returns the public checks among `ids`, and the other checks.
+fn split_public(ids: &[CheckId]) -> (Vec<CheckId>, Vec<CheckId>) {
+    ids.iter().cloned().partition(|id| id.kind().is_test())
 }
 
 /// Runs the public checks `ids`, and returns their results. The checks are split into rounds that

@@ -46,7 +46,6 @@ pub(crate) fn run_alone<T>(work: impl FnOnce() -> T) -> T {
 }
 
 /// Returns whether this thread is in [`run_alone`].
-#[cfg(test)]
 pub(crate) fn is_alone() -> bool {
     IS_ALONE.get()
 }

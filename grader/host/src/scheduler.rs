@@ -6,6 +6,7 @@
 //!   The slots of a suspended grader are used by the others.
 //! - Older queues go first, so exercises are finished one by one instead of all at the end.
 //! - A check whose processes are all asleep gives up its slot until they wake up.
+//! - A job can [run two parts at once](try_join) if no other job wants the second slot.
 //! - Dropping the future of a job cancels the job and kills its processes.
 //!
 //! A job starts and reaps its processes on one thread. This is required: Linux sends the
@@ -25,6 +26,7 @@ use moulinette_model::repetition::Repetition;
 mod activity;
 mod current;
 mod dispatch;
+mod join;
 mod slots;
 #[cfg(test)]
 mod tests;
@@ -32,6 +34,7 @@ mod tests;
 use current::CurrentJob;
 pub use current::{ScheduledSandbox, is_cancelled, on_cancel};
 use dispatch::{Dispatcher, Slot};
+pub use join::try_join;
 pub use slots::HostSlots;
 
 /// How long [`Scheduler::drain`] waits for cancelled jobs.
@@ -176,7 +179,7 @@ impl Queue {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> T {
         let slot = self.dispatcher.acquire(Some(self.rank)).await;
-        let job = CurrentJob::default();
+        let job = CurrentJob::new(&self.dispatcher);
 
         // `hold` never returns. It is dropped, with the slot, when the work is done.
         tokio::select! {
@@ -193,7 +196,8 @@ impl Queue {
         stage: Stage,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> T {
-        self.execute(stage, CurrentJob::default(), work).await
+        let job = CurrentJob::new(&self.dispatcher);
+        self.execute(stage, job, work).await
     }
 
     /// Returns the milliseconds since the first job started.

@@ -39,7 +39,7 @@ pub struct TestProgram {
 #[derive(Debug, Clone, Default)]
 pub struct Crates {
     /// The path of the compiled library, if the submission has a library.
-    pub(super) library: Option<PathBuf>,
+    pub(crate) library: Option<PathBuf>,
     /// The paths of the submission's executables, by program name.
     pub programs: BTreeMap<String, PathBuf>,
     /// The path of the script that stands in for cargo. The script exists only if the exercise may

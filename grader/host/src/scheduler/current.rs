@@ -7,6 +7,7 @@ use tokio_util::sync::CancellationToken;
 
 use sandbox::{Job, Launcher, Layer, Outcome, Sandbox, SandboxError};
 
+use super::dispatch::Dispatcher;
 use crate::exclusion;
 
 tokio::task_local! {
@@ -14,8 +15,9 @@ tokio::task_local! {
 }
 
 /// The state that a job shares with the scheduler.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub(super) struct CurrentJob {
+    pub(super) dispatcher: Arc<Dispatcher>,
     pub(super) cancel: CancellationToken,
     /// The process ID of the supervisor that the job started last, or 0 if it has started none. The
     /// sandboxed processes are the supervisor's descendants.
@@ -23,6 +25,14 @@ pub(super) struct CurrentJob {
 }
 
 impl CurrentJob {
+    pub(super) fn new(dispatcher: &Arc<Dispatcher>) -> Self {
+        Self {
+            dispatcher: Arc::clone(dispatcher),
+            cancel: CancellationToken::new(),
+            supervisor_pid: Arc::default(),
+        }
+    }
+
     /// Returns the job that this thread runs, if any.
     pub(super) fn get() -> Option<Self> {
         CURRENT.try_with(Self::clone).ok()

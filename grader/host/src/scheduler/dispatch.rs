@@ -112,6 +112,15 @@ impl Dispatcher {
         }
     }
 
+    /// Returns a job slot if one is free and no job waits for a slot.
+    pub(super) fn acquire_if_idle(self: &Arc<Self>) -> Option<Slot> {
+        let has_waiters = !self.state().waiters.is_empty();
+        if has_waiters {
+            return None;
+        }
+        self.try_acquire()
+    }
+
     /// Counts a job as running until the guard is dropped.
     pub(crate) fn count_running(self: &Arc<Self>) -> Guard {
         self.state().running += 1;

@@ -90,3 +90,28 @@ fn only_a_sleeping_check_gives_up_its_slot_and_dropping_a_job_cancels_it() {
         });
     }
 }
+
+/// Returns whether `try_join` runs its second part on another thread, in a scheduler with `slots`
+/// slots. `enter` calls the function that calls `try_join`.
+fn joins_on_two_threads(slots: usize, enter: fn(fn() -> bool) -> bool) -> bool {
+    fn join() -> bool {
+        let thread_id = || Ok::<_, ()>(std::thread::current().id());
+        let (first, second) = try_join(thread_id, thread_id).unwrap();
+        first != second
+    }
+
+    let directory = tempfile::tempdir().unwrap();
+    let scheduler = Scheduler::new(Some(slots), HostSlots::new(directory.path(), 0..slots));
+    block_on(scheduler.queue().run(Stage::Build, move || enter(join)))
+}
+
+#[test]
+fn a_job_takes_a_second_slot_only_if_one_is_free() {
+    assert!(joins_on_two_threads(2, |join| join()));
+    assert!(!joins_on_two_threads(1, |join| join()));
+}
+
+#[test]
+fn a_job_that_runs_alone_takes_no_second_slot() {
+    assert!(!joins_on_two_threads(2, crate::exclusion::run_alone));
+}

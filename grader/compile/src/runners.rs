@@ -1,0 +1,127 @@
+//! Builds the runner of a submission, which serves its hidden checks and usually its budgets.
+
+use std::fs;
+use std::sync::Arc;
+
+use super::context::Context;
+use super::rustc::{BuildError, Builder, Crates, Executable, write};
+use super::scaffold::{self, Parts};
+use moulinette_host::scheduler;
+use moulinette_host::workdir::Workdir;
+
+/// Builds runners against the compiled crates of one submission.
+pub(super) struct Runners<'a> {
+    pub(super) context: &'a Context,
+    pub(super) builder: &'a Builder<'a>,
+    /// The directory of `builder`.
+    pub(super) workdir: &'a Arc<Workdir>,
+    pub(super) crates: &'a Crates,
+}
+
+/// The runner of the hidden checks and the bench, each of which may be absent.
+pub(super) struct BuiltRunners {
+    pub(super) runner: Option<Arc<Executable>>,
+    pub(super) bench: Option<Arc<Executable>>,
+}
+
+impl Runners<'_> {
+    /// Builds the programs for the hidden checks and the budgets, as far as they are selected, and
+    /// calls `build_tests`. If a CPU is idle, both builds run at the same time.
+    pub(super) fn build_beside<T: Send>(
+        &self,
+        has_hidden_checks: bool,
+        has_budgets: bool,
+        build_tests: impl FnOnce() -> Result<T, BuildError> + Send,
+    ) -> Result<(BuiltRunners, T), BuildError> {
+        // An incremental build must stay in the directory that has its state.
+        let has_runner = has_hidden_checks || has_budgets;
+        if !has_runner || self.builder.incremental.is_some() {
+            let built = self.build_for(has_hidden_checks, has_budgets)?;
+            return Ok((built, build_tests()?));
+        }
+
+        // A separate directory keeps each compiler from the other's output, which may be secret.
+        let workdir = Arc::new(self.context.build_dir()?);
+        let builder = Builder {
+            directory: workdir.path(),
+            ..*self.builder
+        };
+        let separate = Runners {
+            context: self.context,
+            builder: &builder,
+            workdir: &workdir,
+            crates: &copy_library(self.crates, &builder)?,
+        };
+
+        let build_runners = || separate.build_for(has_hidden_checks, has_budgets);
+        scheduler::try_join(build_runners, build_tests)
+    }
+
+    /// Builds one program for both the hidden checks and the budgets, as far as they are selected.
+    /// If that fails, the hidden checks get a runner without the workloads, and there is no bench.
+    fn build_for(
+        &self,
+        has_hidden_checks: bool,
+        has_budgets: bool,
+    ) -> Result<BuiltRunners, BuildError> {
+        let mut bench = None;
+        if has_budgets {
+            let parts = if has_hidden_checks {
+                Parts::Both
+            } else {
+                Parts::Workloads
+            };
+            bench = self.try_bench(parts)?;
+        }
+
+        let runner = match &bench {
+            _ if !has_hidden_checks => None,
+            Some(shared) => Some(Arc::clone(shared)),
+            None => Some(self.build(Parts::Driver)?),
+        };
+        Ok(BuiltRunners { runner, bench })
+    }
+
+    /// Builds a runner with the driver, the workloads or both.
+    pub(super) fn build(&self, parts: Parts) -> Result<Arc<Executable>, BuildError> {
+        let sources = scaffold::runner(&self.context.package, parts);
+        Ok(Arc::new(Executable {
+            program: self.builder.program(&sources, self.crates)?,
+            workdir: Arc::clone(self.workdir),
+        }))
+    }
+
+    /// Tries to build a runner with the workloads, and with the driver too if `parts` says so.
+    /// Returns `None` if the workloads need a separate build. That is so if the code of the checks
+    /// does not compile, or if the exercise both has races and counts allocations.
+    fn try_bench(&self, parts: Parts) -> Result<Option<Arc<Executable>>, BuildError> {
+        // The allocator's counters are atomic, so a race would preempt threads at every allocation.
+        if self.context.kit.has_races && scaffold::counts_allocations(&self.context.package) {
+            return Ok(None);
+        }
+
+        match self.build(parts) {
+            Ok(bench) => Ok(Some(bench)),
+            // An error that only the workloads cause must cost only the budgets.
+            Err(BuildError::Checks { .. }) => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+}
+
+/// Copies the compiled library of `crates` to the directory of `builder`, and returns the copy.
+fn copy_library(crates: &Crates, builder: &Builder<'_>) -> Result<Crates, BuildError> {
+    let mut copy = Crates::default();
+    let Some(library) = &crates.library else {
+        return Ok(copy);
+    };
+
+    let bytes = fs::read(library).map_err(|source| BuildError::Read {
+        path: library.with_file_name(""),
+        source,
+    })?;
+    write(&builder.library(), bytes)?;
+
+    copy.library = Some(builder.library());
+    Ok(copy)
+}
