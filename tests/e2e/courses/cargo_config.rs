@@ -2,7 +2,11 @@
 
 use std::process::Command;
 
+use moulinette_host::isolation::has;
+use sandbox::testing::lacks;
+
 use super::{Example, Graded, MANIFEST, course};
+use crate::in_process;
 use crate::support::{finish, run};
 
 const CONFIG: &str = "
@@ -140,7 +144,13 @@ fn an_adopted_exercise_allows_threads_and_names_its_limit() {
         let pause = || std::thread::sleep(std::time::Duration::from_millis(300));
         std::thread::scope(|scope| for _ in 0..1000 { scope.spawn(pause); });
     }";
-    grade_library(&example, passing).assert_verdicts("work=passed");
+
+    // Where the limit on tasks is only approximate, the threads' stacks fill the memory first.
+    let sandbox = in_process::sandbox();
+    let has_exact_limit = has(&sandbox, "user") || has(&sandbox, "namespaces");
+    if !lacks("namespaces", has_exact_limit) {
+        grade_library(&example, passing).assert_verdicts("work=passed");
+    }
 
     // Without a limit on tasks, the memory for their stacks runs out instead.
     let graded = grade_library(&example, &library.replace("200", "1000"));

@@ -171,7 +171,8 @@ fn tests_start_the_program_in_target() {
         place.write(folder, &files);
     }
 
-    let adopt = "new course course --starters starter --solutions solution";
+    // Without a loopback network, adoption cannot rule out that the skipped test needs one.
+    let adopt = "new course course --starters starter --solutions solution --allow-host-loopback";
     let summary = run(place.path(), adopt).expect(0).stdout;
 
     for text in [
