@@ -7,7 +7,7 @@ import mark_example as example
 
 
 class TwoExercises(mark.PageTest):
-    """Ada has handed in one of two exercises, and Bob and Cleo are a team. One criterion is hidden."""
+    """Ada has handed in one of two exercises, and Bob and Cleo are a team. One criterion is undisclosed."""
 
     write_example = staticmethod(example.write_two_exercises)
 
@@ -38,14 +38,14 @@ class TwoExercises(mark.PageTest):
         self.screenshot(page, "team", scheme="dark")
         expect(self.open(self.serve("lee")).locator("#progress-text")).to_contain_text("1 disputed")
 
-    def test_comment_is_hidden_while_a_hidden_criterion_is_outlined(self):
+    def test_comment_is_undisclosed_while_an_undisclosed_criterion_is_outlined(self):
         page = self.open(self.serve())
         self.press(page, "f")
         self.comment(page, "items.sort();", "For markers.")
 
         page.locator(".line", has_text="*units -= count;").click()
         page.keyboard.insert_text("For Ada.")
-        self.screenshot(page, "hidden")
+        self.screenshot(page, "undisclosed")
         page.select_option(".editor select", label="The student reads this")
         self.press(page, "Escape", "f")
         self.saved(page)

@@ -33,7 +33,7 @@ pub struct HandoutArgs {
     /// Leave out the compiled judges and baselines; the handout then runs only the public tests
     #[arg(long)]
     public_only: bool,
-    /// Include hidden criteria and the weights of hidden checks, so that marks equal the
+    /// Include undisclosed criteria and the weights of hidden checks, so that marks equal the
     /// instructor's
     #[arg(long)]
     full_rubrics: bool,

@@ -187,8 +187,8 @@ fn tags(criterion: &Criterion) -> Vec<String> {
     if let Some(each) = criterion.deduction() {
         tags.push(format!("{each} off per finding"));
     }
-    if criterion.visibility == Visibility::Hidden {
-        tags.push("hidden".to_owned());
+    if criterion.visibility == Visibility::Undisclosed {
+        tags.push("undisclosed".to_owned());
     }
 
     // The points that are shown can differ from those in the rubric's file, for two reasons. First,

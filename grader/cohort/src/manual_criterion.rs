@@ -21,8 +21,8 @@ pub struct ManualCriterion {
     pub(crate) title: String,
     /// The most points that the criterion can earn, as written in the rubric.
     pub(crate) maximum: Points,
-    /// Whether the criterion and its comments are hidden from students.
-    pub(crate) is_hidden: bool,
+    /// Whether students see neither the criterion nor its comments.
+    pub(crate) is_undisclosed: bool,
     /// The rubric's advice for markers, in Markdown.
     pub note: Option<String>,
     /// The deductions that the rubric prepares.
@@ -45,7 +45,7 @@ impl ManualCriterion {
                     id: criterion.id.clone(),
                     title: criterion.title.base().to_owned(),
                     maximum: criterion.points,
-                    is_hidden: criterion.visibility != Visibility::Public,
+                    is_undisclosed: criterion.visibility != Visibility::Public,
                     note: criterion.note.clone(),
                     deductions: criterion.deductions.clone(),
                 });

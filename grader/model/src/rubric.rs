@@ -110,8 +110,10 @@ pub enum Visibility {
     /// Everybody.
     #[default]
     Public,
-    /// Instructors only.
-    Hidden,
+    /// Instructors and markers only.
+    // Version 1.1 called this value `hidden`. Scorecards keep that name, which scripts may read.
+    #[serde(rename(serialize = "hidden"), alias = "hidden")]
+    Undisclosed,
 }
 
 /// Point deductions by kind of finding.

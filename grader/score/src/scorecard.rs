@@ -122,7 +122,7 @@ pub struct Scorecard {
 
 /// The intended reader of a scorecard or report.
 ///
-/// Students see neither a private seed, nor hidden criteria, nor the points of hidden checks. Of a
+/// Students see neither a private seed, nor undisclosed criteria, nor the points of hidden checks. Of a
 /// secret check they see only the verdict. They do see every counterexample, finding and penalty.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
@@ -269,6 +269,7 @@ pub struct CriterionScore {
     /// Whether the criterion's points come on top of the 100.
     pub bonus: bool,
     /// Whether students see the criterion.
+    #[schemars(with = "String", extend("enum" = ["public", "hidden"]))]
     pub(crate) visibility: Visibility,
     /// Whether the criterion is marked by hand.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -464,7 +464,7 @@ fn contradictory_rubrics_are_refused() {
 #[test]
 fn a_student_does_not_see_what_hidden_checks_are_worth() {
     let mut criteria = two_criteria();
-    criteria[1].visibility = moulinette_model::rubric::Visibility::Hidden;
+    criteria[1].visibility = moulinette_model::rubric::Visibility::Undisclosed;
     let subject = subject("ex00", criteria);
     let card = card(&[subject.graded(PASSED, &[("hidden/d", FAILED)], vec![])]);
     let seen = card.clone().for_audience(Audience::Student);

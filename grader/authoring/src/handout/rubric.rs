@@ -12,24 +12,24 @@ use moulinette_model::rubric::{Criterion, Rubric, Rule, Visibility};
 /// Returns a rubric's `criteria` in the form that a handout publishes, without their private
 /// details. The value of each check that students can see stays the same.
 ///
-/// In a public criterion, all hidden checks get their mean weight. The hidden criteria, which only
-/// instructors see, are merged without their titles and weights. This gives at most four criteria:
-/// one for each combination of `bonus` and `manual`.
+/// In a public criterion, all hidden checks get their mean weight. The undisclosed criteria, which
+/// only instructors see, are merged without their titles and weights. This gives at most four
+/// criteria: one for each combination of `bonus` and `manual`.
 pub(super) fn redact(criteria: &[Criterion]) -> Vec<Criterion> {
     let mut published = Vec::new();
-    let mut hidden = Vec::new();
+    let mut undisclosed = Vec::new();
     for criterion in criteria {
         if criterion.visibility == Visibility::Public {
             let mut criterion = criterion.clone();
             average_hidden_weights(&mut criterion.checks);
             published.push(criterion);
         } else {
-            hidden.push(criterion);
+            undisclosed.push(criterion);
         }
     }
 
     for id in MERGED_IDS {
-        let mut group = hidden.clone();
+        let mut group = undisclosed.clone();
         group.retain(|criterion| merged_id(criterion) == id);
         if !group.is_empty() {
             published.push(merge(id, &group));
@@ -47,17 +47,18 @@ const MERGED_IDS: [&str; 4] = [
     "undisclosed-manual-bonus",
 ];
 
-/// Returns the ID of the merged criterion that a hidden `criterion` becomes part of. The ID is one
-/// of [`MERGED_IDS`].
+/// Returns the ID of the merged criterion that an undisclosed `criterion` becomes part of. The ID
+/// is one of [`MERGED_IDS`].
 fn merged_id(criterion: &Criterion) -> String {
     let manual = if criterion.manual { "-manual" } else { "" };
     let bonus = if criterion.bonus { "-bonus" } else { "" };
     format!("undisclosed{manual}{bonus}")
 }
 
-/// Merges the hidden criteria in `group` into one criterion called `id`, so that a handout reveals
-/// neither their titles nor their weights. The result has all their checks, with equal weights, and
-/// the sum of their points. `group` is not empty, and its members agree on `bonus` and `manual`.
+/// Merges the undisclosed criteria in `group` into one criterion called `id`, so that a handout
+/// reveals neither their titles nor their weights. The result has all their checks, with equal
+/// weights, and the sum of their points. `group` is not empty, and its members agree on `bonus` and
+/// `manual`.
 fn merge(id: &str, group: &[&Criterion]) -> Criterion {
     let mut checks = BTreeMap::new();
     for criterion in group {
@@ -77,7 +78,7 @@ fn merge(id: &str, group: &[&Criterion]) -> Criterion {
         cap: None,
         bonus: group[0].bonus,
         manual: group[0].manual,
-        visibility: Visibility::Hidden,
+        visibility: Visibility::Undisclosed,
         rule: Rule::Proportional,
         per_finding: None,
         checks: checks.into_iter().collect(),
@@ -168,7 +169,7 @@ mod tests {
     use moulinette_model::rules::CourseRules;
 
     #[test]
-    fn hidden_manual_criteria_stay_manual_without_their_titles() {
+    fn undisclosed_manual_criteria_stay_manual_without_their_titles() {
         let id = "ex00".parse().unwrap();
         let course = moulinette_course::testing::built_in_course();
         let catalog = Catalog::read(&course, std::slice::from_ref(&id)).unwrap();
@@ -177,7 +178,7 @@ mod tests {
             |text: &str| config::rubric("", text, &id, &package.checks, &CourseRules::default());
         let text = "exercise = 'ex00'
             criterion = [{ id = 'all', title = 'All', points = 80, checks = ['*'] },
-                { id = 'oral', title = 'Private', points = 20, manual = true, visibility = 'hidden' }]";
+                { id = 'oral', title = 'Private', points = 20, manual = true, visibility = 'undisclosed' }]";
 
         let rubric = parse(text).unwrap();
         assert_eq!(
@@ -229,7 +230,7 @@ mod tests {
             let voided = package.rubric.clone().void(void.into()).unwrap();
             assert_eq!(parse(&to_toml(&voided, voided.criteria()).unwrap()), voided);
 
-            criteria[0].visibility = Visibility::Hidden;
+            criteria[0].visibility = Visibility::Undisclosed;
             criteria[0].title = "Private title".into();
             let text = to_toml(&package.rubric, &redact(&criteria)).unwrap();
             assert!(!text.contains("Private title"));

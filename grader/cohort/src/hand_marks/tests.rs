@@ -32,7 +32,7 @@ fn parse(text: &str, criterion_ids: &[&str]) -> Result<HandSheet, Vec<String>> {
             exercise: "ex00".parse().unwrap(),
             id: id.parse().unwrap(),
             title: String::new(),
-            is_hidden: false,
+            is_undisclosed: false,
             note: None,
             deductions: Vec::new(),
             maximum: Points::from_hundredths(2000),

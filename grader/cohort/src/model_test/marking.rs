@@ -375,8 +375,8 @@ fn cut_off_damaged_and_outdated_files_are_noticed() {
 }
 
 #[test]
-fn comments_on_a_hidden_criterion_stay_out_of_the_report() {
-    let site = Site::new("hidden");
+fn comments_on_an_undisclosed_criterion_stay_out_of_the_report() {
+    let site = Site::new("undisclosed");
     site.define("bob", "1", deduction(3, &[]));
     site.save("bob", "2", "ada", comment("a", 1, "Private", Some("names")));
     site.save("bob", "3", "ada", comment("b", 2, "Public remark", None));

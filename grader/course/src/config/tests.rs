@@ -73,7 +73,7 @@ title = "Extra"
 points = 5
 checks = ["budget/parse-time"]
 bonus = true
-visibility = "hidden"
+visibility = "undisclosed"
 
 [penalties]
 missing_docs = { each = 0.5, cap = 5 }
@@ -215,7 +215,7 @@ fn a_rubric_is_read_as_it_is_written() {
     assert_eq!(cost.possible(), Points::rounded(39.5));
     assert_eq!(
         (extra.bonus, extra.visibility, read.bonus()),
-        (true, Visibility::Hidden, Points::rounded(5.0))
+        (true, Visibility::Undisclosed, Points::rounded(5.0))
     );
     assert_eq!(read.penalties().policy.cap, Points::rounded(20.0));
     assert_eq!(

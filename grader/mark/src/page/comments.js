@@ -42,7 +42,7 @@ export function renderCard(comment, actions = []) {
   const when = comment.isPending ? "not saved yet" : comment.time && formatTime(comment.time);
   const member = comment.is_for_one_member && describeMember(comment.id);
   const carrier = comment.author && `carried over by ${comment.marker}`;
-  const facts = [member, criterion?.title, criterion?.is_hidden && "hidden from students", where, carrier, when];
+  const facts = [member, criterion?.title, criterion?.is_undisclosed && "not shown to students", where, carrier, when];
 
   return h(isMine(comment) ? "article.card.comment.mine" : "article.card.comment", {},
     h("header", {},

@@ -32,9 +32,9 @@ export function startComment() {
   const exercise = activeCriterion()?.exercise ?? state.work.exercises[0]?.id;
   const subject = selection() ?? { exercise };
 
-  // A remark that is made while marking a hidden criterion must not reach the student by accident.
+  // A remark that is made while marking an undisclosed criterion must not reach the student by accident.
   const active = activeCriterion();
-  const isAboutActive = active?.exercise === subject.exercise && (active.is_hidden || state.settings.criterion);
+  const isAboutActive = active?.exercise === subject.exercise && (active.is_undisclosed || state.settings.criterion);
   const criterion = isAboutActive ? active.name : null;
   open({ id: newId(), ...subject, criterion, text: "" }, false);
 }
@@ -82,16 +82,16 @@ function open(comment, isSaved) {
 
 const criteriaOf = (comment) => takenCriteria().filter((criterion) => criterion.exercise === comment.exercise);
 
-/** Lets the marker choose whether the student reads the comment, if any criterion is hidden. */
+/** Lets the marker choose whether the student reads the comment, if any criterion is undisclosed. */
 function renderReaders(comment) {
-  const hidden = state.class.criteria.filter((criterion) => criterion.is_hidden);
-  if (hidden.length === 0 || comment.deduction) return null;
+  const undisclosed = state.class.criteria.filter((criterion) => criterion.is_undisclosed);
+  if (undisclosed.length === 0 || comment.deduction) return null;
 
-  const isHidden = findCriterion(comment.criterion)?.is_hidden;
-  const shown = h("option", { value: isHidden ? "" : (comment.criterion ?? "") }, "The student reads this");
-  const others = hidden
+  const isUndisclosed = findCriterion(comment.criterion)?.is_undisclosed;
+  const shown = h("option", { value: isUndisclosed ? "" : (comment.criterion ?? "") }, "The student reads this");
+  const others = undisclosed
     .filter((criterion) => criterion.exercise === comment.exercise)
-    .map(({ name, title }) => h("option", { value: name, selected: name === comment.criterion }, `Hidden: ${title}`));
+    .map(({ name, title }) => h("option", { value: name, selected: name === comment.criterion }, `Undisclosed: ${title}`));
 
   const onchange = (event) => {
     editor.comment = { ...editor.comment, criterion: event.target.value || null };

@@ -98,7 +98,7 @@ fn rubric(exercise: &str) -> Rubric {
             )
         },
         Criterion {
-            visibility: Visibility::Hidden,
+            visibility: Visibility::Undisclosed,
             ..cost
         },
         Criterion {
