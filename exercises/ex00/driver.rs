@@ -3,7 +3,7 @@
 mod optional;
 
 use ex00::{CausalOrder, ClockError, TimestampedEvent, VectorClock};
-use ex00_protocol::{Clocks, Order, Refusal, Slot};
+use ex00_protocol::{Clocks, LARGE_NODE, Order, Refusal, Slot};
 use runner::collections::VecMap;
 use runner::sorting::sort;
 use runner::trace;
@@ -17,6 +17,7 @@ pub struct Driver {
 }
 
 impl Driver {
+    /// Returns the clock in `slot`, which is created with `new` on first use.
     #[expect(
         clippy::unwrap_or_default,
         reason = "`new` and `default` are two items of the contract"
@@ -25,37 +26,45 @@ impl Driver {
         self.clocks.entry(slot).or_insert_with(VectorClock::new)
     }
 
-    /// Two clocks at once, also when they are the same one.
+    /// Returns the clocks in two slots, which may be the same slot. Creates a clock that does not
+    /// exist yet.
     fn pair(&mut self, left: Slot, right: Slot) -> (&VectorClock, &VectorClock) {
         self.clock(left);
         self.clock(right);
         (&self.clocks[&left], &self.clocks[&right])
     }
 
-    /// Traces an event at the clock `c`, which is a message if it comes `from` another clock.
-    fn trace(&self, from: Slot, c: Slot, label: fmt::Arguments<'_>) {
+    /// Traces an event at the clock in `slot`. If `from` is another slot, the event is a message
+    /// from that slot.
+    fn trace(&self, from: Slot, slot: Slot, label: fmt::Arguments<'_>) {
         if !trace::is_on() {
             return;
         }
-        if from == c {
-            trace::local(format_args!("c{c}"), label);
+        if from == slot {
+            trace::local(format_args!("c{slot}"), label);
         } else {
-            trace::message(format_args!("c{from}"), format_args!("c{c}"), label);
+            trace::message(format_args!("c{from}"), format_args!("c{slot}"), label);
         }
         self.trace_counters();
     }
 
-    /// A separate function, so that steps still compile if the submission lacks these methods.
+    /// Traces the counters of every clock. This is a separate function, so that steps still compile
+    /// if the submission lacks `known_nodes` or `get`.
     fn trace_counters(&self) {
-        for (c, clock) in &self.clocks {
+        for (slot, clock) in &self.clocks {
             let mut nodes = clock.known_nodes();
             sort(&mut nodes);
-            let counters: Vec<_> = nodes.iter().map(|node| format!("{node}:{}", clock.get(node))).collect();
-            trace::state(format_args!("c{c}"), format_args!("[{}]", counters.join(" ")));
+
+            let mut counters = Vec::new();
+            for node in &nodes {
+                counters.push(format!("{node}:{}", clock.get(node)));
+            }
+            trace::state(format_args!("c{slot}"), format_args!("[{}]", counters.join(" ")));
         }
     }
 }
 
+/// Converts the submission's order to the protocol's order.
 fn order(order: CausalOrder) -> Order {
     match order {
         CausalOrder::Before => Order::Before,
@@ -65,17 +74,32 @@ fn order(order: CausalOrder) -> Order {
     }
 }
 
-/// Builds a clock in which node `A` has `count` events, by editing the JSON of a smaller one.
+/// Builds a clock in which [`LARGE_NODE`] has `count` events, by editing the JSON of a smaller
+/// clock. Returns `None` if the submission cannot write or read that JSON.
 fn with_counter(count: u64) -> Option<VectorClock> {
-    let (mut clock, node) = (VectorClock::new(), "A".to_owned());
-    for _ in 0..137 {
+    /// A counter whose digits are unlikely to occur elsewhere in the JSON.
+    const PLACEHOLDER: u64 = 137;
+
+    let node = LARGE_NODE.to_owned();
+    let mut clock = VectorClock::new();
+    for _ in 0..PLACEHOLDER {
         clock.tick(&node);
     }
+
     let json = serde_json::to_string(&clock).ok()?;
-    serde_json::from_str(&json.replace("137", &count.to_string())).ok()
+    let edited = json.replace(&PLACEHOLDER.to_string(), &count.to_string());
+    serde_json::from_str(&edited).ok()
 }
 
-/// Each variant is matched in its own function, so that a submission may lack the other one.
+/// Returns the first `keep` bytes. `keep` wraps around at the length of `bytes`, so the result is
+/// shorter than `bytes` unless `bytes` is empty.
+fn strict_prefix(bytes: &[u8], keep: u8) -> &[u8] {
+    let length = usize::from(keep) % bytes.len().max(1);
+    &bytes[..length]
+}
+
+/// Returns the kind of an error of `from_bytes`. Each variant is matched in its own function, so
+/// that a submission may lack the other variant.
 fn refusal(error: ClockError) -> Refusal {
     if matches!(error, ClockError::DeserializationError(_)) {
         Refusal::Deserialization
@@ -84,6 +108,7 @@ fn refusal(error: ClockError) -> Refusal {
     }
 }
 
+/// Returns the kind of an error that is not the expected `DeserializationError`.
 fn wrong_refusal(error: &ClockError) -> Refusal {
     if matches!(error, ClockError::SerializationError(_)) {
         Refusal::Serialization
@@ -93,89 +118,92 @@ fn wrong_refusal(error: &ClockError) -> Refusal {
 }
 
 impl Clocks for Driver {
-    fn tick(&mut self, c: Slot, node: String) {
-        self.clock(c).tick(&node);
-        self.trace(c, c, format_args!("tick {node}"));
+    fn tick(&mut self, slot: Slot, node: String) {
+        self.clock(slot).tick(&node);
+        self.trace(slot, slot, format_args!("tick {node}"));
     }
 
-    fn tick_all(&mut self, c: Slot, nodes: u16, rounds: u32) {
-        let clock = self.clock(c);
+    fn tick_all(&mut self, slot: Slot, nodes: u16, rounds: u32) {
+        let clock = self.clock(slot);
         let names: Vec<String> = (0..nodes).map(|node| format!("n{node}")).collect();
         for _ in 0..rounds {
             for name in &names {
                 clock.tick(name);
             }
         }
-        self.trace(c, c, format_args!("tick {nodes} nodes {rounds} times"));
+        self.trace(slot, slot, format_args!("tick {nodes} nodes {rounds} times"));
     }
 
-    fn merge(&mut self, c: Slot, other: Slot, node: String) {
-        let mut receiver = mem::replace(self.clock(c), VectorClock::new());
+    fn merge(&mut self, slot: Slot, other: Slot, node: String) {
+        // Taking the receiver out lets both clocks be borrowed. It leaves an empty clock, which is
+        // the message if `other` is the same slot.
+        let mut receiver = mem::replace(self.clock(slot), VectorClock::new());
         receiver.merge(self.clock(other), &node);
-        *self.clock(c) = receiver;
-        self.trace(other, c, format_args!("merge as {node}"));
+        *self.clock(slot) = receiver;
+        self.trace(other, slot, format_args!("merge as {node}"));
     }
 
-    fn get(&mut self, c: Slot, node: String) -> u64 {
-        self.clock(c).get(&node)
+    fn get(&mut self, slot: Slot, node: String) -> u64 {
+        self.clock(slot).get(&node)
     }
 
-    fn compare(&mut self, c: Slot, other: Slot) -> Order {
-        let (left, right) = self.pair(c, other);
+    fn compare(&mut self, slot: Slot, other: Slot) -> Order {
+        let (left, right) = self.pair(slot, other);
         order(left.compare(right))
     }
 
-    fn happened_before(&mut self, c: Slot, other: Slot) -> bool {
-        let (left, right) = self.pair(c, other);
+    fn happened_before(&mut self, slot: Slot, other: Slot) -> bool {
+        let (left, right) = self.pair(slot, other);
         left.happened_before(right)
     }
 
-    fn is_concurrent_with(&mut self, c: Slot, other: Slot) -> bool {
-        let (left, right) = self.pair(c, other);
+    fn is_concurrent_with(&mut self, slot: Slot, other: Slot) -> bool {
+        let (left, right) = self.pair(slot, other);
         left.is_concurrent_with(right)
     }
 
-    fn known_nodes(&mut self, c: Slot) -> Vec<String> {
-        let mut nodes = self.clock(c).known_nodes();
+    fn known_nodes(&mut self, slot: Slot) -> Vec<String> {
+        let mut nodes = self.clock(slot).known_nodes();
         sort(&mut nodes);
         nodes
     }
 
-    fn clone_to(&mut self, c: Slot, copy: Slot) {
-        let clone = self.clock(c).clone();
+    fn clone_to(&mut self, slot: Slot, copy: Slot) {
+        let clone = self.clock(slot).clone();
         self.clocks.insert(copy, clone);
-        self.trace(c, copy, format_args!("clone"));
+        self.trace(slot, copy, format_args!("clone"));
     }
 
-    fn default_to(&mut self, c: Slot) {
-        self.clocks.insert(c, VectorClock::default());
-        self.trace(c, c, format_args!("default"));
+    fn default_to(&mut self, slot: Slot) {
+        self.clocks.insert(slot, VectorClock::default());
+        self.trace(slot, slot, format_args!("default"));
     }
 
-    fn equals(&mut self, c: Slot, other: Slot) -> bool {
-        let (left, right) = self.pair(c, other);
+    fn equals(&mut self, slot: Slot, other: Slot) -> bool {
+        let (left, right) = self.pair(slot, other);
         left == right
     }
 
-    fn get_across_threads(&mut self, c: Slot, node: String) -> u64 {
+    fn get_across_threads(&mut self, slot: Slot, node: String) -> u64 {
+        /// Compiles only if `T` can be shared between threads.
         fn shared<T: Send + Sync>(value: &T) -> &T {
             value
         }
-        shared(self.clock(c)).get(&node)
+        shared(self.clock(slot)).get(&node)
     }
 
-    fn transport(&mut self, c: Slot, copy: Slot) -> Result<(), Refusal> {
-        let bytes = self.clock(c).to_bytes();
+    fn transport(&mut self, slot: Slot, copy: Slot) -> Result<(), Refusal> {
+        let bytes = self.clock(slot).to_bytes();
         let clock = VectorClock::from_bytes(&bytes).map_err(refusal)?;
         self.clocks.insert(copy, clock);
-        self.trace(c, copy, format_args!("bytes"));
+        self.trace(slot, copy, format_args!("bytes"));
         Ok(())
     }
 
-    fn transport_cut(&mut self, c: Slot, keep: u8) -> Result<(), Refusal> {
-        let bytes = self.clock(c).to_bytes();
-        let keep = usize::from(keep) % bytes.len().max(1);
-        VectorClock::from_bytes(&bytes[..keep]).map(drop).map_err(refusal)
+    fn transport_cut(&mut self, slot: Slot, keep: u8) -> Result<(), Refusal> {
+        let bytes = self.clock(slot).to_bytes();
+        VectorClock::from_bytes(strict_prefix(&bytes, keep)).map_err(refusal)?;
+        Ok(())
     }
 
     fn from_bytes(&mut self, bytes: Vec<u8>) -> Result<Vec<u8>, Refusal> {
@@ -183,38 +211,39 @@ impl Clocks for Driver {
         Ok(clock.to_bytes())
     }
 
-    fn stamp(&mut self, e: Slot, c: Slot, origin: String, payload: u32) {
-        let event = TimestampedEvent::new(self.clock(c), origin, payload);
-        self.events.insert(e, event);
-        self.trace(c, c, format_args!("event e{e}"));
+    fn stamp(&mut self, event_slot: Slot, slot: Slot, origin: String, payload: u32) {
+        let event = TimestampedEvent::new(self.clock(slot), origin, payload);
+        self.events.insert(event_slot, event);
+        self.trace(slot, slot, format_args!("event e{event_slot}"));
     }
 
-    fn assemble(&mut self, e: Slot, c: Slot, origin: String, payload: u32) {
-        let clock = self.clock(c).clone();
-        self.events.insert(e, TimestampedEvent { clock, origin, payload });
+    fn assemble(&mut self, event_slot: Slot, slot: Slot, origin: String, payload: u32) {
+        let clock = self.clock(slot).clone();
+        self.events
+            .insert(event_slot, TimestampedEvent { clock, origin, payload });
     }
 
-    fn caused(&mut self, e: Slot, other: Slot) -> bool {
-        match (self.events.get(&e), self.events.get(&other)) {
+    fn caused(&mut self, event_slot: Slot, other: Slot) -> bool {
+        match (self.events.get(&event_slot), self.events.get(&other)) {
             (Some(left), Some(right)) => left.caused(right),
             _ => false,
         }
     }
 
-    fn get_stamped(&mut self, e: Slot, node: String) -> Option<u64> {
-        self.events.get(&e).map(|event| event.clock.get(&node))
+    fn get_stamped(&mut self, event_slot: Slot, node: String) -> Option<u64> {
+        self.events.get(&event_slot).map(|event| event.clock.get(&node))
     }
 
-    fn origin_of(&mut self, e: Slot) -> Option<String> {
-        self.events.get(&e).map(|event| event.origin.clone())
+    fn origin_of(&mut self, event_slot: Slot) -> Option<String> {
+        self.events.get(&event_slot).map(|event| event.origin.clone())
     }
 
-    fn payload_of(&mut self, e: Slot) -> Option<u32> {
-        self.events.get(&e).map(|event| event.payload)
+    fn payload_of(&mut self, event_slot: Slot) -> Option<u32> {
+        self.events.get(&event_slot).map(|event| event.payload)
     }
 
-    fn event_through_json(&mut self, e: Slot, copy: Slot) -> Result<(), Refusal> {
-        if let Some(event) = self.events.get(&e) {
+    fn event_through_json(&mut self, event_slot: Slot, copy: Slot) -> Result<(), Refusal> {
+        if let Some(event) = self.events.get(&event_slot) {
             let text = serde_json::to_string(event).map_err(|_| Refusal::Serialization)?;
             let event = serde_json::from_str(&text).map_err(|_| Refusal::Deserialization)?;
             self.events.insert(copy, event);
@@ -222,32 +251,50 @@ impl Clocks for Driver {
         Ok(())
     }
 
-    fn transport_corrupted(&mut self, c: Slot, at: usize, width: usize) -> Result<Vec<u8>, Refusal> {
-        let mut bytes = self.clock(c).to_bytes();
-        bytes.iter_mut().skip(at).take(width).for_each(|byte| *byte = 0xff);
+    fn transport_corrupted(&mut self, slot: Slot, at: usize, width: usize) -> Result<Vec<u8>, Refusal> {
+        let mut bytes = self.clock(slot).to_bytes();
+        for byte in bytes.iter_mut().skip(at).take(width) {
+            *byte = 0xff;
+        }
+
         self.from_bytes(bytes)
     }
 
     fn transport_counter(&mut self, count: u64) -> Result<u64, Refusal> {
-        let node = "A".to_owned();
-        match with_counter(count) {
-            Some(large) if large.get(&node) == count => {
-                let copy = VectorClock::from_bytes(&large.to_bytes()).map_err(refusal)?;
-                Ok(copy.get(&node).abs_diff(count))
-            }
-            _ => Ok(0),
+        /// The answer if the clock cannot be built, since the JSON of a clock is left open.
+        const UNCHANGED: u64 = 0;
+
+        let node = LARGE_NODE.to_owned();
+        let Some(clock) = with_counter(count) else {
+            return Ok(UNCHANGED);
+        };
+        if clock.get(&node) != count {
+            return Ok(UNCHANGED);
         }
+
+        let copy = VectorClock::from_bytes(&clock.to_bytes()).map_err(refusal)?;
+        Ok(copy.get(&node).abs_diff(count))
     }
 
-    fn decode_prefix(&mut self, c: Slot, keep: u8) -> Option<Order> {
-        let clock = self.clock(c);
+    fn decode_prefix(&mut self, slot: Slot, keep: u8) -> Option<Order> {
+        let clock = self.clock(slot);
         let bytes = clock.to_bytes();
-        let keep = usize::from(keep) % bytes.len().max(1);
-        Some(order(VectorClock::from_bytes(&bytes[..keep]).ok()?.compare(clock)))
+
+        let decoded = VectorClock::from_bytes(strict_prefix(&bytes, keep)).ok()?;
+        Some(order(decoded.compare(clock)))
     }
 
-    fn clock_of(&mut self, e: Slot, copy: Slot) {
-        if let Some(event) = self.events.get(&e) {
+    fn decode_overwritten(&mut self, slot: Slot, at: usize, byte: u8) -> bool {
+        let mut bytes = self.clock(slot).to_bytes();
+        if let Some(overwritten) = bytes.get_mut(at) {
+            *overwritten = byte;
+        }
+
+        VectorClock::from_bytes(&bytes).is_ok()
+    }
+
+    fn clock_of(&mut self, event_slot: Slot, copy: Slot) {
+        if let Some(event) = self.events.get(&event_slot) {
             self.clocks.insert(copy, event.clock.clone());
         }
     }
@@ -255,28 +302,33 @@ impl Clocks for Driver {
     fn transport_large(&mut self, count: u64) -> Option<[Order; 2]> {
         let clock = with_counter(count)?;
         let copy = VectorClock::from_bytes(&clock.to_bytes()).ok()?;
-        Some([&clock, &copy].map(|other| order(clock.compare(other))))
+
+        let with_itself = order(clock.compare(&clock));
+        let with_copy = order(clock.compare(&copy));
+        Some([with_itself, with_copy])
     }
 
-    fn load_large(&mut self, c: Slot, count: u64) -> bool {
+    fn load_large(&mut self, slot: Slot, count: u64) -> bool {
         let Some(clock) = with_counter(count) else {
             return false;
         };
-        self.clocks.insert(c, clock);
+        self.clocks.insert(slot, clock);
         true
     }
 
-    fn try_happened_before(&mut self, c: Slot, other: Slot) -> Option<bool> {
-        let (left, right) = self.pair(c, other);
+    fn try_happened_before(&mut self, slot: Slot, other: Slot) -> Option<bool> {
+        let (left, right) = self.pair(slot, other);
         optional::happened_before(left, right)
     }
 
-    fn try_is_concurrent_with(&mut self, c: Slot, other: Slot) -> Option<bool> {
-        let (left, right) = self.pair(c, other);
+    fn try_is_concurrent_with(&mut self, slot: Slot, other: Slot) -> Option<bool> {
+        let (left, right) = self.pair(slot, other);
         optional::is_concurrent_with(left, right)
     }
 
-    fn try_caused(&mut self, e: Slot, other: Slot) -> Option<bool> {
-        optional::caused(self.events.get(&e)?, self.events.get(&other)?)
+    fn try_caused(&mut self, event_slot: Slot, other: Slot) -> Option<bool> {
+        let left = self.events.get(&event_slot)?;
+        let right = self.events.get(&other)?;
+        optional::caused(left, right)
     }
 }

@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 /// The number of a clock, or of an event.
 pub type Slot = u8;
 
+/// The node whose counter is set by the steps for counters that are too large for `tick`.
+pub const LARGE_NODE: &str = "A";
+
 /// How two clocks relate: the four cases of the contract.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Order {
@@ -34,99 +37,106 @@ runner::protocol! {
     /// an event that was never stamped does nothing and answers `false` or `None`.
     pub trait Clocks {
         /// A local event.
-        fn tick(c: Slot, node: String) => "c{c}.tick(&{node:?}.into());";
+        fn tick(clock: Slot, node: String) => "c{clock}.tick(&{node:?}.into());";
         /// Many local events: each of the nodes `n0`, `n1`.. ticks once a round.
-        fn tick_all(c: Slot, nodes: u16, rounds: u32) =>
-            "for i in 0..{rounds} * {nodes} {{ c{c}.tick(&format!(\"n{{}}\", i % {nodes})); }}";
-        /// Receives the clock `other`, or an empty clock if `other` is `c`.
-        fn merge(c: Slot, other: Slot, node: String) => {
-            let message = if c == other { "VectorClock::new()".to_owned() } else { format!("c{other}") };
-            format!("c{c}.merge(&{message}, &{node:?}.into());")
+        fn tick_all(clock: Slot, nodes: u16, rounds: u32) =>
+            "for i in 0..{rounds} * {nodes} {{ c{clock}.tick(&format!(\"n{{}}\", i % {nodes})); }}";
+        /// Receives the clock `other`, or an empty clock if `other` is `clock`.
+        fn merge(clock: Slot, other: Slot, node: String) => {
+            let message = if clock == other { "VectorClock::new()".to_owned() } else { format!("c{other}") };
+            format!("c{clock}.merge(&{message}, &{node:?}.into());")
         };
         /// The counter of a node.
-        fn get(c: Slot, node: String) -> u64 => "c{c}.get(&{node:?}.into())";
+        fn get(clock: Slot, node: String) -> u64 => "c{clock}.get(&{node:?}.into())";
         /// How two clocks relate.
-        fn compare(c: Slot, other: Slot) -> Order => "c{c}.compare(&c{other})";
+        fn compare(clock: Slot, other: Slot) -> Order => "c{clock}.compare(&c{other})";
         /// Whether the first happened before the second.
-        fn happened_before(c: Slot, other: Slot) -> bool => "c{c}.happened_before(&c{other})";
+        fn happened_before(clock: Slot, other: Slot) -> bool => "c{clock}.happened_before(&c{other})";
         /// Whether neither happened before the other.
-        fn is_concurrent_with(c: Slot, other: Slot) -> bool => "c{c}.is_concurrent_with(&c{other})";
+        fn is_concurrent_with(clock: Slot, other: Slot) -> bool => "c{clock}.is_concurrent_with(&c{other})";
         /// The known nodes. Sorted: the contract fixes no order.
-        fn known_nodes(c: Slot) -> Vec<String> => "c{c}.known_nodes()";
+        fn known_nodes(clock: Slot) -> Vec<String> => "c{clock}.known_nodes()";
 
         /// A copy of a clock.
-        fn clone_to(c: Slot, copy: Slot) => "let mut c{copy} = c{c}.clone();";
+        fn clone_to(clock: Slot, copy: Slot) => "let mut c{copy} = c{clock}.clone();";
         /// A clock by `Default`.
-        fn default_to(c: Slot) => "let mut c{c} = VectorClock::default();";
+        fn default_to(clock: Slot) => "let mut c{clock} = VectorClock::default();";
         /// Whether `==` holds.
-        fn equals(c: Slot, other: Slot) -> bool => "c{c} == c{other}";
+        fn equals(clock: Slot, other: Slot) -> bool => "c{clock} == c{other}";
         /// The counter of a node, through a reference that another thread may hold.
-        fn get_across_threads(c: Slot, node: String) -> u64 =>
-            "thread::scope(|s| s.spawn(|| c{c}.get(&{node:?}.into())).join())";
+        fn get_across_threads(clock: Slot, node: String) -> u64 =>
+            "thread::scope(|s| s.spawn(|| c{clock}.get(&{node:?}.into())).join())";
 
         /// Copies a clock by encoding and decoding it.
-        fn transport(c: Slot, copy: Slot) -> Result<(), Refusal> =>
-            "let mut c{copy} = VectorClock::from_bytes(&c{c}.to_bytes())?;";
+        fn transport(clock: Slot, copy: Slot) -> Result<(), Refusal> =>
+            "let mut c{copy} = VectorClock::from_bytes(&c{clock}.to_bytes())?;";
         /// Reads the bytes of a clock, cut short: a strict prefix, or nothing.
-        fn transport_cut(c: Slot, keep: u8) -> Result<(), Refusal> =>
-            "let bytes = c{c}.to_bytes(); VectorClock::from_bytes(&bytes[..{keep} % bytes.len()])";
+        fn transport_cut(clock: Slot, keep: u8) -> Result<(), Refusal> =>
+            "let bytes = c{clock}.to_bytes(); VectorClock::from_bytes(&bytes[..{keep} % bytes.len()])";
         /// Decodes arbitrary bytes, and encodes the resulting clock again.
         fn from_bytes(bytes: Vec<u8>) -> Result<Vec<u8>, Refusal> =>
             "VectorClock::from_bytes(&{bytes:?}).map(|clock| clock.to_bytes())";
 
         /// A new event, by `new`.
-        fn stamp(e: Slot, c: Slot, origin: String, payload: u32) =>
-            "let e{e} = TimestampedEvent::new(&mut c{c}, {origin:?}.into(), {payload});";
+        fn stamp(event: Slot, clock: Slot, origin: String, payload: u32) =>
+            "let e{event} = TimestampedEvent::new(&mut c{clock}, {origin:?}.into(), {payload});";
         /// A new event, put together field by field.
-        fn assemble(e: Slot, c: Slot, origin: String, payload: u32) =>
-            "let e{e} = TimestampedEvent {{ clock: c{c}.clone(), origin: {origin:?}.into(), payload: {payload} }};";
+        fn assemble(event: Slot, clock: Slot, origin: String, payload: u32) =>
+            "let e{event} = TimestampedEvent {{ clock: c{clock}.clone(), origin: {origin:?}.into(), payload: {payload} }};";
         /// Whether the first event happened before the second.
-        fn caused(e: Slot, other: Slot) -> bool => "e{e}.caused(&e{other})";
+        fn caused(event: Slot, other: Slot) -> bool => "e{event}.caused(&e{other})";
         /// The counter of a node in the clock of an event.
-        fn get_stamped(e: Slot, node: String) -> Option<u64> => "e{e}.clock.get(&{node:?}.into())";
+        fn get_stamped(event: Slot, node: String) -> Option<u64> => "e{event}.clock.get(&{node:?}.into())";
         /// The node of an event.
-        fn origin_of(e: Slot) -> Option<String> => "e{e}.origin";
+        fn origin_of(event: Slot) -> Option<String> => "e{event}.origin";
         /// The payload of an event.
-        fn payload_of(e: Slot) -> Option<u32> => "e{e}.payload";
+        fn payload_of(event: Slot) -> Option<u32> => "e{event}.payload";
         /// A copy of an event, by way of JSON.
-        fn event_through_json(e: Slot, copy: Slot) -> Result<(), Refusal> =>
-            "let e{copy}: TimestampedEvent<u32> = serde_json::from_str(&serde_json::to_string(&e{e})?)?;";
+        fn event_through_json(event: Slot, copy: Slot) -> Result<(), Refusal> =>
+            "let e{copy}: TimestampedEvent<u32> = serde_json::from_str(&serde_json::to_string(&e{event})?)?;";
 
         /// Overwrites `width` bytes of a clock's encoding with `0xff`, then acts like `from_bytes`.
-        fn transport_corrupted(c: Slot, at: usize, width: usize) -> Result<Vec<u8>, Refusal> =>
-            "VectorClock::from_bytes(&bytes) // c{c}.to_bytes() with {width} bytes from index {at} set to 0xff";
+        fn transport_corrupted(clock: Slot, at: usize, width: usize) -> Result<Vec<u8>, Refusal> =>
+            "VectorClock::from_bytes(&bytes) // c{clock}.to_bytes() with {width} bytes from index {at} set to 0xff";
         /// Sends a counter that is too large for `tick` through bytes, and returns by how much it
         /// changed. The clock is built by editing its JSON; if that fails, the result is 0.
         fn transport_counter(count: u64) -> Result<u64, Refusal> =>
             "VectorClock::from_bytes(&c.to_bytes())?.get(&a).abs_diff({count}) // where c.get(&a) == {count}";
         /// Decodes a strict prefix of a clock's bytes, and compares any result with that clock.
-        fn decode_prefix(c: Slot, keep: u8) -> Option<Order> =>
-            "let bytes = c{c}.to_bytes(); VectorClock::from_bytes(&bytes[..{keep} % bytes.len()]).ok().map(|clock| clock.compare(&c{c}))";
+        fn decode_prefix(clock: Slot, keep: u8) -> Option<Order> =>
+            "let bytes = c{clock}.to_bytes(); VectorClock::from_bytes(&bytes[..{keep} % bytes.len()]).ok().map(|clock| clock.compare(&c{clock}))";
+        /// Overwrites the byte at index `at` of a clock's encoding, and decodes the result. Returns
+        /// whether the result is accepted as a clock.
+        fn decode_overwritten(clock: Slot, at: usize, byte: u8) -> bool =>
+            "let mut bytes = c{clock}.to_bytes(); if let Some(byte) = bytes.get_mut({at}) {{ *byte = {byte}; }}; VectorClock::from_bytes(&bytes).is_ok()";
         /// A copy of the clock of an event.
-        fn clock_of(e: Slot, copy: Slot) => "let mut c{copy} = e{e}.clock.clone();";
+        fn clock_of(event: Slot, copy: Slot) => "let mut c{copy} = e{event}.clock.clone();";
         /// Sends a counter that is too large for `tick` through bytes. Returns how the clock
         /// compares with itself and with its copy, or `None` if either cannot be built.
         fn transport_large(count: u64) -> Option<[Order; 2]> =>
             "[&c, &VectorClock::from_bytes(&c.to_bytes())?].map(|other| c.compare(other)) // where c, read with serde, has the counter {count}";
         /// Replaces a clock by one in which `A` has a counter that is too large for `tick`. Returns
         /// whether it could be built.
-        fn load_large(c: Slot, count: u64) -> bool =>
-            "let mut c{c}: VectorClock = serde_json::from_str(/* a clock in which \"A\" has the counter {count} */)?;";
+        fn load_large(clock: Slot, count: u64) -> bool =>
+            "let mut c{clock}: VectorClock = serde_json::from_str(/* a clock in which \"A\" has the counter {count} */)?;";
 
         /// Like `happened_before`, but `None` if that method is missing or panics.
-        fn try_happened_before(c: Slot, other: Slot) -> Option<bool> => "c{c}.happened_before(&c{other})";
+        fn try_happened_before(clock: Slot, other: Slot) -> Option<bool> => "c{clock}.happened_before(&c{other})";
         /// Like `is_concurrent_with`, but `None` if that method is missing or panics.
-        fn try_is_concurrent_with(c: Slot, other: Slot) -> Option<bool> => "c{c}.is_concurrent_with(&c{other})";
+        fn try_is_concurrent_with(clock: Slot, other: Slot) -> Option<bool> => "c{clock}.is_concurrent_with(&c{other})";
         /// Like `caused`, but `None` if that method is missing or panics.
-        fn try_caused(e: Slot, other: Slot) -> Option<bool> => "e{e}.caused(&e{other})";
+        fn try_caused(event: Slot, other: Slot) -> Option<bool> => "e{event}.caused(&e{other})";
     }
     setup = new_clocks;
 }
 
 /// Returns the declarations of the clocks that `script` uses without creating them.
 fn new_clocks(script: &[Step]) -> Vec<String> {
-    let lines: Vec<String> = (0..=Slot::MAX)
-        .map(|c| format!("let mut c{c} = VectorClock::new();"))
-        .collect();
-    runner::default_setup(script, &lines.iter().map(String::as_str).collect::<Vec<_>>())
+    let mut declarations = Vec::new();
+    for slot in 0..=Slot::MAX {
+        declarations.push(format!("let mut c{slot} = VectorClock::new();"));
+    }
+
+    let lines: Vec<&str> = declarations.iter().map(String::as_str).collect();
+    runner::default_setup(script, &lines)
 }

@@ -24,8 +24,10 @@ fn clock(nodes: &[String]) -> VectorClock {
 /// so a constant answer fails.
 fn compare(size: usize) -> Work {
     let nodes = nodes(size);
-    let (mut left, mut right) = (clock(&nodes), clock(&nodes));
+    let mut left = clock(&nodes);
+    let mut right = clock(&nodes);
     right.tick(&nodes[size - 1]);
+
     runner::work(move || {
         mem::swap(&mut left, &mut right);
         match left.compare(&right) {
@@ -41,11 +43,16 @@ fn compare(size: usize) -> Work {
 /// thirds.
 fn merge(size: usize) -> Work {
     let nodes = nodes(size);
-    let (receiver, message) = (clock(&nodes[..size * 2 / 3]), clock(&nodes[size / 3..]));
-    let asked = [nodes[0].clone(), nodes[size / 2].clone(), nodes[size - 1].clone()];
+    let receiver = clock(&nodes[..size * 2 / 3]);
+    let message = clock(&nodes[size / 3..]);
+
+    let local_node = nodes[0].clone();
+    let shared_node = nodes[size / 2].clone();
+    let new_node = nodes[size - 1].clone();
+
     runner::work(move || {
         let mut receiver = receiver.clone();
-        receiver.merge(&message, &asked[0]);
-        asked.iter().map(|node| receiver.get(node)).sum()
+        receiver.merge(&message, &local_node);
+        receiver.get(&local_node) + receiver.get(&shared_node) + receiver.get(&new_node)
     })
 }

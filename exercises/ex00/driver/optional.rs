@@ -3,7 +3,8 @@
 use ex00::{TimestampedEvent, VectorClock};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
-/// Stands in for the predicates that the submission lacks: its own methods take precedence.
+/// Stands in for the predicates that the submission lacks: the submission's own methods take
+/// precedence. Each stand-in unwinds without a message, so [`attempt`] gives no answer.
 #[allow(dead_code, reason = "it is used only if a method is missing")]
 trait Missing {
     fn happened_before(&self, _: &Self) -> bool {
@@ -22,6 +23,7 @@ trait Missing {
 impl Missing for VectorClock {}
 impl Missing for TimestampedEvent<u32> {}
 
+/// Returns the answer of `predicate`, or `None` if the predicate panics or is missing.
 fn attempt(predicate: impl FnOnce() -> bool) -> Option<bool> {
     catch_unwind(AssertUnwindSafe(predicate)).ok()
 }

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use ex00_protocol::{Order, Response, Slot, Step};
+use ex00_protocol::{LARGE_NODE, Order, Response, Slot, Step};
 
-/// The number of known events of each node.
+/// The causal past of a clock: the number of known events of each node.
 type Past = BTreeMap<String, u64>;
 
 /// The true pasts of the clocks and events of a script.
@@ -12,89 +12,137 @@ type Past = BTreeMap<String, u64>;
 pub struct Model {
     clocks: BTreeMap<Slot, Past>,
     events: BTreeMap<Slot, Past>,
-    /// The number of events of each node, in any clock.
+    /// The largest counter of each node in any clock.
     latest: Past,
-    /// Whether a node has had an event in a clock that lacks its earlier ones.
+    /// Whether a node has had an event in a clock that lacks earlier events of that node.
     has_fork: bool,
+    /// Whether a clock has received a message.
     has_merge: bool,
 }
 
 impl Model {
-    fn past(&self, c: Slot) -> Past {
-        self.clocks.get(&c).cloned().unwrap_or_default()
-    }
-
-    fn advance(&mut self, c: Slot, node: &str, events: u64) {
-        let count = self.clocks.entry(c).or_default().entry(node.to_owned()).or_default();
-        let latest = self.latest.entry(node.to_owned()).or_default();
-        self.has_fork |= *count < *latest;
-        *count += events;
-        *latest = (*latest).max(*count);
-    }
-
-    /// Applies a step.
+    /// Applies a step to the pasts. A query changes nothing, and neither does a step that failed.
     pub fn record(&mut self, step: &Step, response: &Response) {
-        match (step, response) {
-            (Step::tick { c, node }, _) => self.advance(*c, node, 1),
-            (Step::tick_all { c, nodes, rounds }, _) => {
-                (0..*nodes).for_each(|node| self.advance(*c, &format!("n{node}"), u64::from(*rounds)));
-            }
-            (Step::load_large { c, count }, Response::load_large(true)) => {
-                let own = self.past(*c).get("A").copied().unwrap_or(0);
-                self.clocks.entry(*c).or_default().retain(|node, _| node == "A");
-                self.advance(*c, "A", count.saturating_sub(own));
-            }
-            (Step::merge { c, other, node }, _) => {
-                for (sender, count) in self.past(*other) {
-                    let own = self.clocks.entry(*c).or_default().entry(sender).or_default();
-                    *own = count.max(*own);
+        match step {
+            Step::tick { clock, node } => self.add_events(*clock, node, 1),
+            Step::tick_all { clock, nodes, rounds } => {
+                for number in 0..*nodes {
+                    self.add_events(*clock, &format!("n{number}"), u64::from(*rounds));
                 }
-                self.advance(*c, node, 1);
-                self.has_merge = true;
             }
-            (Step::clone_to { c, copy }, _) | (Step::transport { c, copy }, Response::transport(Ok(()))) => {
-                self.clocks.insert(*copy, self.past(*c));
+            Step::load_large { clock, count } if *response == Response::load_large(true) => {
+                self.load_large(*clock, *count);
             }
-            (Step::stamp { e, c, origin, .. }, _) => {
-                self.advance(*c, origin, 1);
-                self.events.insert(*e, self.past(*c));
+            Step::merge { clock, other, node } => self.receive(*clock, *other, node),
+            Step::clone_to { clock, copy } => self.copy_clock(*clock, *copy),
+            Step::transport { clock, copy } if *response == Response::transport(Ok(())) => {
+                self.copy_clock(*clock, *copy);
             }
-            (Step::assemble { e, c, .. }, _) => {
-                self.events.insert(*e, self.past(*c));
+            Step::stamp {
+                event, clock, origin, ..
+            } => {
+                self.add_events(*clock, origin, 1);
+                self.events.insert(*event, self.past(*clock));
             }
-            (Step::clock_of { e, copy }, _) => self.clocks.extend(self.events.get(e).map(|past| (*copy, past.clone()))),
+            Step::assemble { event, clock, .. } => {
+                self.events.insert(*event, self.past(*clock));
+            }
+            Step::clock_of { event, copy } => {
+                if let Some(past) = self.events.get(event) {
+                    self.clocks.insert(*copy, past.clone());
+                }
+            }
             _ => {}
         }
     }
 
-    /// Returns whether the order of the clocks is independent of how a submission counts. It is
-    /// not once a node has had events in diverging clocks and clocks are merged.
+    /// Returns whether the order of the clocks is independent of how a submission counts.
+    ///
+    /// A submission may count a reception as two events and still keep the causal order. That
+    /// changes the answers only if a node has events in diverging clocks, and clocks are merged.
     pub fn is_decided(&self) -> bool {
         !(self.has_fork && self.has_merge)
     }
 
+    /// Returns the true order of two clocks.
     pub fn clock_order(&self, left: Slot, right: Slot) -> Order {
         order(&self.clocks, left, right)
     }
 
+    /// Returns the true order of the timestamps of two events.
     pub fn event_order(&self, left: Slot, right: Slot) -> Order {
         order(&self.events, left, right)
     }
+
+    /// Returns a copy of the past of `clock`, which is empty for a new clock.
+    fn past(&self, clock: Slot) -> Past {
+        self.clocks.get(&clock).cloned().unwrap_or_default()
+    }
+
+    fn copy_clock(&mut self, original: Slot, copy: Slot) {
+        self.clocks.insert(copy, self.past(original));
+    }
+
+    /// Adds `events` to the counter of `node` in `clock`. Notes a fork if another clock already has
+    /// a larger counter for `node`.
+    fn add_events(&mut self, clock: Slot, node: &str, events: u64) {
+        let past = self.clocks.entry(clock).or_default();
+        let count = past.entry(node.to_owned()).or_default();
+        let latest = self.latest.entry(node.to_owned()).or_default();
+
+        if *count < *latest {
+            self.has_fork = true;
+        }
+
+        *count += events;
+        *latest = (*latest).max(*count);
+    }
+
+    /// Adds the past of `message` to the past of `receiver`, then counts an event of `local_node`.
+    fn receive(&mut self, receiver: Slot, message: Slot, local_node: &str) {
+        let received = self.past(message);
+        let past = self.clocks.entry(receiver).or_default();
+        for (node, received_count) in received {
+            let count = past.entry(node).or_default();
+            *count = received_count.max(*count);
+        }
+
+        self.add_events(receiver, local_node, 1);
+        self.has_merge = true;
+    }
+
+    /// Makes `clock` forget every node but [`LARGE_NODE`], and raises that node's counter to
+    /// `count`.
+    fn load_large(&mut self, clock: Slot, count: u64) {
+        let past = self.clocks.entry(clock).or_default();
+        past.retain(|node, _| node == LARGE_NODE);
+
+        let missing_events = count.saturating_sub(counter(past, LARGE_NODE));
+        self.add_events(clock, LARGE_NODE, missing_events);
+    }
 }
 
+/// Returns the order of the pasts in the slots `left` and `right`. An unused slot has an empty
+/// past.
 fn order(pasts: &BTreeMap<Slot, Past>, left: Slot, right: Slot) -> Order {
-    let count = |slot: Slot, node: &String| pasts.get(&slot).and_then(|past| past.get(node)).copied().unwrap_or(0);
-    let is_ahead = |slot: Slot, other: Slot| {
-        pasts
-            .get(&slot)
-            .into_iter()
-            .flatten()
-            .any(|(node, own)| *own > count(other, node))
-    };
-    match (is_ahead(left, right), is_ahead(right, left)) {
+    let empty = Past::new();
+    let left = pasts.get(&left).unwrap_or(&empty);
+    let right = pasts.get(&right).unwrap_or(&empty);
+
+    match (knows_more(left, right), knows_more(right, left)) {
         (false, false) => Order::Equal,
         (false, true) => Order::Before,
         (true, false) => Order::After,
         (true, true) => Order::Concurrent,
     }
+}
+
+/// Returns whether `past` has an event that `other` lacks.
+fn knows_more(past: &Past, other: &Past) -> bool {
+    past.iter().any(|(node, count)| *count > counter(other, node))
+}
+
+/// Returns the number of events of `node` in `past`.
+fn counter(past: &Past, node: &str) -> u64 {
+    past.get(node).copied().unwrap_or(0)
 }

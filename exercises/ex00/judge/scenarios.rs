@@ -1,85 +1,151 @@
-//! Fixed scripts for inputs that the random ones lack: similar names, many nodes and large
+//! Fixed scripts for inputs that the random scripts lack: similar names, many nodes and large
 //! counters.
 
-use ex00_protocol::{Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, generators::related_names, matches_reference};
+use ex00_protocol::{Slot, Step, steps::*};
+use judge::generators::related_names;
 
+use crate::judge::generators::{CLOCKS, NODES};
 use crate::judge::{FIRST, SECOND};
 
-/// Compares `script` with the reference for each of the [`name_pairs`].
-pub fn check_names(property: &mut PropertyRunner<Script>, script: impl Fn(&str, &str) -> Vec<Step>) -> Verdict {
-    property.every(name_pairs(script), matches_reference)
-}
+/// Pairs of distinct names that are easily confused, or ordered inconsistently.
+const SIMILAR_NAMES: [(&str, &str); 12] = [
+    ("", " "),
+    ("a", "B"),
+    ("n2", "n10"),
+    ("1", "01"),
+    ("a:1", "a:2"),
+    ("a", "a\0"),
+    ("a\n", "a\r\n"),
+    ("a", "\u{feff}a"),
+    ("é", "e\u{301}"),
+    ("🦀", "🦁"),
+    ("🦀", "\u{fffd}"),
+    ("Aa", "BB"),
+];
 
-/// Returns `script` for pairs of distinct names that are easily confused or ordered inconsistently.
-pub fn name_pairs(script: impl Fn(&str, &str) -> Vec<Step>) -> Vec<Vec<Step>> {
+/// Calls `script` with each pair of similar names, in both orders, and returns the scripts.
+pub fn for_similar_names(script: impl Fn(&str, &str) -> Vec<Step>) -> Vec<Vec<Step>> {
+    let mut pairs = SIMILAR_NAMES.to_vec();
+
+    // Two names that differ only after more than 255 bytes.
+    let long_prefix = "é".repeat(149);
+    let long_name = format!("{long_prefix}1");
+    let other_long_name = format!("{long_prefix}2");
+    pairs.push((&long_name, &other_long_name));
+
+    // The first of the related names is `n1` itself.
     let related = related_names("n1");
-    let long = [1, 2].map(|last| format!("{last:é>150}"));
-    let mut pairs = vec![
-        ("", " "),
-        ("a", "B"),
-        ("n2", "n10"),
-        ("1", "01"),
-        ("a:1", "a:2"),
-        ("a", "a\0"),
-        ("a\n", "a\r\n"),
-        ("a", "\u{feff}a"),
-        ("é", "e\u{301}"),
-        ("🦀", "🦁"),
-        ("🦀", "\u{fffd}"),
-        ("Aa", "BB"),
-        (&long[0], &long[1]),
-    ];
-    pairs.extend(related[1..].iter().map(|name| ("n1", name.as_str())));
-    pairs
-        .into_iter()
-        .flat_map(|(a, b)| [script(a, b), script(b, a)])
-        .collect()
+    for name in &related[1..] {
+        pairs.push(("n1", name));
+    }
+
+    let mut scripts = Vec::new();
+    for (name, similar) in pairs {
+        scripts.push(script(name, similar));
+        scripts.push(script(similar, name));
+    }
+    scripts
 }
 
-/// Returns a script for each pair of clocks over two nodes with counters below 3. Each builds the
-/// clocks in slots 0 and 1, then runs `steps`.
+/// Returns `script`, preceded by ticks after which every clock knows every node.
+pub fn after_every_node_ticked(script: Vec<Step>) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for clock in CLOCKS {
+        for node in NODES {
+            steps.push(tick(clock, node.into()));
+        }
+    }
+
+    steps.extend(script);
+    steps
+}
+
+/// Returns a script for each pair of [`small_clocks`]. A script builds the clocks `FIRST` and
+/// `SECOND`, then runs `steps`.
 pub fn small_pairs(steps: &[Step]) -> Vec<Vec<Step>> {
-    let build = |c: Slot, digits: usize| {
-        [
-            vec![tick(c, "A".into()); digits % 3],
-            vec![tick(c, "B".into()); digits / 3],
-        ]
-        .concat()
-    };
-    (0..81)
-        .map(|pair| [&build(0, pair % 9), &build(1, pair / 9), steps].concat())
-        .collect()
+    let mut scripts = Vec::new();
+    for build_second in small_clocks(SECOND) {
+        for build_first in small_clocks(FIRST) {
+            scripts.push([&build_first, &build_second, steps].concat());
+        }
+    }
+    scripts
 }
 
-/// Returns a script that runs `queries` while clocks 0 and 1 are in turn equal, ordered, concurrent
-/// and equal again. Both start with `rounds` events of each of `nodes` nodes.
-pub fn diverging(nodes: u16, rounds: u32, [a, b]: [&str; 2], queries: &[Step]) -> Vec<Step> {
-    let mut script = vec![tick_all(FIRST, nodes, rounds)];
-    for step in [
-        tick_all(SECOND, nodes, rounds),
-        tick(FIRST, a.into()),
-        tick(SECOND, b.into()),
-        tick(SECOND, a.into()),
-        tick(FIRST, b.into()),
-    ] {
-        script.push(step);
+/// Returns the ticks that build, in the slot `clock`, each clock in which the nodes `A` and `B`
+/// have a counter of 0, 1 or 2.
+fn small_clocks(clock: Slot) -> Vec<Vec<Step>> {
+    let mut clocks = Vec::new();
+    for count_of_b in 0..=2 {
+        for count_of_a in 0..=2 {
+            let ticks_of_a = vec![tick(clock, "A".into()); count_of_a];
+            let ticks_of_b = vec![tick(clock, "B".into()); count_of_b];
+            clocks.push([ticks_of_a, ticks_of_b].concat());
+        }
+    }
+    clocks
+}
+
+/// The size of a clock that `tick_all` builds.
+#[derive(Debug, Clone, Copy)]
+pub struct Size {
+    /// The number of nodes, which are named `n0`, `n1` and so on.
+    pub nodes: u16,
+    /// The number of ticks of each node.
+    pub ticks: u32,
+}
+
+impl Size {
+    /// Returns the size of a clock in which each of `nodes` nodes ticked once.
+    pub fn with_nodes(nodes: u16) -> Self {
+        Self { nodes, ticks: 1 }
+    }
+
+    /// Returns the size of a clock in which one node ticked `ticks` times.
+    pub fn with_ticks(ticks: u32) -> Self {
+        Self { nodes: 1, ticks }
+    }
+
+    /// Returns the step that adds all these ticks to `clock`.
+    pub fn add_to(self, clock: Slot) -> Step {
+        tick_all(clock, self.nodes, self.ticks)
+    }
+}
+
+/// Returns a script that runs `queries` while the clocks `FIRST` and `SECOND` are in turn equal,
+/// ordered, concurrent, ordered and equal again. Both clocks start with the given `size`, and then
+/// differ in the counters of `node` and `other_node`.
+pub fn diverging(size: Size, node: &str, other_node: &str, queries: &[Step]) -> Vec<Step> {
+    let changes = [
+        size.add_to(SECOND),
+        tick(FIRST, node.into()),
+        tick(SECOND, other_node.into()),
+        tick(SECOND, node.into()),
+        tick(FIRST, other_node.into()),
+    ];
+
+    let mut script = vec![size.add_to(FIRST)];
+    for change in changes {
+        script.push(change);
         script.extend_from_slice(queries);
     }
     script
 }
 
-/// Compares `queries` about clocks 0 and 1 with the reference, on small, large and similar clocks.
-pub fn check_order(property: &mut PropertyRunner<Script>, queries: &[Step]) -> Verdict {
-    property.every(order_cases(queries), matches_reference)
-}
-
-/// Returns scripts that run `queries` on small, large and similar clocks in slots 0 and 1.
+/// Returns scripts that run `queries` about the clocks `FIRST` and `SECOND`, for small clocks,
+/// large clocks and clocks with similar names.
 pub fn order_cases(queries: &[Step]) -> Vec<Vec<Step>> {
+    let compares_in_8_bits = diverging(Size { nodes: 2, ticks: 255 }, "n0", "n1", queries);
+    let stops_after_256_nodes = diverging(Size::with_nodes(260), "n99", "z", queries);
+
+    // One clock has more nodes, and the other clock has more events.
+    let unequal_sizes = [Size::with_nodes(70).add_to(FIRST), Size::with_ticks(300).add_to(SECOND)];
+    let orders_by_size = [&unequal_sizes, queries].concat();
+
+    let confuses_names = for_similar_names(|name, similar| diverging(Size::with_nodes(1), name, similar, queries));
+
     let mut scripts = small_pairs(queries);
-    scripts.push(diverging(2, 255, ["n0", "n1"], queries));
-    scripts.push(diverging(260, 1, ["n99", "z"], queries));
-    scripts.push([&[tick_all(FIRST, 70, 1), tick_all(SECOND, 1, 300)], queries].concat());
-    scripts.extend(name_pairs(|a, b| diverging(1, 1, [a, b], queries)));
+    scripts.extend([compares_in_8_bits, stops_after_256_nodes, orders_by_size]);
+    scripts.extend(confuses_names);
     scripts
 }

@@ -1,0 +1,197 @@
+//! The histories of the critical checks: processes have events and exchange timestamps, and the
+//! timestamps are then compared.
+
+use ex00_protocol::{Slot, Step, steps::*};
+use proptest::{collection::vec, prelude::*, sample::Index, sample::select};
+
+use crate::judge::{EVENT_A, FIRST, PAYLOAD, SECOND};
+
+/// The slot of the first timestamp. The clocks of processes have lower slots.
+pub const FIRST_TIMESTAMP: Slot = 100;
+/// The largest number of processes in a history.
+pub const MAX_PROCESSES: Slot = 8;
+
+/// Ordinary names of processes.
+pub const PLAIN_NAMES: [&str; MAX_PROCESSES as usize] = ["A", "B", "C", "D", "E", "F", "G", "H"];
+/// Names of processes that are easily confused.
+const CONFUSABLE_NAMES: [&str; MAX_PROCESSES as usize] = ["n1", "n10", "N1", "", "n1 ", "é", "a:1,b", "n2"];
+
+/// Returns the steps that record a local event: [`by_tick`] or [`by_timestamped_event`].
+pub type RecordEvent = fn(clock: Slot, node: &str) -> Vec<Step>;
+/// Returns the step that copies a clock: `clone_to`, or `transport`, which goes through bytes.
+pub type CopyClock = fn(original: Slot, copy: Slot) -> Step;
+
+/// Records a local event of `node` with `tick`.
+pub fn by_tick(clock: Slot, node: &str) -> Vec<Step> {
+    vec![tick(clock, node.into())]
+}
+
+/// Records a local event of `node` with `TimestampedEvent::new`, and sends the event through JSON.
+/// The event's clock is compared with the caller's clock from before and after the call.
+pub fn by_timestamped_event(clock: Slot, node: &str) -> Vec<Step> {
+    const CLOCK_BEFORE: Slot = FIRST_TIMESTAMP - 2;
+    const CLOCK_OF_EVENT: Slot = FIRST_TIMESTAMP - 1;
+
+    vec![
+        clone_to(clock, CLOCK_BEFORE),
+        stamp(EVENT_A, clock, node.into(), PAYLOAD),
+        event_through_json(EVENT_A, EVENT_A),
+        clock_of(EVENT_A, CLOCK_OF_EVENT),
+        compare(CLOCK_BEFORE, CLOCK_OF_EVENT),
+        compare(CLOCK_OF_EVENT, clock),
+        // The process goes on with the clock that was read back.
+        clock_of(EVENT_A, clock),
+    ]
+}
+
+/// Returns a `query` step for each ordered pair of `clocks`, including each clock with itself.
+pub fn query_all_pairs(clocks: &[Slot], query: fn(Slot, Slot) -> Step) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for &left in clocks {
+        for &right in clocks {
+            steps.push(query(left, right));
+        }
+    }
+    steps
+}
+
+/// The kinds of event in a generated history.
+#[derive(Debug, Clone, Copy)]
+enum Action {
+    /// The process loses its clock, and receives its own last timestamp into a new clock.
+    Recover,
+    /// The process receives an empty clock.
+    ReceiveEmpty,
+    /// The process receives the timestamp of an earlier event.
+    Receive,
+    /// The process replaces its clock by a copy, and then has a local event.
+    RestartFromCopy,
+    /// The process has a local event.
+    Local,
+}
+
+/// One event of a generated history.
+#[derive(Debug)]
+struct Event {
+    /// The index of the process that has the event.
+    process: usize,
+    action: Action,
+    /// Chooses among the earlier timestamps, if the action is [`Action::Receive`].
+    message: Index,
+}
+
+/// A process of a generated history.
+struct Process {
+    name: &'static str,
+    clock: Slot,
+    last_timestamp: Option<Slot>,
+}
+
+/// Generates an event of one of the first `processes` processes. Four events in ten receive an
+/// earlier timestamp.
+fn any_event(processes: usize) -> impl Strategy<Value = Event> {
+    let action = (0..10_u8).prop_map(|tenth| match tenth {
+        0 => Action::Recover,
+        1 => Action::ReceiveEmpty,
+        2..6 => Action::Receive,
+        6..8 => Action::RestartFromCopy,
+        _ => Action::Local,
+    });
+
+    (0..processes, action, any::<Index>()).prop_map(|(process, action, message)| Event {
+        process,
+        action,
+        message,
+    })
+}
+
+/// Generates histories of local events, receptions and restarts of several processes. A history
+/// ends by comparing all its timestamps.
+pub fn histories(record: RecordEvent, copy: CopyClock) -> impl Strategy<Value = Vec<Step>> {
+    let names = select(vec![PLAIN_NAMES, CONFUSABLE_NAMES]);
+    let process_count = 2..=usize::from(MAX_PROCESSES);
+    let events = process_count.prop_flat_map(|count| vec(any_event(count), 2..14));
+
+    (names, events).prop_map(move |(names, events)| history_script(&names, &events, record, copy))
+}
+
+/// Returns the steps of `events`. After each event, the clock of its process is copied to a new
+/// timestamp. The script ends by comparing all timestamps.
+fn history_script(names: &[&'static str], events: &[Event], record: RecordEvent, copy: CopyClock) -> Vec<Step> {
+    let mut processes = Vec::new();
+    for (clock, &name) in (0..).zip(names) {
+        processes.push(Process {
+            name,
+            clock,
+            last_timestamp: None,
+        });
+    }
+
+    let mut script = Vec::new();
+    let mut timestamps = Vec::new();
+    for (event_number, event) in (0..).zip(events) {
+        let process = &mut processes[event.process];
+        let name = process.name;
+
+        match (event.action, process.last_timestamp) {
+            (Action::Recover, Some(last_timestamp)) => {
+                // No step has used this slot yet, so the slot holds a new clock.
+                process.clock = MAX_PROCESSES + event_number;
+                script.push(merge(process.clock, last_timestamp, name.into()));
+            }
+            (Action::ReceiveEmpty, _) => script.push(receive_empty_clock(process.clock, name)),
+            (Action::Receive, _) if !timestamps.is_empty() => {
+                let message = *event.message.get(&timestamps);
+                script.push(merge(process.clock, message, name.into()));
+            }
+            (Action::RestartFromCopy, _) => {
+                script.push(copy(process.clock, process.clock));
+                script.extend(record(process.clock, name));
+            }
+            // An action that has no timestamp to receive is also a local event.
+            _ => script.extend(record(process.clock, name)),
+        }
+
+        let timestamp = FIRST_TIMESTAMP + event_number;
+        script.push(copy(process.clock, timestamp));
+        process.last_timestamp = Some(timestamp);
+        timestamps.push(timestamp);
+    }
+
+    script.extend(query_all_pairs(&timestamps, compare));
+    script
+}
+
+/// Returns the step in which `node` receives an empty clock. The protocol writes that step as a
+/// merge of `clock` with itself.
+pub fn receive_empty_clock(clock: Slot, node: &str) -> Step {
+    merge(clock, clock, node.into())
+}
+
+/// Returns a history in which two nodes have concurrent events, and then hear from each other. The
+/// first node then restarts from a copy of its clock, and all clocks are compared.
+pub fn exchange(first_node: &str, second_node: &str, copy: CopyClock) -> Vec<Step> {
+    const FROM_FIRST: Slot = FIRST_TIMESTAMP;
+    const FROM_SECOND: Slot = FIRST_TIMESTAMP + 1;
+    const REPLY: Slot = FIRST_TIMESTAMP + 2;
+
+    let mut script = vec![
+        // The concurrent events.
+        tick(FIRST, first_node.into()),
+        tick(SECOND, second_node.into()),
+        copy(FIRST, FROM_FIRST),
+        copy(SECOND, FROM_SECOND),
+        // A message and its reply.
+        merge(FIRST, FROM_SECOND, first_node.into()),
+        copy(FIRST, REPLY),
+        merge(SECOND, REPLY, second_node.into()),
+        // The restart.
+        copy(FIRST, FIRST),
+        tick(FIRST, first_node.into()),
+    ];
+    script.extend(query_all_pairs(
+        &[FIRST, SECOND, FROM_FIRST, FROM_SECOND, REPLY],
+        compare,
+    ));
+    script
+}
