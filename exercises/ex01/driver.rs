@@ -3,38 +3,44 @@
 mod races;
 
 use ex01::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode, hash_key, hash_vnode};
-use ex01_protocol::{DEFAULT_CONFIG, Node, Rings, Slot, config, key, node};
+use ex01_protocol::{BothLookups, Config, Lookup, Node, NodeNumber, Rings, Slot, key, node, node_id};
 use runner::collections::{VecMap, VecSet, to_btree_map};
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort;
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+/// The number of points around which `owners_near_points` looks up positions.
+const PROBED_POINTS: usize = 16;
+
 /// The rings of one script.
 #[derive(Default)]
 pub struct Driver {
     rings: VecMap<Slot, ConsistentHashRing>,
+    /// The slots that a `create` step has filled. Nodes join only these rings.
     created: VecSet<Slot>,
 }
 
 impl Driver {
+    /// Returns the ring in `slot`. An empty slot first gets a ring with the default configuration.
     fn ring(&mut self, slot: Slot) -> &mut ConsistentHashRing {
-        self.rings.entry(slot).or_insert_with(|| new_ring(DEFAULT_CONFIG))
+        self.rings.entry(slot).or_insert_with(|| new_ring(Config::DEFAULT))
     }
 }
 
-fn new_ring((virtual_nodes, replication_factor): (usize, usize)) -> ConsistentHashRing {
+fn new_ring(config: Config) -> ConsistentHashRing {
     ConsistentHashRing::new(ConsistentHashConfig {
-        virtual_nodes,
-        replication_factor,
+        virtual_nodes: config.virtual_nodes,
+        replication_factor: config.replication_factor,
     })
 }
 
-fn physical(n: u16) -> PhysicalNode {
-    let Node { id, address, weight } = node(n);
+/// Returns the node with this `number`, in the submission's type.
+fn physical_node(number: NodeNumber) -> PhysicalNode {
+    let Node { id, address, weight } = node(number);
     PhysicalNode { id, address, weight }
 }
 
-fn plain(node: &PhysicalNode) -> Node {
+fn plain_node(node: &PhysicalNode) -> Node {
     Node {
         id: node.id.clone(),
         address: node.address.clone(),
@@ -42,127 +48,147 @@ fn plain(node: &PhysicalNode) -> Node {
     }
 }
 
-fn primaries(ring: &ConsistentHashRing, keys: u16) -> Vec<Option<String>> {
-    let primary = |i| ring.lookup(&key(i)).map(|found| found.primary.id);
-    (0..keys).map(primary).collect()
+/// Returns the `primary`, followed by the sorted `replicas`.
+fn plain_holders(primary: &PhysicalNode, replicas: &[PhysicalNode]) -> Vec<Node> {
+    let mut holders: Vec<Node> = replicas.iter().map(plain_node).collect();
+    sort(&mut holders);
+
+    holders.insert(0, plain_node(primary));
+    holders
 }
 
-fn sample(keys: u16) -> Vec<String> {
-    (0..keys).map(key).collect()
+/// Returns the ID of the `primary`, followed by the sorted IDs of the `replicas`.
+fn holder_ids(primary: PhysicalNode, replicas: Vec<PhysicalNode>) -> Vec<String> {
+    let mut ids: Vec<String> = replicas.into_iter().map(|replica| replica.id).collect();
+    sort(&mut ids);
+
+    ids.insert(0, primary.id);
+    ids
+}
+
+/// Returns `count` keys: `key_0`, `key_1` and so on.
+fn first_keys(count: u16) -> Vec<String> {
+    (0..count).map(key).collect()
 }
 
 impl Rings for Driver {
-    fn create(&mut self, r: Slot, virtual_nodes: u16, replication: u8) {
-        self.rings.insert(r, new_ring(config(virtual_nodes, replication)));
-        self.created.insert(r);
+    fn create(&mut self, slot: Slot, virtual_nodes: u16, replication: u8) {
+        self.rings
+            .insert(slot, new_ring(Config::new(virtual_nodes, replication)));
+        self.created.insert(slot);
     }
 
-    fn add_node(&mut self, r: Slot, n: u16) {
-        if self.created.contains(&r) {
-            self.ring(r).add_node(physical(n));
+    fn add_node(&mut self, slot: Slot, number: NodeNumber) {
+        if self.created.contains(&slot) {
+            self.ring(slot).add_node(physical_node(number));
         }
     }
 
-    fn remove_node(&mut self, r: Slot, n: u16) {
-        self.ring(r).remove_node(&node(n).id);
+    fn remove_node(&mut self, slot: Slot, number: NodeNumber) {
+        self.ring(slot).remove_node(&node_id(number));
     }
 
-    fn keys_claimed(&mut self, r: Slot, n: u16) -> usize {
-        if !self.created.contains(&r) {
+    fn keys_claimed(&mut self, slot: Slot, number: NodeNumber) -> usize {
+        if !self.created.contains(&slot) {
             return 0;
         }
-        let claimed: HashSet<u64> = self.ring(r).add_node(physical(n));
+        let claimed: HashSet<u64> = self.ring(slot).add_node(physical_node(number));
         claimed.len()
     }
 
-    fn keys_released(&mut self, r: Slot, n: u16) -> usize {
-        let released: HashSet<u64> = self.ring(r).remove_node(&node(n).id);
+    fn keys_released(&mut self, slot: Slot, number: NodeNumber) -> usize {
+        let released: HashSet<u64> = self.ring(slot).remove_node(&node_id(number));
         released.len()
     }
 
-    fn nodes(&mut self, r: Slot) -> Vec<Node> {
-        let mut nodes: Vec<Node> = self.ring(r).nodes().into_iter().map(plain).collect();
+    fn nodes(&mut self, slot: Slot) -> Vec<Node> {
+        let mut nodes: Vec<Node> = self.ring(slot).nodes().into_iter().map(plain_node).collect();
         sort(&mut nodes);
         nodes
     }
 
-    fn node_count(&mut self, r: Slot) -> usize {
-        self.ring(r).node_count()
+    fn node_count(&mut self, slot: Slot) -> usize {
+        self.ring(slot).node_count()
     }
 
-    fn points(&mut self, r: Slot) -> Vec<u64> {
-        let points: Vec<(u64, String)> = self.ring(r).ring_debug();
+    fn points(&mut self, slot: Slot) -> Vec<u64> {
+        let points: Vec<(u64, String)> = self.ring(slot).ring_debug();
         points.into_iter().map(|(position, _)| position).collect()
     }
 
-    fn owner(&mut self, r: Slot, key: String) -> Option<String> {
-        self.ring(r).lookup(&key).map(|found| found.primary.id)
+    fn owner(&mut self, slot: Slot, key: String) -> Option<String> {
+        self.ring(slot).lookup(&key).map(|found| found.primary.id)
     }
 
-    fn owner_of_hash(&mut self, r: Slot, hash: u64) -> Option<String> {
-        self.ring(r).lookup_hash(hash).map(|found| found.primary.id)
+    fn owner_of_hash(&mut self, slot: Slot, hash: u64) -> Option<String> {
+        self.ring(slot).lookup_hash(hash).map(|found| found.primary.id)
     }
 
-    fn owner_of_hashed_key(&mut self, r: Slot, key: String) -> Option<String> {
-        self.ring(r).lookup_hash(hash_key(&key)).map(|found| found.primary.id)
+    fn owner_of_hashed_key(&mut self, slot: Slot, key: String) -> Option<String> {
+        self.ring(slot)
+            .lookup_hash(hash_key(&key))
+            .map(|found| found.primary.id)
     }
 
-    fn owners(&mut self, r: Slot, keys: u16) -> Vec<Option<String>> {
-        primaries(self.ring(r), keys)
+    fn owners(&mut self, slot: Slot, keys: u16) -> Vec<Option<String>> {
+        (0..keys).map(|index| self.owner(slot, key(index))).collect()
     }
 
-    fn count_owners(&mut self, r: Slot, keys: u16) -> BTreeMap<String, u64> {
+    fn count_owners(&mut self, slot: Slot, keys: u16) -> BTreeMap<String, u64> {
         let mut counts = BTreeMap::new();
-        for owner in primaries(self.ring(r), keys).into_iter().flatten() {
+        for owner in self.owners(slot, keys).into_iter().flatten() {
             *counts.entry(owner).or_default() += 1;
         }
         counts
     }
 
-    fn holders(&mut self, r: Slot, key: String) -> Option<Vec<Node>> {
-        let found = self.ring(r).lookup(&key)?;
-        let mut replicas: Vec<Node> = found.replicas.iter().map(plain).collect();
-        sort(&mut replicas);
-        replicas.insert(0, plain(&found.primary));
-        Some(replicas)
+    fn holders(&mut self, slot: Slot, key: String) -> Option<Vec<Node>> {
+        let found = self.ring(slot).lookup(&key)?;
+        Some(plain_holders(&found.primary, &found.replicas))
     }
 
-    fn holders_of_hash(&mut self, r: Slot, hash: u64) -> Option<Vec<String>> {
-        let found = self.ring(r).lookup_hash(hash)?;
-        let mut replicas: Vec<String> = found.replicas.into_iter().map(|node| node.id).collect();
-        sort(&mut replicas);
-        replicas.insert(0, found.primary.id);
-        Some(replicas)
+    fn holders_of_hash(&mut self, slot: Slot, hash: u64) -> Option<Vec<String>> {
+        let found = self.ring(slot).lookup_hash(hash)?;
+        Some(holder_ids(found.primary, found.replicas))
     }
 
-    fn ring_position(&mut self, r: Slot, hash: u64) -> Option<f64> {
-        self.ring(r).lookup_hash(hash).map(|found| found.ring_position)
+    fn holders_of_vnode(&mut self, slot: Slot, number: NodeNumber) -> Option<Vec<String>> {
+        let position = hash_vnode(&node_id(number), 0);
+        self.holders_of_hash(slot, position)
     }
 
-    fn keys_per_node(&mut self, r: Slot, keys: u16) -> BTreeMap<String, u64> {
-        self.count_sample(r, sample(keys))
+    fn ring_position(&mut self, slot: Slot, hash: u64) -> Option<f64> {
+        self.ring(slot).lookup_hash(hash).map(|found| found.ring_position)
     }
 
-    fn count_sample(&mut self, r: Slot, keys: Vec<String>) -> BTreeMap<String, u64> {
-        let counts: HashMap<String, usize> = self.ring(r).distribution_stats(&keys).keys_per_node;
-        let held = counts.into_iter().filter(|(_, count)| *count > 0);
-        to_btree_map(held.map(|(id, count)| (id, count as u64)))
+    fn keys_per_node(&mut self, slot: Slot, keys: u16) -> BTreeMap<String, u64> {
+        self.count_sample(slot, first_keys(keys))
     }
 
-    fn standard_deviation(&mut self, r: Slot, keys: u16) -> f64 {
-        self.ring(r).distribution_stats(&sample(keys)).standard_deviation
+    fn count_sample(&mut self, slot: Slot, keys: Vec<String>) -> BTreeMap<String, u64> {
+        let counts: HashMap<String, usize> = self.ring(slot).distribution_stats(&keys).keys_per_node;
+
+        // The statement lets a submission list or omit the nodes without keys.
+        let nonzero_counts = counts.into_iter().filter(|(_, count)| *count > 0);
+        to_btree_map(nonzero_counts.map(|(id, count)| (id, count as u64)))
     }
 
-    fn coefficient_of_variation(&mut self, r: Slot, keys: u16) -> f64 {
-        self.ring(r).distribution_stats(&sample(keys)).coefficient_of_variation
+    fn standard_deviation(&mut self, slot: Slot, keys: u16) -> f64 {
+        self.ring(slot).distribution_stats(&first_keys(keys)).standard_deviation
     }
 
-    fn simulate_add(&mut self, r: Slot, n: u16, keys: u16) -> f64 {
-        self.ring(r).simulate_add(&physical(n), &sample(keys))
+    fn coefficient_of_variation(&mut self, slot: Slot, keys: u16) -> f64 {
+        self.ring(slot)
+            .distribution_stats(&first_keys(keys))
+            .coefficient_of_variation
     }
 
-    fn simulate_remove(&mut self, r: Slot, n: u16, keys: u16) -> f64 {
-        self.ring(r).simulate_remove(&node(n).id, &sample(keys))
+    fn simulate_add(&mut self, slot: Slot, number: NodeNumber, keys: u16) -> f64 {
+        self.ring(slot).simulate_add(&physical_node(number), &first_keys(keys))
+    }
+
+    fn simulate_remove(&mut self, slot: Slot, number: NodeNumber, keys: u16) -> f64 {
+        self.ring(slot).simulate_remove(&node_id(number), &first_keys(keys))
     }
 
     fn hash_key(&mut self, key: String) -> u64 {
@@ -176,36 +202,49 @@ impl Rings for Driver {
             .collect()
     }
 
-    fn race_lookups(&mut self, r: Slot, a: String, b: String, schedule: Schedule) -> Raced<Vec<String>> {
-        races::lookups(self.ring(r), [&a, &b], schedule)
+    fn race_lookups(
+        &mut self,
+        slot: Slot,
+        first_key: String,
+        second_key: String,
+        schedule: Schedule,
+    ) -> Raced<Vec<String>> {
+        races::look_up_both(self.ring(slot), [&first_key, &second_key], schedule)
     }
 
-    fn race_join(&mut self, r: Slot, n: u16, key: String, schedule: Schedule) -> Raced<Vec<String>> {
-        races::join(self.ring(r), physical(n), &key, schedule)
+    fn race_join(&mut self, slot: Slot, number: NodeNumber, key: String, schedule: Schedule) -> Raced<Vec<String>> {
+        races::add_while_looking_up(self.ring(slot), physical_node(number), &key, schedule)
     }
 
-    fn owners_near_points(&mut self, r: Slot) -> Vec<(u64, Option<String>)> {
-        let points = self.points(r).into_iter().take(16);
-        let near = points.flat_map(|point| [point.wrapping_sub(1), point, point.wrapping_add(1)]);
-        near.map(|hash| (hash, self.owner_of_hash(r, hash))).collect()
+    fn owners_near_points(&mut self, slot: Slot) -> Vec<(u64, Option<String>)> {
+        let mut owners = Vec::new();
+        for point in self.points(slot).into_iter().take(PROBED_POINTS) {
+            for hash in [point.wrapping_sub(1), point, point.wrapping_add(1)] {
+                owners.push((hash, self.owner_of_hash(slot, hash)));
+            }
+        }
+        owners
     }
 
-    fn lookup_both(&mut self, r: Slot, key: String) -> [Option<(Vec<Node>, f64)>; 2] {
-        let ring = self.ring(r);
-        [ring.lookup(&key), ring.lookup_hash(hash_key(&key))].map(|found| {
-            let found = found?;
-            let mut holders: Vec<Node> = found.replicas.iter().map(plain).collect();
-            sort(&mut holders);
-            holders.insert(0, plain(&found.primary));
-            Some((holders, found.ring_position))
-        })
+    fn lookup_both(&mut self, slot: Slot, key: String) -> BothLookups {
+        let ring = self.ring(slot);
+
+        let by_key = ring.lookup(&key).map(|found| Lookup {
+            holders: plain_holders(&found.primary, &found.replicas),
+            ring_position: found.ring_position,
+        });
+        let by_hash = ring.lookup_hash(hash_key(&key)).map(|found| Lookup {
+            holders: plain_holders(&found.primary, &found.replicas),
+            ring_position: found.ring_position,
+        });
+        BothLookups { by_key, by_hash }
     }
 
-    fn simulate_add_sample(&mut self, r: Slot, n: u16, keys: Vec<String>) -> f64 {
-        self.ring(r).simulate_add(&physical(n), &keys)
+    fn simulate_add_sample(&mut self, slot: Slot, number: NodeNumber, keys: Vec<String>) -> f64 {
+        self.ring(slot).simulate_add(&physical_node(number), &keys)
     }
 
-    fn simulate_remove_sample(&mut self, r: Slot, n: u16, keys: Vec<String>) -> f64 {
-        self.ring(r).simulate_remove(&node(n).id, &keys)
+    fn simulate_remove_sample(&mut self, slot: Slot, number: NodeNumber, keys: Vec<String>) -> f64 {
+        self.ring(slot).simulate_remove(&node_id(number), &keys)
     }
 }

@@ -3,7 +3,7 @@
 //! Key placement depends on labels that each submission chooses, so only membership is compared
 //! with the reference. Other responses are compared with each other and with the points that the
 //! submission reports. Most checks run random scripts on small rings, then the fixed scripts of
-//! [`scenarios`].
+//! [`scenarios`]. The critical checks share the random scripts of [`histories`].
 //!
 //! # Designs that must pass
 //!
@@ -14,10 +14,14 @@
 //! - Nodes that compare equal by ID: the checks compare every field instead of using `==`.
 
 mod concurrency;
+mod determinism;
 mod distribution;
 mod edge_calls;
+mod generators;
 mod hashing;
+mod histories;
 mod key_movement;
+mod loads;
 mod lookup;
 mod members;
 mod model;
@@ -26,83 +30,53 @@ mod progress;
 mod replicas;
 mod sample_keys;
 mod scenarios;
+mod simulation;
+mod walks;
 
-use std::collections::BTreeSet;
-
-use ex01_protocol::{Script, Slot, Step, key, steps::*};
-use proptest::{prelude::*, sample::subsequence};
+use ex01_protocol::{NodeNumber, Script, Slot, Step, steps::*};
 
 judge::main!(crate::driver::Driver);
 
 /// The number of random scripts for checks that compute many hashes.
 const FEW_CASES: u32 = 64;
+/// The number of random scripts for checks that also vary the replication factor.
+const MORE_CASES: u32 = 128;
+
 /// The slot of the ring in most scripts.
 const RING: Slot = 0;
-/// The slot of a ring that is compared with it.
+/// The slot of a ring that is compared with [`RING`].
 const OTHER_RING: Slot = 1;
+
 // Replication factors.
 const ONE_COPY: u8 = 1;
 const TWO_COPIES: u8 = 2;
 const THREE_COPIES: u8 = 3;
 /// More copies than a bit mask of 64 nodes can describe.
 const MANY_COPIES: u8 = 70;
-/// The nodes of most scripts; `NODES.end` is never among them. Their IDs have equal lengths, so
-/// that ambiguous labels fail only the checks about labels.
-const NODES: std::ops::Range<u16> = 0..10;
 
-/// Generates one to five distinct nodes, in any order.
-fn nodes() -> impl Strategy<Value = Vec<u16>> {
-    some_of(NODES.collect())
-}
+/// With this many points, both halves of the circle have some under any labelling.
+const MANY_POINTS: u16 = 64;
 
-/// Generates one to five of `nodes`, in any order.
-fn some_of(nodes: Vec<u16>) -> impl Strategy<Value = Vec<u16>> {
-    subsequence(nodes, 1..=5).prop_shuffle()
-}
+/// The nodes of most scripts. Their IDs have equal lengths, so that ambiguous labels fail only the
+/// checks about labels and the critical checks.
+const NODES: std::ops::Range<NodeNumber> = 0..10;
+/// A node that is not among [`NODES`].
+const ABSENT_NODE: NodeNumber = NODES.end;
+/// The nodes `n1` and `n11`, whose points collide if labels have no separator.
+const AMBIGUOUS_NODES: [NodeNumber; 2] = [1, 11];
+/// Enough virtual nodes for indices of two digits, at which [`AMBIGUOUS_NODES`] collide.
+const TWO_DIGIT_POINTS: u16 = 12;
+/// Two nodes of equal weight.
+const EQUAL_NODES: [NodeNumber; 2] = [0, 3];
 
-/// Generates a small number of virtual nodes, so that arcs are wide.
-fn virtual_nodes() -> impl Strategy<Value = u16> {
-    1..=8_u16
-}
+/// The greatest rounding error in a fraction of keys.
+const ROUNDING_ERROR: f64 = 1e-9;
 
-fn some_key() -> impl Strategy<Value = String> {
-    prop_oneof![(0..200_u16).prop_map(key), any::<String>()]
-}
-
-/// Generates a position, with extra weight on both ends of the hash space.
-fn position() -> impl Strategy<Value = u64> {
-    prop_oneof![8 => any::<u64>(), 1 => Just(0), 1 => Just(u64::MAX)]
-}
-
-/// Returns the steps that build a ring of `nodes`.
-fn ring(r: Slot, virtual_nodes: u16, replication: u8, nodes: &[u16]) -> Vec<Step> {
-    let joining = nodes.iter().map(|n| add_node(r, *n));
-    [create(r, virtual_nodes, replication)]
-        .into_iter()
-        .chain(joining)
-        .collect()
-}
-
-/// Generates joins of absent nodes and departures of members, mixed with queries.
-fn membership_changes(
-    rings: std::ops::Range<Slot>,
-    query: impl Fn(Slot) -> Step + Copy,
-) -> impl Strategy<Value = Vec<Step>> {
-    let change = (rings.clone(), 0..4_u16, prop::bool::weighted(0.3));
-    (virtual_nodes(), prop::collection::vec(change, 1..24)).prop_map(move |(virtual_nodes, changes)| {
-        let mut script: Vec<Step> = rings.clone().map(|r| create(r, virtual_nodes, ONE_COPY)).collect();
-        let mut present = BTreeSet::new();
-        for (r, n, asks) in changes {
-            script.push(if asks {
-                query(r)
-            } else if present.insert((r, n)) {
-                add_node(r, n)
-            } else {
-                present.remove(&(r, n));
-                remove_node(r, n)
-            });
-        }
-        script.extend(rings.clone().map(query));
-        script
-    })
+/// Returns the steps that create a ring in `slot` and add `nodes` to the ring.
+fn ring(slot: Slot, virtual_nodes: u16, replication: u8, nodes: &[NodeNumber]) -> Vec<Step> {
+    let mut steps = vec![create(slot, virtual_nodes, replication)];
+    for &number in nodes {
+        steps.push(add_node(slot, number));
+    }
+    steps
 }

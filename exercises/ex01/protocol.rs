@@ -12,6 +12,9 @@ use serde::{Deserialize, Serialize};
 /// The number of a ring.
 pub type Slot = u8;
 
+/// The number from which [`node`] makes a node.
+pub type NodeNumber = u16;
+
 /// A physical node, as plain data.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Node {
@@ -19,64 +22,120 @@ pub struct Node {
     pub id: String,
     /// The network address.
     pub address: String,
-    /// Its share of the keys, relative to others.
+    /// The node's share of the keys, relative to other nodes.
     pub weight: u32,
 }
 
-/// Nodes with similar IDs. They share one address.
-pub const SIMILAR: Range<u16> = 1000..1016;
+/// A `LookupResult`, as plain data.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Lookup {
+    /// The primary, then the sorted replicas.
+    pub holders: Vec<Node>,
+    /// The place on the ring, from 0.0 to 1.0.
+    pub ring_position: f64,
+}
 
-/// The one among them whose ID is the empty string.
-pub const EMPTY_ID: u16 = 1010;
+/// The results of both ways to look up one key.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct BothLookups {
+    /// The result of `lookup(key)`.
+    pub by_key: Option<Lookup>,
+    /// The result of `lookup_hash(hash_key(key))`.
+    pub by_hash: Option<Lookup>,
+}
 
-/// A node with a very large weight.
-pub const HEAVY: u16 = 2000;
+/// The configuration of a ring.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Config {
+    /// The number of points per unit of weight.
+    pub virtual_nodes: usize,
+    /// The number of nodes that hold each key.
+    pub replication_factor: usize,
+}
 
-/// Returns node `n`. Ordinary nodes are named `n0`, `n1` and so on, and have a weight of 1 to 3.
-pub fn node(n: u16) -> Node {
-    let ids = [
-        "db", "DB", "db ", "db.eu", "xdb", "db#a", "db:a", "db/a", "db-a", "db_a", "", "dé", "dè",
-    ];
-    let (id, host) = if SIMILAR.contains(&n) {
-        let id = ids.get(usize::from(n - SIMILAR.start));
-        (
-            id.map_or_else(|| format!("{n:x>70}"), |id| (*id).to_owned()),
-            SIMILAR.start,
-        )
-    } else {
-        (format!("n{n}"), n)
+impl Config {
+    /// The statement's default, which a ring has if no step created the ring.
+    pub const DEFAULT: Self = Self {
+        virtual_nodes: 150,
+        replication_factor: 3,
     };
-    Node {
-        id,
-        address: format!("10.0.{}.{}:8080", host / 256, host % 256),
-        weight: if n == HEAVY { 1030 } else { u32::from(n % 3) + 1 },
+
+    /// Returns the configuration for the arguments of a `create` step. Zero counts as one.
+    pub fn new(virtual_nodes: u16, replication: u8) -> Self {
+        Self {
+            virtual_nodes: usize::from(virtual_nodes.max(1)),
+            replication_factor: usize::from(replication.max(1)),
+        }
     }
 }
 
-/// The number of virtual nodes and the replication factor of a ring that was not created: those of
-/// the default configuration.
-pub const DEFAULT_CONFIG: (usize, usize) = (150, 3);
+/// Nodes with similar IDs. They share one address.
+pub const SIMILAR: Range<NodeNumber> = 1000..1016;
 
-/// The number of virtual nodes and the replication factor that `create` asks for: at least one
-/// each.
-pub fn config(virtual_nodes: u16, replication: u8) -> (usize, usize) {
-    (usize::from(virtual_nodes.max(1)), usize::from(replication.max(1)))
+/// The IDs of the first [`SIMILAR`] nodes. The other IDs are long, and differ only at the end.
+const SIMILAR_IDS: [&str; 13] = [
+    "db", "DB", "db ", "db.eu", "xdb", "db#a", "db:a", "db/a", "db-a", "db_a", "", "dé", "dè",
+];
+
+/// The [`SIMILAR`] node whose ID is the empty string.
+pub const EMPTY_ID: NodeNumber = 1010;
+
+/// The node whose weight is [`HEAVY_WEIGHT`].
+pub const HEAVY: NodeNumber = 2000;
+
+/// A weight that gives a node more than 1024 points.
+pub const HEAVY_WEIGHT: u32 = 1030;
+
+/// Returns the node with this `number`. Ordinary nodes are named `n0`, `n1` and so on, and their
+/// weights are 1, 2 and 3 in turn.
+pub fn node(number: NodeNumber) -> Node {
+    let host = if SIMILAR.contains(&number) {
+        SIMILAR.start
+    } else {
+        number
+    };
+    let [subnet, machine] = host.to_be_bytes();
+
+    let weight = if number == HEAVY {
+        HEAVY_WEIGHT
+    } else {
+        u32::from(number % 3) + 1
+    };
+
+    Node {
+        id: node_id(number),
+        address: format!("10.0.{subnet}.{machine}:8080"),
+        weight,
+    }
 }
 
-/// The key number `i`.
-pub fn key(i: u16) -> String {
-    format!("key_{i}")
+/// Returns the ID of the node with this `number`.
+pub fn node_id(number: NodeNumber) -> String {
+    if !SIMILAR.contains(&number) {
+        return format!("n{number}");
+    }
+
+    let index = usize::from(number - SIMILAR.start);
+    match SIMILAR_IDS.get(index) {
+        Some(id) => (*id).to_owned(),
+        None => format!("{number:x>70}"),
+    }
+}
+
+/// Returns the key with this `index`, such as `key_7`.
+pub fn key(index: u16) -> String {
+    format!("key_{index}")
 }
 
 /// Renders a node as Rust code.
-fn literal(n: u16) -> String {
-    let Node { id, address, weight } = node(n);
+fn node_code(number: NodeNumber) -> String {
+    let Node { id, address, weight } = node(number);
     format!("PhysicalNode {{ id: {id:?}.into(), address: {address:?}.into(), weight: {weight} }}")
 }
 
-/// Renders the first `keys` keys as Rust code.
-fn literals(keys: u16) -> String {
-    format!("(0..{keys}).map(|i| format!(\"key_{{i}}\")).collect::<Vec<_>>()")
+/// Renders the first `count` keys as Rust code.
+fn keys_code(count: u16) -> String {
+    format!("(0..{count}).map(|i| format!(\"key_{{i}}\")).collect::<Vec<_>>()")
 }
 
 runner::protocol! {
@@ -85,73 +144,86 @@ runner::protocol! {
     /// Bulk steps use the keys `key_0`, `key_1`..
     pub trait Rings {
         /// A ring without nodes, in place of the one in the slot.
-        fn create(r: Slot, virtual_nodes: u16, replication: u8) => {
-            let (virtual_nodes, replication_factor) = config(*virtual_nodes, *replication);
+        fn create(slot: Slot, virtual_nodes: u16, replication: u8) => {
+            let Config { virtual_nodes, replication_factor } = Config::new(*virtual_nodes, *replication);
             format!(
-                "let mut ring{r} = ConsistentHashRing::new(ConsistentHashConfig {{ \
+                "let mut ring{slot} = ConsistentHashRing::new(ConsistentHashConfig {{ \
                  virtual_nodes: {virtual_nodes}, replication_factor: {replication_factor} }});"
             )
         };
         /// A node joins.
-        fn add_node(r: Slot, n: u16) => { format!("ring{r}.add_node({});", literal(*n)) };
+        fn add_node(slot: Slot, number: NodeNumber) => {
+            format!("ring{slot}.add_node({});", node_code(*number))
+        };
         /// A node leaves.
-        fn remove_node(r: Slot, n: u16) => { format!("ring{r}.remove_node({:?});", node(*n).id) };
+        fn remove_node(slot: Slot, number: NodeNumber) => {
+            format!("ring{slot}.remove_node({:?});", node_id(*number))
+        };
         /// Adds a node and returns the size of the resulting set.
-        fn keys_claimed(r: Slot, n: u16) -> usize => { format!("ring{r}.add_node({}).len()", literal(*n)) };
+        fn keys_claimed(slot: Slot, number: NodeNumber) -> usize => {
+            format!("ring{slot}.add_node({}).len()", node_code(*number))
+        };
         /// Removes a node and returns the size of the resulting set.
-        fn keys_released(r: Slot, n: u16) -> usize => { format!("ring{r}.remove_node({:?}).len()", node(*n).id) };
+        fn keys_released(slot: Slot, number: NodeNumber) -> usize => {
+            format!("ring{slot}.remove_node({:?}).len()", node_id(*number))
+        };
 
-        /// The members. Sorted: the contract fixes no order.
-        fn nodes(r: Slot) -> Vec<Node> => "ring{r}.nodes()";
+        /// The members, sorted, because the statement fixes no order.
+        fn nodes(slot: Slot) -> Vec<Node> => "ring{slot}.nodes()";
         /// The number of members.
-        fn node_count(r: Slot) -> usize => "ring{r}.node_count()";
+        fn node_count(slot: Slot) -> usize => "ring{slot}.node_count()";
         /// The positions of all virtual nodes.
-        fn points(r: Slot) -> Vec<u64> => "ring{r}.ring_debug() // positions";
+        fn points(slot: Slot) -> Vec<u64> => "ring{slot}.ring_debug() // positions";
 
         /// The primary of a key.
-        fn owner(r: Slot, key: String) -> Option<String> => "ring{r}.lookup({key:?}).map(|found| found.primary.id)";
+        fn owner(slot: Slot, key: String) -> Option<String> =>
+            "ring{slot}.lookup({key:?}).map(|found| found.primary.id)";
         /// The primary of a position.
-        fn owner_of_hash(r: Slot, hash: u64) -> Option<String> =>
-            "ring{r}.lookup_hash({hash}).map(|found| found.primary.id)";
+        fn owner_of_hash(slot: Slot, hash: u64) -> Option<String> =>
+            "ring{slot}.lookup_hash({hash}).map(|found| found.primary.id)";
         /// The primary of the position of a key.
-        fn owner_of_hashed_key(r: Slot, key: String) -> Option<String> =>
-            "ring{r}.lookup_hash(hash_key({key:?})).map(|found| found.primary.id)";
+        fn owner_of_hashed_key(slot: Slot, key: String) -> Option<String> =>
+            "ring{slot}.lookup_hash(hash_key({key:?})).map(|found| found.primary.id)";
         /// The primary of each of the first keys.
-        fn owners(r: Slot, keys: u16) -> Vec<Option<String>> =>
-            "(0..{keys}).map(|i| ring{r}.lookup(&format!(\"key_{{i}}\")).map(|found| found.primary.id))";
+        fn owners(slot: Slot, keys: u16) -> Vec<Option<String>> =>
+            "(0..{keys}).map(|i| ring{slot}.lookup(&format!(\"key_{{i}}\")).map(|found| found.primary.id))";
         /// How many of the first keys each node is the primary of.
-        fn count_owners(r: Slot, keys: u16) -> BTreeMap<String, u64> =>
-            "(0..{keys}).map(|i| ring{r}.lookup(&format!(\"key_{{i}}\")).map(|found| found.primary.id)) // counted";
-        /// The holders of a key: the primary, then the replicas, sorted: the contract fixes no
-        /// order.
-        fn holders(r: Slot, key: String) -> Option<Vec<Node>> =>
-            "ring{r}.lookup({key:?}).map(|found| (found.primary, found.replicas))";
+        fn count_owners(slot: Slot, keys: u16) -> BTreeMap<String, u64> =>
+            "(0..{keys}).map(|i| ring{slot}.lookup(&format!(\"key_{{i}}\")).map(|found| found.primary.id)) // counted";
+        /// The holders of a key: the primary, then the sorted replicas.
+        fn holders(slot: Slot, key: String) -> Option<Vec<Node>> =>
+            "ring{slot}.lookup({key:?}).map(|found| (found.primary, found.replicas))";
         /// The holders of a position, in the same way, by name.
-        fn holders_of_hash(r: Slot, hash: u64) -> Option<Vec<String>> =>
-            "ring{r}.lookup_hash({hash}).map(|found| (found.primary, found.replicas))";
+        fn holders_of_hash(slot: Slot, hash: u64) -> Option<Vec<String>> =>
+            "ring{slot}.lookup_hash({hash}).map(|found| (found.primary, found.replicas))";
+        /// The holders of the position of a node's first virtual node, by name.
+        fn holders_of_vnode(slot: Slot, number: NodeNumber) -> Option<Vec<String>> => {
+            let id = node_id(*number);
+            format!("ring{slot}.lookup_hash(hash_vnode({id:?}, 0)).map(|found| (found.primary, found.replicas))")
+        };
         /// Where a position lies on the circle.
-        fn ring_position(r: Slot, hash: u64) -> Option<f64> =>
-            "ring{r}.lookup_hash({hash}).map(|found| found.ring_position)";
+        fn ring_position(slot: Slot, hash: u64) -> Option<f64> =>
+            "ring{slot}.lookup_hash({hash}).map(|found| found.ring_position)";
 
         /// The number of keys per node. Zero counts are optional, and therefore omitted.
-        fn keys_per_node(r: Slot, keys: u16) -> BTreeMap<String, u64> => {
-            format!("ring{r}.distribution_stats(&{}).keys_per_node", literals(*keys))
+        fn keys_per_node(slot: Slot, keys: u16) -> BTreeMap<String, u64> => {
+            format!("ring{slot}.distribution_stats(&{}).keys_per_node", keys_code(*keys))
         };
         /// The standard deviation of the key counts.
-        fn standard_deviation(r: Slot, keys: u16) -> f64 => {
-            format!("ring{r}.distribution_stats(&{}).standard_deviation", literals(*keys))
+        fn standard_deviation(slot: Slot, keys: u16) -> f64 => {
+            format!("ring{slot}.distribution_stats(&{}).standard_deviation", keys_code(*keys))
         };
         /// The standard deviation divided by the mean.
-        fn coefficient_of_variation(r: Slot, keys: u16) -> f64 => {
-            format!("ring{r}.distribution_stats(&{}).coefficient_of_variation", literals(*keys))
+        fn coefficient_of_variation(slot: Slot, keys: u16) -> f64 => {
+            format!("ring{slot}.distribution_stats(&{}).coefficient_of_variation", keys_code(*keys))
         };
         /// The fraction of the first keys that would move if a node joined.
-        fn simulate_add(r: Slot, n: u16, keys: u16) -> f64 => {
-            format!("ring{r}.simulate_add(&{}, &{})", literal(*n), literals(*keys))
+        fn simulate_add(slot: Slot, number: NodeNumber, keys: u16) -> f64 => {
+            format!("ring{slot}.simulate_add(&{}, &{})", node_code(*number), keys_code(*keys))
         };
         /// The fraction of the first keys that would move if a node left.
-        fn simulate_remove(r: Slot, n: u16, keys: u16) -> f64 => {
-            format!("ring{r}.simulate_remove({:?}, &{})", node(*n).id, literals(*keys))
+        fn simulate_remove(slot: Slot, number: NodeNumber, keys: u16) -> f64 => {
+            format!("ring{slot}.simulate_remove({:?}, &{})", node_id(*number), keys_code(*keys))
         };
 
         /// The position of a key.
@@ -162,33 +234,33 @@ runner::protocol! {
 
         /// Two threads look up a key each, and return the IDs of its holders. If the ring is not
         /// `Sync`, they do so in turn.
-        fn race_lookups(r: Slot, a: String, b: String, schedule: Schedule) -> Raced<Vec<String>> =>
-            "race(|| ring{r}.lookup({a:?}), || ring{r}.lookup({b:?}))";
+        fn race_lookups(slot: Slot, first_key: String, second_key: String, schedule: Schedule) -> Raced<Vec<String>> =>
+            "race(|| ring{slot}.lookup({first_key:?}), || ring{slot}.lookup({second_key:?}))";
         /// A node joins while another thread looks up a key, each under a `RwLock`.
-        fn race_join(r: Slot, n: u16, key: String, schedule: Schedule) -> Raced<Vec<String>> => {
+        fn race_join(slot: Slot, number: NodeNumber, key: String, schedule: Schedule) -> Raced<Vec<String>> => {
             format!(
-                "let shared = RwLock::new(&mut ring{r}); \
+                "let shared = RwLock::new(&mut ring{slot}); \
                  race(|| shared.write().unwrap().add_node({}), || shared.read().unwrap().lookup({key:?}))",
-                literal(*n)
+                node_code(*number)
             )
         };
 
         /// The primaries just before, at and just after the first 16 points, by position.
-        fn owners_near_points(r: Slot) -> Vec<(u64, Option<String>)> =>
-            "ring{r}.lookup_hash(p) // for p within 1 of the first 16 positions of ring_debug()";
+        fn owners_near_points(slot: Slot) -> Vec<(u64, Option<String>)> =>
+            "ring{slot}.lookup_hash(p) // for p within 1 of the first 16 positions of ring_debug()";
         /// The holders and `ring_position` of a key, from `lookup` and from `lookup_hash`.
-        fn lookup_both(r: Slot, key: String) -> [Option<(Vec<Node>, f64)>; 2] =>
-            "[ring{r}.lookup({key:?}), ring{r}.lookup_hash(hash_key({key:?}))]";
+        fn lookup_both(slot: Slot, key: String) -> BothLookups =>
+            "[ring{slot}.lookup({key:?}), ring{slot}.lookup_hash(hash_key({key:?}))]";
         /// Like `keys_per_node`, for explicit keys.
-        fn count_sample(r: Slot, keys: Vec<String>) -> BTreeMap<String, u64> =>
-            "ring{r}.distribution_stats(&{keys:?}).keys_per_node";
+        fn count_sample(slot: Slot, keys: Vec<String>) -> BTreeMap<String, u64> =>
+            "ring{slot}.distribution_stats(&{keys:?}).keys_per_node";
         /// Like `simulate_add`, for explicit keys.
-        fn simulate_add_sample(r: Slot, n: u16, keys: Vec<String>) -> f64 => {
-            format!("ring{r}.simulate_add(&{}, &{keys:?})", literal(*n))
+        fn simulate_add_sample(slot: Slot, number: NodeNumber, keys: Vec<String>) -> f64 => {
+            format!("ring{slot}.simulate_add(&{}, &{keys:?})", node_code(*number))
         };
         /// Like `simulate_remove`, for explicit keys.
-        fn simulate_remove_sample(r: Slot, n: u16, keys: Vec<String>) -> f64 => {
-            format!("ring{r}.simulate_remove({:?}, &{keys:?})", node(*n).id)
+        fn simulate_remove_sample(slot: Slot, number: NodeNumber, keys: Vec<String>) -> f64 => {
+            format!("ring{slot}.simulate_remove({:?}, &{keys:?})", node_id(*number))
         };
     }
     setup = |script| runner::default_setup(script, &[

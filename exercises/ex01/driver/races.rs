@@ -2,30 +2,32 @@
 
 use ex01::{ConsistentHashRing, PhysicalNode};
 use runner::schedule::{Raced, Schedule, race};
-use runner::sorting::sort;
 use std::sync::RwLock;
 
-/// Returns the IDs of a key's primary and of its sorted replicas.
+use super::holder_ids;
+
+/// Returns the IDs of a key's primary and of its sorted replicas, or no IDs if `lookup` finds none.
 fn holders(ring: &ConsistentHashRing, key: &str) -> Vec<String> {
-    let Some(found) = ring.lookup(key) else {
-        return Vec::new();
-    };
-    let mut ids: Vec<String> = found.replicas.into_iter().map(|node| node.id).collect();
-    sort(&mut ids);
-    ids.insert(0, found.primary.id);
-    ids
+    match ring.lookup(key) {
+        Some(found) => holder_ids(found.primary, found.replicas),
+        None => Vec::new(),
+    }
 }
 
-type Lookup<T> = fn(&T, &str) -> Vec<String>;
-
-/// Selects the inherent `look_up` if `T` is `Sync`, and otherwise that of [`InTurn`]. A ring that
-/// cannot be shared has no races, so it must not fail a critical check by not compiling.
-struct Shared<'a, T>(&'a T, Lookup<T>);
+/// Selects the inherent `look_up` if `T` is `Sync`, and otherwise the method of [`InTurn`]. A ring
+/// that cannot be shared has no races, so it must not fail a critical check by not compiling.
+struct Shared<'a, T> {
+    ring: &'a T,
+    holders: fn(&T, &str) -> Vec<String>,
+}
 
 impl<T: Sync> Shared<'_, T> {
+    /// Looks up each of the two `keys` in a thread of its own.
     #[allow(dead_code, reason = "it is used only if the ring is `Sync`")]
-    fn look_up(&self, [a, b]: [&str; 2], schedule: Schedule) -> Raced<Vec<String>> {
-        race(schedule, || self.1(self.0, a), || self.1(self.0, b))
+    fn look_up(&self, keys: [&str; 2], schedule: Schedule) -> Raced<Vec<String>> {
+        let first_lookup = || (self.holders)(self.ring, keys[0]);
+        let second_lookup = || (self.holders)(self.ring, keys[1]);
+        race(schedule, first_lookup, second_lookup)
     }
 }
 
@@ -35,28 +37,33 @@ trait InTurn {
 }
 
 impl<T> InTurn for Shared<'_, T> {
+    /// Looks up the two `keys` one after the other. The threads only return the finished results.
     fn look_up(&self, keys: [&str; 2], schedule: Schedule) -> Raced<Vec<String>> {
-        let [a, b] = keys.map(|key| self.1(self.0, key));
-        race(schedule, || a, || b)
+        let first_holders = (self.holders)(self.ring, keys[0]);
+        let second_holders = (self.holders)(self.ring, keys[1]);
+        race(schedule, || first_holders, || second_holders)
     }
 }
 
-pub(super) fn lookups(ring: &ConsistentHashRing, keys: [&str; 2], schedule: Schedule) -> Raced<Vec<String>> {
-    Shared(ring, holders).look_up(keys, schedule)
+/// Looks up both `keys`: concurrently if the ring is `Sync`, and otherwise in turn.
+pub(super) fn look_up_both(ring: &ConsistentHashRing, keys: [&str; 2], schedule: Schedule) -> Raced<Vec<String>> {
+    Shared { ring, holders }.look_up(keys, schedule)
 }
 
-pub(super) fn join(
+/// Adds `node` in one thread and looks up `key` in another, both under a `RwLock`. The adding
+/// thread returns no IDs.
+pub(super) fn add_while_looking_up(
     ring: &mut ConsistentHashRing,
     node: PhysicalNode,
     key: &str,
     schedule: Schedule,
 ) -> Raced<Vec<String>> {
     let shared = RwLock::new(ring);
+
     let add = || {
         shared.write().expect("the reader did not panic").add_node(node);
         Vec::new()
     };
-    race(schedule, add, || {
-        holders(&shared.read().expect("the writer did not panic"), key)
-    })
+    let look_up = || holders(&shared.read().expect("the writer did not panic"), key);
+    race(schedule, add, look_up)
 }

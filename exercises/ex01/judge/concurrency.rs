@@ -2,40 +2,73 @@
 //!
 //! Only `&self` methods can overlap, so a race needs shared state such as a cache or a lazy index.
 
-use ex01_protocol::{Script, Step, key, steps::*};
+use ex01_protocol::{NodeNumber, Script, Step, key, steps::*};
 use judge::{PropertyRunner, Verdict};
 use runner::schedule::Schedule;
 
 use crate::judge::progress::require_an_owner;
 use crate::judge::{RING, TWO_COPIES, ring};
 
-/// Returns a script that runs `steps` on a ring of five nodes, and then looks up `keys` again.
-fn script(steps: &[Step], keys: [u16; 2]) -> Vec<Step> {
-    [
-        ring(RING, 2, TWO_COPIES, &[0, 1, 2, 3, 4]),
-        steps.to_vec(),
-        keys.map(|i| holders(RING, key(i))).into(),
-    ]
-    .concat()
+const VIRTUAL_NODES: u16 = 2;
+const MEMBERS: [NodeNumber; 5] = [0, 1, 2, 3, 4];
+/// A node that is not among the [`MEMBERS`].
+const NEWCOMER: NodeNumber = 5;
+
+/// Returns the step that looks up the key with this index.
+fn look_up(index: u16) -> Step {
+    holders(RING, key(index))
+}
+
+/// Returns the step in which two threads look up the keys with these indices.
+fn race(first_index: u16, second_index: u16) -> Step {
+    race_lookups(RING, key(first_index), key(second_index), Schedule::default())
+}
+
+/// Returns a script that runs `steps` on a ring of the [`MEMBERS`].
+fn on_ring(steps: &[Step]) -> Vec<Step> {
+    let mut script = ring(RING, VIRTUAL_NODES, TWO_COPIES, &MEMBERS);
+    script.extend_from_slice(steps);
+    script
 }
 
 /// R11: concurrent lookups return the same nodes as lookups from one thread.
 pub fn concurrent_lookups_match_sequential_lookups(property: &mut PropertyRunner<Script>) -> Verdict {
-    let race = |a, b| race_lookups(RING, key(a), key(b), Schedule::default());
-    let warm = |i| holders(RING, key(i));
-    let scripts = vec![
-        script(&[race(0, 1)], [0, 1]),
-        script(&[warm(2), race(2, 3)], [3, 2]),
-        script(&[warm(4), race(5, 5)], [5, 4]),
-        script(&[warm(6), remove_node(RING, 2), add_node(RING, 5), race(6, 7)], [6, 7]),
-    ];
-    let verdict = property.atomic(scripts);
+    let index_is_read_half_built = on_ring(&[race(0, 1), look_up(0), look_up(1)]);
+    let cache_hit_meets_a_miss = on_ring(&[look_up(2), race(2, 3), look_up(3), look_up(2)]);
+    let entry_is_read_half_written = on_ring(&[look_up(4), race(5, 5), look_up(5), look_up(4)]);
+    let index_is_read_before_its_refresh = on_ring(&[
+        look_up(6),
+        remove_node(RING, MEMBERS[2]),
+        add_node(RING, NEWCOMER),
+        race(6, 7),
+        look_up(6),
+        look_up(7),
+    ]);
+
+    let verdict = property.atomic(vec![
+        index_is_read_half_built,
+        cache_hit_meets_a_miss,
+        entry_is_read_half_written,
+        index_is_read_before_its_refresh,
+        stale_index_is_read_after_all_members_change(),
+    ]);
     require_an_owner(property, verdict)
+}
+
+/// Returns a script that replaces all members before a race, so that a stale answer is wrong under
+/// every labelling.
+fn stale_index_is_read_after_all_members_change() -> Vec<Step> {
+    let mut script = on_ring(&[look_up(0), add_node(RING, NEWCOMER)]);
+    script.extend(MEMBERS.map(|member| remove_node(RING, member)));
+    script.extend([race(0, 1), look_up(0), look_up(1)]);
+    script
 }
 
 /// R11: while a node joins under a `RwLock`, a reader sees the old ring or the new one.
 pub fn readers_see_the_ring_before_or_after_a_change(property: &mut PropertyRunner<Script>) -> Verdict {
-    let joining = race_join(RING, 5, key(0), Schedule::default());
-    let verdict = property.atomic(vec![script(&[holders(RING, key(0)), joining], [0, 1])]);
+    let join_during_lookup = race_join(RING, NEWCOMER, key(0), Schedule::default());
+    let script = on_ring(&[look_up(0), join_during_lookup, look_up(0), look_up(1)]);
+
+    let verdict = property.atomic(vec![script]);
     require_an_owner(property, verdict)
 }

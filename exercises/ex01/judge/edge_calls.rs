@@ -1,16 +1,16 @@
 //! Keeps a panic on an empty string, or on a call that has nothing to do, from capping the mark.
 //!
 //! Such a panic misplaces no key, and ordinary checks report it. The critical checks therefore try
-//! each kind of call once, and leave it out of their scripts unless it returns.
+//! each kind of call once, and leave that kind out of their scripts unless the call returns.
 
-use ex01_protocol::{EMPTY_ID, Script, Step, key, steps::*};
+use ex01_protocol::{EMPTY_ID, NodeNumber, Script, Slot, Step, key, steps::*};
 use judge::PropertyRunner;
 
 use crate::judge::model::Rings;
-use crate::judge::{RING, TWO_COPIES, ring};
+use crate::judge::{ABSENT_NODE, RING, TWO_COPIES, ring};
 
-/// The kinds of call that return in this submission.
-#[derive(Clone, Copy)]
+/// For each kind of call, whether the call returns in this submission.
+#[derive(Clone, Copy, PartialEq)]
 pub struct EdgeCalls {
     repeated_add: bool,
     unknown_remove: bool,
@@ -20,50 +20,73 @@ pub struct EdgeCalls {
 }
 
 impl EdgeCalls {
-    /// Tries each kind of call.
+    const ALL_RETURN: Self = Self {
+        repeated_add: true,
+        unknown_remove: true,
+        empty_lookup: true,
+        empty_id: true,
+        empty_key: true,
+    };
+
+    /// Tries each kind of call on a new ring, and records whether the call returns.
     pub fn probe(property: &mut PropertyRunner<Script>) -> Self {
-        let mut returns = |calls: &[Step]| {
-            let script = [&ring(RING, 2, TWO_COPIES, &[]), calls].concat();
-            property.returns(&script)
-        };
+        const VIRTUAL_NODES: u16 = 2;
+        const MEMBER: NodeNumber = 0;
+
+        let empty_ring = ring(RING, VIRTUAL_NODES, TWO_COPIES, &[]);
+        let mut returns = |calls: &[Step]| property.returns(&[&empty_ring, calls].concat());
+
+        let join = || add_node(RING, MEMBER);
+        let leave = || remove_node(RING, MEMBER);
+        let remove_unknown = || remove_node(RING, ABSENT_NODE);
         let lookup = || holders(RING, key(0));
+
         Self {
-            repeated_add: returns(&[add_node(RING, 0), add_node(RING, 0)]),
-            unknown_remove: returns(&[remove_node(RING, 1), add_node(RING, 0), remove_node(RING, 1)]),
-            empty_lookup: returns(&[lookup(), add_node(RING, 0), remove_node(RING, 0), lookup()]),
+            repeated_add: returns(&[join(), join()]),
+            unknown_remove: returns(&[remove_unknown(), join(), remove_unknown(), leave(), leave()]),
+            empty_lookup: returns(&[lookup(), join(), leave(), lookup()]),
             empty_id: returns(&[add_node(RING, EMPTY_ID), remove_node(RING, EMPTY_ID)]),
-            empty_key: returns(&[add_node(RING, 0), owner(RING, String::new())]),
+            empty_key: returns(&[join(), owner(RING, String::new())]),
         }
     }
 
     /// Removes the calls that would not return from `script`.
-    pub fn filter(self, mut script: Vec<Step>) -> Vec<Step> {
-        if self.repeated_add && self.unknown_remove && self.empty_lookup && self.empty_id && self.empty_key {
+    pub fn filter(self, script: Vec<Step>) -> Vec<Step> {
+        if self == Self::ALL_RETURN {
             return script;
         }
 
         let mut rings = Rings::default();
-        script.retain(|step| {
-            let returns = match step {
-                Step::add_node { n: EMPTY_ID, .. } | Step::remove_node { n: EMPTY_ID, .. } if !self.empty_id => false,
-                Step::owner { key, .. } if key.is_empty() && !self.empty_key => false,
-                Step::add_node { r, n } => self.repeated_add || !rings.get(*r).members.contains(n),
-                Step::remove_node { r, n } => self.unknown_remove || rings.get(*r).members.contains(n),
-                Step::owner { r, .. } | Step::owners { r, .. } | Step::holders { r, .. } => {
-                    self.empty_lookup || !rings.get(*r).members.is_empty()
-                }
-                _ => true,
-            };
-            if returns {
-                rings.apply(step);
+        let mut kept = Vec::new();
+        for step in script {
+            if self.would_return(&step, &rings) {
+                rings.apply(&step);
+                kept.push(step);
             }
-            returns
-        });
-        script
+        }
+        kept
     }
 
     /// Applies [`Self::filter`] to each script.
     pub fn filter_all(self, scripts: Vec<Vec<Step>>) -> Vec<Vec<Step>> {
         scripts.into_iter().map(|script| self.filter(script)).collect()
+    }
+
+    /// Returns `false` if `step`, in the state `rings`, is a kind of call whose probe failed.
+    fn would_return(self, step: &Step, rings: &Rings) -> bool {
+        let is_member = |slot: &Slot, number| rings.get(*slot).members.contains(number);
+
+        match step {
+            Step::add_node { number: EMPTY_ID, .. } | Step::remove_node { number: EMPTY_ID, .. } if !self.empty_id => {
+                false
+            }
+            Step::owner { key, .. } if key.is_empty() && !self.empty_key => false,
+            Step::add_node { slot, number } => self.repeated_add || !is_member(slot, number),
+            Step::remove_node { slot, number } => self.unknown_remove || is_member(slot, number),
+            Step::owner { slot, .. } | Step::owners { slot, .. } | Step::holders { slot, .. } => {
+                self.empty_lookup || !rings.get(*slot).members.is_empty()
+            }
+            _ => true,
+        }
     }
 }

@@ -1,93 +1,101 @@
-//! A model of ring membership, and of walks around a circle of points.
+//! The model: the configuration and the members of each ring, at each step of a script.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex01_protocol::{DEFAULT_CONFIG, Slot, Step, config, node};
+use ex01_protocol::{Config, Node, NodeNumber, Response, Script, Slot, Step, key, node, node_id};
+use judge::Case;
 
 /// The configuration and the members of a ring. Equal values must give equal answers.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ring {
-    /// Virtual nodes per unit of weight.
-    pub virtual_nodes: usize,
-    /// The number of nodes that hold each key.
-    pub replication: usize,
-    /// The numbers of the members.
-    pub members: BTreeSet<u16>,
-}
-
-/// All rings of a script.
-#[derive(Debug, Default)]
-pub struct Rings(BTreeMap<Slot, Ring>);
-
-impl Default for Ring {
-    fn default() -> Self {
-        Self::new(DEFAULT_CONFIG)
-    }
+    pub config: Config,
+    pub members: BTreeSet<NodeNumber>,
 }
 
 impl Ring {
-    fn new((virtual_nodes, replication): (usize, usize)) -> Self {
+    /// Returns a ring without members.
+    pub fn new(config: Config) -> Self {
         Self {
-            virtual_nodes,
-            replication,
+            config,
             members: BTreeSet::new(),
         }
     }
 
-    /// Returns this ring with node `n` added.
-    pub fn with(mut self, n: u16) -> Self {
-        self.members.insert(n);
-        self
+    /// Returns a copy of this ring in which node `number` is a member.
+    pub fn with(&self, number: NodeNumber) -> Self {
+        let mut ring = self.clone();
+        ring.members.insert(number);
+        ring
     }
 
-    /// Returns this ring with node `n` removed.
-    pub fn without(mut self, n: u16) -> Self {
-        self.members.remove(&n);
-        self
+    /// Returns a copy of this ring in which node `number` is not a member.
+    pub fn without(&self, number: NodeNumber) -> Self {
+        let mut ring = self.clone();
+        ring.members.remove(&number);
+        ring
     }
 
-    /// Returns this ring with a replication factor of 1, which does not affect primaries.
-    pub fn of_primaries(mut self) -> Self {
-        self.replication = 1;
-        self
+    /// Returns a copy of this ring with a replication factor of 1, which has the same primaries.
+    pub fn without_replicas(&self) -> Self {
+        let mut ring = self.clone();
+        ring.config.replication_factor = 1;
+        ring
     }
 
-    /// Returns the number of points.
+    /// Returns the members as they were added.
+    pub fn nodes(&self) -> Vec<Node> {
+        self.members.iter().copied().map(node).collect()
+    }
+
+    /// Returns whether a member has this ID.
+    pub fn has_member(&self, id: &str) -> bool {
+        self.members.iter().any(|&number| node_id(number) == id)
+    }
+
+    /// Returns the sum of the members' weights.
+    pub fn total_weight(&self) -> u32 {
+        self.nodes().iter().map(|member| member.weight).sum()
+    }
+
+    /// Returns the number of points that the ring must have.
     pub fn point_count(&self) -> usize {
-        let weights = self.members.iter().map(|n| node(*n).weight as usize);
-        self.virtual_nodes * weights.sum::<usize>()
+        self.config.virtual_nodes * self.total_weight() as usize
     }
 
-    /// Returns the member with this ID.
-    pub fn member(&self, id: &str) -> Option<u16> {
-        self.members.iter().copied().find(|n| node(*n).id == id)
+    /// Returns the number of distinct nodes that must hold each key.
+    pub fn holder_count(&self) -> usize {
+        self.config.replication_factor.min(self.members.len())
     }
 }
 
+/// The rings that a script has created so far.
+#[derive(Debug, Default)]
+pub struct Rings(BTreeMap<Slot, Ring>);
+
 impl Rings {
-    /// Returns the current state of the ring in a slot.
+    /// Returns the ring in `slot`, or an empty default ring if no step has created a ring there.
     pub fn get(&self, slot: Slot) -> Ring {
-        self.0.get(&slot).cloned().unwrap_or_default()
+        self.0.get(&slot).cloned().unwrap_or_else(|| Ring::new(Config::DEFAULT))
     }
 
     /// Applies the membership change of `step`, if any.
     pub fn apply(&mut self, step: &Step) {
-        match step {
+        match *step {
             Step::create {
-                r,
+                slot,
                 virtual_nodes,
                 replication,
             } => {
-                self.0.insert(*r, Ring::new(config(*virtual_nodes, *replication)));
+                self.0.insert(slot, Ring::new(Config::new(virtual_nodes, replication)));
             }
-            Step::add_node { r, n } | Step::keys_claimed { r, n } => {
-                if let Some(ring) = self.0.get_mut(r) {
-                    ring.members.insert(*n);
+            Step::add_node { slot, number } | Step::keys_claimed { slot, number } => {
+                if let Some(ring) = self.0.get_mut(&slot) {
+                    ring.members.insert(number);
                 }
             }
-            Step::remove_node { r, n } | Step::keys_released { r, n } => {
-                if let Some(ring) = self.0.get_mut(r) {
-                    ring.members.remove(n);
+            Step::remove_node { slot, number } | Step::keys_released { slot, number } => {
+                if let Some(ring) = self.0.get_mut(&slot) {
+                    ring.members.remove(&number);
                 }
             }
             _ => {}
@@ -95,55 +103,73 @@ impl Rings {
     }
 }
 
-/// A walking direction. The statement allows both.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Direction {
-    /// Towards larger positions.
-    Ascending,
-    /// Towards smaller positions.
-    Descending,
+/// A step whose response is judged against the model.
+pub struct Query<'c> {
+    /// The index of the step in the script.
+    pub at: usize,
+    pub step: &'c Step,
+    pub response: &'c Response,
+    /// The queried ring, just before the step.
+    pub ring: Ring,
 }
 
-/// The points of a ring, assembled from those that the submission reported for single-node rings.
-pub struct Circle(Vec<(u64, u16)>);
-
-impl Circle {
-    /// Returns the circle of `ring`, if the points of all its members are known and distinct.
-    pub fn of(ring: &Ring, known: &BTreeMap<(usize, usize, u16), Vec<u64>>) -> Option<Self> {
-        let mut circle = BTreeMap::new();
-        for n in &ring.members {
-            for position in known.get(&(ring.virtual_nodes, ring.replication, *n))? {
-                if circle.insert(*position, *n).is_some() {
-                    return None;
-                }
+impl Query<'_> {
+    /// Returns each key that the step looked up, with the ID of the primary that the step found.
+    pub fn primaries(&self) -> Vec<(String, Option<String>)> {
+        match (self.step, self.response) {
+            (Step::owner { key, .. }, Response::owner(owner))
+            | (Step::owner_of_hashed_key { key, .. }, Response::owner_of_hashed_key(owner)) => {
+                vec![(key.clone(), owner.clone())]
             }
-        }
-        Some(Self(circle.into_iter().collect()))
-    }
-
-    /// Returns whether a point lies exactly at `position`, in which case the owner is unspecified.
-    pub fn has_point_at(&self, position: u64) -> bool {
-        self.0.binary_search_by_key(&position, |point| point.0).is_ok()
-    }
-
-    /// Returns the positions in ascending order.
-    pub fn positions(&self) -> Vec<u64> {
-        self.0.iter().map(|point| point.0).collect()
-    }
-
-    /// Returns the first `count` distinct nodes on a walk from `position`.
-    pub fn walk(&self, position: u64, direction: Direction, count: usize) -> Vec<u16> {
-        let (before, after) = self.0.split_at(self.0.partition_point(|point| point.0 < position));
-        let mut met = Vec::new();
-        let mut meet = |point: &(u64, u16)| {
-            if met.len() < count && !met.contains(&point.1) {
-                met.push(point.1);
+            (_, Response::owners(owners)) => {
+                let keys = (0..).map(key);
+                keys.zip(owners.iter().cloned()).collect()
             }
-        };
-        match direction {
-            Direction::Ascending => after.iter().chain(before).for_each(&mut meet),
-            Direction::Descending => before.iter().rev().chain(after.iter().rev()).for_each(&mut meet),
+            _ => Vec::new(),
         }
-        met
+    }
+}
+
+/// Replays `case` on the model. Returns its queries in order, each with the state of its ring.
+pub fn queries<'c>(case: &'c Case<'_, Script>) -> Vec<Query<'c>> {
+    let mut rings = Rings::default();
+    let mut queries = Vec::new();
+
+    for (at, step, response) in case.steps() {
+        if let Some(slot) = queried_slot(step) {
+            let ring = rings.get(slot);
+            queries.push(Query {
+                at,
+                step,
+                response,
+                ring,
+            });
+        }
+        rings.apply(step);
+    }
+    queries
+}
+
+/// Returns the slot that `step` queries, if the step's response is judged against the model.
+fn queried_slot(step: &Step) -> Option<Slot> {
+    match *step {
+        Step::keys_released { slot, .. }
+        | Step::points { slot }
+        | Step::owner { slot, .. }
+        | Step::owner_of_hash { slot, .. }
+        | Step::owner_of_hashed_key { slot, .. }
+        | Step::owners { slot, .. }
+        | Step::owners_near_points { slot }
+        | Step::count_owners { slot, .. }
+        | Step::holders { slot, .. }
+        | Step::holders_of_hash { slot, .. }
+        | Step::holders_of_vnode { slot, .. }
+        | Step::ring_position { slot, .. }
+        | Step::keys_per_node { slot, .. }
+        | Step::standard_deviation { slot, .. }
+        | Step::coefficient_of_variation { slot, .. }
+        | Step::simulate_add { slot, .. }
+        | Step::simulate_remove { slot, .. } => Some(slot),
+        _ => None,
     }
 }

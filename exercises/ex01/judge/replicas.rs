@@ -1,56 +1,54 @@
-//! Checks of the number and choice of replicas.
+//! Checks of the number and the identity of a key's holders.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Debug;
 
-use ex01_protocol::{Response, Script, Step, key, node, steps::*};
+use ex01_protocol::{NodeNumber, Response, Script, Slot, Step, key, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{
-    FEW_CASES, MANY_COPIES, OTHER_RING, RING, THREE_COPIES, edge_calls::EdgeCalls, lookup::one_direction, model::Rings,
-    nodes, position, progress::forall_with_progress, ring, scenarios, some_key, virtual_nodes,
-};
+use crate::judge::edge_calls::EdgeCalls;
+use crate::judge::generators::{any_key, numbered_key, position, small_rings};
+use crate::judge::histories::histories;
+use crate::judge::model::{Query, queries};
+use crate::judge::progress::require_an_owner;
+use crate::judge::{FEW_CASES, MANY_COPIES, MORE_CASES, RING, THREE_COPIES, scenarios};
 
 const ENOUGH_HOLDERS: &str = "R5: a key is held by `replication_factor` distinct members, or by all of them.";
 const SAME_HOLDERS: &str = "R4: rings with the same members give the same answers.";
 
-/// Generates a ring followed by queries. The replication factor may be below, at or above the
+/// Generates a ring followed by lookups. The replication factor may be below, at or above the
 /// number of nodes.
-fn with_queries(question: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    let questions = vec(question, 1..8);
-    (virtual_nodes(), 1..=6_u8, nodes(), questions).prop_map(|(virtual_nodes, replication, nodes, questions)| {
-        [ring(RING, virtual_nodes, replication, &nodes), questions].concat()
-    })
+fn ring_with_lookups(lookup: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    (small_rings(1..=6_u8), vec(lookup, 1..8)).prop_map(|(ring, lookups)| ring.then(lookups))
 }
 
 /// R5: a key is held by `replication_factor` distinct nodes, or by all nodes if there are fewer.
 pub fn lookup_returns_replication_factor_distinct_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(128)
-        .forall(
-            with_queries(position().prop_map(|hash| holders_of_hash(RING, hash))),
-            holders_are_distinct,
-        )
-        .and_then(|| {
-            let queries = [0, 1 << 63].map(|hash| holders_of_hash(RING, hash));
-            property.every(scenarios::all(MANY_COPIES, &queries), holders_are_distinct)
-        })
+    const HALF_TURN: u64 = 1 << 63;
+
+    let lookup = |hash| holders_of_hash(RING, hash);
+    let scripts = ring_with_lookups(position().prop_map(lookup));
+    let fixed = scenarios::all(MANY_COPIES, &[lookup(0), lookup(HALF_TURN)]);
+
+    let verdict = property.cases(MORE_CASES).forall(scripts, holder_count_is_exact);
+    verdict.and_then(|| property.every(fixed, holder_count_is_exact))
 }
 
-fn holders_are_distinct(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut rings = Rings::default();
-    for (at, step, response) in case.steps() {
-        if let (Step::holders_of_hash { r, .. }, Response::holders_of_hash(holders)) = (step, response) {
-            let holders = holders.as_deref().unwrap_or_default();
-            let ring = rings.get(*r);
-            let expected = ring.replication.min(ring.members.len());
-            let distinct = holders.iter().collect::<BTreeSet<_>>().len();
-            ensure!(
-                distinct == holders.len() && distinct == expected,
-                Violation::new(at, format!("{expected} distinct nodes"), format!("{holders:?}"))
-            );
-        }
-        rings.apply(step);
+/// Requires that a position has exactly the due number of holders, none of them twice.
+fn holder_count_is_exact(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for query in queries(case) {
+        let Response::holders_of_hash(holders) = query.response else {
+            continue;
+        };
+        let holders = holders.as_deref().unwrap_or_default();
+
+        let expected = query.ring.holder_count();
+        let distinct = BTreeSet::from_iter(holders).len();
+        ensure!(
+            holders.len() == expected && distinct == expected,
+            Violation::new(query.at, format!("{expected} distinct nodes"), format!("{holders:?}"))
+        );
     }
     Ok(())
 }
@@ -58,162 +56,177 @@ fn holders_are_distinct(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R5, R4: `lookup` finds at least `replication_factor` distinct members, or all of them, with
 /// their addresses. Rings with the same members find the same ones.
 pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Each change toggles a node in one ring, and may be repeated. The other ring is then built from
-    // the members.
-    let changes = vec((0..6_u16, 0..200_u16, prop::bool::weighted(0.2)), 1..12);
-    let script = (virtual_nodes(), 1..=6_u8, changes).prop_map(|(virtual_nodes, replication, changes)| {
-        let (mut script, mut members) = (ring(RING, virtual_nodes, replication, &[]), BTreeSet::new());
-        let mut asked = Vec::new();
-        for (n, i, is_repeated) in changes {
-            let change = if members.remove(&n) {
-                remove_node(RING, n)
-            } else {
-                members.insert(n);
-                add_node(RING, n)
-            };
-            if is_repeated {
-                script.push(change.clone());
-            }
-            script.push(change);
-            script.extend([key(0), key(i)].map(|key| holders(RING, key)));
-            asked.push(key(i));
-        }
-        script.extend(ring(OTHER_RING, virtual_nodes, replication, &Vec::from_iter(members)));
-        script.extend(
-            asked
-                .into_iter()
-                .flat_map(|key| [RING, OTHER_RING].map(|r| holders(r, key.clone()))),
-        );
-        script
-    });
     let edge_calls = EdgeCalls::probe(property);
-    let script = script.prop_map(move |script| edge_calls.filter(script));
+    let scripts = (histories(), vec(numbered_key(), 4)).prop_map(move |(history, keys)| {
+        let script = history.script(|slot| look_up_keys(slot, &keys));
+        edge_calls.filter(script)
+    });
 
-    let queries = [0, 1].map(|i| holders(RING, key(i)));
-    let mut fixed = scenarios::all(THREE_COPIES, &queries);
-    fixed.extend(scenarios::all(MANY_COPIES, &queries));
-    let by_position = scenarios::small(THREE_COPIES, &scenarios::around(|hash| holders_of_hash(RING, hash)));
+    let lookups = look_up_keys(RING, &[key(0), key(1)]);
+    let mut fixed = scenarios::all(THREE_COPIES, &lookups);
+    fixed.extend(scenarios::all(MANY_COPIES, &lookups));
+    let full_ring_drops_points = scenarios::growth(THREE_COPIES, &lookups);
 
-    forall_with_progress(property.cases(FEW_CASES), script, holders_suffice)
-        .and_then(|| property.every(edge_calls.filter_all(fixed), holders_suffice))
-        .and_then(|| property.every_unless_panic(by_position, positions_have_enough_holders))
-        .and_then(|| property.burst(&scenarios::growth(THREE_COPIES, &queries), holders_suffice))
+    let verdict = property.cases(FEW_CASES).forall(scripts, keys_have_enough_holders);
+    let verdict = verdict.and_then(|| property.every(edge_calls.filter_all(fixed), keys_have_enough_holders));
+    let verdict = require_an_owner(property, verdict);
+    let verdict = verdict.and_then(|| check_lookup_hash(property));
+    verdict.and_then(|| property.burst(&full_ring_drops_points, keys_have_enough_holders))
 }
 
-/// The property that `lookup_hash` finds enough distinct members. It is not a core operation, so a
-/// stub that never finds any passes.
+/// Returns the steps that ask the ring in `slot` for the holders of each key.
+fn look_up_keys(slot: Slot, keys: &[String]) -> Vec<Step> {
+    keys.iter().map(|key| holders(slot, key.clone())).collect()
+}
+
+/// Helper: checks that `lookup_hash` finds enough members. It is not a core operation, so a missing
+/// method passes, and so does a method that panics in the fixed scripts.
+fn check_lookup_hash(property: &mut PropertyRunner<Script>) -> Verdict {
+    const CASES: u32 = 24;
+
+    let around_the_ring = scenarios::around_the_ring(|hash| holders_of_hash(RING, hash));
+    let mut fixed = scenarios::small(THREE_COPIES, &around_the_ring);
+    fixed.push(walk_skips_its_starting_point());
+
+    let always_returns = fixed.iter().all(|script| property.returns(script));
+    if !always_returns {
+        return property.every_unless_panic(fixed, positions_have_enough_holders);
+    }
+
+    let scripts = (histories(), vec(position(), 3))
+        .prop_map(|(history, hashes)| history.script(|slot| look_up_hashes(slot, &hashes)));
+    let verdict = property.cases(CASES).forall(scripts, positions_have_enough_holders);
+    verdict.and_then(|| property.every(fixed, positions_have_enough_holders))
+}
+
+/// Returns a script that looks up the exact position of each point of a growing ring. Each node has
+/// a single point, so a walk that skips the point misses a holder.
+fn walk_skips_its_starting_point() -> Vec<Step> {
+    const ONE_POINT: u16 = 1;
+    const NODES_OF_WEIGHT_ONE: [NodeNumber; 4] = [0, 3, 6, 9];
+
+    let lookups = NODES_OF_WEIGHT_ONE.map(|number| holders_of_vnode(RING, number));
+
+    let mut script = vec![create(RING, ONE_POINT, THREE_COPIES)];
+    for number in NODES_OF_WEIGHT_ONE {
+        script.push(add_node(RING, number));
+        script.extend_from_slice(&lookups);
+    }
+    script
+}
+
+/// Returns the steps that ask the ring in `slot` for the holders of each hash.
+fn look_up_hashes(slot: Slot, hashes: &[u64]) -> Vec<Step> {
+    hashes.iter().map(|&hash| holders_of_hash(slot, hash)).collect()
+}
+
+/// Requires that `lookup_hash` finds enough distinct members, and the same holders on rings with
+/// the same members. A stub that never finds a node passes.
 fn positions_have_enough_holders(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let is_implemented = case
-        .steps()
-        .any(|(_, _, response)| matches!(response, Response::holders_of_hash(Some(_))));
-    if !is_implemented {
+    let mut lookups = Vec::new();
+    for query in queries(case) {
+        if let Response::holders_of_hash(holders) | Response::holders_of_vnode(holders) = query.response {
+            lookups.push((query, holders));
+        }
+    }
+
+    let is_stub = lookups.iter().all(|(_, holders)| holders.is_none());
+    if is_stub {
         return Ok(());
     }
 
-    let mut rings = Rings::default();
-    for (at, step, response) in case.steps() {
-        if let (Step::holders_of_hash { r, .. }, Response::holders_of_hash(holders)) = (step, response) {
-            let ring = rings.get(*r);
-            let ids = BTreeSet::from_iter(holders.as_deref().unwrap_or_default());
-            let needed = ring.replication.min(ring.members.len());
-            let are_members = ids.iter().all(|id| ring.member(id).is_some());
-            ensure!(
-                are_members && ids.len() >= needed,
-                Violation::new(at, format!("{needed} distinct members"), format!("{ids:?}")).rule(ENOUGH_HOLDERS)
-            );
+    let mut first_holders = BTreeMap::new();
+    for (query, holders) in lookups {
+        let ids: BTreeSet<&String> = holders.iter().flatten().collect();
+        let needed = query.ring.holder_count();
+        let are_members = ids.iter().all(|id| query.ring.has_member(id));
+        ensure!(
+            are_members && ids.len() >= needed,
+            Violation::new(query.at, format!("{needed} distinct members"), format!("{ids:?}")).rule(ENOUGH_HOLDERS)
+        );
+
+        if let Step::holders_of_hash { hash, .. } = query.step {
+            let first = *first_holders.entry((query.ring, hash)).or_insert(holders);
+            ensure!(first == holders, disagreement(query.at, first, holders));
         }
-        rings.apply(step);
     }
     Ok(())
 }
 
-/// Accepts extra holders and wrong weights, which lose no copy.
-fn holders_suffice(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut rings = Rings::default();
-    let mut first = BTreeMap::new();
-    for (at, step, response) in case.steps() {
-        if let (Step::holders { r, key }, Response::holders(holders)) = (step, response) {
-            let ring = rings.get(*r);
-            let members: BTreeMap<_, _> = ring
-                .members
-                .iter()
-                .map(|n| node(*n))
-                .map(|node| (node.id, node.address))
-                .collect();
-            let holders = holders.as_deref().unwrap_or_default();
-            if let Some(unknown) = holders
-                .iter()
-                .find(|holder| members.get(&holder.id) != Some(&holder.address))
-            {
-                return Err(
-                    Violation::new(at, "current members, with their addresses", format!("{unknown:?}"))
-                        .rule(ENOUGH_HOLDERS),
-                );
-            }
-            let ids: BTreeSet<&String> = holders.iter().map(|holder| &holder.id).collect();
-            let needed = ring.replication.min(members.len());
-            ensure!(
-                ids.len() >= needed,
-                Violation::new(at, format!("{needed} distinct nodes"), format!("only {ids:?}")).rule(ENOUGH_HOLDERS)
-            );
-            let earlier = first.entry((ring, key)).or_insert_with(|| ids.clone());
-            if *earlier != ids {
-                return Err(Violation::new(
-                    at,
-                    format!("{earlier:?}, as earlier with the same members"),
-                    format!("{ids:?}"),
-                )
-                .rule(SAME_HOLDERS));
-            }
-        }
-        rings.apply(step);
+/// Returns the violation at step `at` of a ring that finds other holders than an equal ring found.
+fn disagreement(at: usize, earlier: &impl Debug, actual: &impl Debug) -> Violation {
+    let expected = format!("{earlier:?}, as earlier with the same members");
+    Violation::new(at, expected, format!("{actual:?}")).rule(SAME_HOLDERS)
+}
+
+/// Requires that each key has enough holders, and the same holders on rings with the same members.
+fn keys_have_enough_holders(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut first_holders = BTreeMap::new();
+    for query in queries(case) {
+        let Step::holders { key, .. } = query.step else {
+            continue;
+        };
+        let ids = sufficient_holders(&query)?;
+
+        let first = first_holders.entry((query.ring, key)).or_insert_with(|| ids.clone());
+        ensure!(*first == ids, disagreement(query.at, first, &ids));
     }
     Ok(())
 }
 
-/// R5: the replicas are the next distinct nodes on the walk that finds the primary.
-pub fn replicas_are_the_next_distinct_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let questions = vec(position().prop_map(|hash| holders_of_hash(RING, hash)), 1..12);
-    let script =
-        (virtual_nodes(), 2..=4_u8, nodes(), questions).prop_map(|(virtual_nodes, replication, nodes, questions)| {
-            let setup = scenarios::read_points(virtual_nodes, replication, &nodes);
-            [setup, ring(RING, virtual_nodes, replication, &nodes), questions].concat()
-        });
-    property.cases(128).forall(script, one_direction).and_then(|| {
-        let queries = scenarios::around(|hash| holders_of_hash(RING, hash));
-        property.every(scenarios::with_points(THREE_COPIES, &queries), one_direction)
-    })
+/// Returns the IDs of the holders that `query` found. Fails if a holder is not a member at its
+/// address, or if there are too few. Accepts extra holders and wrong weights, which lose no copy.
+fn sufficient_holders(query: &Query<'_>) -> Result<BTreeSet<String>, Violation> {
+    let holders = match query.response {
+        Response::holders(Some(holders)) => holders.as_slice(),
+        _ => &[],
+    };
+
+    let members = query.ring.nodes();
+    for holder in holders {
+        let is_member = members
+            .iter()
+            .any(|member| member.id == holder.id && member.address == holder.address);
+        ensure!(
+            is_member,
+            Violation::new(query.at, "current members, with their addresses", format!("{holder:?}"))
+                .rule(ENOUGH_HOLDERS)
+        );
+    }
+
+    let ids: BTreeSet<String> = holders.iter().map(|holder| holder.id.clone()).collect();
+    let needed = query.ring.holder_count();
+    ensure!(
+        ids.len() >= needed,
+        Violation::new(query.at, format!("{needed} distinct nodes"), format!("only {ids:?}")).rule(ENOUGH_HOLDERS)
+    );
+    Ok(ids)
 }
 
 /// R5: the primary and the replicas have the address and the weight that they joined with.
 pub fn lookup_returns_the_address_and_weight_of_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    forall_with_progress(
-        property,
-        with_queries(some_key().prop_map(|key| holders(RING, key))),
-        holders_are_members,
-    )
-    .and_then(|| {
-        property.every(
-            scenarios::small(20, &[holders(RING, "key".into())]),
-            holders_are_members,
-        )
-    })
+    let scripts = ring_with_lookups(any_key().prop_map(|key| holders(RING, key)));
+    let fixed = scenarios::small(MANY_COPIES, &[holders(RING, "key".into())]);
+
+    let verdict = property.forall(scripts, holders_equal_members);
+    let verdict = verdict.and_then(|| property.every(fixed, holders_equal_members));
+    require_an_owner(property, verdict)
 }
 
-fn holders_are_members(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut rings = Rings::default();
-    for (at, step, response) in case.steps() {
-        if let (Step::holders { r, .. }, Response::holders(Some(holders))) = (step, response) {
-            let members: Vec<_> = rings.get(*r).members.into_iter().map(node).collect();
-            if let Some(unknown) = holders.iter().find(|holder| !members.contains(holder)) {
-                return Err(Violation::new(
-                    at,
-                    format!("one of {members:?}"),
-                    format!("{unknown:?}"),
-                ));
-            }
+/// Requires that each holder equals a member in all fields.
+fn holders_equal_members(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for query in queries(case) {
+        let Response::holders(Some(holders)) = query.response else {
+            continue;
+        };
+
+        let members = query.ring.nodes();
+        for holder in holders {
+            ensure!(
+                members.contains(holder),
+                Violation::new(query.at, format!("one of {members:?}"), format!("{holder:?}"))
+            );
         }
-        rings.apply(step);
     }
     Ok(())
 }

@@ -1,102 +1,114 @@
-//! Fixed scripts for inputs that the random ones lack: similar IDs, uneven weights, many nodes and
-//! long membership histories.
+//! Fixed scripts for inputs that random scripts lack: uneven weights, many nodes, long histories,
+//! and all similar IDs at once. Each script runs the caller's queries between membership changes.
 
-use ex01_protocol::{HEAVY, SIMILAR, Slot, Step, steps::*};
+use ex01_protocol::{HEAVY, NodeNumber, SIMILAR, Step, steps::*};
 
 use crate::judge::{RING, ring};
-
-/// The slot for single-node rings.
-const ALONE: Slot = 100;
 
 /// More nodes, or rounds of changes, than a `u8` counts.
 const PAST_U8: u16 = 260;
 
-/// Enough nodes for more than 10,000 points, if each unit of weight has five.
-const MANY_NODES: u16 = 1100;
+/// One virtual node per unit of weight, which keeps large rings cheap.
+const ONE_POINT: u16 = 1;
 
-/// Returns scripts that run `queries` between membership changes. Small rings come first.
+/// Returns all scenarios, each named after the mistake that it catches. Small rings come first.
 pub fn all(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
+    let walk_or_removal_is_bounded = membership_phases(ONE_POINT, replication, &[0, 3, 6, HEAVY], queries);
+    let node_index_wraps = membership_phases(ONE_POINT, replication, &Vec::from_iter(0..PAST_U8), queries);
+    let change_counter_wraps = many_rejoins(replication, queries);
+
     let mut scripts = small(replication, queries);
-    scripts.push(changes(1, replication, &[0, 3, 6, HEAVY], queries));
-    scripts.push(changes(1, replication, &Vec::from_iter(0..PAST_U8), queries));
-    let mut long = [ring(RING, 1, replication, &[0, 1, 2]), queries.to_vec()].concat();
-    long.extend((0..PAST_U8).flat_map(|round| [remove_node(RING, round % 3), add_node(RING, round % 3)]));
-    long.extend_from_slice(queries);
-    scripts.push(long);
+    scripts.extend([walk_or_removal_is_bounded, node_index_wraps, change_counter_wraps]);
     scripts
 }
 
-/// Like [`all`], but only with small rings, which are also emptied and used again.
+/// Returns the scenarios with small rings, which are also emptied and used again.
 pub fn small(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
-    let script = |nodes: Vec<u16>| {
-        let mut script = changes(3, replication, &nodes, queries);
-        let removals = nodes.iter().map(|n| remove_node(RING, *n));
-        for change in removals.chain([add_node(RING, nodes[1]), add_node(RING, nodes[0])]) {
-            script.push(change);
-            script.extend_from_slice(queries);
-        }
-        script
-    };
-    vec![script(vec![0, 1, 10, 11]), script(SIMILAR.collect())]
+    let ids_match_by_prefix = empty_and_refill(replication, &[0, 1, 10, 11], queries);
+    let ids_are_normalised = empty_and_refill(replication, &Vec::from_iter(SIMILAR), queries);
+    vec![ids_match_by_prefix, ids_are_normalised]
 }
 
-/// Returns a script that runs `queries` while a ring grows very large and then loses all but its
-/// newest nodes, and again on a new ring of those.
-pub fn growth(replication: u8, queries: &[Step]) -> Vec<Step> {
-    let virtual_nodes = 5;
-    let nodes = Vec::from_iter((0..MANY_NODES).filter(|n| !SIMILAR.contains(n)));
-    let (oldest, newest) = nodes.split_at(nodes.len() - 3);
+/// Returns [`membership_phases`], after which all `nodes` leave and two join again. `queries` run
+/// after each of these changes.
+fn empty_and_refill(replication: u8, nodes: &[NodeNumber], queries: &[Step]) -> Vec<Step> {
+    const VIRTUAL_NODES: u16 = 3;
 
-    let mut script = ring(RING, virtual_nodes, replication, &[]);
-    for joining in oldest.chunks(100).chain([newest]) {
-        script.extend(joining.iter().map(|n| add_node(RING, *n)));
+    let mut script = membership_phases(VIRTUAL_NODES, replication, nodes, queries);
+    for &number in nodes {
+        script.push(remove_node(RING, number));
         script.extend_from_slice(queries);
     }
+    for number in [nodes[1], nodes[0]] {
+        script.push(add_node(RING, number));
+        script.extend_from_slice(queries);
+    }
+    script
+}
 
-    script.extend(oldest.iter().map(|n| remove_node(RING, *n)));
+/// Returns a script that builds a ring of `nodes`, makes each kind of membership change, and runs
+/// `queries` after each phase.
+fn membership_phases(virtual_nodes: u16, replication: u8, nodes: &[NodeNumber], queries: &[Step]) -> Vec<Step> {
+    let first = nodes[0];
+    let second = nodes[1];
+    let last = nodes[nodes.len() - 1];
+
+    let build = ring(RING, virtual_nodes, replication, nodes);
+    let leave = vec![remove_node(RING, first)];
+    let swap_at_same_member_count = vec![remove_node(RING, last), add_node(RING, first)];
+    let change_nothing = vec![remove_node(RING, last), add_node(RING, second)];
+    let rejoin = vec![add_node(RING, last)];
+
+    let mut script = Vec::new();
+    for phase in [build, leave, swap_at_same_member_count, change_nothing, rejoin] {
+        script.extend(phase);
+        script.extend_from_slice(queries);
+    }
+    script
+}
+
+/// Returns a script that runs `queries` before and after the members leave and rejoin many times.
+fn many_rejoins(replication: u8, queries: &[Step]) -> Vec<Step> {
+    const MEMBERS: [NodeNumber; 3] = [0, 1, 2];
+
+    let mut script = ring(RING, ONE_POINT, replication, &MEMBERS);
     script.extend_from_slice(queries);
 
-    script.extend(ring(RING, virtual_nodes, replication, newest));
+    for number in MEMBERS.into_iter().cycle().take(PAST_U8.into()) {
+        script.extend([remove_node(RING, number), add_node(RING, number)]);
+    }
     script.extend_from_slice(queries);
     script
 }
 
-/// Like [`all`], but each script first reads the points of each of its nodes.
-pub fn with_points(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
-    let prefixed = |script: Vec<Step>| {
-        let Step::create { virtual_nodes, .. } = script[0] else {
-            unreachable!("a scenario first creates its ring")
-        };
-        let nodes = script[1..].iter().map_while(|step| match step {
-            Step::add_node { n, .. } => Some(*n),
-            _ => None,
-        });
-        [read_points(virtual_nodes, replication, &Vec::from_iter(nodes)), script].concat()
-    };
-    all(replication, queries).into_iter().map(prefixed).collect()
-}
+/// Returns a script that runs `queries` while a ring grows to more than 10,000 points, after the
+/// ring has lost all but its newest nodes, and on a new ring of those nodes.
+pub fn growth(replication: u8, queries: &[Step]) -> Vec<Step> {
+    const VIRTUAL_NODES: u16 = 5;
+    const MANY_NODES: NodeNumber = 1100;
+    const JOINS_BETWEEN_QUERIES: usize = 100;
+    const REMAINING_NODES: usize = 3;
 
-/// Returns steps that read the points of each node on a ring of its own.
-pub fn read_points(virtual_nodes: u16, replication: u8, nodes: &[u16]) -> Vec<Step> {
-    let read = |n: &u16| [ring(ALONE, virtual_nodes, replication, &[*n]), vec![points(ALONE)]].concat();
-    nodes.iter().flat_map(read).collect()
+    let nodes = Vec::from_iter((0..MANY_NODES).filter(|number| !SIMILAR.contains(number)));
+    let (oldest, newest) = nodes.split_at(nodes.len() - REMAINING_NODES);
+
+    let mut script = ring(RING, VIRTUAL_NODES, replication, &[]);
+    for joining in oldest.chunks(JOINS_BETWEEN_QUERIES).chain([newest]) {
+        script.extend(joining.iter().map(|&number| add_node(RING, number)));
+        script.extend_from_slice(queries);
+    }
+
+    script.extend(oldest.iter().map(|&number| remove_node(RING, number)));
+    script.extend_from_slice(queries);
+
+    script.extend(ring(RING, VIRTUAL_NODES, replication, newest));
+    script.extend_from_slice(queries);
+    script
 }
 
 /// Returns `query` for evenly spaced positions, including both ends of the hash space.
-pub fn around(query: impl Fn(u64) -> Step) -> Vec<Step> {
-    (0..=15).map(|part| query(u64::MAX / 15 * part)).collect()
-}
+pub fn around_the_ring(query: impl Fn(u64) -> Step) -> Vec<Step> {
+    const ARCS: u64 = 15;
 
-fn changes(virtual_nodes: u16, replication: u8, nodes: &[u16], queries: &[Step]) -> Vec<Step> {
-    let (first, second, last) = (nodes[0], nodes[1], nodes[nodes.len() - 1]);
-    let phases = [
-        ring(RING, virtual_nodes, replication, nodes),
-        vec![remove_node(RING, first)],
-        // The member count stays the same, which exposes caches that depend on it.
-        vec![remove_node(RING, last), add_node(RING, first)],
-        vec![remove_node(RING, last), add_node(RING, second)],
-        vec![add_node(RING, last)],
-        Vec::new(),
-    ];
-    phases.join(queries)
+    (0..=ARCS).map(|arc| query(u64::MAX / ARCS * arc)).collect()
 }

@@ -1,0 +1,152 @@
+//! Compares primaries and replicas with a walk over the points that the submission reports.
+
+use ex01_protocol::{NodeNumber, Response, Script, Step, node_id, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
+use proptest::{collection::vec, prelude::*};
+
+use crate::judge::generators::{position, small_rings};
+use crate::judge::model::{Query, queries};
+use crate::judge::points::{Circle, KnownPoints, read_points_first};
+use crate::judge::{FEW_CASES, MORE_CASES, ONE_COPY, RING, THREE_COPIES, TWO_COPIES, scenarios};
+
+/// R3: the primary of a position is the node of the next point, always in the same direction.
+pub fn a_key_belongs_to_the_next_point(property: &mut PropertyRunner<Script>) -> Verdict {
+    let lookup = |hash| owner_of_hash(RING, hash);
+    let lookups = vec(position().prop_map(lookup), 1..12);
+    let scripts =
+        (small_rings(Just(ONE_COPY)), lookups).prop_map(|(ring, lookups)| read_points_first(ring.then(lookups)));
+
+    let mut fixed_lookups = scenarios::around_the_ring(lookup);
+    fixed_lookups.push(owners_near_points(RING));
+    let fixed = scenarios::all(TWO_COPIES, &fixed_lookups)
+        .into_iter()
+        .map(read_points_first);
+
+    let verdict = property.cases(FEW_CASES).forall(scripts, walks_in_one_direction);
+    verdict.and_then(|| property.every(fixed, walks_in_one_direction))
+}
+
+/// R5: the replicas are the next distinct nodes on the walk that finds the primary.
+pub fn replicas_are_the_next_distinct_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
+    let lookup = |hash| holders_of_hash(RING, hash);
+    let lookups = vec(position().prop_map(lookup), 1..12);
+    let scripts = (small_rings(2..=4_u8), lookups).prop_map(|(ring, lookups)| read_points_first(ring.then(lookups)));
+
+    let fixed_lookups = scenarios::around_the_ring(lookup);
+    let fixed = scenarios::all(THREE_COPIES, &fixed_lookups)
+        .into_iter()
+        .map(read_points_first);
+
+    let verdict = property.cases(MORE_CASES).forall(scripts, walks_in_one_direction);
+    verdict.and_then(|| property.every(fixed, walks_in_one_direction))
+}
+
+/// A walking direction. The statement allows both.
+#[derive(Debug, Clone, Copy)]
+enum Direction {
+    Ascending,
+    Descending,
+}
+
+/// The submission's answer to the lookup of one position.
+struct Answer<'c> {
+    position: u64,
+    /// The number of holders that the step asks for.
+    copies: usize,
+    /// The IDs of the primary and of the sorted replicas.
+    holders: &'c [String],
+}
+
+/// Requires that one walking direction explains all lookups.
+fn walks_in_one_direction(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut known = KnownPoints::default();
+    let mut directions = vec![Direction::Ascending, Direction::Descending];
+
+    for query in queries(case) {
+        known.learn(&query)?;
+        let Some(circle) = known.circle(&query.ring) else {
+            continue;
+        };
+
+        for answer in answers(&query) {
+            // The statement leaves open which node owns the exact position of a point.
+            if !circle.contains_key(&answer.position) {
+                directions = directions_that_explain(query.at, &answer, &circle, &directions)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Returns the answers of `query`, or none if the step looks up no position.
+fn answers<'c>(query: &Query<'c>) -> Vec<Answer<'c>> {
+    let primary_only = |position: u64, owner: &'c Option<String>| Answer {
+        position,
+        copies: 1,
+        holders: owner.as_slice(),
+    };
+
+    match (query.step, query.response) {
+        (Step::owner_of_hash { hash, .. }, Response::owner_of_hash(owner)) => vec![primary_only(*hash, owner)],
+        (_, Response::owners_near_points(owners)) => {
+            owners.iter().map(|(hash, owner)| primary_only(*hash, owner)).collect()
+        }
+        (Step::holders_of_hash { hash, .. }, Response::holders_of_hash(holders)) => vec![Answer {
+            position: *hash,
+            copies: query.ring.holder_count(),
+            holders: holders.as_deref().unwrap_or_default(),
+        }],
+        _ => Vec::new(),
+    }
+}
+
+/// Returns the `candidates` in which a walk on `circle` gives `answer`. If there are none, returns
+/// a violation at step `at`.
+fn directions_that_explain(
+    at: usize,
+    answer: &Answer<'_>,
+    circle: &Circle,
+    candidates: &[Direction],
+) -> Result<Vec<Direction>, Violation> {
+    let mut directions = Vec::new();
+    let mut other_results = Vec::new();
+    for &direction in candidates {
+        let holders = walk(circle, answer.position, direction, answer.copies);
+        if holders == answer.holders {
+            directions.push(direction);
+        } else {
+            other_results.push(format!("{holders:?} ({direction:?})"));
+        }
+    }
+
+    if directions.is_empty() {
+        let expected = format!("{} at position {}", other_results.join(" or "), answer.position);
+        return Err(Violation::new(at, expected, format!("{:?}", answer.holders)));
+    }
+    Ok(directions)
+}
+
+/// Walks from `position` until it has met `copies` distinct nodes. Returns their IDs: the primary,
+/// then the sorted replicas.
+fn walk(circle: &Circle, position: u64, direction: Direction, copies: usize) -> Vec<String> {
+    let one_turn = circle.range(position..).chain(circle.range(..position));
+    let mut nodes: Vec<NodeNumber> = one_turn.map(|(_, &number)| number).collect();
+    if matches!(direction, Direction::Descending) {
+        nodes.reverse();
+    }
+
+    let mut holders = Vec::new();
+    for id in nodes.into_iter().map(node_id) {
+        if holders.len() == copies {
+            break;
+        }
+        if !holders.contains(&id) {
+            holders.push(id);
+        }
+    }
+
+    if let Some((_primary, replicas)) = holders.split_first_mut() {
+        replicas.sort();
+    }
+    holders
+}
