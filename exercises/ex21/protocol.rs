@@ -1,6 +1,8 @@
 //! The protocol of EX21: single-leader, multi-leader and leaderless clusters.
 //!
-//! Steps number nodes, leaders and keys; [`name`] gives the strings passed to the submission.
+//! Steps number nodes, leaders and keys; [`name`] gives the strings passed to the submission. The
+//! leaderless cluster is called a *ring*, as in Dynamo. A write and a read are `put` and `get` with
+//! a single leader, and `store` and `load` on the ring.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -11,8 +13,15 @@ use serde::{Deserialize, Serialize};
 /// The number of a node, a leader or a key.
 pub type Slot = u16;
 
-/// The numbers of similar names: `n1`, `n10`, `N1`, `n1` with a trailing space, and `é:/n1`.
-pub const RELATED: [Slot; 5] = [1, 10, 9001, 9002, 9003];
+/// The number of the name `N1`.
+const UPPER_CASE: Slot = 9001;
+/// The number of the name `n1` with a trailing space.
+const PADDED: Slot = 9002;
+/// The number of the name `é:/n1`.
+const PREFIXED: Slot = 9003;
+
+/// The numbers of `n1` and of the names that an inexact comparison confuses with `n1`.
+pub const RELATED: [Slot; 5] = [1, 10, UPPER_CASE, PADDED, PREFIXED];
 
 /// How many followers a write waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,9 +62,18 @@ impl fmt::Debug for WriteResult {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimedWrite {
     /// The result.
-    pub answer: WriteResult,
+    pub result: WriteResult,
     /// The duration in milliseconds of virtual time.
     pub milliseconds: u64,
+}
+
+/// A write, and the data of the nodes when the write had returned.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ObservedWrite {
+    /// The result.
+    pub result: WriteResult,
+    /// Each node's value of the written key.
+    pub copies: Copies,
 }
 
 /// A conflict resolver.
@@ -103,8 +121,13 @@ pub enum LeaderOp {
 /// Like [`LeaderOp`], on the multi-leader cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RegionOp {
-    /// Writes to a leader (first) the value with a number (second).
-    Write(Slot, Slot),
+    /// Writes to one leader.
+    Write {
+        /// The number of the leader.
+        leader: Slot,
+        /// The number of the value.
+        value: Slot,
+    },
     /// Has the leaders replicate.
     Replicate,
     /// Adds a leader.
@@ -119,7 +142,7 @@ pub enum RingOp {
     /// Reads.
     Read,
     /// Runs anti-entropy.
-    Repair,
+    AntiEntropy,
     /// Makes a node available.
     Recover(Slot),
 }
@@ -152,12 +175,13 @@ impl fmt::Display for LeaderOp {
 impl fmt::Display for RegionOp {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
-            Self::Write(l, value) => {
-                let (leader, value) = (name('l', l), name('w', value));
+            Self::Write { leader, value } => {
+                let leader = name('l', leader);
+                let value = name('w', value);
                 write!(f, "cluster.write({leader:?}, \"k0\".into(), {value:?}.into())")
             }
             Self::Replicate => f.write_str("cluster.replicate()"),
-            Self::Join(l) => write!(f, "cluster.add_leader({:?}, \"region0\")", name('l', l)),
+            Self::Join(leader) => write!(f, "cluster.add_leader({:?}, \"region0\")", name('l', leader)),
         }
     }
 }
@@ -167,14 +191,22 @@ impl fmt::Display for RingOp {
         match *self {
             Self::Write(value) => write!(f, "cluster.write(\"k0\".into(), {:?}.into())", name('w', value)),
             Self::Read => f.write_str("cluster.read(\"k0\")"),
-            Self::Repair => f.write_str("cluster.anti_entropy()"),
+            Self::AntiEntropy => f.write_str("cluster.anti_entropy()"),
             Self::Recover(node) => write!(f, "cluster.set_available({:?}, true)", name('n', node)),
         }
     }
 }
 
-/// A hint: target node, key and value.
-pub type Hint = (String, String, String);
+/// A write that a node keeps for an unavailable node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Hint {
+    /// The node that missed the write.
+    pub target: String,
+    /// The key.
+    pub key: String,
+    /// The value.
+    pub value: String,
+}
 
 /// The value of a key by node. Nodes that lack the key are omitted.
 pub type Copies = BTreeMap<String, String>;
@@ -183,13 +215,23 @@ pub type Copies = BTreeMap<String, String>;
 #[must_use]
 pub fn name(letter: char, number: Slot) -> String {
     match number {
-        9001 => format!("{}1", letter.to_ascii_uppercase()),
-        9002 => format!("{letter}1 "),
-        9003 => format!("é:/{letter}1"),
+        UPPER_CASE => format!("{}1", letter.to_ascii_uppercase()),
+        PADDED => format!("{letter}1 "),
+        PREFIXED => format!("é:/{letter}1"),
         _ => format!("{letter}{number}"),
     }
 }
 
+/// Returns whether the statement specifies a leaderless cluster of size `n`, with the read quorum
+/// `r` and the write quorum `w`, that has so many `nodes`.
+#[must_use]
+pub fn is_valid_ring(n: u16, r: u16, w: u16, nodes: u16) -> bool {
+    let quorums_fit = r <= n && w <= n;
+    let quorums_overlap = u32::from(r) + u32::from(w) > u32::from(n);
+    quorums_fit && quorums_overlap && (w..=n).contains(&nodes)
+}
+
+/// Returns the variant of `ReplicationMode` as a trace prints it.
 fn mode_text(mode: Mode) -> String {
     match mode {
         Mode::SemiSynchronous(acks) => format!("SemiSynchronous {{ min_acks: {acks} }}"),
@@ -197,20 +239,25 @@ fn mode_text(mode: Mode) -> String {
     }
 }
 
-fn rule_text(rule: Resolver) -> &'static str {
-    match rule {
+/// Returns the `ConflictResolver` as a trace prints it.
+fn resolver_text(resolver: Resolver) -> &'static str {
+    match resolver {
         Resolver::LastWrite => "ConflictResolver::LastWriteWins",
         Resolver::Sum => "ConflictResolver::Merge(/* `a` and `b` make `a+b`, `a` and `a` make `a+a` */)",
         Resolver::Union => "ConflictResolver::Merge(/* `a` and `b` make `a+b` */)",
     }
 }
 
+/// Returns the statements that add the followers `n1`, `n2` and so on, with these `lags`.
 fn followers_text(lags: &[u32]) -> String {
-    let followers = lags.iter().enumerate();
-    let texts = followers.map(|(at, lag)| format!(" cluster.add_node(\"n{}\", {lag}).await;", at + 1));
-    texts.collect()
+    let mut statements = Vec::new();
+    for (node, lag) in (1..).zip(lags) {
+        statements.push(format!(" cluster.add_node({:?}, {lag}).await;", name('n', node)));
+    }
+    statements.concat()
 }
 
+/// Returns the statement that makes exactly these `nodes` unavailable.
 fn outage_text(nodes: &[Slot]) -> String {
     let names: Vec<String> = nodes.iter().map(|node| name('n', *node)).collect();
     if names.is_empty() {
@@ -238,10 +285,6 @@ runner::protocol! {
         };
         /// Removes the node that was elected last, if it is still there.
         fn remove_leader() => "cluster.remove_node(/* the node that was elected last */).await;";
-        /// Waits for writes in flight, then removes a node.
-        fn drain_and_remove(node: Slot) => {
-            format!("tokio::time::sleep(Duration::from_secs(8)).await; cluster.remove_node(\"{}\").await;", name('n', *node))
-        };
         /// Changes the lag of a node.
         fn set_lag(node: Slot, lag: u32) => {
             format!("cluster.set_lag(\"{}\", {lag}).await;", name('n', *node))
@@ -260,6 +303,11 @@ runner::protocol! {
         fn put_timed(key: Slot, value: String) -> Option<TimedWrite> => {
             format!("cluster.write(\"{}\".into(), {value:?}.into()).await // how long it takes", name('k', *key))
         };
+        /// Writes `count` keys, each in a task that starts while the earlier writes may still wait.
+        /// Each task looks at the nodes as soon as its write has returned.
+        fn put_overlapping(count: Slot, value: String) -> Vec<ObservedWrite> => {
+            format!("for i in 0..{count} {{ spawn(cluster.write(format!(\"k{{i}}\"), {value:?}.into())); }} // each result, and the key's value on each node when that write returns")
+        };
         /// Reads from the leader.
         fn get(key: Slot) -> Option<String> => {
             format!("cluster.read_from_leader(\"{}\").await", name('k', *key))
@@ -275,38 +323,37 @@ runner::protocol! {
         /// Lets time pass.
         fn wait(milliseconds: u32) => "tokio::time::sleep(Duration::from_millis({milliseconds})).await;";
         /// Runs two calls on two threads.
-        fn race_leader(a: LeaderOp, b: LeaderOp, schedule: Schedule) -> Raced<Outcome> => "race(|| {a}, || {b})";
+        fn race_leader(first: LeaderOp, second: LeaderOp, schedule: Schedule) -> Raced<Outcome> => "race(|| {first}, || {second})";
 
         /// Makes a cluster with leaders `l0`, `l1`...
-        fn regions(rule: Resolver, leaders: u16) => {
-            format!("let cluster = MultiLeaderCluster::new({}); for i in 0..{leaders} {{ cluster.add_leader(&format!(\"l{{i}}\"), &format!(\"region{{}}\", i % 2)).await; }}", rule_text(*rule))
+        fn multi_leader(resolver: Resolver, leaders: u16) => {
+            format!("let cluster = MultiLeaderCluster::new({}); for i in 0..{leaders} {{ cluster.add_leader(&format!(\"l{{i}}\"), &format!(\"region{{}}\", i % 2)).await; }}", resolver_text(*resolver))
         };
         /// Adds a leader.
-        fn join_region(l: Slot) => {
-            format!("cluster.add_leader(\"{}\", \"region{}\").await;", name('l', *l), l % 2)
+        fn add_leader(leader: Slot) => {
+            format!("cluster.add_leader(\"{}\", \"region{}\").await;", name('l', *leader), leader % 2)
         };
         /// The leaders and their regions. Sorted.
-        fn map() -> Vec<(String, String)> => "cluster.leaders().await // id, region";
+        fn leader_regions() -> Vec<(String, String)> => "cluster.leaders().await // id, region";
         /// Writes to one leader.
-        fn put_at(l: Slot, key: Slot, value: String) -> Option<WriteResult> => {
-            format!("cluster.write(\"{}\", \"{}\".into(), {value:?}.into()).await", name('l', *l), name('k', *key))
+        fn put_at(leader: Slot, key: Slot, value: String) -> Option<WriteResult> => {
+            format!("cluster.write(\"{}\", \"{}\".into(), {value:?}.into()).await", name('l', *leader), name('k', *key))
         };
         /// Returns each leader's value of a key.
-        fn views(key: Slot) -> Copies => {
+        fn leader_copies(key: Slot) -> Copies => {
             format!("cluster.leaders().await // the value of {} on each node", name('k', *key))
         };
         /// Has the leaders replicate.
         fn replicate() => "cluster.replicate().await;";
         /// Runs two calls on two threads.
-        fn race_regions(a: RegionOp, b: RegionOp, schedule: Schedule) -> Raced<Outcome> => "race(|| {a}, || {b})";
-        /// Folds the values with `resolve_conflict`, from left to right.
-        fn resolve(rule: Resolver, values: Vec<Conflictable>) -> Option<Conflictable> => {
-            let calls = values.iter().map(|value| format!("{value:?}")).reduce(|left, right| format!("resolve_conflict(&{left}, &{right})"));
-            format!("{} // {}", calls.unwrap_or_default(), rule_text(*rule))
+        fn race_regions(first: RegionOp, second: RegionOp, schedule: Schedule) -> Raced<Outcome> => "race(|| {first}, || {second})";
+        /// Resolves a conflict on a new cluster.
+        fn resolve(resolver: Resolver, left: Conflictable, right: Conflictable) -> Conflictable => {
+            format!("resolve_conflict(&{left:?}, &{right:?}) // {}", resolver_text(*resolver))
         };
 
         /// Whether a cluster with these quorums can be made.
-        fn possible(n: u16, r: u16, w: u16) -> bool => "LeaderlessCluster::new({n}, {r}, {w}) // false if it panics";
+        fn accepts_quorums(n: u16, r: u16, w: u16) -> bool => "LeaderlessCluster::new({n}, {r}, {w}) // false if it panics";
         /// Creates a leaderless cluster with `nodes` nodes, unless the quorums are invalid or
         /// `nodes` is outside `w..=n`.
         fn ring(n: u16, r: u16, w: u16, nodes: u16) => "let cluster = LeaderlessCluster::new({n}, {r}, {w}); for i in 0..{nodes} {{ cluster.add_node(&format!(\"n{{i}}\")).await; }}";
@@ -325,7 +372,7 @@ runner::protocol! {
             format!("cluster.set_available(\"{}\", true).await;", name('n', *node))
         };
         /// Returns the available nodes, sorted.
-        fn present() -> Vec<String> => "cluster.nodes().await // the IDs of the available nodes";
+        fn available_nodes() -> Vec<String> => "cluster.nodes().await // the IDs of the available nodes";
         /// Writes to the leaderless cluster.
         fn store(key: Slot, value: String) -> Option<WriteResult> => {
             format!("cluster.write(\"{}\".into(), {value:?}.into()).await", name('k', *key))
@@ -335,11 +382,11 @@ runner::protocol! {
             format!("cluster.read(\"{}\").await", name('k', *key))
         };
         /// Returns each node's value of a key, including unavailable nodes.
-        fn held(key: Slot) -> Copies => {
+        fn ring_copies(key: Slot) -> Copies => {
             format!("cluster.nodes().await // the value of {} on each node", name('k', *key))
         };
         /// Returns the largest version of a key on any node.
-        fn held_version(key: Slot) -> Option<u64> => {
+        fn ring_version(key: Slot) -> Option<u64> => {
             format!("cluster.nodes().await // the largest version of {}", name('k', *key))
         };
         /// Returns the newest hint for each target and key on the available nodes, sorted.
@@ -361,8 +408,8 @@ runner::protocol! {
         /// Counts the keys on each node of the leaderless cluster.
         fn ring_sizes() -> BTreeMap<String, usize> => "cluster.nodes().await // the number of keys on each node";
         /// Runs the anti-entropy process.
-        fn repair() => "cluster.anti_entropy().await;";
+        fn anti_entropy() => "cluster.anti_entropy().await;";
         /// Runs two calls on two threads.
-        fn race_ring(a: RingOp, b: RingOp, schedule: Schedule) -> Raced<Outcome> => "race(|| {a}, || {b})";
+        fn race_ring(first: RingOp, second: RingOp, schedule: Schedule) -> Raced<Outcome> => "race(|| {first}, || {second})";
     }
 }

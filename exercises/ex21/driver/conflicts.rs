@@ -2,7 +2,7 @@
 
 use chrono::DateTime;
 use ex21::{ConflictResolver, ConflictableValue, MultiLeaderCluster};
-use ex21_protocol::{Conflictable, Resolver};
+use ex21_protocol::{Conflictable, OTHER_TIME, Resolver};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 
@@ -19,32 +19,38 @@ fn sum(one: &str, other: &str) -> String {
     parts.join("+")
 }
 
-pub(super) fn cluster(rule: Resolver) -> MultiLeaderCluster {
-    MultiLeaderCluster::new(match rule {
+/// Creates a cluster without leaders that uses `resolver`.
+pub(super) fn cluster(resolver: Resolver) -> MultiLeaderCluster {
+    MultiLeaderCluster::new(match resolver {
         Resolver::LastWrite => ConflictResolver::LastWriteWins,
         Resolver::Sum => ConflictResolver::Merge(Box::new(sum)),
         Resolver::Union => ConflictResolver::Merge(Box::new(union)),
     })
 }
 
-pub(super) fn resolve(rule: Resolver, values: Vec<Conflictable>) -> Option<Conflictable> {
-    let cluster = cluster(rule);
-    let inputs: Vec<_> = values.iter().map(|value| value.nanos).collect();
-    let values = values.into_iter().map(|value| ConflictableValue {
+/// Calls `resolve_conflict`. A timestamp that neither argument has is reported as [`OTHER_TIME`].
+pub(super) fn resolve(resolver: Resolver, left: Conflictable, right: Conflictable) -> Conflictable {
+    let argument_nanos = [left.nanos, right.nanos];
+    let resolved = cluster(resolver).resolve_conflict(&to_api(left), &to_api(right));
+
+    let nanos = match resolved.timestamp.timestamp_nanos_opt() {
+        Some(nanos) if argument_nanos.contains(&nanos) => nanos,
+        _ => OTHER_TIME,
+    };
+    Conflictable {
+        value: resolved.value,
+        origin: resolved.origin,
+        nanos,
+        version: resolved.version,
+    }
+}
+
+/// Converts a value of the protocol to the submission's type.
+fn to_api(value: Conflictable) -> ConflictableValue {
+    ConflictableValue {
         value: value.value,
         version: value.version,
         timestamp: DateTime::from_timestamp_nanos(value.nanos),
         origin: value.origin,
-    });
-    let resolved = values.reduce(|one, other| cluster.resolve_conflict(&one, &other))?;
-    Some(Conflictable {
-        value: resolved.value,
-        origin: resolved.origin,
-        nanos: resolved
-            .timestamp
-            .timestamp_nanos_opt()
-            .filter(|nanos| inputs.contains(nanos))
-            .unwrap_or(ex21_protocol::OTHER_TIME),
-        version: resolved.version,
-    })
+    }
 }

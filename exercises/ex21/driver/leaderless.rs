@@ -1,8 +1,8 @@
 //! The cluster without a leader.
 
-use super::{Driver, Snapshot, answer, outcome};
+use super::{Driver, NodeState, Snapshot, outcome, write_result};
 use ex21::LeaderlessCluster;
-use ex21_protocol::{Copies, Hint, Outcome, RingOp, Slot, WriteResult, name};
+use ex21_protocol::{Copies, Hint, Outcome, RingOp, Slot, WriteResult, is_valid_ring, name};
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort;
@@ -12,69 +12,75 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 #[derive(Default)]
 pub struct Ring {
     cluster: Option<LeaderlessCluster>,
-    nodes: Vec<(Slot, bool)>,
+    is_available: VecMap<Slot, bool>,
 }
 
-/// A cluster, unless making it panics.
-fn make(driver: &Driver, n: u16, r: u16, w: u16) -> Option<LeaderlessCluster> {
-    let make = || LeaderlessCluster::new(usize::from(n), usize::from(r), usize::from(w));
-    driver.run(async { catch_unwind(AssertUnwindSafe(make)).ok() })
+/// Creates a cluster, or returns `None` if the constructor panics.
+fn try_new(driver: &Driver, n: u16, r: u16, w: u16) -> Option<LeaderlessCluster> {
+    let constructor = || LeaderlessCluster::new(usize::from(n), usize::from(r), usize::from(w));
+    driver.run(async { catch_unwind(AssertUnwindSafe(constructor)).ok() })
 }
 
-pub(super) fn possible(driver: &mut Driver, n: u16, r: u16, w: u16) -> bool {
-    make(driver, n, r, w).is_some()
+/// Returns whether the constructor accepts these sizes without a panic.
+pub(super) fn accepts_quorums(driver: &mut Driver, n: u16, r: u16, w: u16) -> bool {
+    try_new(driver, n, r, w).is_some()
 }
 
+/// Replaces the cluster by a new one with so many `nodes`. Leaves no cluster if the statement does
+/// not specify this configuration.
 pub(super) fn ring(driver: &mut Driver, n: u16, r: u16, w: u16, nodes: u16) {
-    driver.ring.nodes.clear();
-    driver.ring.cluster = None;
-    // Other configurations are unspecified.
-    if r <= n && w <= n && r + w > n && (w..=n).contains(&nodes) {
-        driver.ring.cluster = make(driver, n, r, w);
+    driver.ring = Ring::default();
+    if is_valid_ring(n, r, w, nodes) {
+        driver.ring.cluster = try_new(driver, n, r, w);
     }
+
     for node in 0..nodes {
         join_ring(driver, node);
     }
 }
 
+/// Adds a node, unless the cluster has that node already.
 pub(super) fn join_ring(driver: &mut Driver, node: Slot) {
-    let Some(cluster) = &driver.ring.cluster else {
-        return;
-    };
-    if driver.ring.nodes.iter().all(|(known, _)| *known != node) {
+    let is_new = !driver.ring.is_available.contains_key(&node);
+    if is_new && let Some(cluster) = &driver.ring.cluster {
         driver.run(cluster.add_node(&name('n', node)));
-        driver.ring.nodes.push((node, true));
+        driver.ring.is_available.insert(node, true);
     }
 }
 
+/// Sets the availability of a node, if the cluster has that node. A diagram shows a change as a
+/// crash or a restart.
 pub(super) fn set_available(driver: &mut Driver, node: Slot, available: bool) {
-    let (Some(cluster), Some(at)) = (
-        &driver.ring.cluster,
-        driver.ring.nodes.iter().position(|(known, _)| *known == node),
-    ) else {
+    let Some(cluster) = &driver.ring.cluster else { return };
+    let Some(&was_available) = driver.ring.is_available.get(&node) else {
         return;
     };
+
     driver.run(cluster.set_available(&name('n', node), available));
-    match (driver.ring.nodes[at].1, available) {
-        (true, false) => runner::trace::crash(name('n', node)),
-        (false, true) => runner::trace::restart(name('n', node)),
-        _ => {}
+    driver.ring.is_available.insert(node, available);
+
+    if was_available && !available {
+        runner::trace::crash(name('n', node));
+    } else if !was_available && available {
+        runner::trace::restart(name('n', node));
     }
-    driver.ring.nodes[at].1 = available;
 }
 
+/// Makes `nodes` unavailable, and then makes all other nodes available.
 pub(super) fn set_unavailable(driver: &mut Driver, nodes: Vec<Slot>) {
     for node in &nodes {
         set_available(driver, *node, false);
     }
-    for (node, is_there) in driver.ring.nodes.clone() {
-        if !is_there && !nodes.contains(&node) {
+
+    for (node, is_available) in driver.ring.is_available.clone() {
+        if !is_available && !nodes.contains(&node) {
             set_available(driver, node, true);
         }
     }
 }
 
-pub(super) fn present(driver: &mut Driver) -> Vec<String> {
+/// Returns the sorted IDs of the available nodes.
+pub(super) fn available_nodes(driver: &mut Driver) -> Vec<String> {
     let Some(cluster) = &driver.ring.cluster else {
         return Vec::new();
     };
@@ -87,9 +93,10 @@ pub(super) fn present(driver: &mut Driver) -> Vec<String> {
 
 pub(super) fn store(driver: &mut Driver, key: Slot, value: String) -> Option<WriteResult> {
     let cluster = driver.ring.cluster.as_ref()?;
-    Some(answer(driver.run(cluster.write(name('k', key), value))))
+    Some(write_result(driver.run(cluster.write(name('k', key), value))))
 }
 
+/// Writes one key `count` times, and ignores the results.
 pub(super) fn store_often(driver: &mut Driver, key: Slot, count: u16) {
     let Some(cluster) = &driver.ring.cluster else { return };
     let key = name('k', key);
@@ -105,7 +112,8 @@ pub(super) fn load(driver: &mut Driver, key: Slot) -> Option<String> {
     driver.run(cluster.read(&name('k', key)))
 }
 
-pub(super) fn held(driver: &mut Driver, key: Slot) -> Copies {
+/// Returns the value of `key` on each node that has the key, even if the node is unavailable.
+pub(super) fn ring_copies(driver: &mut Driver, key: Slot) -> Copies {
     let Some(cluster) = &driver.ring.cluster else {
         return Copies::new();
     };
@@ -121,7 +129,8 @@ pub(super) fn held(driver: &mut Driver, key: Slot) -> Copies {
     })
 }
 
-pub(super) fn held_version(driver: &mut Driver, key: Slot) -> Option<u64> {
+/// Returns the largest version of `key` on any node.
+pub(super) fn ring_version(driver: &mut Driver, key: Slot) -> Option<u64> {
     let cluster = driver.ring.cluster.as_ref()?;
     let key = name('k', key);
     driver.run(async {
@@ -133,54 +142,74 @@ pub(super) fn held_version(driver: &mut Driver, key: Slot) -> Option<u64> {
     })
 }
 
+/// Returns the newest hint for each target and key on the available nodes, sorted by target and key.
 pub(super) fn hints(driver: &mut Driver) -> Vec<Hint> {
     let Some(cluster) = &driver.ring.cluster else {
         return Vec::new();
     };
-    let newest = driver.run(async {
-        let mut newest: VecMap<_, _> = VecMap::new();
+
+    // Each entry is a target, a key, a version and a value.
+    let mut entries = Vec::new();
+    driver.run(async {
         for node in cluster.nodes().await.into_iter().filter(|node| node.available) {
             for hint in node.hints.read().await.iter() {
-                let said = (hint.value.version, hint.value.value.clone());
-                let known = newest.entry((hint.target_node.clone(), hint.key.clone()));
-                let known = known.or_insert_with(|| said.clone());
-                *known = said.max(known.clone());
+                let write = &hint.value;
+                entries.push((
+                    hint.target_node.clone(),
+                    hint.key.clone(),
+                    write.version,
+                    write.value.clone(),
+                ));
             }
         }
-        newest
     });
-    let hints = newest.into_iter().map(|((node, key), (_, value))| (node, key, value));
-    hints.collect()
+    sort(&mut entries);
+
+    // Versions now ascend, so each hint replaces the previous hint for the same target and key.
+    let mut newest: Vec<Hint> = Vec::new();
+    for (target, key, _, value) in entries {
+        newest.pop_if(|previous| previous.target == target && previous.key == key);
+        newest.push(Hint { target, key, value });
+    }
+    newest
 }
 
-pub(super) fn repair(driver: &mut Driver) {
+pub(super) fn anti_entropy(driver: &mut Driver) {
     if let Some(cluster) = &driver.ring.cluster {
         driver.run(cluster.anti_entropy());
     }
 }
 
-pub(super) fn race(driver: &mut Driver, a: RingOp, b: RingOp, schedule: Schedule) -> Raced<Outcome> {
+/// Runs two calls on two threads, and records the changes that they make to the nodes.
+pub(super) fn race(driver: &mut Driver, first: RingOp, second: RingOp, schedule: Schedule) -> Raced<Outcome> {
     let cluster = driver.ring.cluster.as_ref();
     let raced = driver
         .runtime
-        .race(schedule, || perform(cluster, a), || perform(cluster, b));
-    for (node, is_available) in &mut driver.ring.nodes {
-        *is_available |= [a, b].contains(&RingOp::Recover(*node));
+        .race(schedule, || perform(cluster, first), || perform(cluster, second));
+
+    for op in [first, second] {
+        if let RingOp::Recover(node) = op
+            && let Some(is_available) = driver.ring.is_available.get_mut(&node)
+        {
+            *is_available = true;
+        }
     }
     raced
 }
 
+/// Makes one call of a race. Does nothing if there is no cluster.
 async fn perform(cluster: Option<&LeaderlessCluster>, op: RingOp) -> Outcome {
     let Some(cluster) = cluster else { return Outcome::Done };
     match op {
         RingOp::Write(value) => return outcome(value, cluster.write(name('k', 0), name('w', value)).await),
         RingOp::Read => return Outcome::Read(cluster.read(&name('k', 0)).await),
-        RingOp::Repair => cluster.anti_entropy().await,
+        RingOp::AntiEntropy => cluster.anti_entropy().await,
         RingOp::Recover(node) => cluster.set_available(&name('n', node), true).await,
     }
     Outcome::Done
 }
 
+/// Returns the role and the data of each node.
 pub(super) fn snapshot(driver: &Driver) -> Snapshot {
     let Some(cluster) = &driver.ring.cluster else {
         return Snapshot::new();
@@ -190,10 +219,11 @@ pub(super) fn snapshot(driver: &Driver) -> Snapshot {
         for node in cluster.nodes().await {
             let data = node.data.read().await;
             let entries = data.iter().map(|(key, held)| format!("{key}={}", held.value));
-            snapshot.insert(
-                node.id.clone(),
-                (if node.available { "" } else { "down, " }, entries.collect()),
-            );
+            let state = NodeState {
+                role: if node.available { "" } else { "down, " },
+                entries: entries.collect(),
+            };
+            snapshot.insert(node.id.clone(), state);
         }
         snapshot
     })

@@ -1,6 +1,6 @@
 //! The cluster with several leaders.
 
-use super::{Driver, Snapshot, answer, conflicts, outcome};
+use super::{Driver, NodeState, Snapshot, conflicts, outcome, write_result};
 use chrono::Utc;
 use ex21::MultiLeaderCluster;
 use ex21_protocol::{Copies, Outcome, RegionOp, Resolver, Slot, WriteResult, name};
@@ -16,60 +16,68 @@ pub struct Multi {
 }
 
 /// Waits for the system clock to advance, so that successive writes have different timestamps.
-fn tick() {
+fn wait_for_next_timestamp() {
+    const MAX_POLLS: u32 = 10_000_000;
+
     let before = Utc::now();
-    for _ in 0..10_000_000 {
+    for _ in 0..MAX_POLLS {
         if Utc::now() > before {
             return;
         }
     }
 }
 
-pub(super) fn regions(driver: &mut Driver, rule: Resolver, leaders: u16) {
-    driver.multi.cluster = Some(driver.run(async { conflicts::cluster(rule) }));
+/// Replaces the cluster by a new one with so many `leaders`.
+pub(super) fn multi_leader(driver: &mut Driver, resolver: Resolver, leaders: u16) {
+    driver.multi.cluster = Some(driver.run(async { conflicts::cluster(resolver) }));
     driver.multi.leaders.clear();
-    for l in 0..leaders {
-        join_region(driver, l);
+    for leader in 0..leaders {
+        add_leader(driver, leader);
     }
 }
 
-pub(super) fn join_region(driver: &mut Driver, l: Slot) {
-    let is_new = driver.multi.leaders.insert(l);
-    if let Some(cluster) = driver.multi.cluster.as_ref().filter(|_| is_new) {
-        driver.run(cluster.add_leader(&name('l', l), &format!("region{}", l % 2)));
+/// Adds a leader, unless the cluster has that leader already. Leaders alternate between two regions.
+pub(super) fn add_leader(driver: &mut Driver, leader: Slot) {
+    let is_new = driver.multi.leaders.insert(leader);
+    if is_new && let Some(cluster) = &driver.multi.cluster {
+        let region = format!("region{}", leader % 2);
+        driver.run(cluster.add_leader(&name('l', leader), &region));
     }
 }
 
-pub(super) fn map(driver: &mut Driver) -> Vec<(String, String)> {
+/// Returns the ID and the region of each leader, sorted.
+pub(super) fn leader_regions(driver: &mut Driver) -> Vec<(String, String)> {
     let Some(cluster) = &driver.multi.cluster else {
         return Vec::new();
     };
     let leaders = driver.run(cluster.leaders());
-    let mut map: Vec<(String, String)> = leaders.into_iter().map(|leader| (leader.id, leader.region)).collect();
-    sort(&mut map);
-    map
+    let mut regions: Vec<(String, String)> = leaders.into_iter().map(|leader| (leader.id, leader.region)).collect();
+    sort(&mut regions);
+    regions
 }
 
-pub(super) fn put_at(driver: &mut Driver, l: Slot, key: Slot, value: String) -> Option<WriteResult> {
+/// Writes to one leader. Any later write gets a greater timestamp.
+pub(super) fn put_at(driver: &mut Driver, leader: Slot, key: Slot, value: String) -> Option<WriteResult> {
     let cluster = driver.multi.cluster.as_ref()?;
-    let written = driver.run(cluster.write(&name('l', l), name('k', key), value));
-    tick();
-    Some(answer(written))
+    let written = driver.run(cluster.write(&name('l', leader), name('k', key), value));
+    wait_for_next_timestamp();
+    Some(write_result(written))
 }
 
-pub(super) fn views(driver: &mut Driver, key: Slot) -> Copies {
+/// Returns the value of `key` on each leader that has the key.
+pub(super) fn leader_copies(driver: &mut Driver, key: Slot) -> Copies {
     let Some(cluster) = &driver.multi.cluster else {
         return Copies::new();
     };
     let key = name('k', key);
     driver.run(async {
-        let mut views = Copies::new();
+        let mut leader_copies = Copies::new();
         for leader in cluster.leaders().await {
             if let Some(held) = leader.data.read().await.get(&key) {
-                views.insert(leader.id.clone(), held.value.clone());
+                leader_copies.insert(leader.id.clone(), held.value.clone());
             }
         }
-        views
+        leader_copies
     })
 }
 
@@ -79,34 +87,35 @@ pub(super) fn replicate(driver: &mut Driver) {
     }
 }
 
-pub(super) fn race(driver: &mut Driver, a: RegionOp, b: RegionOp, schedule: Schedule) -> Raced<Outcome> {
+/// Runs two calls on two threads, and records the changes that they make to the nodes.
+pub(super) fn race(driver: &mut Driver, first: RegionOp, second: RegionOp, schedule: Schedule) -> Raced<Outcome> {
     let cluster = driver.multi.cluster.as_ref();
     let raced = driver
         .runtime
-        .race(schedule, || perform(cluster, a), || perform(cluster, b));
-    for op in [a, b] {
-        if let RegionOp::Join(l) = op {
-            driver.multi.leaders.insert(l);
+        .race(schedule, || perform(cluster, first), || perform(cluster, second));
+    for op in [first, second] {
+        if let RegionOp::Join(leader) = op {
+            driver.multi.leaders.insert(leader);
         }
     }
     raced
 }
 
+/// Makes one call of a race. Does nothing if there is no cluster.
 async fn perform(cluster: Option<&MultiLeaderCluster>, op: RegionOp) -> Outcome {
     let Some(cluster) = cluster else { return Outcome::Done };
     match op {
-        RegionOp::Write(l, value) => {
-            return outcome(
-                value,
-                cluster.write(&name('l', l), name('k', 0), name('w', value)).await,
-            );
+        RegionOp::Write { leader, value } => {
+            let result = cluster.write(&name('l', leader), name('k', 0), name('w', value)).await;
+            return outcome(value, result);
         }
         RegionOp::Replicate => cluster.replicate().await,
-        RegionOp::Join(l) => cluster.add_leader(&name('l', l), "region0").await,
+        RegionOp::Join(leader) => cluster.add_leader(&name('l', leader), "region0").await,
     }
     Outcome::Done
 }
 
+/// Returns the role and the data of each node.
 pub(super) fn snapshot(driver: &Driver) -> Snapshot {
     let Some(cluster) = &driver.multi.cluster else {
         return Snapshot::new();
@@ -116,7 +125,11 @@ pub(super) fn snapshot(driver: &Driver) -> Snapshot {
         for node in cluster.leaders().await {
             let data = node.data.read().await;
             let entries = data.iter().map(|(key, held)| format!("{key}={}", held.value));
-            snapshot.insert(node.id.clone(), ("", entries.collect()));
+            let state = NodeState {
+                role: "",
+                entries: entries.collect(),
+            };
+            snapshot.insert(node.id.clone(), state);
         }
         snapshot
     })

@@ -1,22 +1,25 @@
 //! The cluster with one leader.
 
-use super::{Driver, Snapshot, answer, outcome};
+use super::{Driver, NodeState, Snapshot, outcome, unless_deadlocked, write_result};
 use ex21::{ReplicationMode, SingleLeaderCluster};
-use ex21_protocol::{Copies, LeaderOp, Mode, Outcome, Slot, TimedWrite, WriteResult, name};
+use ex21_protocol::{Copies, LeaderOp, Mode, ObservedWrite, Outcome, Slot, TimedWrite, WriteResult, name};
+use runner::aio::Boxed;
 use runner::collections::VecSet;
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort;
+use std::rc::Rc;
 use tokio::time::Instant;
 
 /// A cluster and its members, tracked so that only valid additions and removals are made.
 #[derive(Default)]
 pub struct Single {
-    cluster: Option<SingleLeaderCluster>,
+    cluster: Option<Rc<SingleLeaderCluster>>,
     nodes: VecSet<Slot>,
     /// The node that was elected last.
     elected: Option<Slot>,
 }
 
+/// Replaces the cluster by a new one without nodes.
 pub(super) fn empty_cluster(driver: &mut Driver, mode: Mode) {
     let mode = match mode {
         Mode::Synchronous => ReplicationMode::Synchronous,
@@ -26,11 +29,12 @@ pub(super) fn empty_cluster(driver: &mut Driver, mode: Mode) {
         },
     };
     let cluster = driver.run(async { SingleLeaderCluster::new(mode) });
-    driver.single.cluster = Some(cluster);
+    driver.single.cluster = Some(Rc::new(cluster));
     driver.single.nodes.clear();
     driver.single.elected = None;
 }
 
+/// Replaces the cluster by a new one in which `n0` leads followers with these `lags`.
 pub(super) fn single_leader(driver: &mut Driver, mode: Mode, lags: Vec<u32>) {
     empty_cluster(driver, mode);
     join(driver, 0, 0);
@@ -40,34 +44,39 @@ pub(super) fn single_leader(driver: &mut Driver, mode: Mode, lags: Vec<u32>) {
     }
 }
 
+/// Adds a follower, unless the cluster has that node already.
 pub(super) fn join(driver: &mut Driver, node: Slot, lag: u32) {
     let is_new = driver.single.nodes.insert(node);
-    if let Some(cluster) = driver.single.cluster.as_ref().filter(|_| is_new) {
+    if is_new && let Some(cluster) = &driver.single.cluster {
         driver.run(cluster.add_node(&name('n', node), u64::from(lag)));
     }
 }
 
+/// Removes a node, if the cluster has that node.
 pub(super) fn remove_node(driver: &mut Driver, node: Slot) {
-    let was_there = driver.single.nodes.remove(&node);
-    if let Some(cluster) = driver.single.cluster.as_ref().filter(|_| was_there) {
+    let was_member = driver.single.nodes.remove(&node);
+    if was_member && let Some(cluster) = &driver.single.cluster {
         runner::trace::crash(name('n', node));
         driver.run(cluster.remove_node(&name('n', node)));
     }
 }
 
+/// Removes the node that was elected last, if the cluster still has that node.
 pub(super) fn remove_leader(driver: &mut Driver) {
     if let Some(node) = driver.single.elected.take() {
         remove_node(driver, node);
     }
 }
 
+/// Changes the lag of a node, if the cluster has that node.
 pub(super) fn set_lag(driver: &mut Driver, node: Slot, lag: u32) {
-    let is_there = driver.single.nodes.contains(&node);
-    if let Some(cluster) = driver.single.cluster.as_ref().filter(|_| is_there) {
+    let is_member = driver.single.nodes.contains(&node);
+    if is_member && let Some(cluster) = &driver.single.cluster {
         driver.run(cluster.set_lag(&name('n', node), u64::from(lag)));
     }
 }
 
+/// Elects a leader, and remembers the winner for [`remove_leader`].
 pub(super) fn elect(driver: &mut Driver) -> Option<String> {
     let cluster = driver.single.cluster.as_ref()?;
     let id = driver.run(cluster.elect_leader())?;
@@ -75,6 +84,7 @@ pub(super) fn elect(driver: &mut Driver) -> Option<String> {
     Some(id)
 }
 
+/// Returns the sorted IDs of the nodes with `is_leader`.
 pub(super) fn leaders(driver: &mut Driver) -> Vec<String> {
     let Some(cluster) = &driver.single.cluster else {
         return Vec::new();
@@ -86,6 +96,7 @@ pub(super) fn leaders(driver: &mut Driver) -> Vec<String> {
     names
 }
 
+/// Returns the ID and the lag of each node, sorted.
 pub(super) fn lags(driver: &mut Driver) -> Vec<(String, u64)> {
     let Some(cluster) = &driver.single.cluster else {
         return Vec::new();
@@ -97,19 +108,44 @@ pub(super) fn lags(driver: &mut Driver) -> Vec<(String, u64)> {
 }
 
 pub(super) fn put(driver: &mut Driver, key: Slot, value: String) -> Option<WriteResult> {
-    put_timed(driver, key, value).map(|written| written.answer)
+    put_timed(driver, key, value).map(|write| write.result)
 }
 
+/// Writes to the leader, and measures the virtual time until the write returns.
 pub(super) fn put_timed(driver: &mut Driver, key: Slot, value: String) -> Option<TimedWrite> {
     let cluster = driver.single.cluster.as_ref()?;
-    Some(driver.run(async {
-        let called = Instant::now();
-        let answer = answer(cluster.write(name('k', key), value).await);
-        let milliseconds = called.elapsed().as_millis() as u64;
-        TimedWrite { answer, milliseconds }
-    }))
+    let write = driver.run(async {
+        let start = Instant::now();
+        let result = write_result(cluster.write(name('k', key), value).await);
+        let milliseconds = start.elapsed().as_millis() as u64;
+        TimedWrite { result, milliseconds }
+    });
+    Some(write)
 }
 
+/// Writes `value` to the first `count` keys, each in a task of its own. A write starts without
+/// waiting for the earlier writes to return.
+pub(super) fn put_overlapping(driver: &mut Driver, count: Slot, value: &str) -> Vec<ObservedWrite> {
+    let Some(cluster) = &driver.single.cluster else {
+        return Vec::new();
+    };
+
+    let mut writes: Vec<Boxed<'static, ObservedWrite>> = Vec::new();
+    for key in 0..count {
+        let write = write_and_observe(Rc::clone(cluster), name('k', key), value.to_owned());
+        writes.push(Box::pin(unless_deadlocked(Box::pin(write))));
+    }
+    driver.runtime.while_waiting(writes, Vec::new())
+}
+
+/// Writes to the leader, and then looks at the key on every node.
+async fn write_and_observe(cluster: Rc<SingleLeaderCluster>, key: String, value: String) -> ObservedWrite {
+    let result = write_result(cluster.write(key.clone(), value).await);
+    let copies = copies_of(&cluster, &key).await;
+    ObservedWrite { result, copies }
+}
+
+/// Writes one key `count` times, and ignores the results.
 pub(super) fn put_often(driver: &mut Driver, key: Slot, count: u16) {
     let Some(cluster) = &driver.single.cluster else { return };
     let key = name('k', key);
@@ -129,18 +165,21 @@ pub(super) fn copies(driver: &mut Driver, key: Slot) -> Copies {
     let Some(cluster) = &driver.single.cluster else {
         return Copies::new();
     };
-    let key = name('k', key);
-    driver.run(async {
-        let mut copies = Copies::new();
-        for node in cluster.nodes().await {
-            if let Some(held) = node.data.read().await.get(&key) {
-                copies.insert(node.id.clone(), held.value.clone());
-            }
-        }
-        copies
-    })
+    driver.run(copies_of(cluster, &name('k', key)))
 }
 
+/// Returns the value of `key` on each node that has the key.
+async fn copies_of(cluster: &SingleLeaderCluster, key: &str) -> Copies {
+    let mut copies = Copies::new();
+    for node in cluster.nodes().await {
+        if let Some(held) = node.data.read().await.get(key) {
+            copies.insert(node.id.clone(), held.value.clone());
+        }
+    }
+    copies
+}
+
+/// Returns the largest version of `key` on any node.
 pub(super) fn version(driver: &mut Driver, key: Slot) -> Option<u64> {
     let cluster = driver.single.cluster.as_ref()?;
     let key = name('k', key);
@@ -153,12 +192,14 @@ pub(super) fn version(driver: &mut Driver, key: Slot) -> Option<u64> {
     })
 }
 
-pub(super) fn race(driver: &mut Driver, a: LeaderOp, b: LeaderOp, schedule: Schedule) -> Raced<Outcome> {
-    let cluster = driver.single.cluster.as_ref();
+/// Runs two calls on two threads, and records the changes that they make to the nodes.
+pub(super) fn race(driver: &mut Driver, first: LeaderOp, second: LeaderOp, schedule: Schedule) -> Raced<Outcome> {
+    let cluster = driver.single.cluster.as_deref();
     let raced = driver
         .runtime
-        .race(schedule, || perform(cluster, a), || perform(cluster, b));
-    for op in [a, b] {
+        .race(schedule, || perform(cluster, first), || perform(cluster, second));
+
+    for op in [first, second] {
         match op {
             LeaderOp::Join(node) => driver.single.nodes.insert(node),
             LeaderOp::Remove(node) => driver.single.nodes.remove(&node),
@@ -168,6 +209,7 @@ pub(super) fn race(driver: &mut Driver, a: LeaderOp, b: LeaderOp, schedule: Sche
     raced
 }
 
+/// Makes one call of a race. Does nothing if there is no cluster.
 async fn perform(cluster: Option<&SingleLeaderCluster>, op: LeaderOp) -> Outcome {
     let Some(cluster) = cluster else { return Outcome::Done };
     match op {
@@ -180,6 +222,7 @@ async fn perform(cluster: Option<&SingleLeaderCluster>, op: LeaderOp) -> Outcome
     Outcome::Done
 }
 
+/// Returns the role and the data of each node.
 pub(super) fn snapshot(driver: &Driver) -> Snapshot {
     let Some(cluster) = &driver.single.cluster else {
         return Snapshot::new();
@@ -189,10 +232,11 @@ pub(super) fn snapshot(driver: &Driver) -> Snapshot {
         for node in cluster.nodes().await {
             let data = node.data.read().await;
             let entries = data.iter().map(|(key, held)| format!("{key}={}", held.value));
-            snapshot.insert(
-                node.id.clone(),
-                (if node.is_leader { "leader, " } else { "" }, entries.collect()),
-            );
+            let state = NodeState {
+                role: if node.is_leader { "leader, " } else { "" },
+                entries: entries.collect(),
+            };
+            snapshot.insert(node.id.clone(), state);
         }
         snapshot
     })

@@ -1,186 +1,141 @@
-//! Replication modes (synchronous, semi-synchronous, asynchronous) and replication lag.
+//! The replication modes: how many followers a write waits for.
 
-use std::collections::BTreeMap;
+use ex21_protocol::{Mode, Response, Script, Slot, Step, WriteResult};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use proptest::prelude::*;
 
-use ex21_protocol::{Mode, Response, Script, Step, WriteResult, name};
-use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
-use proptest::{collection::vec, prelude::*};
-
+use crate::judge::generators::{any_key, on_cluster, some_lags};
+use crate::judge::membership::required_acks;
 use crate::judge::scripts::*;
-use crate::judge::single_leader_model::{acks, keeps_confirmed_writes, refusals, require_writes};
-use crate::judge::{BURST, Case, DRAIN_BURST, LONG, WRAPS_U8};
-
-/// Generates lags halfway between multiples of 50 ms, at which scripts observe.
-pub fn some_lags(followers: std::ops::Range<usize>) -> impl Strategy<Value = Vec<u32>> {
-    vec((0..6_u32).prop_map(|lag| 25 + 50 * lag), followers)
-}
-
-/// Generates a mode that two followers satisfy.
-pub fn any_mode() -> impl Strategy<Value = Mode> {
-    prop_oneof![
-        Just(Mode::Synchronous),
-        Just(Mode::Asynchronous),
-        (0..3_u16).prop_map(Mode::SemiSynchronous),
-    ]
-}
-
-/// Generates a cluster followed by steps.
-fn on_cluster(
-    mode: impl Strategy<Value = Mode>,
-    lags: impl Strategy<Value = Vec<u32>>,
-    steps: impl Strategy<Value = Step>,
-    longest: usize,
-) -> impl Strategy<Value = Vec<Step>> {
-    (mode, lags, vec(steps, 1..longest))
-        .prop_map(|(mode, lags, steps)| [vec![single_leader(mode, lags)], steps].concat())
-}
+use crate::judge::single_leader_model::{keeps_confirmed_writes, refusals, require_writes};
+use crate::judge::{Case, check_fixed, check_generated};
 
 /// R4: when a synchronous write returns, every node has it.
 pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut fixed = unusual_writes(&[single_leader(Mode::Synchronous, vec![75, 0, FAST])], put, &[], copies);
-    for lags in [vec![1, OVER_A_MINUTE], (1..=65).collect()] {
-        fixed.push(vec![
+    const NEWCOMER: Slot = 100;
+
+    let steps = prop_oneof![1 => any_key().prop_map(put), 2 => any_key().prop_map(copies)];
+    let generated = on_cluster(Just(Mode::Synchronous), some_lags(0..4), steps, 10);
+
+    let writes_around_a_join = |lags| {
+        vec![
             single_leader(Mode::Synchronous, lags),
             put(KEY),
             copies(KEY),
-            join(100, SLOW),
-            put(KEY),
-            copies(KEY),
-        ]);
-    }
-    fixed.extend(related_pairs().map(|(one, other)| {
-        vec![
-            empty_cluster(Mode::Synchronous),
-            join(one, 0),
-            elect(),
-            join(other, FAST),
+            join(NEWCOMER, SLOW),
             put(KEY),
             copies(KEY),
         ]
-    }));
-    let key = || 0..2_u16;
-    let steps = prop_oneof![1 => key().prop_map(put), 2 => key().prop_map(copies)];
-    let script = on_cluster(Just(Mode::Synchronous), some_lags(0..4), steps, 10);
-    property
-        .cases(64)
-        .forall(numbered(script), keeps_confirmed_writes)
-        .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
-        .and_then(|| require_writes(property))
-}
+    };
+    let stops_waiting_after_a_timeout = writes_around_a_join(vec![1, OVER_A_MINUTE]);
+    let tracks_at_most_64_followers = writes_around_a_join((1..=PAST_64_NODES.into()).collect());
+    let skips_an_id_like_the_leaders = for_similar_names(|leader, similar| {
+        vec![
+            empty_cluster(Mode::Synchronous),
+            join(leader, 0),
+            elect(),
+            join(similar, FAST),
+            put(KEY),
+            copies(KEY),
+        ]
+    });
 
-/// Returns the requirement that a write is stored, since a `write` that does nothing never waits.
-fn stores_a_write(mode: Mode) -> Progress<'static, Script> {
-    Progress::new(
-        &[single_leader(mode, vec![FAST]), put(KEY), copies(KEY)],
-        "no node has the write",
-        |seen| matches!(seen, Response::copies(copies) if !copies.is_empty()),
-    )
+    let mut fixed = unusual_writes(&[single_leader(Mode::Synchronous, vec![75, 0, FAST])], put, &[], copies);
+    fixed.extend([stops_waiting_after_a_timeout, tracks_at_most_64_followers]);
+    fixed.extend(skips_an_id_like_the_leaders);
+
+    check_generated(property.cases(64), generated, &[], keeps_confirmed_writes)
+        .and_then(|| check_fixed(property, fixed, keeps_confirmed_writes))
+        .and_then(|| require_writes(property))
 }
 
 /// R5: an asynchronous write returns before any follower has it.
 pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = vec![vec![
+    const QUEUE_CAPACITY: u16 = 256;
+
+    let generated = on_cluster(Just(Mode::Asynchronous), some_lags(1..4), Just(put_timed(KEY)), 4);
+    let waits_for_room_in_a_queue = vec![
         single_leader(Mode::Asynchronous, vec![SLOW]),
-        put_keys(256),
+        put_keys(QUEUE_CAPACITY),
         put_timed(KEY),
         put_timed(KEY),
-    ]];
-    let script = on_cluster(Just(Mode::Asynchronous), some_lags(1..4), Just(put_timed(KEY)), 4);
-    let verdict = property
-        .cases(16)
-        .forall(numbered(script), waits_only_for_required_acks)
-        .and_then(|| property.every(numbered_list(fixed), waits_only_for_required_acks));
+    ];
+
+    let verdict = check_generated(property.cases(16), generated, &[], waits_only_for_required_acks)
+        .and_then(|| check_fixed(property, [waits_for_room_in_a_queue], waits_only_for_required_acks));
     property.require_progress(verdict, stores_a_write(Mode::Asynchronous))
 }
 
 /// R6, R22: a semi-synchronous write returns when `min_acks` followers have it, not when all have.
 pub fn semi_synchronous_write_waits_only_for_min_acks(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [0, FAST].map(|lag| {
+    // The lags are far apart, because a write may arrive some time after its lag.
+    let lags = Just(vec![FAST, SLOW, 1525, VERY_SLOW]).prop_shuffle();
+    let mode = (0..=3_u16).prop_map(Mode::SemiSynchronous);
+    let generated = on_cluster(mode, lags, Just(put_timed(KEY)), 3);
+
+    let counts_equal_lags_once = [0, FAST].map(|lag| {
         vec![
             single_leader(Mode::SemiSynchronous(2), vec![VERY_SLOW, lag, lag]),
             put_timed(KEY),
             put_timed(KEY),
         ]
     });
-    // The lags are far apart, because a write may arrive some time after its lag.
-    let lags = Just(vec![FAST, SLOW, 1525, VERY_SLOW]).prop_shuffle();
-    let mode = (0..4_u16).prop_map(Mode::SemiSynchronous);
-    let script = on_cluster(mode, lags, Just(put_timed(KEY)), 3);
-    let verdict = property
-        .cases(32)
-        .forall(numbered(script), waits_only_for_required_acks)
-        .and_then(|| property.every(numbered_list(fixed.into()), waits_only_for_required_acks));
-    property.require_progress(verdict, stores_a_write(Mode::SemiSynchronous(1)))
-}
 
-/// Checks that a write returns before the lag of the first follower that it does not need.
-fn waits_only_for_required_acks(case: &Case<'_>) -> Result<(), Violation> {
-    let mut limit = None;
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            (Step::single_leader { mode, lags }, _) => {
-                let mut lags: Vec<u64> = lags.iter().copied().map(u64::from).collect();
-                lags.sort_unstable();
-                let (waited, next) = lags.split_at(acks(*mode, lags.len()).min(lags.len()));
-                limit = next.first().copied().filter(|next| *next > waited.iter().sum());
-            }
-            (Step::put_timed { .. }, Response::put_timed(Some(written))) => {
-                let Some(limit) = limit else { continue };
-                if written.answer != WriteResult::Accepted {
-                    return Err(Violation::new(at, "Ok(())", format!("{:?}", written.answer)));
-                }
-                if written.milliseconds >= limit {
-                    return Err(Violation::new(
-                        at,
-                        format!("a return in less than {limit} ms, the lag of a follower that is not needed"),
-                        format!("{} ms", written.milliseconds),
-                    ));
-                }
-            }
-            _ => {}
-        }
-    }
-    Ok(())
+    let verdict = check_generated(property.cases(32), generated, &[], waits_only_for_required_acks)
+        .and_then(|| check_fixed(property, counts_equal_lags_once, waits_only_for_required_acks));
+    property.require_progress(verdict, stores_a_write(Mode::SemiSynchronous(1)))
 }
 
 /// R6, R22: when a semi-synchronous write succeeds, at least `min_acks` followers have it.
 pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [
-        (2, vec![OVER_A_MINUTE, 0]),
-        (2, vec![FAST, SLOW, VERY_SLOW]),
-        (MANY_NODES, (1..u32::from(MANY_NODES) + 3).collect()),
-    ]
-    .map(|(acks, lags)| {
-        vec![
-            single_leader(Mode::SemiSynchronous(acks), lags),
-            put(KEY),
-            copies(KEY),
-            put(KEY),
-            copies(KEY),
-        ]
+    let parts = (1..=3_u16, some_lags(0..5), 1..=3_usize);
+    let generated = parts.prop_map(|(min_acks, lags, writes)| observed_writes(min_acks, lags, writes));
+
+    let stops_waiting_after_a_timeout = observed_writes(2, vec![OVER_A_MINUTE, 0], 2);
+    let counts_the_ack_of_an_earlier_write = observed_writes(2, vec![FAST, SLOW, VERY_SLOW], 2);
+    let collects_at_most_16_acks = observed_writes(MANY_NODES, (1..u32::from(MANY_NODES) + 3).collect(), 2);
+    let counts_removed_followers = [1, 2, WRAPS_U8].map(|min_acks| {
+        let cluster = single_leader(Mode::SemiSynchronous(min_acks), vec![FAST, 75]);
+        vec![cluster, put(KEY), remove_node(1), put(KEY), remove_node(2), put(KEY)]
     });
-    let shrinking = [1, 2, WRAPS_U8].map(|acks| {
-        let start = single_leader(Mode::SemiSynchronous(acks), vec![FAST, 75]);
-        vec![start, put(KEY), remove_node(1), put(KEY), remove_node(2), put(KEY)]
-    });
-    let script = (1..4_u16, some_lags(0..5), 1..4_usize).prop_map(|(acks, lags, writes)| {
-        let writes = vec![[put(KEY), copies(KEY)]; writes].concat();
-        [vec![single_leader(Mode::SemiSynchronous(acks), lags)], writes].concat()
-    });
+
+    let mut fixed = vec![
+        stops_waiting_after_a_timeout,
+        counts_the_ack_of_an_earlier_write,
+        collects_at_most_16_acks,
+    ];
+    fixed.extend(counts_removed_followers);
+
     let verdict = property.tolerating_panics(&[refusals()], |property| {
-        property
-            .cases(48)
-            .forall(numbered(script), keeps_confirmed_writes)
-            .and_then(|| property.every(numbered_list([fixed, shrinking].concat()), keeps_confirmed_writes))
+        check_generated(property.cases(48), generated, &[], keeps_confirmed_writes)
+            .and_then(|| check_fixed(property, fixed, keeps_confirmed_writes))
     });
     verdict.and_then(|| require_writes(property))
 }
 
+/// Returns a script of so many semi-synchronous `writes`, which looks at all nodes after each write.
+fn observed_writes(min_acks: u16, lags: Vec<u32>, writes: usize) -> Vec<Step> {
+    let mut script = vec![single_leader(Mode::SemiSynchronous(min_acks), lags)];
+    for _ in 0..writes {
+        script.extend([put(KEY), copies(KEY)]);
+    }
+    script
+}
+
 /// R6, R22: a semi-synchronous write is refused if there are fewer than `min_acks` followers.
 pub fn write_fails_with_fewer_than_min_acks_followers(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [0, 1, 2, WRAPS_U8].map(|acks| {
+    let follower = || 1..=3_u16;
+    let steps = prop_oneof![
+        3 => Just(put(KEY)),
+        2 => follower().prop_map(remove_node),
+        1 => follower().prop_map(|node| join(node, FAST)),
+    ];
+    let mode = (1..=3_u16).prop_map(Mode::SemiSynchronous);
+    let generated = on_cluster(mode, some_lags(0..4), steps, 10);
+
+    let miscounts_at_the_boundary = [0, 1, 2, WRAPS_U8].map(|min_acks| {
         vec![
-            single_leader(Mode::SemiSynchronous(acks), vec![FAST]),
+            single_leader(Mode::SemiSynchronous(min_acks), vec![FAST]),
             put(KEY),
             remove_node(1),
             put(KEY),
@@ -189,188 +144,55 @@ pub fn write_fails_with_fewer_than_min_acks_followers(property: &mut PropertyRun
             put(KEY),
         ]
     });
-    let follower = || 1..4_u16;
-    let steps = prop_oneof![
-        3 => Just(put(KEY)),
-        2 => follower().prop_map(remove_node),
-        1 => follower().prop_map(|node| join(node, FAST)),
-    ];
-    let mode = (1..4_u16).prop_map(Mode::SemiSynchronous);
-    property
-        .cases(64)
-        .forall(
-            numbered(on_cluster(mode, some_lags(0..4), steps, 10)),
-            matches_reference,
-        )
-        .and_then(|| property.every(numbered_list(fixed.into()), matches_reference))
+
+    check_generated(property.cases(64), generated, &[], matches_reference)
+        .and_then(|| check_fixed(property, miscounts_at_the_boundary, matches_reference))
 }
 
-/// R7: a follower has no write before its lag is over.
-pub fn followers_receive_writes_only_after_their_lag(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut fixed = Vec::new();
-    for mode in [Mode::Asynchronous, Mode::SemiSynchronous(1), Mode::Synchronous] {
-        fixed.push(vec![
-            single_leader(mode, vec![1_500, 5, OVER_A_MINUTE]),
-            put_timed(KEY),
-            copies(KEY),
-            // Just short of the first follower's lag.
-            wait(1_470),
-            copies(KEY),
-            put_timed(KEY),
-            wait(50),
-            copies(KEY),
-            // Without the writes' own waits, this ends just short of the last follower's lag.
-            wait(68_400),
-            copies(KEY),
-        ]);
-    }
-    fixed.push(vec![
-        single_leader(Mode::Asynchronous, vec![SLOW]),
-        put_timed(KEY),
-        put_keys(WRAPS_U8),
-        copies(KEY),
-    ]);
-    let steps = prop_oneof![
-        2 => Just(put_timed(KEY)), 2 => (1..4_u32).prop_map(|some| wait(50 * some)),
-        3 => Just(copies(KEY)),
-    ];
-    let script = on_cluster(Just(Mode::Asynchronous), some_lags(1..4), steps, 14);
-    let verdict = property
-        .cases(64)
-        .forall(numbered(script), respects_lags)
-        .and_then(|| property.every(numbered_list(fixed), respects_lags));
-
-    let cluster = single_leader(Mode::Synchronous, vec![FAST]);
-    let progress = Progress::new(
-        &[cluster, put(KEY), wait(LONG), copies(KEY)],
-        "the write never reaches the follower",
-        |seen| matches!(seen, Response::copies(copies) if copies.len() > 1),
-    );
-    property.require_progress(verdict, progress)
+/// Returns the requirement that a write is stored, since a `write` that does nothing never waits.
+fn stores_a_write(mode: Mode) -> Progress<'static, Script> {
+    let script = [single_leader(mode, vec![FAST]), put(KEY), copies(KEY)];
+    Progress::new(
+        &script,
+        "no node has the write",
+        |response| matches!(response, Response::copies(copies) if !copies.is_empty()),
+    )
 }
 
-fn respects_lags(case: &Case<'_>) -> Result<(), Violation> {
-    let mut now = 0;
-    let mut lags = BTreeMap::new();
-    // The time and lag with which each value was first sent to each node.
-    let mut sent = BTreeMap::new();
+/// Checks that each timed write succeeds before the lag of the first follower that it does not need.
+fn waits_only_for_required_acks(case: &Case<'_>) -> Result<(), Violation> {
+    let mut limit_ms = None;
     for (at, step, response) in case.steps() {
-        match (step, response) {
-            (Step::single_leader { lags: initial, .. }, _) => lags = (1..).zip(initial.iter().copied()).collect(),
-            (Step::set_lag { node, lag }, _) => {
-                lags.insert(*node, *lag);
-            }
-            (Step::wait { milliseconds }, _) => now += u64::from(*milliseconds),
-            (Step::put_timed { value, .. }, Response::put_timed(Some(written))) => {
-                for (node, lag) in &lags {
-                    sent.entry((name('n', *node), value)).or_insert((now, u64::from(*lag)));
-                }
-                now += written.milliseconds;
-            }
-            (_, Response::copies(copies)) => {
-                for (node, value) in copies {
-                    let Some((then, lag)) = sent.get(&(node.clone(), value)) else {
-                        continue;
-                    };
-                    // Allow for the rounding of timers.
-                    if then + lag > now + (lag / 2).min(10) {
-                        return Err(Violation::new(
-                            at,
-                            format!("{value:?} takes at least {lag} ms to reach {node}"),
-                            format!("{node} has it after {} ms", now - then),
-                        ));
-                    }
-                }
-            }
-            _ => {}
+        if let Step::single_leader { mode, lags } = step {
+            limit_ms = first_needless_lag(*mode, lags);
+        }
+
+        if let Response::put_timed(Some(write)) = response
+            && let Some(limit_ms) = limit_ms
+        {
+            ensure!(
+                write.result == WriteResult::Accepted,
+                Violation::new(at, "Ok(())", format!("{:?}", write.result))
+            );
+
+            let expected = format!("a return in less than {limit_ms} ms, the lag of a follower that is not needed");
+            ensure!(
+                write.milliseconds < limit_ms,
+                Violation::new(at, expected, format!("{} ms", write.milliseconds))
+            );
         }
     }
     Ok(())
 }
 
-/// R7: every follower eventually has every write, even if `write` did not wait for it.
-pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut fixed = unusual_writes(
-        &[single_leader(Mode::SemiSynchronous(1), vec![FAST, 75])],
-        put,
-        &[wait(LONG)],
-        copies,
-    );
-    fixed.push(vec![
-        single_leader(Mode::Asynchronous, vec![0, OVER_A_MINUTE]),
-        put(KEY),
-        // The write may queue behind the follower's initial snapshot, which has the same lag.
-        wait(20 * LONG),
-        copies(KEY),
-    ]);
-    fixed.push(vec![
-        single_leader(Mode::Asynchronous, vec![FAST]),
-        with(put(KEY), "a"),
-        wait(LONG),
-        put(KEY),
-        with(put(KEY), "a"),
-        with(put(OTHER_KEY), "a"),
-        wait(LONG),
-        copies(KEY),
-        copies(OTHER_KEY),
-    ]);
-    fixed.push(vec![
-        single_leader(Mode::Asynchronous, vec![5]),
-        put_keys(MANY_KEYS),
-        wait(5 * LONG),
-        replica_sizes(),
-    ]);
-    let steps = prop_oneof![
-        3 => (0..2_u16).prop_map(put),
-        1 => (1..4_u32).prop_map(|some| wait(50 * some)),
-    ];
-    let ending = [wait(LONG), copies(KEY), copies(OTHER_KEY)];
-    let script = on_cluster(any_mode(), some_lags(2..4), steps, 8);
-    // A full queue drops its oldest write or its newest.
-    let burst = [
-        single_leader(Mode::Asynchronous, vec![1]),
-        with(put(KEY), "first"),
-        put_often(BUSY_KEY, BURST),
-        with(put(OTHER_KEY), "last"),
-        wait(DRAIN_BURST),
-        copies(KEY),
-        copies(OTHER_KEY),
-    ];
-    property
-        .cases(64)
-        .forall(with_suffix(numbered(script), &ending), keeps_confirmed_writes)
-        .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
-        .and_then(|| require_writes(property))
-        .and_then(|| property.burst(&burst, keeps_confirmed_writes))
-}
+/// Returns the lag of the fastest follower that a write need not wait for. Returns `None` if there
+/// is no such follower, or if waiting for the required followers in turn takes as long.
+fn first_needless_lag(mode: Mode, lags: &[u32]) -> Option<u64> {
+    let mut lags: Vec<u64> = lags.iter().copied().map(u64::from).collect();
+    lags.sort_unstable();
 
-/// R1, R7: `set_lag` changes the lag of later writes, and not of those already sent.
-pub fn lag_changes_apply_to_later_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let early = [(FAST, SLOW), (SLOW, 0)].map(|(old, new)| {
-        vec![
-            single_leader(Mode::Asynchronous, vec![old]),
-            put_timed(KEY),
-            set_lag(1, new),
-            put_timed(OTHER_KEY),
-            wait(300),
-            copies(KEY),
-            copies(OTHER_KEY),
-        ]
-    });
-    let late = [(FAST, OVER_A_MINUTE), (OVER_A_MINUTE, FAST)].map(|(old, new)| {
-        let mut middle = [put(KEY), set_lag(1, new)];
-        if new < old {
-            middle.reverse();
-        }
-        // The first wait lets the initial snapshot of the follower arrive.
-        [
-            &[single_leader(Mode::Asynchronous, vec![old]), wait(10 * LONG)][..],
-            &middle,
-            &[wait(LONG), copies(KEY)],
-        ]
-        .concat()
-    });
-    property
-        .every(numbered_list(early.into()), respects_lags)
-        .and_then(|| property.every(numbered_list(late.into()), matches_reference))
+    let required = required_acks(mode, lags.len());
+    let needless_lag = *lags.get(required)?;
+    let required_lags_in_turn: u64 = lags[..required].iter().sum();
+    (needless_lag > required_lags_in_turn).then_some(needless_lag)
 }

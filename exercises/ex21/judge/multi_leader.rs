@@ -1,223 +1,207 @@
 //! Multi-leader writes and replication.
 
-use ex21_protocol::{Resolver, Response, Script, Step, WriteResult};
-use judge::{BURST, Progress, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
-use proptest::{collection::vec, prelude::*};
+use ex21_protocol::{Resolver, Script, Slot, Step};
+use judge::{BURST, PropertyRunner, Verdict, matches_reference};
+use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::generators::{after, any_key};
+use crate::judge::multi_leader_model::{replicates_like_reference, require_replication, write_to_unknown_leader};
 use crate::judge::scripts::*;
-use crate::judge::{Case, WRAPS_U8, after};
+use crate::judge::{TIME_PASSES, check_fixed, check_generated};
 
-const REPLICATED: &str =
-    "R11: after `replicate`, each leader has the last write of a key, or what the resolver makes of a conflict.";
-
-fn writing(leaders: u16) -> impl Strategy<Value = Step> {
-    (0..leaders, 0..2_u16).prop_map(|(l, key)| put_at(l, key))
+/// Generates a write of a new value to one of the first `leaders` leaders, which need not exist.
+fn new_write(leaders: u16) -> impl Strategy<Value = Step> {
+    (0..leaders, any_key()).prop_map(|(leader, key)| put_at(leader, key))
 }
 
-/// Returns steps that replicate and read every leader.
-fn replicate_and_read() -> [Step; 3] {
-    [replicate(), views(KEY), views(OTHER_KEY)]
+/// Generates a write of one of only two values, to one of the first three leaders.
+fn repeated_write() -> impl Strategy<Value = Step> {
+    (0..3_u16, select(vec!["a", "b"])).prop_map(|(leader, value)| with_value(put_at(leader, KEY), value))
 }
 
-/// Checks the leaders' data right after each `replicate`, which the accepted writes determine.
-fn replicates_like_reference(case: &Case<'_>) -> Result<(), Violation> {
-    let is_accepted = |answer: &Option<WriteResult>| *answer == Some(WriteResult::Accepted);
-    let mut is_replicated = false;
-    for ((at, step, actual), expected) in case.steps().zip(case.expected()) {
-        match (actual, expected) {
-            (Response::put_at(actual), Response::put_at(expected)) if is_accepted(actual) != is_accepted(expected) => {
-                if is_accepted(expected) {
-                    // The reference's data says nothing about a history without this write.
-                    return Ok(());
-                }
-                return Err(
-                    Violation::new(at, "an error, because there is no such leader", "Ok(())")
-                        .rule("R10: a write is accepted only if a leader stores it."),
-                );
-            }
-            (Response::views(actual), Response::views(expected)) if is_replicated && actual != expected => {
-                return Err(Violation::wrong_value(at, expected, actual).rule(REPLICATED));
-            }
-            (Response::leader_sizes(actual), Response::leader_sizes(expected))
-                if is_replicated && actual != expected =>
-            {
-                return Err(Violation::wrong_value(at, expected, actual).rule(REPLICATED));
-            }
-            (Response::views(_) | Response::leader_sizes(_), _) => {}
-            _ => is_replicated = matches!(step, Step::replicate {}),
-        }
-    }
-    Ok(())
-}
-
-/// Helper: checks that a write to one leader reaches another.
-fn require_replication(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = [
-        regions(Resolver::LastWrite, 2),
-        with(put_at(0, KEY), "v1"),
+/// Returns steps that replicate, and then look at the data of every leader.
+fn replicate_and_observe() -> Vec<Step> {
+    vec![
         replicate(),
-        views(KEY),
-    ];
-    let progress = Progress::new(
-        &script,
-        "the write is not on both leaders",
-        |response| matches!(response, Response::views(views) if views.len() == 2),
-    );
-    property.require_progress(Verdict::Passed, progress)
-}
-
-/// Returns a write that must be refused, because its leader does not exist.
-fn unknown_leader() -> [Step; 2] {
-    [regions(Resolver::LastWrite, 1), with(put_at(1, KEY), "v1")]
+        leader_copies(KEY),
+        leader_copies(OTHER_KEY),
+        leader_sizes(),
+    ]
 }
 
 /// R10: the leaders are those that were added, each in its region.
 pub fn leaders_are_listed_with_their_regions(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![(0..5_u16).prop_map(join_region), Just(map())];
-    let beginning = vec![regions(Resolver::LastWrite, 1)];
-    property
-        .cases(16)
-        .forall(numbered(after(beginning, steps, 6)), matches_reference)
+    let steps = prop_oneof![(0..5_u16).prop_map(add_leader), Just(leader_regions())];
+    let generated = after(vec![multi_leader(Resolver::LastWrite, 1)], steps, 6);
+
+    check_generated(property.cases(16), generated, &[], matches_reference)
 }
 
 /// R10: until `replicate`, only the named leader has a write, and an unknown leader gives
 /// `NoLeader`.
 pub fn write_stays_on_its_leader_until_replicate(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut fixed: Vec<_> = related_pairs()
-        .map(|(one, other)| {
-            vec![
-                regions(Resolver::LastWrite, 0),
-                join_region(one),
-                put_at(other, KEY),
-                join_region(other),
-                views(KEY),
-                put_at(other, KEY),
-                join_region(2),
-                views(KEY),
-            ]
-        })
-        .collect();
-    fixed.push(vec![
-        regions(Resolver::Union, 5),
+    let steps = prop_oneof![new_write(4), any_key().prop_map(leader_copies)];
+    let generated = after(vec![multi_leader(Resolver::LastWrite, 3)], steps, 12);
+
+    let write_goes_to_a_similar_id = for_similar_names(|leader, similar| {
+        vec![
+            multi_leader(Resolver::LastWrite, 0),
+            add_leader(leader),
+            put_at(similar, KEY),
+            add_leader(similar),
+            leader_copies(KEY),
+            put_at(similar, KEY),
+            add_leader(2),
+            leader_copies(KEY),
+        ]
+    });
+    let write_merges_or_replicates = vec![
+        multi_leader(Resolver::Union, 5),
         put_at(0, KEY),
         put_at(0, KEY),
         put_at(4, KEY),
-        views(KEY),
+        leader_copies(KEY),
         put_keys_at(WRAPS_U8),
         leader_sizes(),
-    ]);
-    let steps = prop_oneof![1 => writing(4), 1 => (0..2_u16).prop_map(views)];
-    let beginning = vec![regions(Resolver::LastWrite, 3)];
-    property
-        .cases(64)
-        .forall(numbered(after(beginning, steps, 12)), matches_reference)
-        .and_then(|| property.every(numbered_list(fixed), matches_reference))
+    ];
+    let fixed = [write_goes_to_a_similar_id, vec![write_merges_or_replicates]].concat();
+
+    check_generated(property.cases(64), generated, &[], matches_reference)
+        .and_then(|| check_fixed(property, fixed, matches_reference))
 }
 
 /// R11, R12: after `replicate`, all leaders, including new ones, hold the last write of every key.
 pub fn leaders_agree_on_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let start = || regions(Resolver::LastWrite, 2);
-    let mut fixed = unusual_writes(&[start()], |key| put_at(1, key), &[replicate()], views);
-    for (one, other) in [(0, 1), (1, 0)] {
-        for step in [replicate(), views(KEY)] {
-            fixed.push(vec![
-                start(),
-                with(put_at(one, KEY), "a"),
-                step,
-                put_at(other, KEY),
-                put_at(other, KEY),
-                with(put_at(one, KEY), "a"),
-                views(KEY),
-                replicate(),
-                views(KEY),
-            ]);
-        }
-    }
-    fixed.push(vec![
-        regions(Resolver::LastWrite, 1),
-        put_keys_at(MANY_KEYS),
-        replicate(),
-        join_region(1),
+    let steps = prop_oneof![
+        4 => new_write(3),
+        2 => new_write(5),
+        4 => repeated_write(),
+        2 => Just(replicate()),
+        1 => (3..=4_u16).prop_map(add_leader),
+    ];
+    let generated = after(vec![multi_leader(Resolver::LastWrite, 3)], steps, 12);
+
+    let large_change_list_is_truncated = [
+        multi_leader(Resolver::LastWrite, 2),
+        put_keys_at(BURST),
+        add_leader(2),
         replicate(),
         leader_sizes(),
-    ]);
-    let steps = prop_oneof![
-        4 => writing(3), 2 => writing(5), 4 => repeating(),
-        2 => Just(replicate()),
-        1 => (3..5_u16).prop_map(join_region),
     ];
-    let beginning = vec![regions(Resolver::LastWrite, 3)];
-    let verdict = property.tolerating_panics(&[unknown_leader()], |property| {
-        property
-            .cases(64)
-            .forall(
-                with_suffix(numbered(after(beginning, steps, 12)), &replicate_and_read()),
-                replicates_like_reference,
-            )
-            .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
+
+    let verdict = property.tolerating_panics(&[write_to_unknown_leader()], |property| {
+        check_generated(
+            property.cases(64),
+            generated,
+            &replicate_and_observe(),
+            replicates_like_reference,
+        )
+        .and_then(|| check_fixed(property, unreplicated_writes(), replicates_like_reference))
     });
-    let burst = [start(), put_keys_at(BURST), join_region(2), replicate(), leader_sizes()];
     verdict
         .and_then(|| require_replication(property))
-        .and_then(|| property.burst(&burst, replicates_like_reference))
+        .and_then(|| property.burst(&large_change_list_is_truncated, replicates_like_reference))
+}
+
+/// Returns scripts with last writes that a faulty `replicate` does not give to every leader.
+fn unreplicated_writes() -> Vec<Vec<Step>> {
+    let cluster = multi_leader(Resolver::LastWrite, 2);
+    let mut scripts = unusual_writes(&[cluster], |key| put_at(1, key), &[replicate()], leader_copies);
+
+    for after_first_write in [vec![replicate()], vec![]] {
+        scripts.push(repeated_value_loses(0, 1, &after_first_write));
+        scripts.push(repeated_value_loses(1, 0, &after_first_write));
+    }
+
+    let new_leader_gets_only_recent_changes = vec![
+        multi_leader(Resolver::LastWrite, 1),
+        put_keys_at(MANY_KEYS),
+        replicate(),
+        add_leader(1),
+        replicate(),
+        leader_sizes(),
+    ];
+    scripts.push(new_leader_gets_only_recent_changes);
+    scripts
+}
+
+/// Returns a script in which `leader` writes the same value before and after two writes of `rival`.
+/// The repeated value must win, although the rival has written as often.
+fn repeated_value_loses(leader: Slot, rival: Slot, after_first_write: &[Step]) -> Vec<Step> {
+    let repeated = || with_value(put_at(leader, KEY), "a");
+
+    let mut script = vec![multi_leader(Resolver::LastWrite, 2), repeated()];
+    script.extend_from_slice(after_first_write);
+    script.extend([put_at(rival, KEY), put_at(rival, KEY), repeated()]);
+    script.extend([replicate(), leader_copies(KEY)]);
+    script
 }
 
 /// R11, R13: after `replicate`, all leaders hold the merge of each leader's last write of a key.
 pub fn conflicting_writes_are_merged(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = vec![
-        [regions(Resolver::Union, MANY_NODES)]
-            .into_iter()
-            .chain((0..MANY_NODES).map(|leader| put_at(leader, KEY)))
-            .chain(replicate_and_read())
-            .collect(),
-    ];
-    let beginning = vec![regions(Resolver::Union, 3)];
-    property
-        .cases(64)
-        .forall(
-            with_suffix(numbered(after(beginning, writing(3), 8)), &replicate_and_read()),
-            replicates_like_reference,
-        )
-        .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
-        .and_then(|| require_replication(property))
+    let generated = after(vec![multi_leader(Resolver::Union, 3)], new_write(3), 8);
+
+    let mut merges_at_most_16_writes = vec![multi_leader(Resolver::Union, MANY_NODES)];
+    merges_at_most_16_writes.extend((0..MANY_NODES).map(|leader| put_at(leader, KEY)));
+    merges_at_most_16_writes.extend(replicate_and_observe());
+
+    check_generated(
+        property.cases(64),
+        generated,
+        &replicate_and_observe(),
+        replicates_like_reference,
+    )
+    .and_then(|| check_fixed(property, [merges_at_most_16_writes], replicates_like_reference))
+    .and_then(|| require_replication(property))
 }
 
 /// R11: `replicate` merges only the writes made since the previous replication, one per leader.
 pub fn replicate_merges_only_concurrent_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = vec![vec![
-        regions(Resolver::Sum, 1),
+    let without_conflicts = vec(new_write(3), 2..6).prop_map(|writes| {
+        let mut script = vec![multi_leader(Resolver::Union, 3)];
+        for write in writes {
+            script.extend([write, replicate()]);
+        }
+        script
+    });
+
+    // A later write would hide a wrong merge, so each replication is observed.
+    let round = prop_oneof![
+        3 => new_write(4).prop_map(|write| vec![write]),
+        3 => repeated_write().prop_map(|write| vec![write]),
+        2 => Just(replicate_and_observe()),
+        1 => Just(vec![add_leader(3)]),
+    ];
+    let with_conflicts =
+        vec(round, 1..20).prop_map(|rounds| [vec![multi_leader(Resolver::Sum, 3)], rounds.concat()].concat());
+
+    let first_write_of_a_new_leader_is_merged = vec![
+        multi_leader(Resolver::Sum, 1),
         put_at(0, KEY),
         replicate(),
-        join_region(1),
+        add_leader(1),
         put_at(1, KEY),
         replicate(),
-        views(KEY),
-    ]];
-    let operations = prop_oneof![3 => writing(4), 3 => repeating(), 2 => Just(replicate()), 1 => Just(join_region(3))];
-    let rounds = after(vec![regions(Resolver::Sum, 3)], operations, 20);
-    let script = vec(writing(3), 2..6).prop_map(|writes| {
-        let rounds = writes.into_iter().flat_map(|write| [write, replicate()]);
-        [vec![regions(Resolver::Union, 3)], rounds.collect()].concat()
-    });
-    let verdict = property.tolerating_panics(&[unknown_leader()], |property| {
-        property
-            .cases(48)
-            .forall(
-                with_suffix(numbered(script), &replicate_and_read()),
+        leader_copies(KEY),
+    ];
+
+    let ending = replicate_and_observe();
+    let verdict = property.tolerating_panics(&[write_to_unknown_leader()], |property| {
+        property.epilogue(TIME_PASSES);
+        check_generated(
+            property.cases(24),
+            without_conflicts,
+            &ending,
+            replicates_like_reference,
+        )
+        .and_then(|| check_generated(property.cases(64), with_conflicts, &ending, replicates_like_reference))
+        .and_then(|| {
+            check_fixed(
+                property,
+                [first_write_of_a_new_leader_is_merged],
                 replicates_like_reference,
             )
-            .and_then(|| {
-                property.forall(
-                    with_suffix(numbered(rounds), &replicate_and_read()),
-                    replicates_like_reference,
-                )
-            })
-            .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
+        })
     });
     verdict.and_then(|| require_replication(property))
-}
-
-/// Generates writes that often repeat a value.
-fn repeating() -> impl Strategy<Value = Step> {
-    (0..3_u16, prop::sample::select(vec!["a", "b"])).prop_map(|(leader, value)| with(put_at(leader, KEY), value))
 }

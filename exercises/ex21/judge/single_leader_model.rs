@@ -1,29 +1,40 @@
-//! A model of the single-leader cluster. It follows the submission's elections and refusals.
+//! A model of the single-leader cluster. The model follows the submission's elections and refusals.
 
 use std::collections::BTreeSet;
 
-use ex21_protocol::{Mode, Response, Script, Slot, Step, WriteResult, name};
+use ex21_protocol::{Copies, Mode, ObservedWrite, Response, Script, Slot, Step, WriteResult, name};
 use judge::{Progress, PropertyRunner, Verdict, Violation, ensure};
 
+use crate::judge::Case;
+use crate::judge::membership::Membership;
 use crate::judge::scripts::*;
 use crate::judge::writes::{Rules, Write, Writes};
-use crate::judge::{Case, LONG};
 
+const NO_ROLLBACK: &str = "R3: a node keeps a write until a later one replaces it.";
+const CATCH_UP: &str = "R7: every follower eventually has the leader's data.";
 const LAST_WRITE: &str = "R8: `read_from_leader` returns the last accepted write.";
 const SURVIVAL: &str = "R9: after an election, the leader and enough followers have each confirmed write.";
 
 /// Checks that no confirmed write is lost or read stale, and that all followers catch up.
 pub fn keeps_confirmed_writes(case: &Case<'_>) -> Result<(), Violation> {
-    let mut cluster = Cluster::default();
-    case.steps()
-        .try_for_each(|(at, step, response)| cluster.apply(at, step, response))
+    let mut model = None;
+    for (at, step, response) in case.steps() {
+        if let Some(cluster) = Cluster::for_step(&mut model, step) {
+            cluster.apply(at, step, response)?;
+        }
+    }
+    Ok(())
 }
 
 /// Checks the exact result of each write and election, and of reads without a leader.
 pub fn answers_exactly(case: &Case<'_>) -> Result<(), Violation> {
-    let mut cluster = Cluster::default();
+    let mut model = None;
     for (at, step, response) in case.steps() {
-        cluster.check_answer(at, response)?;
+        let Some(cluster) = Cluster::for_step(&mut model, step) else {
+            continue;
+        };
+        cluster.members.check_response(at, response)?;
+
         // Lost writes have checks of their own.
         if cluster.apply(at, step, response).is_err() {
             break;
@@ -34,39 +45,40 @@ pub fn answers_exactly(case: &Case<'_>) -> Result<(), Violation> {
 
 /// Helper: checks that a healthy cluster stores a write in each mode.
 pub fn require_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    require_last_write(property, &[])
+    require_write_after(property, &[])
 }
 
 /// Helper: checks that a cluster stores a write in each mode after it has replaced its leader.
 pub fn require_failover(property: &mut PropertyRunner<Script>) -> Verdict {
-    require_last_write(
-        property,
-        &[with(put(KEY), "v1"), wait(100), remove_node(FIRST_LEADER), elect()],
-    )
+    let failover = [
+        with_value(put(KEY), "v1"),
+        wait(20 * TINY),
+        remove_node(FIRST_LEADER),
+        elect(),
+    ];
+    require_write_after(property, &failover)
 }
 
-fn require_last_write(property: &mut PropertyRunner<Script>, steps: &[Step]) -> Verdict {
-    let modes = [Mode::Synchronous, Mode::SemiSynchronous(1), Mode::Asynchronous];
-    modes.into_iter().fold(Verdict::Passed, |verdict, mode| {
-        let script = [
-            &[single_leader(mode, vec![5; 4])][..],
-            steps,
-            &[with(put(KEY), "v2"), get(KEY)],
-        ]
-        .concat();
-        let progress = Progress::new(
-            &script,
-            "the last write cannot be read",
-            |response| matches!(response, Response::get(Some(value)) if value == "v2"),
-        );
-        property.require_progress(verdict, progress)
-    })
+/// Checks in each mode that a write which follows `steps` can be read back.
+fn require_write_after(property: &mut PropertyRunner<Script>, steps: &[Step]) -> Verdict {
+    let reads_the_write = |response: &Response| *response == Response::get(Some("v2".into()));
+
+    let mut verdict = Verdict::Passed;
+    for mode in [Mode::Synchronous, Mode::SemiSynchronous(1), Mode::Asynchronous] {
+        let mut script = vec![single_leader(mode, vec![TINY; 4])];
+        script.extend_from_slice(steps);
+        script.extend([with_value(put(KEY), "v2"), get(KEY)]);
+
+        let progress = Progress::new(&script, "the last write cannot be read", reads_the_write);
+        verdict = property.require_progress(verdict, progress);
+    }
+    verdict
 }
 
 /// Returns calls that a single-leader cluster must refuse: without nodes, without a leader, and
 /// with too few followers.
 pub fn refusals() -> Vec<Step> {
-    let write = || with(put(KEY), "v1");
+    let write = || with_value(put(KEY), "v1");
     vec![
         empty_cluster(Mode::SemiSynchronous(2)),
         elect(),
@@ -78,15 +90,6 @@ pub fn refusals() -> Vec<Step> {
     ]
 }
 
-/// Returns the number of followers that must confirm a write.
-pub fn acks(mode: Mode, followers: usize) -> usize {
-    match mode {
-        Mode::Synchronous => followers,
-        Mode::Asynchronous => 0,
-        Mode::SemiSynchronous(acks) => usize::from(acks),
-    }
-}
-
 /// Returns the requirement that says how many nodes have a confirmed write.
 fn acknowledgement_rule(mode: Mode) -> &'static str {
     match mode {
@@ -96,14 +99,13 @@ fn acknowledgement_rule(mode: Mode) -> &'static str {
     }
 }
 
-#[derive(Default)]
+/// The nodes of a cluster, and the writes that they must hold.
 struct Cluster {
-    /// `None` before the cluster is created, and once its behaviour is unspecified.
-    mode: Option<Mode>,
-    nodes: BTreeSet<String>,
+    members: Membership,
     removed: BTreeSet<String>,
-    leader: Option<String>,
     writes: Writes,
+    /// Whether the script has done something whose effect the statement leaves open.
+    is_unspecified: bool,
     /// Whether a write of an earlier leader may have reached some nodes but not the current leader.
     has_orphans: bool,
     /// Whether the followers have had time to catch up, and nothing has changed since.
@@ -113,166 +115,172 @@ struct Cluster {
 }
 
 impl Cluster {
-    fn check_answer(&self, at: usize, response: &Response) -> Result<(), Violation> {
-        let Some(mode) = self.mode else { return Ok(()) };
-        match response {
-            Response::put(Some(answer)) => {
-                let expected = match self.leader {
-                    None => WriteResult::NoLeader,
-                    Some(_) if self.required_copies(mode) > self.nodes.len() => WriteResult::QuorumNotReached,
-                    Some(_) => WriteResult::Accepted,
-                };
-                if *answer != expected {
-                    return Err(Violation::new(at, format!("{expected:?}"), format!("{answer:?}")));
-                }
-                Ok(())
-            }
-            Response::elect(None) if !self.nodes.is_empty() => {
-                Err(Violation::new(at, format!("one of {:?}", self.nodes), "None"))
-            }
-            Response::get(read @ Some(_)) if self.leader.is_none() => Err(Violation::new(
-                at,
-                "None, because there is no leader",
-                format!("{read:?}"),
-            )),
-            _ => Ok(()),
+    /// Returns the cluster on which `step` runs, after replacing `model` if the step creates a new
+    /// cluster. Returns `None` if there is no cluster yet, or if its behaviour is unspecified.
+    fn for_step<'m>(model: &'m mut Option<Self>, step: &Step) -> Option<&'m mut Self> {
+        if let Some(members) = Membership::created_by(step) {
+            *model = Some(Self {
+                members,
+                removed: BTreeSet::new(),
+                writes: Writes::default(),
+                is_unspecified: false,
+                has_orphans: false,
+                is_caught_up: false,
+                has_failed_over: false,
+            });
         }
+        model.as_mut().filter(|cluster| !cluster.is_unspecified)
     }
 
+    /// Records the effect of the step at the index `at`, and checks what its response shows.
     fn apply(&mut self, at: usize, step: &Step, response: &Response) -> Result<(), Violation> {
-        if let Step::single_leader { mode, .. } | Step::empty_cluster { mode } = step {
-            *self = Self {
-                mode: Some(*mode),
-                ..Self::default()
-            };
+        let is_observation = matches!(step, Step::copies { .. } | Step::get { .. } | Step::leaders {});
+        if !is_observation {
+            self.is_caught_up = false;
         }
-        let Some(mode) = self.mode else { return Ok(()) };
-        self.is_caught_up &= matches!(step, Step::copies { .. } | Step::get { .. });
+
+        if let Some(node) = self.members.node_removed_by(step) {
+            self.writes.remove_node(&node);
+            self.removed.insert(node);
+        }
+        self.members.apply(step, response);
+
         match (step, response) {
-            (Step::single_leader { lags, .. }, _) => {
-                self.nodes = (0..=lags.len() as Slot).map(|node| name('n', node)).collect();
-                self.leader = Some(name('n', 0));
-            }
-            (Step::join { node, .. }, _) if self.removed.contains(&name('n', *node)) => self.mode = None,
-            (Step::join { node, .. }, _) => {
-                self.nodes.insert(name('n', *node));
-            }
-            (Step::remove_node { node }, _) => self.remove(name('n', *node)),
-            (Step::remove_leader {}, _) => {
-                if let Some(leader) = self.leader.clone() {
-                    self.remove(leader);
+            (Step::join { node, .. }, _) => self.is_unspecified = self.removed.contains(&name('n', *node)),
+            (Step::wait { milliseconds }, _) if *milliseconds >= LONG => self.catch_up(),
+            (_, Response::elect(Some(elected))) => self.record_election(at, elected)?,
+            (Step::put { key, value }, Response::put(result)) => self.record_write(at, *key, value, *result)?,
+            (Step::put_keys { count }, _) => {
+                for key in 0..*count {
+                    self.confirm(at, key, "v")?;
                 }
             }
-            (Step::drain_and_remove { node }, _) => {
-                self.catch_up();
-                self.remove(name('n', *node));
+            (Step::put_overlapping { value, .. }, Response::put_overlapping(writes)) => {
+                self.check_overlapping_writes(at, value, writes)?;
             }
-            (Step::wait { milliseconds }, _) if *milliseconds >= LONG => {
-                self.catch_up();
-                self.is_caught_up = true;
-            }
-            (_, Response::elect(Some(elected))) => self.elect(at, elected)?,
-            (Step::put { key, value }, Response::put(Some(WriteResult::Accepted))) => {
-                self.confirm(at, mode, *key, value)?;
-            }
-            (Step::put { key, value }, _) => self.writes.push(*key, Write::rejected(value)),
-            (Step::put_keys { count }, _) => (0..*count).try_for_each(|key| self.confirm(at, mode, key, "v"))?,
-            (Step::get { key }, Response::get(read)) if read.is_some() || self.leader.is_some() => {
-                let rule = if self.has_failed_over { SURVIVAL } else { LAST_WRITE };
-                let checked = self.writes.check_read(at, *key, read.as_ref());
-                checked.map_err(|violation| violation.rule(rule))?;
-            }
-            (Step::copies { key }, Response::copies(copies)) => {
-                if self.is_caught_up
-                    && let Some(leader) = &self.leader
-                    && let Some(value) = copies.get(leader)
-                {
-                    self.writes.spread(*key, leader, value, &self.nodes);
-                }
-                let rules = self.rules(mode);
-                self.writes.check_copies(at, *key, copies, rules)?;
-            }
-            (_, Response::replica_sizes(sizes)) => self.writes.check_sizes(at, sizes, self.rules(mode))?,
+            (Step::get { key }, Response::get(read)) => self.check_read(at, *key, read.as_ref())?,
+            (Step::copies { key }, Response::copies(copies)) => self.check_copies(at, *key, copies)?,
+            (_, Response::replica_sizes(sizes)) => self.writes.check_sizes(at, sizes, self.rules())?,
             _ => {}
         }
         Ok(())
     }
 
-    /// Returns the requirements that a missing write breaks in the current state.
-    fn rules(&self, mode: Mode) -> Rules {
-        let on_node = if self.is_caught_up {
-            "R7: every follower eventually has the leader's data."
-        } else if self.has_failed_over {
-            SURVIVAL
-        } else {
-            "R3: a node keeps a write until a later one replaces it."
-        };
-        let copies = if self.has_failed_over {
-            SURVIVAL
-        } else {
-            acknowledgement_rule(mode)
-        };
-        Rules { on_node, copies }
-    }
-
-    /// Returns the number of nodes, including the leader, that must have a confirmed write.
-    fn required_copies(&self, mode: Mode) -> usize {
-        acks(mode, self.nodes.len().saturating_sub(1)) + 1
-    }
-
-    fn confirm(&mut self, at: usize, mode: Mode, key: Slot, value: &str) -> Result<(), Violation> {
-        let copies = self.required_copies(mode);
-        if copies > self.nodes.len() {
-            let expected = format!(
-                "an error, because the write needs {copies} nodes and there are only {:?}",
-                self.nodes
-            );
-            return Err(Violation::new(at, expected, "Ok(())").rule(acknowledgement_rule(mode)));
+    /// Records a write as confirmed or as rejected, depending on its `result`.
+    fn record_write(
+        &mut self,
+        at: usize,
+        key: Slot,
+        value: &str,
+        result: Option<WriteResult>,
+    ) -> Result<(), Violation> {
+        if result == Some(WriteResult::Accepted) {
+            return self.confirm(at, key, value);
         }
+        self.writes.push(key, Write::rejected(value));
+        Ok(())
+    }
+
+    /// Records a confirmed write. Fails if the cluster has fewer nodes than the mode requires.
+    fn confirm(&mut self, at: usize, key: Slot, value: &str) -> Result<(), Violation> {
+        let Membership { mode, nodes, leader } = &self.members;
+        let copies = self.members.required_copies();
+        if copies > nodes.len() {
+            let expected = format!("an error, because the write needs {copies} nodes and there are only {nodes:?}");
+            return Err(Violation::new(at, expected, "Ok(())").rule(acknowledgement_rule(*mode)));
+        }
+
         let write = Write {
             value: value.to_owned(),
             is_accepted: true,
-            holders: self.leader.iter().cloned().collect(),
+            holders: leader.iter().cloned().collect(),
             copies,
-            pool: self.nodes.clone(),
+            candidates: nodes.clone(),
         };
         self.writes.push(key, write);
         Ok(())
     }
 
-    fn elect(&mut self, at: usize, elected: &str) -> Result<(), Violation> {
+    /// Records that the `elected` node must hold every surviving write from now on.
+    fn record_election(&mut self, at: usize, elected: &str) -> Result<(), Violation> {
+        let nodes = &self.members.nodes;
         ensure!(
-            self.nodes.contains(elected),
-            Violation::new(at, format!("one of {:?}", self.nodes), format!("{elected:?}"))
+            nodes.contains(elected),
+            Violation::new(at, format!("one of {nodes:?}"), format!("{elected:?}"))
                 .rule("R9: only a current node can be elected.")
         );
-        // Every node may then lack a write that another has, which R9 does not provide for.
-        if self.has_orphans {
-            self.mode = None;
-        }
+
+        // With orphans, every node may lack a write that another has. R9 does not provide for that.
+        self.is_unspecified = self.has_orphans;
         self.has_orphans = self.writes.any_uncertain();
         self.has_failed_over |= !self.writes.is_empty();
-        self.leader = Some(elected.to_owned());
+
         for write in self.writes.surviving() {
             write.holders.insert(elected.to_owned());
         }
         Ok(())
     }
 
-    fn remove(&mut self, node: String) {
-        if self.nodes.remove(&node) {
-            self.leader.take_if(|leader| *leader == node);
-            self.writes.remove_node(&node);
-            self.removed.insert(node);
+    /// Records that the followers have had time to receive the leader's data.
+    fn catch_up(&mut self) {
+        self.is_caught_up = true;
+        if self.members.leader.is_some() {
+            for write in self.writes.surviving() {
+                write.holders.clone_from(&self.members.nodes);
+            }
         }
     }
 
-    /// Records that the followers have had time to receive the leader's data.
-    fn catch_up(&mut self) {
-        if self.leader.is_some() {
-            for write in self.writes.surviving() {
-                write.holders.clone_from(&self.nodes);
-            }
+    /// Records overlapping writes of `value` to the first keys, and checks that each write was on
+    /// enough nodes when it returned.
+    fn check_overlapping_writes(&mut self, at: usize, value: &str, writes: &[ObservedWrite]) -> Result<(), Violation> {
+        for (key, write) in (0..).zip(writes) {
+            self.record_write(at, key, value, Some(write.result))?;
+            self.check_copies(at, key, &write.copies)?;
         }
+        Ok(())
+    }
+
+    /// Checks that a read returns the last surviving write. Without a leader, `None` is right too.
+    fn check_read(&self, at: usize, key: Slot, read: Option<&String>) -> Result<(), Violation> {
+        let is_refusal = read.is_none() && self.members.leader.is_none();
+        if is_refusal {
+            return Ok(());
+        }
+
+        let rule = if self.has_failed_over { SURVIVAL } else { LAST_WRITE };
+        let checked = self.writes.check_read(at, key, read);
+        checked.map_err(|violation| violation.rule(rule))
+    }
+
+    /// Checks each node's value of `key`. Followers that have caught up must have the leader's
+    /// value.
+    fn check_copies(&mut self, at: usize, key: Slot, copies: &Copies) -> Result<(), Violation> {
+        if self.is_caught_up
+            && let Some(leader) = &self.members.leader
+            && let Some(value) = copies.get(leader)
+        {
+            self.writes.spread(key, leader, value, &self.members.nodes);
+        }
+
+        let rules = self.rules();
+        self.writes.check_copies(at, key, copies, rules)
+    }
+
+    /// Returns the requirements that a missing write breaks in the current state.
+    fn rules(&self) -> Rules {
+        let on_node = if self.is_caught_up {
+            CATCH_UP
+        } else if self.has_failed_over {
+            SURVIVAL
+        } else {
+            NO_ROLLBACK
+        };
+        let copies = if self.has_failed_over {
+            SURVIVAL
+        } else {
+            acknowledgement_rule(self.members.mode)
+        };
+        Rules { on_node, copies }
     }
 }
