@@ -1,18 +1,25 @@
 //! Executes protocol steps on the API of the exercise.
 
 mod cluster;
+mod convert;
+mod describe;
 mod single;
 mod timers;
+mod views;
 
 use cluster::Cluster;
-use ex04::{GossipConfig, GossipMessage, GossipProtocol, Member, MemberId, MemberState, MemberUpdate};
+use convert::{id, known_peers, member_as_update, sorted_metadata, to_member, to_message, to_record, to_update};
+use ex04::{GossipMessage, Member, MemberUpdate};
 use ex04_protocol::{
-    Action, Answers, Config, Mesh, Peer, Record, Request, State, Update, address, name, peer_at, peer_named,
+    Action, AliveMembers, Answers, Config, Mesh, Metadata, Outdated, Peer, PingReq, Record, Request, SELF, State,
+    Update, Wait, address, peer_named,
 };
 use runner::sorting::sort;
 use single::Single;
 use std::collections::HashMap;
-use std::time::Instant;
+
+/// The peer that sends the messages with a full record.
+const RECORD_SENDER: Peer = 1;
 
 /// A single member and a cluster.
 pub struct Driver {
@@ -29,101 +36,9 @@ impl Default for Driver {
     }
 }
 
-fn id(peer: Peer) -> MemberId {
-    MemberId(name(peer))
-}
-
-fn to_update(member: Member) -> MemberUpdate {
-    MemberUpdate {
-        id: member.id,
-        state: member.state,
-        incarnation: member.incarnation,
-        address: Some(member.address),
-        metadata: Some(member.metadata),
-    }
-}
-
-fn to_record(update: &MemberUpdate) -> Record {
-    Record {
-        update: single::summarize(update),
-        address: update.address.map(peer_at),
-        metadata: update.metadata.as_ref().map(sorted),
-    }
-}
-
-fn sorted(metadata: &HashMap<String, String>) -> Vec<(String, String)> {
-    let mut pairs = Vec::from_iter(metadata.clone());
-    sort(&mut pairs);
-    pairs
-}
-
-fn to_config(config: Config) -> GossipConfig {
-    GossipConfig {
-        probe_interval: config.interval,
-        probe_timeout: config.interval / 5,
-        indirect_probes: usize::from(config.indirect),
-        suspicion_multiplier: u32::from(config.suspicion),
-        fanout: usize::from(config.fanout),
-        max_piggyback: usize::from(config.piggyback),
-        dead_retention: u64::from(config.retention) * config.interval,
-    }
-}
-
-fn from_state(state: MemberState) -> State {
-    match state {
-        MemberState::Alive => State::Alive,
-        MemberState::Suspect => State::Suspect,
-        MemberState::Dead => State::Dead,
-        MemberState::Left => State::Left,
-    }
-}
-
-fn to_state(state: State) -> MemberState {
-    match state {
-        State::Alive => MemberState::Alive,
-        State::Suspect => MemberState::Suspect,
-        State::Dead => MemberState::Dead,
-        State::Left => MemberState::Left,
-    }
-}
-
-fn member(news: Update) -> Member {
-    Member {
-        id: id(news.peer),
-        address: address(news.peer),
-        state: to_state(news.state),
-        incarnation: news.incarnation,
-        metadata: HashMap::new(),
-        last_update: Instant::now(),
-    }
-}
-
-/// Builds an update without metadata.
-fn update(news: Update) -> MemberUpdate {
-    MemberUpdate {
-        id: id(news.peer),
-        state: to_state(news.state),
-        incarnation: news.incarnation,
-        address: Some(address(news.peer)),
-        metadata: None,
-    }
-}
-
-/// Returns the other members that `node` knows, sorted.
-fn known(node: &GossipProtocol, itself: Peer) -> Vec<Update> {
-    let news = |member: &&Member| Update {
-        peer: peer_named(&member.id.0),
-        state: from_state(member.state),
-        incarnation: member.incarnation,
-    };
-    let mut known: Vec<Update> = node.all_members().iter().map(news).collect();
-    known.retain(|news| news.peer != itself);
-    sort(&mut known);
-    known
-}
-
 impl Driver {
-    fn nodes(&mut self) -> &mut Cluster {
+    /// Returns the cluster, which is empty if no step has created one.
+    fn current_cluster(&mut self) -> &mut Cluster {
         self.cluster.get_or_insert_with(Cluster::empty)
     }
 }
@@ -134,18 +49,19 @@ impl Mesh for Driver {
     }
 
     fn bootstrap(&mut self, seeds: Vec<Peer>) -> Vec<Action> {
-        let actions = self.single.node.bootstrap(seeds.into_iter().map(address).collect());
+        let addresses = seeds.into_iter().map(address).collect();
+        let actions = self.single.node.bootstrap(addresses);
         self.single.perform_all(actions)
     }
 
-    fn sync(&mut self, news: Vec<Update>) -> Vec<Action> {
-        let from = ex04_protocol::sender(&news);
-        let members = news.into_iter().map(member).collect();
+    fn sync(&mut self, updates: Vec<Update>) -> Vec<Action> {
+        let from = ex04_protocol::sender(&updates);
+        let members = updates.into_iter().map(to_member).collect();
         self.single.deliver(from, GossipMessage::Sync { members })
     }
 
-    fn gossip(&mut self, from: Peer, news: Vec<Update>) -> Vec<Action> {
-        let updates = news.into_iter().map(update).collect();
+    fn gossip(&mut self, from: Peer, updates: Vec<Update>) -> Vec<Action> {
+        let updates = updates.into_iter().map(to_update).collect();
         self.single.deliver(from, GossipMessage::Gossip { updates })
     }
 
@@ -153,16 +69,8 @@ impl Mesh for Driver {
         self.single.deliver(from, GossipMessage::SyncRequest { from: id(from) })
     }
 
-    fn ping(&mut self, from: Peer, seq: u64) -> Vec<Action> {
-        self.single.deliver(from, GossipMessage::Ping { seq, from: id(from) })
-    }
-
-    fn ping_req(&mut self, from: Peer, target: Peer, seq: u64, answers: bool) -> Vec<Action> {
-        self.single.ping_req(from, target, seq, answers)
-    }
-
-    fn ping_reqs(&mut self, requests: Vec<(Peer, Peer, u64)>) -> Vec<Action> {
-        self.single.ping_reqs(requests)
+    fn ping_reqs(&mut self, requests: Vec<PingReq>) -> Vec<Action> {
+        self.single.deliver_ping_reqs(&requests)
     }
 
     fn behave(&mut self, peer: Peer, answers: Answers) {
@@ -170,80 +78,53 @@ impl Mesh for Driver {
     }
 
     fn pass(&mut self, rounds: u16) -> Vec<Action> {
-        (0..rounds).flat_map(|_| self.single.round()).collect()
+        let mut actions = Vec::new();
+        for _ in 0..rounds {
+            actions.extend(self.single.run_round());
+        }
+        actions
     }
 
-    fn update_metadata(&mut self, key: u16, value: u16) -> Vec<Action> {
-        let actions = self.single.node.update_metadata(format!("k{key}"), format!("v{value}"));
+    fn update_metadata(&mut self, key: String, value: String) -> Vec<Action> {
+        let actions = self.single.node.update_metadata(key, value);
         self.single.perform_all(actions)
     }
 
-    fn gossip_metadata(&mut self, peer: Peer, incarnation: u64, key: u16, value: u16) {
-        let news = Update {
-            peer,
-            state: State::Alive,
-            incarnation,
-        };
-        let gossip_metadata = MemberUpdate {
-            metadata: Some(HashMap::from([(format!("k{key}"), format!("v{value}"))])),
-            ..update(news)
-        };
-        let updates = vec![gossip_metadata];
-        self.single.deliver(peer, GossipMessage::Gossip { updates });
-    }
-
-    fn metadata(&mut self, peer: Peer) -> Option<Vec<(String, String)>> {
-        self.single.node.get_metadata(&id(peer)).map(sorted)
+    fn metadata(&mut self, peer: Peer) -> Option<Metadata> {
+        self.single.node.get_metadata(&id(peer)).map(sorted_metadata)
     }
 
     fn gossip_record(&mut self, record: Record) {
         let updates = vec![MemberUpdate {
             address: record.address.map(address),
             metadata: record.metadata.map(HashMap::from_iter),
-            ..update(record.update)
+            ..to_update(record.update)
         }];
-        self.single.deliver(1, GossipMessage::Gossip { updates });
+        self.single.deliver(RECORD_SENDER, GossipMessage::Gossip { updates });
     }
 
     fn sync_record(&mut self, record: Record) {
         let members = vec![Member {
             address: address(record.address.unwrap_or(record.update.peer)),
-            metadata: record.metadata.into_iter().flatten().collect(),
-            ..member(record.update)
+            metadata: HashMap::from_iter(record.metadata.unwrap_or_default()),
+            ..to_member(record.update)
         }];
-        self.single.deliver(1, GossipMessage::Sync { members });
+        self.single.deliver(RECORD_SENDER, GossipMessage::Sync { members });
     }
 
     fn stored(&mut self, peer: Peer) -> Option<Record> {
         let members = self.single.node.all_members();
         let member = members.into_iter().find(|member| member.id == id(peer))?;
-        Some(to_record(&to_update(member.clone())))
+        Some(to_record(&member_as_update(member.clone())))
     }
 
     fn last_sent(&mut self, peer: Peer) -> Option<Record> {
-        self.single
-            .sent
-            .iter()
-            .rfind(|update| update.id == id(peer))
-            .map(to_record)
-    }
-
-    fn set_metadata(&mut self, key: String, value: String) {
-        let actions = self.single.node.update_metadata(key, value);
-        self.single.perform_all(actions);
+        let latest = self.single.sent.iter().rfind(|update| update.id == id(peer));
+        latest.map(to_record)
     }
 
     fn receive(&mut self, source: Peer, request: Request) -> Vec<Action> {
-        let message = match request {
-            Request::Ping(from, seq) => GossipMessage::Ping { seq, from: id(from) },
-            Request::PingReq(from, target, seq) => GossipMessage::PingReq {
-                seq,
-                from: id(from),
-                target: id(target),
-            },
-            Request::Sync(from) => GossipMessage::SyncRequest { from: id(from) },
-        };
-        self.single.deliver(source, message)
+        self.single.deliver(source, to_message(request))
     }
 
     fn tick(&mut self) -> Vec<Action> {
@@ -264,20 +145,21 @@ impl Mesh for Driver {
     }
 
     fn members(&mut self) -> Vec<Update> {
-        known(&self.single.node, ex04_protocol::SELF)
+        known_peers(&self.single.node, SELF)
     }
 
     fn is_alive(&mut self, peer: Peer) -> bool {
         self.single.node.is_alive(&id(peer))
     }
 
-    fn alive(&mut self) -> (Vec<Peer>, bool) {
-        let alive = self.single.node.alive_members();
-        let agree = self.single.node.cluster_size() == alive.len();
-        let mut alive: Vec<Peer> = alive.iter().map(|member| peer_named(&member.id.0)).collect();
-        alive.retain(|peer| *peer != ex04_protocol::SELF);
-        sort(&mut alive);
-        (alive, agree)
+    fn alive_members(&mut self) -> AliveMembers {
+        let members = self.single.node.alive_members();
+        let size_agrees = self.single.node.cluster_size() == members.len();
+
+        let mut peers: Vec<Peer> = members.iter().map(|member| peer_named(&member.id.0)).collect();
+        peers.retain(|peer| *peer != SELF);
+        sort(&mut peers);
+        AliveMembers { peers, size_agrees }
     }
 
     fn select(&mut self, exclude: Vec<Peer>, count: u16) -> Vec<Peer> {
@@ -292,31 +174,37 @@ impl Mesh for Driver {
         self.cluster = Some(Cluster::seeded(members));
     }
 
-    fn run(&mut self, rounds: u16) -> u64 {
-        self.nodes().run(rounds)
+    fn run(&mut self, rounds: u16) -> Option<Outdated> {
+        views::run_and_find_accused(self.current_cluster(), rounds)
     }
 
-    fn spread(&mut self, member: Peer) -> Option<u64> {
-        self.nodes().spread(member)
+    fn join(&mut self, seed: Peer) {
+        self.current_cluster().join(seed);
+    }
+
+    fn spread(&mut self, member: Peer) -> Wait {
+        let cluster = self.current_cluster();
+        cluster.change_metadata(member);
+        views::wait_for_metadata(cluster, member)
     }
 
     fn kill(&mut self, member: Peer) {
-        self.nodes().kill(member);
+        self.current_cluster().kill(member);
     }
 
     fn depart(&mut self, member: Peer) {
-        self.nodes().depart(member);
+        self.current_cluster().depart(member);
     }
 
-    fn until(&mut self, member: Peer, state: State) -> Option<u64> {
-        self.nodes().until(member, state)
+    fn until(&mut self, member: Peer, state: State) -> Wait {
+        views::wait_for_state(self.current_cluster(), member, state)
     }
 
-    fn until_met(&mut self) -> Option<u64> {
-        self.nodes().until_met()
+    fn until_met(&mut self) -> Wait {
+        views::wait_until_all_know_all(self.current_cluster())
     }
 
-    fn count_repeats(&mut self, member: Peer, rounds: u16) -> u64 {
-        self.nodes().count_repeats(member, rounds)
+    fn count_repeats(&mut self, member: Peer, rounds: u16) -> u16 {
+        self.current_cluster().count_repeats(member, rounds)
     }
 }

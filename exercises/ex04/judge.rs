@@ -1,26 +1,42 @@
 //! The hidden checks of EX04: the rules of SWIM on a single member, and bounds for clusters.
 //!
-//! Most checks run generated scripts and then fixed `scenarios`. The critical checks of a single
-//! member are in `safety`. `notes.md` lists the designs that must pass.
+//! An ordinary check plays `scenario`s, which are fixed scripts with expectations, and may also
+//! generate scripts. The critical checks of a single member, in `safety` and `detection`, run
+//! generated `histories`, and `model` knows which records are safe. `own_updates`, `convergence` and
+//! `relays` have the other critical checks. `notes.md` lists the designs that must pass.
 
+mod bounds;
 mod bursts;
 mod cluster;
+mod convergence;
+mod detection;
+mod failures;
 mod gossip;
-mod membership;
+mod histories;
+mod joining;
+mod messages;
+mod metadata;
+mod model;
+mod notifications;
+mod own_updates;
 mod precedence;
+mod precedence_scenarios;
 mod probes;
 mod progress;
-mod records;
+mod refutation;
+mod relays;
+mod retention;
 mod safety;
-mod scenario_builder;
-mod scenarios;
+mod scenario;
+mod suspicion;
+mod views;
 
-use ex04_protocol::{Action, Peer, SELF, SPECIAL_NAMES, Script, State, Step, Update};
-use judge::Case;
-use proptest::prelude::*;
+use ex04_protocol::{Peer, SPECIAL_NAMES, Script};
 
 judge::main!(crate::driver::Driver);
 
+/// More peers than a set of 64 bits holds.
+const PAST_A_WORD: Peer = 70;
 /// More peers than a byte can count.
 const PAST_A_BYTE: Peer = 257;
 
@@ -41,63 +57,3 @@ const UPPERCASE: Peer = SPECIAL_NAMES[0].0;
 const WITH_UNDERSCORES: Peer = SPECIAL_NAMES[1].0;
 const WITH_PUNCTUATION: Peer = SPECIAL_NAMES[2].0;
 const LIKE_A_TIMER: Peer = SPECIAL_NAMES[3].0;
-
-fn news(peer: Peer, state: State, incarnation: u64) -> Update {
-    Update {
-        peer,
-        state,
-        incarnation,
-    }
-}
-
-/// Returns an `Alive` update with incarnation 0 for each peer.
-fn alive(peers: impl IntoIterator<Item = Peer>) -> Vec<Update> {
-    peers.into_iter().map(|peer| news(peer, State::Alive, 0)).collect()
-}
-
-/// Returns the state and incarnation of `peer`.
-fn known(members: &[Update], peer: Peer) -> Option<(State, u64)> {
-    let found = members.iter().find(|news| news.peer == peer)?;
-    Some((found.state, found.incarnation))
-}
-
-/// Returns the peers that the script introduces, or `None` if shrinking made its set-up invalid.
-fn introduced(case: &Case<'_, Script>) -> Option<Vec<Peer>> {
-    let mut peers: Vec<Peer> = Vec::new();
-    for (_, step, _) in case.steps() {
-        match step {
-            Step::configure { config } => {
-                let least = [config.indirect, config.suspicion, config.piggyback];
-                if config.fanout != 3 || least.contains(&0) || config.retention < 3 {
-                    return None;
-                }
-            }
-            Step::sync { news } => {
-                for one in news {
-                    if (one.state, one.incarnation) != (State::Alive, 0)
-                        || one.peer == SELF
-                        || peers.contains(&one.peer)
-                    {
-                        return None;
-                    }
-                    peers.push(one.peer);
-                }
-            }
-            _ => {}
-        }
-    }
-    Some(peers)
-}
-
-/// Returns the updates in all `Gossip` messages.
-fn gossiped(outputs: &[Action]) -> impl Iterator<Item = Update> + '_ {
-    outputs.iter().flat_map(|output| match output {
-        Action::Gossip(_, news) => news.clone(),
-        _ => Vec::new(),
-    })
-}
-
-/// Generates one of five peers.
-fn peer() -> impl Strategy<Value = Peer> {
-    1..6_u16
-}

@@ -18,6 +18,18 @@ pub const SELF: Peer = 0;
 /// The default probe interval, in milliseconds.
 pub const INTERVAL: u64 = 1000;
 
+/// The number of probe timeouts that fit in a probe interval.
+pub const TIMEOUTS_PER_INTERVAL: u64 = 5;
+
+/// The most rounds for which a step waits for a cluster.
+pub const LONGEST_WAIT: u16 = 400;
+
+/// The port of peers with an even number. The other peers use the next port.
+const EVEN_PORT: u16 = 9000;
+
+/// Metadata as pairs of a key and a value, sorted.
+pub type Metadata = Vec<(String, String)>;
+
 /// A `MemberState`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum State {
@@ -42,23 +54,52 @@ pub struct Update {
     pub incarnation: u64,
 }
 
-/// A `GossipAction` other than a timer. The first field of a message is its receiver.
+/// A `GossipAction` other than a timer.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Action {
-    /// Sends a `Ping`.
+    /// Sends a `Ping` to this peer.
     Ping(Peer),
-    /// Sends an `Ack` with this `seq` and `from`.
-    Ack(Peer, u64, Peer),
-    /// Sends a `PingReq` for this target.
-    PingReq(Peer, Peer),
+    /// Sends an `Ack`.
+    Ack {
+        /// The receiver.
+        to: Peer,
+        /// The number of the acknowledged probe.
+        seq: u64,
+        /// The member that the `Ack` names.
+        from: Peer,
+    },
+    /// Sends a `PingReq`.
+    PingReq {
+        /// The receiver.
+        to: Peer,
+        /// The member to probe.
+        target: Peer,
+    },
     /// Sends a `Gossip`.
-    Gossip(Peer, Vec<Update>),
-    /// Sends a `Sync`. The driver sorts its members.
-    Sync(Peer, Vec<Update>),
-    /// Sends a `SyncRequest`.
+    Gossip {
+        /// The receiver.
+        to: Peer,
+        /// The updates, sorted.
+        updates: Vec<Update>,
+    },
+    /// Sends a `Sync`.
+    Sync {
+        /// The receiver.
+        to: Peer,
+        /// The members, sorted.
+        members: Vec<Update>,
+    },
+    /// Sends a `SyncRequest` to this peer.
     SyncRequest(Peer),
-    /// A `MembershipChange`: the member, its old state and its new state.
-    Changed(Peer, State, State),
+    /// A `MembershipChange`.
+    Changed {
+        /// The member.
+        peer: Peer,
+        /// The state before the change.
+        old: State,
+        /// The state after the change.
+        new: State,
+    },
 }
 
 /// A `GossipConfig`.
@@ -114,18 +155,63 @@ pub struct Record {
     /// The argument of [`address`].
     pub address: Option<Peer>,
     /// The metadata, sorted.
-    pub metadata: Option<Vec<(String, String)>>,
+    pub metadata: Option<Metadata>,
 }
 
-/// A message that needs a response. The first field is `from`.
+/// The fields of a `PingReq`.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PingReq {
+    /// The requester.
+    pub from: Peer,
+    /// The member to probe.
+    pub target: Peer,
+    /// The number of the requester's probe.
+    pub seq: u64,
+}
+
+/// A message that needs a response.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Request {
-    /// A `Ping` with this `seq`.
-    Ping(Peer, u64),
-    /// A `PingReq` with this target and `seq`.
-    PingReq(Peer, Peer, u64),
-    /// A `SyncRequest`.
+    /// A `Ping`.
+    Ping {
+        /// The sender.
+        from: Peer,
+        /// The number of the probe.
+        seq: u64,
+    },
+    /// A `PingReq`.
+    PingReq(PingReq),
+    /// A `SyncRequest` from this peer.
     Sync(Peer),
+}
+
+/// The results of `alive_members` and `cluster_size`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AliveMembers {
+    /// The live members other than the local one, sorted.
+    pub peers: Vec<Peer>,
+    /// Whether `cluster_size` is the length of `alive_members`.
+    pub size_agrees: bool,
+}
+
+/// The result of waiting until the members of a cluster know something.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Wait {
+    /// The wait ended after this many rounds.
+    Rounds(u16),
+    /// A record was still outdated after [`LONGEST_WAIT`] rounds.
+    GaveUp(Outdated),
+}
+
+/// A record that a member of a cluster lacks, or has with an old state or old metadata.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Outdated {
+    /// The member that holds the record.
+    pub observer: Peer,
+    /// The member that the record is about.
+    pub subject: Peer,
+    /// The state in the record, or `None` if there is no record.
+    pub state: Option<State>,
 }
 
 /// Peers whose names are easily confused with `p0`, `p1` or the name of a timer.
@@ -138,56 +224,60 @@ pub const SPECIAL_NAMES: [(Peer, &str); 6] = [
     (2005, "p00"),
 ];
 
-/// The name of a peer.
+/// Returns the name of a peer: `p` and its number, unless the peer has a special name.
 pub fn name(peer: Peer) -> String {
-    match peer {
-        2000..=2005 => SPECIAL_NAMES[usize::from(peer - 2000)].1.to_owned(),
-        _ => format!("p{peer}"),
+    for (special_peer, special_name) in SPECIAL_NAMES {
+        if special_peer == peer {
+            return special_name.to_owned();
+        }
     }
-}
-
-/// Returns the address of a peer. Some peers share a host, and others a port.
-pub fn address(peer: Peer) -> SocketAddr {
-    let [high, low] = (peer / 2).to_be_bytes();
-    SocketAddr::from(([10, 1, high, low], 9000 + peer % 2))
+    format!("p{peer}")
 }
 
 /// The inverse of [`name`]. Returns `Peer::MAX` for an unknown name.
 pub fn peer_named(name: &str) -> Peer {
-    match name.strip_prefix('p').map(str::parse) {
-        Some(Ok(peer)) if name != "p00" => peer,
-        _ => SPECIAL_NAMES
-            .iter()
-            .find(|entry| entry.1 == name)
-            .map_or(Peer::MAX, |entry| entry.0),
+    for (special_peer, special_name) in SPECIAL_NAMES {
+        if special_name == name {
+            return special_peer;
+        }
     }
+
+    let digits = name.strip_prefix('p').unwrap_or_default();
+    digits.parse().unwrap_or(Peer::MAX)
+}
+
+/// Returns the address of a peer. Each host has two peers, which differ in their port.
+pub fn address(peer: Peer) -> SocketAddr {
+    let host = peer / 2;
+    let [high, low] = host.to_be_bytes();
+    SocketAddr::from(([10, 1, high, low], EVEN_PORT + peer % 2))
 }
 
 /// The inverse of [`address`]. Returns `Peer::MAX` for an unknown address.
-pub fn peer_at(address: SocketAddr) -> Peer {
-    let SocketAddr::V4(address) = address else {
+pub fn peer_at(socket: SocketAddr) -> Peer {
+    let SocketAddr::V4(ipv4) = socket else {
         return Peer::MAX;
     };
-    match (address.ip().octets(), address.port()) {
-        ([10, 1, high @ 0..128, low], port @ 9000..=9001) => u16::from_be_bytes([high, low]) * 2 + port % 2,
-        _ => Peer::MAX,
-    }
+
+    let [_, _, high, low] = ipv4.ip().octets();
+    let host = u16::from_be_bytes([high, low]);
+    let peer = host.wrapping_mul(2) + ipv4.port() % 2;
+    if address(peer) == socket { peer } else { Peer::MAX }
 }
 
 /// Returns the sender of a `Sync`: its first member other than `p0`, or else `p1`.
-pub fn sender(news: &[Update]) -> Peer {
-    news.iter().find(|news| news.peer != SELF).map_or(1, |news| news.peer)
+pub fn sender(members: &[Update]) -> Peer {
+    let first_other = members.iter().find(|member| member.peer != SELF);
+    first_other.map_or(1, |member| member.peer)
 }
 
-/// Returns 4 log2 n + 4, the bound in rounds of R15 and R18.
-pub fn rounds(members: u64) -> u64 {
-    4 * u64::from(members.max(1).next_power_of_two().trailing_zeros()) + 4
-}
-
-/// Returns the bound in rounds of R18 for detecting a failure.
-pub fn detection(members: u64, config: Config) -> u64 {
-    let log = u64::from(members.max(1).next_power_of_two().trailing_zeros());
-    2 * members + 2 + u64::from(config.suspicion) * (1 + log) + rounds(members)
+/// Returns the configuration of a cluster in which a `Gossip` has room for an update about each
+/// member.
+pub fn roomy_config(members: u16) -> Config {
+    Config {
+        piggyback: members,
+        ..Config::default()
+    }
 }
 
 /// Declares the single member if a script relies on the default one.
@@ -203,34 +293,23 @@ runner::protocol! {
         /// Calls `bootstrap`.
         fn bootstrap(seeds: Vec<Peer>) -> Vec<Action> => "node.bootstrap(/* addresses of {seeds:?} */)";
         /// Delivers a `Sync` from its [`sender`].
-        fn sync(news: Vec<Update>) -> Vec<Action> => {
-            format!("node.handle_message(addr({}), Sync {{ members: {news:?} }})", name(sender(news)))
+        fn sync(updates: Vec<Update>) -> Vec<Action> => {
+            format!("node.handle_message(addr({}), Sync {{ members: {updates:?} }})", name(sender(updates)))
         };
         /// Delivers a `Gossip`.
-        fn gossip(from: Peer, news: Vec<Update>) -> Vec<Action> => "node.handle_message(addr(p{from}), Gossip {{ updates: {news:?} }})";
+        fn gossip(from: Peer, updates: Vec<Update>) -> Vec<Action> => "node.handle_message(addr(p{from}), Gossip {{ updates: {updates:?} }})";
         /// Delivers a `SyncRequest`.
         fn sync_request(from: Peer) -> Vec<Action> => "node.handle_message(addr(p{from}), SyncRequest {{ from: p{from} }})";
-        /// Delivers a `Ping`.
-        fn ping(from: Peer, seq: u64) -> Vec<Action> => "node.handle_message(addr(p{from}), Ping {{ seq: {seq}, from: p{from} }})";
-        /// Delivers a `PingReq`, and then the target's `Ack` if `answers` is true.
-        fn ping_req(from: Peer, target: Peer, seq: u64, answers: bool) -> Vec<Action> => {
-            format!("node.handle_message(addr(p{from}), PingReq {{ seq: {seq}, from: p{from}, target: p{target} }}) // {}",
-                if *answers { "the target acknowledges" } else { "the target is silent" })
-        };
-        /// Delivers several `PingReq`s, and then the targets' `Ack`s in reverse order.
-        fn ping_reqs(requests: Vec<(Peer, Peer, u64)>) -> Vec<Action> => "/* PingReqs (from, target, seq): {requests:?}, then the targets acknowledge */";
+        /// Delivers `PingReq`s, and then the targets' `Ack`s in reverse order.
+        fn ping_reqs(requests: Vec<PingReq>) -> Vec<Action> => "node.handle_message(..) /* for each of {requests:?}, and then for the Acks of the targets */";
         /// Sets how a peer reacts to later probes.
         fn behave(peer: Peer, answers: Answers) => { format!("// {} answers probes: {answers:?}", name(*peer)) };
         /// Runs some rounds.
         fn pass(rounds: u16) -> Vec<Action> => "// {rounds} times: node.tick(), Acks of the peers that answer (all, by default), due timers";
         /// Calls `update_metadata`.
-        fn update_metadata(key: u16, value: u16) -> Vec<Action> => "node.update_metadata(\"k{key}\", \"v{value}\")";
-        /// Delivers an `Alive` update with one metadata entry.
-        fn gossip_metadata(peer: Peer, incarnation: u64, key: u16, value: u16) => {
-            format!("node.handle_message(addr(p{peer}), Gossip {{ updates: [p{peer} Alive {incarnation} {{k{key}: v{value}}}] }});")
-        };
-        /// Returns a peer's metadata, sorted.
-        fn metadata(peer: Peer) -> Option<Vec<(String, String)>> => "node.get_metadata(p{peer})";
+        fn update_metadata(key: String, value: String) -> Vec<Action> => "node.update_metadata({key:?}, {value:?})";
+        /// Returns a peer's metadata.
+        fn metadata(peer: Peer) -> Option<Metadata> => "node.get_metadata(p{peer})";
         /// Delivers a `Gossip` of one full record, from p1.
         fn gossip_record(record: Record) => "node.handle_message(addr(p1), Gossip {{ updates: [{record:?}] }});";
         /// Delivers a `Sync` of one full record, from p1.
@@ -239,9 +318,7 @@ runner::protocol! {
         fn stored(peer: Peer) -> Option<Record> => "node.all_members() /* the entry of p{peer} */";
         /// Returns the record about a peer in the latest `Gossip` or `Sync` that had one.
         fn last_sent(peer: Peer) -> Option<Record> => "/* the latest record about p{peer} that node sent */";
-        /// Calls `update_metadata` with arbitrary text.
-        fn set_metadata(key: String, value: String) => "node.update_metadata({key:?}, {value:?});";
-        /// Delivers a request from the address of `source`. Peers answer at the next tick.
+        /// Delivers a request from the address of `source`. Peers answer when time next passes.
         fn receive(source: Peer, request: Request) -> Vec<Action> => "node.handle_message(addr(p{source}), {request:?})";
         /// Ticks and delivers the peers' answers. No time passes.
         fn tick() -> Vec<Action> => "node.tick() /* then the answers of peers */";
@@ -255,8 +332,8 @@ runner::protocol! {
         fn members() -> Vec<Update> => "node.all_members()";
         /// Whether a member is alive.
         fn is_alive(peer: Peer) -> bool => "node.is_alive(p{peer})";
-        /// Returns the other live members, sorted, and whether `cluster_size` agrees.
-        fn alive() -> (Vec<Peer>, bool) => "(node.alive_members(), node.cluster_size() == node.alive_members().len())";
+        /// Calls `alive_members` and `cluster_size`.
+        fn alive_members() -> AliveMembers => "(node.alive_members(), node.cluster_size() == node.alive_members().len())";
         /// Calls `select_random`.
         fn select(exclude: Vec<Peer>, count: u16) -> Vec<Peer> => "node.select_random(/* {exclude:?} */, {count})";
 
@@ -264,22 +341,24 @@ runner::protocol! {
         fn cluster(members: u16, config: Config) => "/* {members} members that know each other, {config:?} */";
         /// A new cluster whose members know the first one only, as a seed.
         fn seeded(members: u16) => {
-            format!("/* {members} members that bootstrap from p0, {:?} */", Config { piggyback: *members, ..Config::default() })
+            format!("/* {members} members that bootstrap from p0, {:?} */", roomy_config(*members))
         };
-        /// Runs some rounds, and counts the records other than `Alive` after each.
-        fn run(rounds: u16) -> u64 => "// {rounds} rounds";
-        /// Changes a member's metadata. Returns the rounds until all running members have it.
-        fn spread(member: Peer) -> Option<u64> => "p{member}.update_metadata(..); // rounds until all know";
-        /// A member is stopped.
+        /// Runs some rounds. Returns the first record other than `Alive` that is seen after a round.
+        fn run(rounds: u16) -> Option<Outdated> => "// {rounds} rounds";
+        /// Adds a member with the next free number, which bootstraps from `seed`.
+        fn join(seed: Peer) => "// a new member calls bootstrap(vec![addr(p{seed})])";
+        /// Changes a member's metadata, and waits until all running members have the metadata.
+        fn spread(member: Peer) -> Wait => "p{member}.update_metadata(..); // rounds until all know";
+        /// Stops a member.
         fn kill(member: Peer) => "// p{member} stops";
-        /// A member leaves, and is stopped.
+        /// Lets a member leave, and stops the member.
         fn depart(member: Peer) => "p{member}.leave(); // and stops";
-        /// Returns the rounds until all running members see `member` in `state`.
-        fn until(member: Peer, state: State) -> Option<u64> => "// rounds until all see p{member} as {state:?}";
-        /// Returns the rounds until all running members know each other.
-        fn until_met() -> Option<u64> => "// until all know all";
+        /// Waits until all running members see `member` in `state`.
+        fn until(member: Peer, state: State) -> Wait => "// rounds until all see p{member} as {state:?}";
+        /// Waits until all running members see each other as `Alive`, with the latest metadata.
+        fn until_met() -> Wait => "// rounds until all know all, with their metadata";
         /// Returns the most rounds in which any member sends the same update about `member`.
-        fn count_repeats(member: Peer, rounds: u16) -> u64 => "// {rounds} rounds: the most in which one update about p{member} is repeated";
+        fn count_repeats(member: Peer, rounds: u16) -> u16 => "// {rounds} rounds: the most in which one update about p{member} is repeated";
     }
     setup = implicit_setup;
 }
@@ -289,7 +368,7 @@ impl fmt::Debug for Config {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("GossipConfig")
             .field("probe_interval", &self.interval)
-            .field("probe_timeout", &(self.interval / 5))
+            .field("probe_timeout", &(self.interval / TIMEOUTS_PER_INTERVAL))
             .field("indirect_probes", &self.indirect)
             .field("suspicion_multiplier", &self.suspicion)
             .field("fanout", &self.fanout)
@@ -309,21 +388,28 @@ impl fmt::Debug for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Ping(to) => write!(f, "to p{to}: Ping"),
-            Self::Ack(to, seq, from) => write!(f, "to p{to}: Ack {seq} from p{from}"),
-            Self::PingReq(to, target) => write!(f, "to p{to}: PingReq about p{target}"),
-            Self::Gossip(to, news) => write!(f, "to p{to}: Gossip {news:?}"),
-            Self::Sync(to, news) => write!(f, "to p{to}: Sync {news:?}"),
+            Self::Ack { to, seq, from } => write!(f, "to p{to}: Ack {seq} from p{from}"),
+            Self::PingReq { to, target } => write!(f, "to p{to}: PingReq about p{target}"),
+            Self::Gossip { to, updates } => write!(f, "to p{to}: Gossip {updates:?}"),
+            Self::Sync { to, members } => write!(f, "to p{to}: Sync {members:?}"),
             Self::SyncRequest(to) => write!(f, "to p{to}: SyncRequest"),
-            Self::Changed(peer, old, new) => write!(f, "p{peer}: {old:?} -> {new:?}"),
+            Self::Changed { peer, old, new } => write!(f, "p{peer}: {old:?} -> {new:?}"),
         }
+    }
+}
+
+impl fmt::Debug for PingReq {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { from, target, seq } = self;
+        write!(f, "PingReq {{ seq: {seq}, from: p{from}, target: p{target} }}")
     }
 }
 
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Ping(from, seq) => write!(f, "Ping {{ seq: {seq}, from: p{from} }}"),
-            Self::PingReq(from, target, seq) => write!(f, "PingReq {{ seq: {seq}, from: p{from}, target: p{target} }}"),
+            Self::Ping { from, seq } => write!(f, "Ping {{ seq: {seq}, from: p{from} }}"),
+            Self::PingReq(request) => write!(f, "{request:?}"),
             Self::Sync(from) => write!(f, "SyncRequest {{ from: p{from} }}"),
         }
     }

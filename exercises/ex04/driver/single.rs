@@ -1,9 +1,12 @@
 //! Runs a single member, with simulated peers and timers.
 
+use super::convert::{from_state, id, known_peers, member_as_update, summarize, to_config, to_message};
+use super::describe::label;
 use super::timers::Timers;
-use super::{address, cluster::label, from_state, id, to_config, to_update};
-use ex04::{GossipAction, GossipMessage, GossipProtocol, Member, MemberId, MemberSelector, MemberUpdate};
-use ex04_protocol::{Action, Answers, Config, Peer, SELF, Update, name, peer_at, peer_named};
+use ex04::{GossipAction, GossipMessage, GossipProtocol, MemberId, MemberSelector, MemberUpdate};
+use ex04_protocol::{
+    Action, Answers, Config, Peer, PingReq, Request, SELF, Update, address, name, peer_at, peer_named,
+};
 use runner::collections::VecMap;
 use runner::sorting::sort;
 use runner::trace;
@@ -14,42 +17,30 @@ pub(super) struct Single {
     pub(super) node: GossipProtocol,
     /// The records in all `Gossip` and `Sync` messages sent, oldest first.
     pub(super) sent: Vec<MemberUpdate>,
+    /// The probe interval, in milliseconds.
     interval: u64,
+    /// The virtual time, in milliseconds.
     now: u64,
     timers: Timers,
     answers: VecMap<Peer, Answers>,
     /// Probes that have not reached their receivers yet.
-    asked: VecDeque<Probe>,
+    probes_in_flight: VecDeque<Probe>,
 }
 
-/// A `Ping` or `PingReq` that the member sent.
+/// A `Ping` or `PingReq` that the member sent. The receiver of a `Ping` is also its target.
 struct Probe {
     to: Peer,
     seq: u64,
     target: Peer,
 }
 
-/// Converts and sorts updates.
-fn news(updates: &[MemberUpdate]) -> Vec<Update> {
-    let mut news: Vec<Update> = updates.iter().map(summarize).collect();
-    sort(&mut news);
-    news
-}
-
-pub(super) fn summarize(update: &MemberUpdate) -> Update {
-    Update {
-        peer: peer_named(&update.id.0),
-        state: from_state(update.state),
-        incarnation: update.incarnation,
-    }
-}
-
-fn entry(member: &Member) -> Update {
-    Update {
-        peer: peer_named(&member.id.0),
-        state: from_state(member.state),
-        incarnation: member.incarnation,
-    }
+/// An `Ack` that a peer sends to the member.
+struct Ack {
+    /// The peer from whose address the `Ack` comes.
+    source: Peer,
+    seq: u64,
+    /// The peer that the `Ack` names.
+    from: Peer,
 }
 
 fn trace_message(from: Peer, to: Peer, message: &GossipMessage) {
@@ -67,7 +58,7 @@ impl Single {
             now: 0,
             timers: Timers::default(),
             answers: VecMap::new(),
-            asked: VecDeque::new(),
+            probes_in_flight: VecDeque::new(),
         }
     }
 
@@ -80,9 +71,10 @@ impl Single {
     }
 
     fn trace_state(&self) {
-        trace::state(name(SELF), format_args!("knows {:?}", super::known(&self.node, SELF)));
+        trace::state(name(SELF), format_args!("knows {:?}", known_peers(&self.node, SELF)));
     }
 
+    /// Performs one action, and returns its form in the protocol. A timer has no such form.
     fn perform(&mut self, action: GossipAction) -> Option<Action> {
         match action {
             GossipAction::ScheduleTimer { name, delay } => {
@@ -93,147 +85,185 @@ impl Single {
                 member,
                 old_state,
                 new_state,
-            } => Some(Action::Changed(
-                peer_named(&member.0),
-                from_state(old_state),
-                from_state(new_state),
-            )),
-            GossipAction::Send { to, message } => {
-                let to = peer_at(to);
-                trace_message(SELF, to, &message);
-                Some(match message {
-                    GossipMessage::Ping { seq, .. } => {
-                        self.asked.push_back(Probe { to, seq, target: to });
-                        Action::Ping(to)
-                    }
-                    GossipMessage::PingReq { seq, target, .. } => {
-                        let target = peer_named(&target.0);
-                        self.asked.push_back(Probe { to, seq, target });
-                        Action::PingReq(to, target)
-                    }
-                    GossipMessage::Ack { seq, from } => Action::Ack(to, seq, peer_named(&from.0)),
-                    GossipMessage::Gossip { updates } => {
-                        let summary = news(&updates);
-                        self.sent.extend(updates);
-                        Action::Gossip(to, summary)
-                    }
-                    GossipMessage::Sync { members } => {
-                        let mut summary: Vec<Update> = members.iter().map(entry).collect();
-                        sort(&mut summary);
-                        self.sent.extend(members.into_iter().map(to_update));
-                        Action::Sync(to, summary)
-                    }
-                    GossipMessage::SyncRequest { .. } => Action::SyncRequest(to),
-                })
-            }
+            } => Some(Action::Changed {
+                peer: peer_named(&member.0),
+                old: from_state(old_state),
+                new: from_state(new_state),
+            }),
+            GossipAction::Send { to, message } => Some(self.send(peer_at(to), message)),
         }
     }
 
-    /// Delivers a message. Any probes that it causes are queued.
-    pub(super) fn deliver(&mut self, from: Peer, message: GossipMessage) -> Vec<Action> {
-        trace_message(from, SELF, &message);
-        let actions = self.node.handle_message(address(from), message);
+    /// Records a message of the member to the peer `to`, and queues the message if it is a probe.
+    fn send(&mut self, to: Peer, message: GossipMessage) -> Action {
+        trace_message(SELF, to, &message);
+        match message {
+            GossipMessage::Ping { seq, .. } => {
+                self.probes_in_flight.push_back(Probe { to, seq, target: to });
+                Action::Ping(to)
+            }
+            GossipMessage::PingReq { seq, target, .. } => {
+                let target = peer_named(&target.0);
+                self.probes_in_flight.push_back(Probe { to, seq, target });
+                Action::PingReq { to, target }
+            }
+            GossipMessage::Ack { seq, from } => {
+                let from = peer_named(&from.0);
+                Action::Ack { to, seq, from }
+            }
+            GossipMessage::Gossip { updates } => {
+                let updates = self.record_sent(updates);
+                Action::Gossip { to, updates }
+            }
+            GossipMessage::Sync { members } => {
+                let members = self.record_sent(members.into_iter().map(member_as_update).collect());
+                Action::Sync { to, members }
+            }
+            GossipMessage::SyncRequest { .. } => Action::SyncRequest(to),
+        }
+    }
+
+    /// Appends `updates` to the sent records, and returns their summaries, sorted.
+    fn record_sent(&mut self, updates: Vec<MemberUpdate>) -> Vec<Update> {
+        let mut summaries: Vec<Update> = updates.iter().map(summarize).collect();
+        sort(&mut summaries);
+
+        self.sent.extend(updates);
+        summaries
+    }
+
+    /// Delivers a message from the address of `source`. Any probes that it causes are queued.
+    pub(super) fn deliver(&mut self, source: Peer, message: GossipMessage) -> Vec<Action> {
+        trace_message(source, SELF, &message);
+        let actions = self.node.handle_message(address(source), message);
         self.perform_all(actions)
+    }
+
+    fn deliver_ack(&mut self, ack: Ack) -> Vec<Action> {
+        let message = GossipMessage::Ack {
+            seq: ack.seq,
+            from: id(ack.from),
+        };
+        self.deliver(ack.source, message)
     }
 
     pub(super) fn behave(&mut self, peer: Peer, answers: Answers) {
         self.answers.insert(peer, answers);
     }
 
-    /// Delivers a `PingReq`, and then the target's `Ack` if `answers` is true.
-    pub(super) fn ping_req(&mut self, from: Peer, target: Peer, seq: u64, answers: bool) -> Vec<Action> {
-        let request = GossipMessage::PingReq {
-            seq,
-            from: id(from),
-            target: id(target),
-        };
-        let mut outputs = self.deliver(from, request);
-        while let Some(asked) = self.asked.pop_front() {
-            if answers && asked.to == target {
-                let ack = GossipMessage::Ack {
-                    seq: asked.seq,
-                    from: id(target),
-                };
-                outputs.extend(self.deliver(target, ack));
+    /// Delivers `PingReq`s, and then the targets' `Ack`s in reverse order. Probes of other peers
+    /// stay in flight.
+    pub(super) fn deliver_ping_reqs(&mut self, requests: &[PingReq]) -> Vec<Action> {
+        let mut actions = Vec::new();
+        for &request in requests {
+            actions.extend(self.deliver(request.from, to_message(Request::PingReq(request))));
+        }
+
+        let mut other_probes = VecDeque::new();
+        while let Some(probe) = self.probes_in_flight.pop_back() {
+            let is_to_a_target = requests.iter().any(|request| request.target == probe.to);
+            if is_to_a_target {
+                actions.extend(self.deliver_ack(Ack {
+                    source: probe.to,
+                    seq: probe.seq,
+                    from: probe.to,
+                }));
+            } else {
+                other_probes.push_front(probe);
             }
         }
-        outputs
-    }
-
-    /// Delivers several `PingReq`s, and then the targets' `Ack`s in reverse order.
-    pub(super) fn ping_reqs(&mut self, requests: Vec<(Peer, Peer, u64)>) -> Vec<Action> {
-        let mut outputs = Vec::new();
-        for (from, target, seq) in requests {
-            let request = GossipMessage::PingReq {
-                seq,
-                from: id(from),
-                target: id(target),
-            };
-            outputs.extend(self.deliver(from, request));
-        }
-        while let Some(asked) = self.asked.pop_back() {
-            let ack = GossipMessage::Ack {
-                seq: asked.seq,
-                from: id(asked.to),
-            };
-            outputs.extend(self.deliver(asked.to, ack));
-        }
-        outputs
+        self.probes_in_flight = other_probes;
+        actions
     }
 
     /// Runs one probe interval.
-    pub(super) fn round(&mut self) -> Vec<Action> {
-        let mut outputs = self.answer();
-        outputs.extend(self.tick());
-        outputs.extend(self.wait(self.interval));
-        outputs
+    pub(super) fn run_round(&mut self) -> Vec<Action> {
+        let mut actions = self.answer_probes();
+        actions.extend(self.tick());
+        actions.extend(self.wait(self.interval));
+        actions
     }
 
+    /// Calls `tick`, and delivers the peers' answers.
     pub(super) fn tick(&mut self) -> Vec<Action> {
         trace::local("p0", "tick");
-        let actions = self.node.tick();
-        let mut outputs = self.perform_all(actions);
-        outputs.extend(self.answer());
-        outputs
+        let requested = self.node.tick();
+
+        let mut actions = self.perform_all(requested);
+        actions.extend(self.answer_probes());
+        actions
     }
 
+    /// Advances the time by `ms`, and fires the timers that expire. Peers answer before each timer.
     pub(super) fn wait(&mut self, ms: u64) -> Vec<Action> {
-        let (mut outputs, end) = (Vec::new(), self.now + ms);
-        while let Some((at, name)) = self.timers.due(end) {
-            self.now = self.now.max(at);
-            trace::local("p0", &name);
-            let actions = self.node.handle_timer(&name);
-            outputs.extend(self.perform_all(actions));
-            outputs.extend(self.answer());
+        let end = self.now + ms;
+        let mut actions = self.answer_probes();
+
+        while let Some(timer) = self.timers.pop_expired(end) {
+            self.now = self.now.max(timer.deadline);
+            trace::local("p0", &timer.name);
+
+            let requested = self.node.handle_timer(&timer.name);
+            actions.extend(self.perform_all(requested));
+            actions.extend(self.answer_probes());
         }
         self.now = end;
-        outputs
+        actions
     }
 
+    /// Returns the milliseconds until `timer` expires, if it is running.
     pub(super) fn time_left(&self, timer: &str) -> Option<u64> {
-        Some(self.timers.deadline(timer)?.saturating_sub(self.now))
+        let deadline = self.timers.deadline(timer)?;
+        Some(deadline.saturating_sub(self.now))
     }
 
-    /// Delivers the peers' responses to the queued probes.
-    fn answer(&mut self) -> Vec<Action> {
-        let mut outputs = Vec::new();
-        while let Some(Probe { to, seq, target }) = self.asked.pop_front() {
-            let behaves = |peer: Peer| self.answers.get(&peer).copied().unwrap_or(Answers::Always);
-            let (seq, from) = match behaves(to) {
-                Answers::Always if behaves(target) != Answers::Never => (seq, target),
-                Answers::WithWrongSeq if to == target => (seq.wrapping_sub(1), target),
-                Answers::WithWrongName if to == target => (seq, target + 1),
-                _ => continue,
-            };
-            let source = if from == target { to } else { from };
-            outputs.extend(self.deliver(source, GossipMessage::Ack { seq, from: id(from) }));
+    /// Delivers the peers' responses to the probes in flight.
+    fn answer_probes(&mut self) -> Vec<Action> {
+        let mut actions = Vec::new();
+        while let Some(probe) = self.probes_in_flight.pop_front() {
+            if let Some(ack) = self.response_to(probe) {
+                actions.extend(self.deliver_ack(ack));
+            }
         }
-        outputs
+        actions
+    }
+
+    /// Returns the `Ack` that `probe` gets, given how its receiver and its target behave.
+    fn response_to(&self, probe: Probe) -> Option<Ack> {
+        let Probe { to, seq, target } = probe;
+        let correct = Ack {
+            source: to,
+            seq,
+            from: target,
+        };
+        let is_direct = to == target;
+        let is_target_running = self.behaviour_of(target) != Answers::Never;
+
+        match self.behaviour_of(to) {
+            Answers::Always if is_target_running => Some(correct),
+            Answers::WithWrongSeq if is_direct => Some(Ack {
+                seq: seq.wrapping_sub(1),
+                ..correct
+            }),
+            Answers::WithWrongName if is_direct => {
+                let next_peer = target + 1;
+                Some(Ack {
+                    source: next_peer,
+                    seq,
+                    from: next_peer,
+                })
+            }
+            _ => None,
+        }
+    }
+
+    fn behaviour_of(&self, peer: Peer) -> Answers {
+        self.answers.get(&peer).copied().unwrap_or(Answers::Always)
     }
 
     pub(super) fn select(&self, exclude: &[Peer], count: usize) -> Vec<Peer> {
         let exclude: HashSet<MemberId> = exclude.iter().copied().map(id).collect();
-        let drawn = MemberSelector::select_random(&self.node, &exclude, count);
-        drawn.iter().map(|member| peer_named(&member.0)).collect()
+        let selected = MemberSelector::select_random(&self.node, &exclude, count);
+        selected.iter().map(|member| peer_named(&member.0)).collect()
     }
 }

@@ -2,13 +2,20 @@
 
 use runner::collections::VecMap;
 
-/// Deadlines by name. A new timer replaces the one of the same name.
+/// Deadlines by name, in milliseconds. A new timer replaces the timer of the same name.
 #[derive(Default)]
 pub(super) struct Timers(VecMap<String, u64>);
 
+/// A timer that has expired. The earlier deadline sorts first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Expired {
+    pub(super) deadline: u64,
+    pub(super) name: String,
+}
+
 impl Timers {
-    pub(super) fn start(&mut self, name: String, at: u64) {
-        self.0.insert(name, at);
+    pub(super) fn start(&mut self, name: String, deadline: u64) {
+        self.0.insert(name, deadline);
     }
 
     pub(super) fn deadline(&self, name: &str) -> Option<u64> {
@@ -16,12 +23,14 @@ impl Timers {
     }
 
     /// Removes and returns the earliest timer, if it has expired by `now`.
-    pub(super) fn due(&mut self, now: u64) -> Option<(u64, String)> {
-        let (at, name) = self.0.iter().map(|(name, at)| (*at, name)).min()?;
-        let due = (at, name.clone());
-        (at <= now).then(|| {
-            self.0.remove(&due.1);
-            due
-        })
+    pub(super) fn pop_expired(&mut self, now: u64) -> Option<Expired> {
+        let (deadline, name) = self.0.iter().map(|(name, deadline)| (*deadline, name)).min()?;
+        if deadline > now {
+            return None;
+        }
+
+        let name = name.clone();
+        self.0.remove(&name);
+        Some(Expired { deadline, name })
     }
 }

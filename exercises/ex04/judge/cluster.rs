@@ -1,294 +1,218 @@
-//! Convergence bounds for whole clusters.
+//! The bounds on the time that news takes in a whole cluster.
 
-use ex04_protocol::{Config, Response, Script, State, Step, detection, rounds, steps::*};
+use ex04_protocol::{Config, LONGEST_WAIT, Peer, Response, Script, State, Step, Wait, roomy_config, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
-use proptest::{collection::vec, prelude::*, sample::select};
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
 
-use crate::judge::bursts::{late_arrival, sync_names_every_member};
+use crate::judge::bounds::{detection_bound, gossip_bound};
 use crate::judge::progress::some_effect;
 
-/// Returns the size and configuration of the script's cluster.
-fn of(case: &Case<'_, Script>) -> Option<(u64, Config)> {
-    let found = case.steps().find_map(|(_, step, _)| match step {
-        Step::cluster { members, config } => Some((u64::from(*members), *config)),
-        Step::seeded { members } => Some((u64::from(*members), Config::default())),
-        _ => None,
-    });
-    // Shrinking may have changed the configuration or removed a member that a step names.
-    let asked = case.steps().filter_map(|(_, step, _)| match step {
-        Step::spread { member } | Step::kill { member } | Step::depart { member } | Step::until { member, .. } => {
-            Some(u64::from(*member))
+/// Sizes at which log2 n ticks of gossip are very unlikely to miss a member.
+pub const SIZES: [u16; 5] = [4, 5, 9, 17, 33];
+
+/// Generates one of the `sizes`, and a member of a cluster of that size.
+fn size_and_member(sizes: &'static [u16]) -> impl Strategy<Value = (u16, Peer)> {
+    (select(sizes), any::<Index>()).prop_map(|(size, index)| (size, index.index(usize::from(size)) as Peer))
+}
+
+/// Returns the initial size of the script's cluster, or `None` if shrinking has left a cluster for
+/// which the statement promises nothing.
+pub fn cluster_size(case: &Case<'_, Script>) -> Option<u16> {
+    let (_, first_step, _) = case.steps().next()?;
+    let size = match first_step {
+        Step::cluster { members, config } if is_workable(*config) => *members,
+        Step::seeded { members } => *members,
+        _ => return None,
+    };
+
+    let mut members_so_far = size;
+    for (_, step, _) in case.steps() {
+        match step {
+            Step::join { seed } if *seed >= members_so_far => return None,
+            Step::join { .. } => members_so_far += 1,
+            Step::spread { member } | Step::kill { member } | Step::depart { member } | Step::until { member, .. }
+                if *member >= members_so_far =>
+            {
+                return None;
+            }
+            _ => {}
+        }
+    }
+    (size > 1).then_some(size)
+}
+
+/// Returns whether `config` is the default, apart from a positive `piggyback` and `suspicion`.
+fn is_workable(config: Config) -> bool {
+    let allowed = Config {
+        piggyback: config.piggyback,
+        suspicion: config.suspicion,
+        ..Config::default()
+    };
+    config == allowed && config.piggyback > 0 && config.suspicion > 0
+}
+
+/// Describes the outcome for which `step` waits. Returns `None` if the step does not wait, or if
+/// shrinking has removed the cause of the outcome from `case`.
+pub fn awaited_outcome(case: &Case<'_, Script>, step: &Step) -> Option<String> {
+    match *step {
+        Step::spread { member } => Some(format!("all running members have the metadata of p{member}")),
+        Step::until_met {} => Some("all running members see each other as Alive, with their metadata".to_owned()),
+        Step::until { member, state } => {
+            let cause = match state {
+                State::Dead => kill(member),
+                State::Left => depart(member),
+                State::Alive | State::Suspect => return None,
+            };
+            let has_cause = case.steps().any(|(_, other, _)| *other == cause);
+            has_cause.then(|| format!("all running members see p{member} as {state:?}"))
         }
         _ => None,
-    });
-    let last = asked.max().unwrap_or(0);
-    let usual = Config::default();
-    found.filter(|(members, config)| {
-        *members > 1.max(last)
-            && Config {
-                piggyback: usual.piggyback,
-                suspicion: usual.suspicion,
-                ..*config
-            } == usual
-            && config.piggyback > 0
-            && config.suspicion > 0
-    })
-}
-
-/// Describes the result of a wait.
-fn duration(took: Option<u64>) -> String {
-    took.map_or_else(
-        || "it has not happened after 400 ticks".to_owned(),
-        |rounds| format!("it takes {rounds} ticks"),
-    )
-}
-
-/// Returns a configuration in which no update has to wait for room in a `Gossip`.
-fn unlimited(members: u16) -> Config {
-    Config {
-        piggyback: members,
-        ..Config::default()
     }
 }
 
-/// Generates sizes at which log2 n ticks of gossip are very unlikely to miss a member.
-fn sizes() -> impl Strategy<Value = u16> {
-    select(vec![4, 5, 9, 17, 33])
+/// Describes how long a wait took, or the record that kept the wait from ending.
+pub fn describe_wait(wait: Wait) -> String {
+    let outdated = match wait {
+        Wait::Rounds(rounds) => return format!("it takes {rounds} ticks"),
+        Wait::GaveUp(outdated) => outdated,
+    };
+
+    let record = match outdated.state {
+        Some(state) => format!(
+            "has an outdated record of p{}, in the state {state:?}",
+            outdated.subject
+        ),
+        None => format!("does not list p{}", outdated.subject),
+    };
+    format!("after {LONGEST_WAIT} ticks, p{} still {record}", outdated.observer)
 }
 
-/// R18: a metadata change reaches all members within 4 log2 n + 4 ticks.
-pub fn metadata_change_reaches_all_members_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
-    let small = (sizes(), any::<prop::sample::Index>(), 0..12_u16);
-    let script = small.prop_map(|(members, member, before)| {
-        let member = member.index(usize::from(members)) as u16;
-        vec![cluster(members, unlimited(members)), run(before), spread(member)]
-    });
-    match property.cases(6).forall(script, in_time) {
-        Verdict::Passed => {}
-        other => return other,
-    }
-    // Only a large cluster separates logarithmic from linear time.
-    property
-        .every(
-            shrink::by_steps([vec![cluster(64, unlimited(64)), run(2), spread(17)]]),
-            in_time,
-        )
-        .and_then(|| {
-            property.every(
-                shrink::by_steps([vec![cluster(4, unlimited(4)), spread(1), run(14), spread(1), spread(2)]]),
-                in_time,
-            )
-        })
-}
+/// Checks that each wait ends within the rounds that `bound_for` gives for the cluster's size.
+fn waits_end_within(case: &Case<'_, Script>, bound_for: fn(u16) -> u16) -> Result<(), Violation> {
+    let Some(size) = cluster_size(case) else {
+        return Ok(());
+    };
+    let bound = bound_for(size);
 
-fn in_time(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let Some((members, _)) = of(case) else { return Ok(()) };
-    for (at, _, seen) in case.steps() {
-        let Response::spread(took) = seen else { continue };
-        if took.is_none_or(|took| took > rounds(members)) {
-            return Err(Violation::new(
-                at,
-                format!(
-                    "all {members} members have the metadata within {} ticks",
-                    rounds(members)
-                ),
-                duration(*took),
-            ));
+    for (at, step, response) in case.steps() {
+        let (Response::spread(wait) | Response::until(wait) | Response::until_met(wait)) = response else {
+            continue;
+        };
+
+        let is_in_time = matches!(wait, Wait::Rounds(rounds) if *rounds <= bound);
+        if !is_in_time && let Some(outcome) = awaited_outcome(case, step) {
+            let expected = format!("{outcome} within {bound} ticks (n = {size})");
+            return Err(Violation::new(at, expected, describe_wait(*wait)));
         }
     }
     Ok(())
 }
 
-/// R18: no member is suspected in a cluster without message loss.
-pub fn no_member_is_suspected_without_message_loss(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script =
-        (sizes(), 10..40_u16).prop_map(|(members, rounds)| vec![cluster(members, Config::default()), run(rounds)]);
-    let verdict = property.cases(8).forall(script, |case| {
-        if of(case).is_none() {
-            return Ok(());
-        }
-        for (at, _, seen) in case.steps() {
-            if let Response::run(alarms) = seen
-                && *alarms > 0
-            {
-                return Err(Violation::new(
-                    at,
-                    "every member stays Alive",
-                    format!("a member is listed in another state {alarms} times"),
-                ));
-            }
-        }
-        Ok(())
+/// Checks that each wait ends within 4 log2 n + 4 rounds.
+fn news_spreads_in_time(case: &Case<'_, Script>) -> Result<(), Violation> {
+    waits_end_within(case, gossip_bound)
+}
+
+/// R18: a metadata change reaches all members within 4 log2 n + 4 ticks.
+pub fn metadata_change_reaches_all_members_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (size_and_member(&SIZES), 0..12_u16).prop_map(|((size, member), rounds_before)| {
+        vec![cluster(size, roomy_config(size)), run(rounds_before), spread(member)]
     });
-    property.require_progress(
-        verdict,
-        some_effect(&[cluster(2, Config::default()), until(1, State::Alive)]),
-    )
+
+    let gossip_takes_linear_time = vec![cluster(64, roomy_config(64)), run(2), spread(17)];
+    let second_change_is_not_gossiped = vec![cluster(4, roomy_config(4)), spread(1), run(14), spread(1), spread(2)];
+    let fixed = [gossip_takes_linear_time, second_change_is_not_gossiped];
+
+    property
+        .cases(6)
+        .forall(scripts, news_spreads_in_time)
+        .and_then(|| property.every(shrink::by_steps(fixed), news_spreads_in_time))
 }
 
 /// R18: all members see a stopped member as `Dead` within the stated number of ticks.
 pub fn all_members_detect_a_failure_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (select(vec![4, 5, 8, 12]), any::<prop::sample::Index>()).prop_map(|(members, member): (u16, _)| {
-        let member = member.index(usize::from(members)) as u16;
+    let scripts = size_and_member(&[4, 5, 8, 12]).prop_map(|(size, member)| {
         vec![
-            cluster(members, Config::default()),
+            cluster(size, Config::default()),
             run(3),
             kill(member),
             until(member, State::Dead),
         ]
     });
-    property.cases(8).forall(script, |case| {
-        let Some((members, config)) = of(case) else {
-            return Ok(());
-        };
-        let bound = detection(members, config);
-        for (at, step, seen) in case.steps() {
-            if let (Step::until { member, .. }, Response::until(took)) = (step, seen)
-                && case.steps().any(|(_, step, _)| *step == kill(*member))
-                && took.is_none_or(|took| took > bound)
-            {
-                return Err(Violation::new(
-                    at,
-                    format!("all see p{member} as Dead within {bound} ticks"),
-                    duration(*took),
-                ));
-            }
-        }
-        Ok(())
-    })
+    property
+        .cases(8)
+        .forall(scripts, |case| waits_end_within(case, detection_bound))
 }
 
 /// R18, R17: all members see a departed member as `Left` within 4 log2 n + 4 ticks.
 pub fn all_members_learn_of_a_leave_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (sizes(), any::<prop::sample::Index>()).prop_map(|(members, member)| {
-        let member = member.index(usize::from(members)) as u16;
-        // Whether `Left` overrides `Dead` is unspecified, so suspicions must outlast the gossip.
-        let patient = Config {
-            suspicion: 30,
-            ..unlimited(members)
+    /// Whether `Left` overrides `Dead` is unspecified, so suspicions must outlast the gossip.
+    const LONG_SUSPICION: u16 = 30;
+
+    let scripts = size_and_member(&SIZES).prop_map(|(size, member)| {
+        let config = Config {
+            suspicion: LONG_SUSPICION,
+            ..roomy_config(size)
         };
         vec![
-            cluster(members, patient),
+            cluster(size, config),
             run(3),
             depart(member),
             until(member, State::Left),
         ]
     });
-    property.cases(8).forall(script, |case| {
-        let Some((members, _)) = of(case) else { return Ok(()) };
-        for (at, step, seen) in case.steps() {
-            if let (Step::until { member, .. }, Response::until(took)) = (step, seen)
-                && case.steps().any(|(_, step, _)| *step == depart(*member))
-                && took.is_none_or(|took| took > rounds(members))
-            {
-                return Err(Violation::new(
-                    at,
-                    format!("all see p{member} as Left within {} ticks", rounds(members)),
-                    duration(*took),
-                ));
-            }
-        }
-        Ok(())
-    })
+    property.cases(8).forall(scripts, news_spreads_in_time)
 }
 
 /// R18, R1, R2: members that join through one seed know each other within 4 log2 n + 4 ticks.
 pub fn members_joining_through_a_seed_discover_each_other(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = sizes().prop_map(|members| vec![seeded(members), until_met()]);
-    property.cases(8).forall(script, |case| {
-        let Some((members, _)) = of(case) else { return Ok(()) };
-        for (at, _, seen) in case.steps() {
-            if let Response::until_met(took) = seen
-                && took.is_none_or(|took| took > rounds(members))
-            {
-                return Err(Violation::new(
-                    at,
-                    format!("all {members} members know each other within {} ticks", rounds(members)),
-                    duration(*took),
-                ));
-            }
-        }
-        Ok(())
-    })
+    let scripts = SIZES.map(|size| [seeded(size), until_met()]);
+    property.every(shrink::never(scripts), news_spreads_in_time)
 }
 
 /// R15: no member of a cluster sends the same update in more than 4 log2 n + 4 ticks.
 pub fn retransmissions_in_a_cluster_are_bounded(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = select(vec![4_u16, 8, 16])
-        .prop_map(|members| vec![cluster(members, Config::default()), spread(1), count_repeats(1, 50)]);
-    let verdict = property.cases(6).forall(script, |case| {
-        let Some((members, _)) = of(case) else { return Ok(()) };
-        for (at, _, seen) in case.steps() {
-            if let Response::count_repeats(most) = seen
-                && *most > rounds(members)
-            {
-                return Err(Violation::new(
-                    at,
-                    format!("an update is sent in at most {} ticks", rounds(members)),
-                    format!("a member sends one in {most} ticks"),
-                ));
-            }
-        }
-        Ok(())
+    const SOURCE: Peer = 1;
+    /// More than twice the bound for the largest of these clusters.
+    const WATCHED_ROUNDS: u16 = 50;
+
+    let scripts = [4, 8, 16].map(|size| {
+        [
+            cluster(size, Config::default()),
+            spread(SOURCE),
+            count_repeats(SOURCE, WATCHED_ROUNDS),
+        ]
     });
-    property.require_progress(
-        verdict,
-        some_effect(&[
-            cluster(2, Config::default()),
-            count_repeats(1, 2),
-            spread(1),
-            count_repeats(1, 2),
-        ]),
-    )
-}
+    let verdict = property.every(shrink::never(scripts), repeats_are_bounded);
 
-/// R18: without message loss, all members eventually learn of every arrival, metadata change and
-/// failure.
-pub fn cluster_views_converge(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Members 0 and 1 keep running, and the others may stop.
-    let event = prop_oneof![
-        3 => (0..2_u16).prop_map(|member| vec![run(1), spread(member)]),
-        2 => (2..4_u16).prop_map(|member| vec![kill(member), until(member, State::Dead)]),
-        1 => Just(vec![run(16)]),
+    let gossips_something = [
+        cluster(2, Config::default()),
+        count_repeats(SOURCE, 2),
+        spread(SOURCE),
+        count_repeats(SOURCE, 2),
     ];
-    let script = (4..6_u16, vec(event, 2..6))
-        .prop_map(|(members, events)| [vec![cluster(members, Config::default())], events.concat()].concat());
-    property
-        .cases(12)
-        .forall(script, check_convergence)
-        .and_then(|| property.every(shrink::never([[seeded(9), until_met()]]), check_convergence))
-        // The source of an update reaches too few of these members by itself.
-        .and_then(|| {
-            property.every(
-                shrink::never([[cluster(33, unlimited(33)), spread(17), run(1), spread(3)]]),
-                check_convergence,
-            )
-        })
-        .and_then(|| property.burst(&late_arrival(), sync_names_every_member))
+    property.require_progress(verdict, some_effect(&gossips_something))
 }
 
-/// Checks that each wait ended, however late.
-fn check_convergence(case: &Case<'_, Script>) -> Result<(), Violation> {
-    if of(case).is_none() {
+/// Checks that no `count_repeats` step exceeds the bound of R15.
+fn repeats_are_bounded(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let Some(size) = cluster_size(case) else {
         return Ok(());
-    }
-    let mut stopped = Vec::new();
-    for (at, step, response) in case.steps() {
-        let expected = match (step, response) {
-            (Step::kill { member }, _) => {
-                stopped.push(*member);
-                continue;
-            }
-            (Step::spread { member }, Response::spread(None)) => {
-                format!("all running members have the metadata of p{member}")
-            }
-            (Step::until { member, .. }, Response::until(None)) if stopped.contains(member) => {
-                format!("all running members see p{member} as Dead")
-            }
-            (_, Response::until_met(None)) => "all members know each other".to_owned(),
-            _ => continue,
-        };
-        return Err(Violation::new(at, expected, duration(None)));
+    };
+    let bound = gossip_bound(size);
+
+    for (at, _, response) in case.steps() {
+        if let Response::count_repeats(repeats) = response
+            && *repeats > bound
+        {
+            let expected = format!("an update is sent in at most {bound} ticks");
+            return Err(Violation::new(
+                at,
+                expected,
+                format!("a member sends one in {repeats} ticks"),
+            ));
+        }
     }
     Ok(())
 }

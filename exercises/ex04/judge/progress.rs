@@ -1,28 +1,24 @@
 //! Guards against vacuous passes by members that do nothing.
 
-use ex04_protocol::{Response, Script, Step};
+use ex04_protocol::{Response, Script, Step, Wait};
 use judge::Progress;
+
+use crate::judge::messages::actions;
 
 /// Returns the requirement that `script` has some effect. The script uses only steps that the
 /// property already needs.
 pub fn some_effect(script: &[Step]) -> Progress<'static, Script> {
-    let text = "no message is sent and no member is known";
-    Progress::new(script, text, |seen| !is_silent(seen))
+    Progress::new(script, "no message is sent and no member is known", shows_an_effect)
 }
 
-fn is_silent(seen: &Response) -> bool {
-    match seen {
-        Response::sync(outputs)
-        | Response::gossip(outputs)
-        | Response::sync_request(outputs)
-        | Response::ping_req(outputs)
-        | Response::pass(outputs)
-        | Response::leave(outputs) => outputs.is_empty(),
-        Response::members(members) => members.is_empty(),
-        Response::alive((alive, _)) => alive.is_empty(),
-        Response::is_alive(alive) => !alive,
-        Response::until(took) | Response::spread(took) => took.is_none(),
-        Response::count_repeats(rounds) => *rounds == 0,
-        _ => true,
+/// Returns whether `response` shows that a member has acted or knows a peer.
+fn shows_an_effect(response: &Response) -> bool {
+    match response {
+        Response::members(members) => !members.is_empty(),
+        Response::alive_members(alive) => !alive.peers.is_empty(),
+        Response::is_alive(is_alive) => *is_alive,
+        Response::until(wait) | Response::spread(wait) => matches!(wait, Wait::Rounds(_)),
+        Response::count_repeats(rounds) => *rounds > 0,
+        _ => !actions(response).is_empty(),
     }
 }

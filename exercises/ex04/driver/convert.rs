@@ -1,0 +1,128 @@
+//! Converts between the types of the protocol and the types of the exercise.
+
+use ex04::{GossipConfig, GossipMessage, GossipProtocol, Member, MemberId, MemberState, MemberUpdate};
+use ex04_protocol::{
+    Config, Metadata, Peer, Record, Request, State, TIMEOUTS_PER_INTERVAL, Update, address, name, peer_at, peer_named,
+};
+use runner::sorting::sort;
+use std::collections::HashMap;
+use std::time::Instant;
+
+pub(super) fn id(peer: Peer) -> MemberId {
+    MemberId(name(peer))
+}
+
+pub(super) fn to_config(config: Config) -> GossipConfig {
+    GossipConfig {
+        probe_interval: config.interval,
+        probe_timeout: config.interval / TIMEOUTS_PER_INTERVAL,
+        indirect_probes: usize::from(config.indirect),
+        suspicion_multiplier: u32::from(config.suspicion),
+        fanout: usize::from(config.fanout),
+        max_piggyback: usize::from(config.piggyback),
+        dead_retention: u64::from(config.retention) * config.interval,
+    }
+}
+
+pub(super) fn from_state(state: MemberState) -> State {
+    match state {
+        MemberState::Alive => State::Alive,
+        MemberState::Suspect => State::Suspect,
+        MemberState::Dead => State::Dead,
+        MemberState::Left => State::Left,
+    }
+}
+
+fn to_state(state: State) -> MemberState {
+    match state {
+        State::Alive => MemberState::Alive,
+        State::Suspect => MemberState::Suspect,
+        State::Dead => MemberState::Dead,
+        State::Left => MemberState::Left,
+    }
+}
+
+/// Builds a member with the peer's usual address and empty metadata.
+pub(super) fn to_member(update: Update) -> Member {
+    Member {
+        id: id(update.peer),
+        address: address(update.peer),
+        state: to_state(update.state),
+        incarnation: update.incarnation,
+        metadata: HashMap::new(),
+        last_update: Instant::now(),
+    }
+}
+
+/// Builds an update with the peer's usual address, which omits the metadata.
+pub(super) fn to_update(update: Update) -> MemberUpdate {
+    MemberUpdate {
+        id: id(update.peer),
+        state: to_state(update.state),
+        incarnation: update.incarnation,
+        address: Some(address(update.peer)),
+        metadata: None,
+    }
+}
+
+pub(super) fn to_message(request: Request) -> GossipMessage {
+    match request {
+        Request::Ping { from, seq } => GossipMessage::Ping { seq, from: id(from) },
+        Request::PingReq(request) => GossipMessage::PingReq {
+            seq: request.seq,
+            from: id(request.from),
+            target: id(request.target),
+        },
+        Request::Sync(from) => GossipMessage::SyncRequest { from: id(from) },
+    }
+}
+
+/// Returns the update that carries all the fields of `member`.
+pub(super) fn member_as_update(member: Member) -> MemberUpdate {
+    MemberUpdate {
+        id: member.id,
+        state: member.state,
+        incarnation: member.incarnation,
+        address: Some(member.address),
+        metadata: Some(member.metadata),
+    }
+}
+
+pub(super) fn to_record(update: &MemberUpdate) -> Record {
+    Record {
+        update: summarize(update),
+        address: update.address.map(peer_at),
+        metadata: update.metadata.as_ref().map(sorted_metadata),
+    }
+}
+
+pub(super) fn sorted_metadata(metadata: &HashMap<String, String>) -> Metadata {
+    let mut pairs = Vec::from_iter(metadata.clone());
+    sort(&mut pairs);
+    pairs
+}
+
+/// Returns `update` without its address and metadata.
+pub(super) fn summarize(update: &MemberUpdate) -> Update {
+    Update {
+        peer: peer_named(&update.id.0),
+        state: from_state(update.state),
+        incarnation: update.incarnation,
+    }
+}
+
+/// Returns the members that `node` lists, sorted, apart from the node's own entry `itself`.
+pub(super) fn known_peers(node: &GossipProtocol, itself: Peer) -> Vec<Update> {
+    let mut peers = Vec::new();
+    for member in node.all_members() {
+        peers.push(Update {
+            peer: peer_named(&member.id.0),
+            state: from_state(member.state),
+            incarnation: member.incarnation,
+        });
+    }
+
+    peers.retain(|member| member.peer != itself);
+    sort(&mut peers);
+    peers
+}

@@ -1,0 +1,209 @@
+//! One record that a safe member may hold about a peer, and the records that may follow it.
+
+use ex04_protocol::State::{self, Alive, Dead, Left, Suspect};
+use ex04_protocol::{Config, Metadata, Peer, Record};
+
+/// An age at which any timer may have expired.
+pub const VERY_OLD: u64 = 1 << 32;
+
+/// A stored record. `Left` counts as `Dead`, because confusing them does no harm.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Entry {
+    pub state: State,
+    pub incarnation: u64,
+    pub address: Peer,
+    pub metadata: Metadata,
+}
+
+/// A record that a safe member may hold.
+#[derive(Clone)]
+pub struct Candidate {
+    /// `None` if the member does not list the peer.
+    pub entry: Option<Entry>,
+    /// The most rounds that can have passed since the record entered its state.
+    pub age: u64,
+}
+
+/// The results that the probes of a peer can have in a round.
+#[derive(Clone, Copy)]
+pub struct Probing {
+    pub may_fail: bool,
+    pub may_succeed: bool,
+}
+
+/// Returns `Dead` for `Left`, and any other state unchanged.
+pub fn left_as_dead(state: State) -> State {
+    if state == Left { Dead } else { state }
+}
+
+impl Entry {
+    /// Converts `record`. Returns `None` if the record has no address.
+    pub fn from_record(record: &Record) -> Option<Self> {
+        Some(Self {
+            state: left_as_dead(record.update.state),
+            incarnation: record.update.incarnation,
+            address: record.address?,
+            metadata: record.metadata.clone().unwrap_or_default(),
+        })
+    }
+
+    /// Returns this entry as the update `record` replaces it. Omitted fields keep their value.
+    fn replaced_by(&self, record: &Record) -> Self {
+        Self {
+            state: left_as_dead(record.update.state),
+            incarnation: record.update.incarnation,
+            address: record.address.unwrap_or(self.address),
+            metadata: record.metadata.as_ref().unwrap_or(&self.metadata).clone(),
+        }
+    }
+}
+
+impl Candidate {
+    /// The candidate in which the peer is not listed.
+    pub const ABSENT: Self = Self { entry: None, age: 0 };
+
+    fn new(entry: Entry, age: u64) -> Self {
+        Self {
+            entry: Some(entry),
+            age,
+        }
+    }
+
+    fn state(&self) -> Option<State> {
+        self.entry.as_ref().map(|entry| entry.state)
+    }
+
+    /// Returns the same record in another `state`, which it entered `age` rounds ago.
+    fn moved_to(&self, state: State, age: u64) -> Self {
+        let entry = self.entry.clone().map(|entry| Entry { state, ..entry });
+        Self { entry, age }
+    }
+
+    /// Returns the safe outcomes of the update `record` (R6, R8), or `None` if the statement leaves
+    /// the outcome open.
+    pub fn after_update(self, record: &Record) -> Option<Vec<Self>> {
+        let Some(old) = &self.entry else {
+            return after_first_update(record);
+        };
+        let new = old.replaced_by(record);
+        let is_newer = new.incarnation > old.incarnation;
+        let is_older = new.incarnation < old.incarnation;
+
+        let outcomes = match (old.state, new.state) {
+            (_, Alive) if is_newer => vec![Self::new(new, 0)],
+            (Alive, Alive) if !is_older => with_either_content(old, &new, 0),
+            (_, Alive) => vec![self],
+
+            (Dead | Left, _) => return None,
+
+            (_, Suspect) if is_older => vec![self],
+            (_, Suspect) => {
+                // A running suspicion may keep its deadline, and ignoring a suspicion is safe.
+                let age = if old.state == Suspect { self.age } else { 0 };
+                let mut outcomes = with_either_content(old, &new, age);
+                outcomes.push(self);
+                outcomes
+            }
+
+            (_, Dead | Left) if is_older => return None,
+            (_, Dead | Left) => with_either_content(old, &new, 0),
+        };
+        Some(outcomes)
+    }
+
+    /// Returns the safe outcomes of a `SyncRequest` from `address`. The request may add its sender
+    /// or correct the sender's address, and changes nothing else.
+    pub fn after_sync_request(self, address: Peer) -> Vec<Self> {
+        let changed = match self.entry.clone() {
+            Some(old) => Entry { address, ..old },
+            None => Entry {
+                state: Alive,
+                incarnation: 0,
+                address,
+                metadata: Metadata::new(),
+            },
+        };
+        vec![Self::new(changed, self.age), self]
+    }
+
+    /// Returns the safe outcomes of a `Ping`, `PingReq` or `Ack` from `address`. The message may do
+    /// what a `SyncRequest` does, and may also lift a suspicion, but revives no dead member.
+    pub fn after_sign_of_life(self, address: Peer) -> Vec<Self> {
+        let mut outcomes = Vec::new();
+        for candidate in self.after_sync_request(address) {
+            if candidate.state() == Some(Suspect) {
+                outcomes.push(candidate.moved_to(Alive, 0));
+            }
+            outcomes.push(candidate);
+        }
+        outcomes
+    }
+
+    /// Returns the safe outcomes of one round of probes and timeouts.
+    pub fn after_round(mut self, probing: Probing, config: Config) -> Vec<Self> {
+        self.age += 1;
+
+        let mut outcomes = Vec::new();
+        if self.state() == Some(Alive) && probing.may_fail {
+            let suspected = self.moved_to(Suspect, 1);
+            outcomes.extend(suspected.after_timeouts(probing, config));
+        }
+        outcomes.extend(self.after_timeouts(probing, config));
+        outcomes
+    }
+
+    /// Returns this candidate, and the records into which it may turn at its present age: a
+    /// suspicion may end either way, and a dead member may be forgotten.
+    fn after_timeouts(self, probing: Probing, config: Config) -> Vec<Self> {
+        let is_suspect = self.state() == Some(Suspect);
+        let is_dead = self.state() == Some(Dead);
+        let is_suspicion_over = self.age >= u64::from(config.suspicion);
+        // R16 gives the retention one interval of tolerance.
+        let is_retention_over = self.age + 1 >= u64::from(config.retention);
+
+        let mut outcomes = Vec::new();
+        if is_suspect && is_suspicion_over {
+            outcomes.push(self.moved_to(Dead, 1));
+        }
+        if is_suspect && probing.may_succeed {
+            outcomes.push(self.moved_to(Alive, 0));
+        }
+        if is_dead && is_retention_over {
+            outcomes.push(Self::ABSENT);
+        }
+        outcomes.push(self);
+        outcomes
+    }
+}
+
+/// Returns the safe outcomes of an update about an unknown peer, or `None` if the update has no
+/// address, which leaves the outcome open. Only an `Alive` peer must be added.
+fn after_first_update(record: &Record) -> Option<Vec<Candidate>> {
+    let entry = Entry::from_record(record)?;
+    let outcomes = match entry.state {
+        Alive => vec![Candidate::new(entry, 0)],
+        Suspect => vec![Candidate::new(entry, 0), Candidate::ABSENT],
+        Dead | Left => vec![Candidate::new(entry, VERY_OLD), Candidate::ABSENT],
+    };
+    Some(outcomes)
+}
+
+/// Returns the candidates that have the state and incarnation of `new`, and the address and the
+/// metadata of either `old` or `new`.
+///
+/// Only a newer `Alive` must bring its address and metadata, because a refutation follows any other
+/// update about a live member.
+fn with_either_content(old: &Entry, new: &Entry, age: u64) -> Vec<Candidate> {
+    let mut candidates = Vec::new();
+    for address in [new.address, old.address] {
+        for metadata in [&new.metadata, &old.metadata] {
+            let entry = Entry {
+                address,
+                metadata: metadata.clone(),
+                ..*new
+            };
+            candidates.push(Candidate::new(entry, age));
+        }
+    }
+    candidates
+}

@@ -1,0 +1,131 @@
+//! The `MembershipChange` actions that report changes of state.
+
+use std::collections::BTreeMap;
+
+use ex04_protocol::State::{self, Alive, Dead, Left, Suspect};
+use ex04_protocol::{Action, Peer, Response, Script, Step, Update, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::messages::{actions, alive, all_in, is_change, report, silence, watch};
+use crate::judge::progress::some_effect;
+use crate::judge::scenario::{Scenario, play};
+use crate::judge::{P1, P2, P3, P4, P5, PAST_A_WORD};
+
+/// R4: exactly one `MembershipChange` reports each change of state, with the old and new state.
+pub fn each_state_change_is_reported_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    let own_decisions_are_not_reported = [1, 2, 3].map(|peers| {
+        let mut script = vec![sync(alive(1..=peers)), members(), silence(P1)];
+        script.extend(watch(3 * peers + 9));
+        script
+    });
+
+    let verdict = property
+        .cases(96)
+        .forall(messages_and_reads(), reports_each_change_once)
+        .and_then(|| property.every(own_decisions_are_not_reported, reports_each_change_once));
+    property
+        .require_progress(verdict, some_effect(&[sync(alive(P1..=P3)), members()]))
+        .and_then(|| {
+            play(
+                property,
+                vec![repeated_change_is_not_reported(), batch_is_reported_in_part()],
+            )
+        })
+}
+
+/// Generates updates and `SyncRequest`s, each followed by a read of the members. p5 is unknown at
+/// first.
+fn messages_and_reads() -> impl Strategy<Value = Vec<Step>> {
+    let states = select(vec![Alive, Suspect, Dead, Left]);
+    let any_report =
+        (P1..=P5, states, 0..4_u64).prop_map(|(peer, state, incarnation)| report(peer, state, incarnation));
+    let message = prop_oneof![8 => any_report, 1 => (P1..=P5).prop_map(sync_request)];
+
+    vec(message, 1..10).prop_map(|messages| {
+        let mut script = vec![sync(alive(P1..=P4)), members()];
+        for message in messages {
+            script.extend([message, members()]);
+        }
+        script
+    })
+}
+
+/// Checks that each reported change starts from the state that was last reported, and that
+/// `all_members` shows the reported states.
+fn reports_each_change_once(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut reported_states = BTreeMap::new();
+    for (at, _, response) in case.steps() {
+        for action in actions(response) {
+            let Action::Changed { peer, old, new } = *action else {
+                continue;
+            };
+            // The old state of a new member is unspecified.
+            let Some(previous) = reported_states.insert(peer, new) else {
+                continue;
+            };
+
+            let expected = format!("only a change of p{peer} from {previous:?} to another state");
+            let actual = format!("a MembershipChange from {old:?} to {new:?}");
+            ensure!(old == previous && new != previous, Violation::new(at, expected, actual));
+        }
+
+        if let Response::members(members) = response {
+            check_states_were_reported(at, members, &reported_states)?;
+        }
+    }
+    Ok(())
+}
+
+/// Checks that each of the `members` that the step `at` lists is in its last reported state.
+fn check_states_were_reported(
+    at: usize,
+    members: &[Update],
+    reported_states: &BTreeMap<Peer, State>,
+) -> Result<(), Violation> {
+    for member in members {
+        let actual = match reported_states.get(&member.peer) {
+            Some(state) if *state == member.state => continue,
+            Some(state) => format!("the latest was to {state:?}"),
+            // An unknown member that is dead or has left need not be reported.
+            None if matches!(member.state, Dead | Left) => continue,
+            None => "none was returned".to_owned(),
+        };
+        return Err(Violation::new(
+            at,
+            format!("a MembershipChange that matches {member:?}"),
+            actual,
+        ));
+    }
+    Ok(())
+}
+
+/// Returns a scenario in which p2 passes through each state again and again, and is then forgotten.
+/// Each change must be reported, but not the forgetting.
+fn repeated_change_is_not_reported() -> Scenario {
+    const RETENTION: u16 = 3;
+
+    let mut scenario = Scenario::configured(2, |config| config.retention = RETENTION);
+    let mut old = Alive;
+    let mut incarnation = 0;
+    for new in [Suspect, Alive, Suspect, Dead, Alive, Left, Alive, Dead] {
+        if new == Alive {
+            incarnation += 1;
+        }
+        scenario = scenario.emits(report(P2, new, incarnation), [Action::Changed { peer: P2, old, new }]);
+        old = new;
+    }
+    scenario.never(pass(2 * RETENTION), "no MembershipChange", is_change)
+}
+
+/// Returns a scenario in which one message brings many deaths, which must all be reported.
+fn batch_is_reported_in_part() -> Scenario {
+    let victims = P2..=PAST_A_WORD;
+    let deaths = gossip(P1, all_in(Dead, victims.clone()));
+    let changes = victims.map(|peer| Action::Changed {
+        peer,
+        old: Alive,
+        new: Dead,
+    });
+    Scenario::with_peers(PAST_A_WORD).emits(deaths, changes)
+}

@@ -1,0 +1,158 @@
+//! The critical check of the updates that a member gossips about itself.
+
+use std::collections::BTreeMap;
+
+use ex04_protocol::State::{Alive, Dead, Suspect};
+use ex04_protocol::{Record, Response, SELF, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, with_suffix};
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::messages::{alive, announced_incarnation, publish, report, update};
+use crate::judge::{P1, P2, PAST_A_BYTE};
+
+/// The "few ticks" within which a member must gossip its update.
+const GRACE_ROUNDS: u16 = 3;
+
+/// R7, R8: within a few ticks, a member gossips that it is `Alive` with an incarnation above every
+/// accusation, and above that of its older metadata. It never gossips outdated metadata of its own.
+pub fn refutations_and_metadata_updates_raise_the_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = vec(event(), 1..8).prop_map(|events| [vec![meet_peers()], events].concat());
+    let ending = [pass(GRACE_ROUNDS), last_sent(SELF)];
+
+    let mut counter_wraps = vec![meet_peers()];
+    for key in 0..PAST_A_BYTE {
+        counter_wraps.push(publish(&format!("k{key}"), "v"));
+    }
+    counter_wraps.extend(ending.clone());
+
+    property
+        .cases(96)
+        .forall(with_suffix(scripts, &ending), announces_each_change)
+        .and_then(|| property.burst(&counter_wraps, announces_each_change))
+}
+
+/// Returns the first step of each script, which gives the member peers to gossip to.
+fn meet_peers() -> Step {
+    sync(alive([P1, P2]))
+}
+
+/// Generates accusations, a metadata change, an echo of the member's first record, or a round.
+fn event() -> impl Strategy<Value = Step> {
+    let metadata_change = (select(vec!["a", "b"]), 0..9_u8).prop_map(|(key, value)| publish(key, &value.to_string()));
+    prop_oneof![
+        4 => accusing_message(),
+        3 => metadata_change,
+        1 => Just(report(SELF, Alive, 0)),
+        1 => Just(pass(1)),
+    ]
+}
+
+/// Generates a `Sync` or `Gossip` whose updates are mostly accusations of the local member.
+fn accusing_message() -> impl Strategy<Value = Step> {
+    let incarnations = select(vec![0, 1, 2, 3, 900, 1 << 40]);
+    let accusation =
+        (select(vec![Suspect, Dead]), incarnations).prop_map(|(state, number)| update(SELF, state, number));
+
+    // An update that loses, or that has been refuted, must not end the handling of its message.
+    let losing_update = Just(update(P1, Alive, 0));
+    let updates = vec(prop_oneof![3 => accusation, 1 => losing_update], 1..4);
+
+    (updates, any::<bool>()).prop_map(|(updates, is_sync)| if is_sync { sync(updates) } else { gossip(P1, updates) })
+}
+
+/// The announcements that a member has made about itself, and that it still owes.
+#[derive(Default)]
+struct Announcements {
+    /// The highest incarnation with which the member has gossiped that it is `Alive`.
+    sent: u64,
+    /// The lowest incarnation that overrides all accusations and all older metadata.
+    needed: u64,
+    /// The member's current metadata.
+    metadata: BTreeMap<String, String>,
+}
+
+/// Checks that, at each `last_sent` step, the member has announced a high enough incarnation with
+/// all of its metadata.
+fn announces_each_change(case: &Case<'_, Script>) -> Result<(), Violation> {
+    // Without peers, which shrinking may remove, there is nobody to tell.
+    let has_peers = case.steps().next().is_some_and(|(_, step, _)| *step == meet_peers());
+    if !has_peers {
+        return Ok(());
+    }
+
+    let mut announcements = Announcements::default();
+    for (at, step, response) in case.steps() {
+        announcements.raise_needed_incarnation(step);
+        announcements.sent = announcements.sent.max(announced_incarnation(response).unwrap_or(0));
+
+        if let Response::last_sent(record) = response {
+            // The step before this read has given the member its last chance.
+            announcements.check_incarnation(at - 1)?;
+            if let Some(record) = record {
+                announcements.check_metadata(at, record)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+impl Announcements {
+    /// Raises the needed incarnation if `step` accuses the member or changes its metadata.
+    fn raise_needed_incarnation(&mut self, step: &Step) {
+        match step {
+            Step::gossip { updates, .. } | Step::sync { updates } => {
+                for update in updates {
+                    let is_accusation = update.peer == SELF && update.state != Alive;
+                    if is_accusation {
+                        self.needed = self.needed.max(update.incarnation + 1);
+                    }
+                }
+            }
+            Step::update_metadata { key, value } => {
+                let old_value = self.metadata.insert(key.clone(), value.clone());
+                if old_value.as_ref() != Some(value) {
+                    self.needed = self.needed.max(self.sent.saturating_add(1));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Checks that the needed incarnation has been gossiped by the step `at`.
+    fn check_incarnation(&self, at: usize) -> Result<(), Violation> {
+        if self.sent >= self.needed {
+            return Ok(());
+        }
+
+        let expected = format!(
+            "a Gossip to a peer in which p0 is Alive with an incarnation of at least {}",
+            self.needed
+        );
+        let violation = Violation::new(at, expected, format!("none is above {}", self.sent));
+        Err(violation.rule("R7: an accusation, like `update_metadata`, raises the gossiped incarnation."))
+    }
+
+    /// Checks that the sent `record` has all of the member's metadata, unless the record omits the
+    /// metadata or has an older incarnation.
+    fn check_metadata(&self, at: usize, record: &Record) -> Result<(), Violation> {
+        let Some(sent_metadata) = &record.metadata else {
+            return Ok(());
+        };
+        if record.update.incarnation != self.sent {
+            return Ok(());
+        }
+
+        for pair in self.metadata.clone() {
+            ensure!(
+                sent_metadata.contains(&pair),
+                Violation::new(
+                    at,
+                    format!("the metadata {:?}", self.metadata),
+                    format!("{sent_metadata:?}")
+                )
+                .rule("R8: a member's own update carries all of its metadata.")
+            );
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,192 @@
+//! Probes on behalf of other members.
+
+use ex04_protocol::State::{Alive, Suspect};
+use ex04_protocol::{Action, Answers, INTERVAL, Peer, PingReq, Request, Script, Step, steps::*};
+use judge::generators::long_lengths;
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::messages::{actions, alive, ping_req, relayed_ack, report, silence};
+use crate::judge::progress::some_effect;
+use crate::judge::scenario::{Scenario, play};
+use crate::judge::{P1, P2, P3, P4, P6, P7, P9, PAST_A_BYTE};
+
+/// R14: a `PingReq` causes a `Ping`, whose `Ack` is relayed with the `seq` of the request.
+pub fn ping_req_pings_the_target_and_relays_its_ack(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = any::<[u64; 2]>().prop_map(|[first_seq, second_seq]| {
+        vec![
+            sync(alive(P1..=P3)),
+            ping_reqs(vec![ping_req(P1, P2, first_seq)]),
+            ping_reqs(vec![ping_req(P3, P2, second_seq)]),
+        ]
+    });
+
+    let start = |peers, target_state| {
+        Scenario::configured(peers, |config| config.suspicion = 9).then([pass(7), report(P1, target_state, 0)])
+    };
+    let unknown_requester_is_ignored = then_relays_for(start(1, Alive), P9);
+    let suspected_target_is_not_probed = then_relays_for(start(1, Suspect), P9);
+    let ack_goes_to_the_stored_address = then_relays_for(start(2, Alive), P2);
+    let fixed = vec![
+        unknown_requester_is_ignored,
+        suspected_target_is_not_probed,
+        ack_goes_to_the_stored_address,
+    ];
+
+    property
+        .cases(24)
+        .forall(scripts, relays_each_request)
+        .and_then(|| play(property, fixed))
+}
+
+/// Extends `scenario` with three requests of `requester` to probe p1, which come from the address of
+/// p9. A `seq` is reused, and a tick comes between each `Ping` and its `Ack`.
+fn then_relays_for(mut scenario: Scenario, requester: Peer) -> Scenario {
+    for seq in [0, 2, 2] {
+        let request = Request::PingReq(ping_req(requester, P1, seq));
+        scenario = scenario
+            .emits(receive(P9, request), [Action::Ping(P1)])
+            .emits(tick(), [Action::Ack { to: P9, seq, from: P1 }])
+            .then([wait(INTERVAL)]);
+    }
+    scenario
+}
+
+/// Checks that each `PingReq` for a known live peer causes a `Ping` and a relayed `Ack`.
+fn relays_each_request(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut known_peers = Vec::new();
+    for (at, step, response) in case.steps() {
+        match step {
+            Step::sync { updates } => {
+                let live_members = updates.iter().filter(|update| update.state == Alive);
+                known_peers.extend(live_members.map(|update| update.peer));
+            }
+            Step::ping_reqs { requests } => {
+                // An unknown target arises only from shrinking.
+                for request in requests.iter().filter(|request| known_peers.contains(&request.target)) {
+                    check_relayed(at, *request, actions(response))?;
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Checks that the `actions` of the step `at` ping the target of `request` and relay its `Ack`.
+fn check_relayed(at: usize, request: PingReq, actions: &[Action]) -> Result<(), Violation> {
+    for expected in [Action::Ping(request.target), relayed_ack(request)] {
+        ensure!(
+            actions.contains(&expected),
+            Violation::new(at, format!("{expected:?}"), format!("{actions:?}"))
+        );
+    }
+    Ok(())
+}
+
+/// R14: concurrent `PingReq`s each get their own `Ack`, even with the same target or `seq`.
+pub fn concurrent_ping_reqs_each_get_their_own_ack(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (vec(P1..=P4, 2..6), any::<u64>()).prop_map(|(targets, first_seq)| {
+        vec![
+            sync(alive(P1..=P7)),
+            ping_reqs(alternating_requests(&targets, first_seq)),
+        ]
+    });
+
+    let mut pending_requests_are_limited = Vec::new();
+    for count in long_lengths(usize::from(PAST_A_BYTE)) {
+        let targets: Vec<Peer> = [P1, P1, P2, P2].into_iter().cycle().take(count).collect();
+        let requests = alternating_requests(&targets, 0);
+        let acks = requests.iter().copied().map(relayed_ack);
+        pending_requests_are_limited.push(Scenario::with_peers(P7).emits(ping_reqs(requests.clone()), acks));
+    }
+
+    property
+        .cases(24)
+        .forall(scripts, relays_each_request)
+        .and_then(|| play(property, pending_requests_are_limited))
+}
+
+/// Returns a request for each of the `targets`. p6 and p7 take turns, and each numbers its own
+/// requests from `first_seq`, so every `seq` occurs twice.
+fn alternating_requests(targets: &[Peer], first_seq: u64) -> Vec<PingReq> {
+    let mut requests = Vec::new();
+    let mut seq = first_seq;
+    for pair in targets.chunks(2) {
+        for (requester, &target) in [P6, P7].into_iter().zip(pair) {
+            requests.push(ping_req(requester, target, seq));
+        }
+        seq = seq.wrapping_add(1);
+    }
+    requests
+}
+
+/// R14: no `Ack` is relayed unless the target responds.
+pub fn ping_req_gets_no_ack_if_the_target_is_unresponsive(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (0..4_u16, vec(event_around_silent_p2(), 1..10)).prop_map(|(rounds_before, events)| {
+        let start = vec![sync(alive(P1..=P3)), pass(rounds_before), silence(P2)];
+        [start, events, vec![pass(4)]].concat()
+    });
+    let verdict = property.cases(48).forall(scripts, never_acks_for_a_silent_peer);
+
+    let acts = [
+        sync(alive(P1..=P3)),
+        receive(P1, Request::PingReq(ping_req(P1, P2, 1))),
+        pass(1),
+    ];
+    let fixed = [Answers::Never, Answers::WithWrongName].map(earlier_ack_is_relayed_again);
+    property
+        .require_progress(verdict, some_effect(&acts))
+        .and_then(|| play(property, fixed.into()))
+}
+
+/// Generates a request to probe p2, an answered request to probe p1, or a round.
+fn event_around_silent_p2() -> impl Strategy<Value = Step> {
+    // Small numbers collide with each other, and with the numbers of the member's own probes.
+    let seqs = 0..8_u64;
+    let about_p2 = (select(vec![P1, P3]), seqs.clone())
+        .prop_map(|(from, seq)| receive(from, Request::PingReq(ping_req(from, P2, seq))));
+    let about_p1 = seqs.prop_map(|seq| ping_reqs(vec![ping_req(P3, P1, seq)]));
+
+    prop_oneof![2 => about_p2, 1 => about_p1, 1 => Just(pass(1))]
+}
+
+/// Checks that no `Ack` names the script's silent peer, once that peer has stopped answering.
+fn never_acks_for_a_silent_peer(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut silent_peer = None;
+    for (at, step, response) in case.steps() {
+        if let Step::behave {
+            peer,
+            answers: Answers::Never,
+        } = step
+        {
+            silent_peer = Some(*peer);
+        }
+
+        for action in actions(response) {
+            if let Action::Ack { from, .. } = action
+                && silent_peer == Some(*from)
+            {
+                let expected = format!("no Ack in the name of p{from}, which has not responded");
+                return Err(Violation::new(at, expected, format!("{action:?}")));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Returns a scenario in which p2 answers one relayed probe, and reacts to the next as `answers`
+/// says, while the other peers keep answering.
+fn earlier_ack_is_relayed_again(answers: Answers) -> Scenario {
+    // Passing on an `Ack` under the name of p3, which sent it, vouches for nobody else.
+    let is_false_ack = |action: &Action| matches!(action, Action::Ack { from, .. } if *from != P3);
+
+    Scenario::with_peers(3)
+        .then([pass(3), ping_reqs(vec![ping_req(P1, P2, 4)]), behave(P2, answers)])
+        .never(
+            receive(P1, Request::PingReq(ping_req(P1, P2, 5))),
+            "no Ack",
+            is_false_ack,
+        )
+        .never(pass(8), "no Ack, because p2 has not responded", is_false_ack)
+}
