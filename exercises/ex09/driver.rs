@@ -6,7 +6,9 @@
 //! To learn that a watch has delivered everything without relying on a timeout, the driver writes a
 //! *mark* that the watch must also deliver, and reads until it arrives.
 
+mod comparisons;
 mod events;
+mod expiry;
 mod keys;
 mod leases;
 mod prefixes;
@@ -14,14 +16,17 @@ mod races;
 mod revisions;
 mod services;
 mod transactions;
+mod waiters;
 mod watches;
 
-use ex09::{
-    Compare, CompareResult, CompareTarget, GetOptions, PutOptions, RegistryConfig, ServiceRegistry, TxnOp, WatchHandle,
-};
+use std::rc::Rc;
+use std::time::Duration;
+
+use ex09::{CompareTarget, PutOptions, RegistryConfig, ServiceRegistry, WatchHandle};
 use ex09_protocol::{
-    Action, Delivery, Done, Entry, ErrorKind, Handles, InRuntime, Instance, Moment, NO_LEASE, Operation, Order, Probe,
-    Query, Registry, Relation, Reply, Servers, Service, Slot, Status, Wanted,
+    Action, Aged, ConcurrentPuts, Delivery, Done, Entry, ErrorKind, Event, Expiry, Handles, InRuntime, Instance,
+    KeyRange, Lifetime, Moment, NO_LEASE, Operation, Order, Probe, Query, Registry, Relation, Reply, ResponseRevisions,
+    Servers, Service, Slot, Status, StatusFilter, Waited, Wanted, rewritten_value,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
@@ -29,8 +34,9 @@ use runner::schedule::{Raced, Schedule};
 /// The state of a script.
 pub struct Driver {
     watches: Vec<Watch>,
-    registry: InRuntime<ServiceRegistry>,
+    registry: Rc<InRuntime<ServiceRegistry>>,
     handles: Handles,
+    /// The number of marks written so far.
     marks: u32,
     servers: Servers,
     /// Dropped last.
@@ -41,16 +47,14 @@ pub struct Driver {
 struct Watch {
     slot: Slot,
     handle: InRuntime<WatchHandle>,
-    key: String,
-    prefix: bool,
-    /// Whether deletions arrive.
-    deletions: bool,
+    range: KeyRange,
+    wanted: Wanted,
 }
 
 impl Default for Driver {
     fn default() -> Self {
         let runtime = Runtime::new(Flavor::CurrentThread);
-        let registry = start(&runtime, RegistryConfig::default());
+        let registry = Rc::new(start(&runtime, RegistryConfig::default()));
         Self {
             runtime,
             registry,
@@ -67,9 +71,10 @@ impl Driver {
     fn restart(&mut self, config: RegistryConfig) {
         self.watches.clear();
         self.handles = Handles::default();
-        self.registry = start(&self.runtime, config);
+        self.registry = Rc::new(start(&self.runtime, config));
     }
 
+    /// Runs a call to its end.
     fn wait<T>(&self, answer: impl Future<Output = T>) -> T {
         self.runtime.block_on(answer)
     }
@@ -79,39 +84,6 @@ impl Driver {
 fn start(runtime: &Runtime, config: RegistryConfig) -> InRuntime<ServiceRegistry> {
     let registry = runtime.block_on(async { ServiceRegistry::new(config) });
     InRuntime::new(runtime, registry)
-}
-
-fn comparison(key: &str, target: CompareTarget, relation: Relation) -> Vec<Compare> {
-    let result = match relation {
-        Relation::Equal => CompareResult::Equal,
-        Relation::Greater => CompareResult::Greater,
-        Relation::Less => CompareResult::Less,
-        Relation::NotEqual => CompareResult::NotEqual,
-    };
-    vec![Compare {
-        key: key.to_owned(),
-        target,
-        result,
-    }]
-}
-
-fn has(key: &str, target: CompareTarget) -> Vec<Compare> {
-    comparison(key, target, Relation::Equal)
-}
-
-fn to_write(key: &str, value: Vec<u8>) -> TxnOp {
-    TxnOp::Put {
-        key: key.to_owned(),
-        value,
-        options: PutOptions::default(),
-    }
-}
-
-fn to_read(key: &str) -> TxnOp {
-    TxnOp::Get {
-        key: key.to_owned(),
-        options: GetOptions::default(),
-    }
 }
 
 impl Registry for Driver {
@@ -156,11 +128,11 @@ impl Registry for Driver {
     }
 
     fn delete(&mut self, key: String) -> usize {
-        keys::delete(self, &key, false)
+        keys::delete(self, &KeyRange::key(&key))
     }
 
     fn delete_prefix(&mut self, prefix: String) -> usize {
-        keys::delete(self, &prefix, true)
+        keys::delete(self, &KeyRange::prefix(&prefix))
     }
 
     fn delete_with_prev_kvs(&mut self, prefix: String) -> Vec<Entry> {
@@ -172,23 +144,23 @@ impl Registry for Driver {
     }
 
     fn rewrite(&mut self, key: String, count: u16) {
-        for i in 0..count {
-            revisions::write(self, &key, (i % 251) as u8);
+        for index in 0..count {
+            revisions::write(self, &key, rewritten_value(index));
         }
     }
 
     fn fill(&mut self, prefix: String, count: u16) {
-        for i in 0..count {
-            revisions::write(self, &format!("{prefix}{i}"), i as u8);
+        for index in 0..count {
+            revisions::write(self, &format!("{prefix}{index}"), index as u8);
         }
     }
 
     fn erase(&mut self, key: String) -> usize {
-        revisions::erase(self, &key, false)
+        revisions::erase(self, &KeyRange::key(&key))
     }
 
     fn erase_prefix(&mut self, prefix: String) -> usize {
-        revisions::erase(self, &prefix, true)
+        revisions::erase(self, &KeyRange::prefix(&prefix))
     }
 
     fn commit(&mut self, operations: Vec<Operation>) -> Result<Vec<Done>, ErrorKind> {
@@ -201,7 +173,9 @@ impl Registry for Driver {
         success: Vec<Operation>,
         failure: Vec<Operation>,
     ) -> Result<Vec<Done>, ErrorKind> {
-        let compare = has("absent", CompareTarget::Version(u64::from(!holds)));
+        // No script writes this key, so its version is 0.
+        let version = if holds { 0 } else { 1 };
+        let compare = vec![comparisons::equals("absent", CompareTarget::Version(version))];
         transactions::commit(self, compare, success, failure)
     }
 
@@ -257,7 +231,7 @@ impl Registry for Driver {
         watches::watch_compacted(self, &key, moment)
     }
 
-    fn age(&mut self) -> [bool; 2] {
+    fn age(&mut self) -> Aged {
         revisions::age(self)
     }
 
@@ -286,132 +260,126 @@ impl Registry for Driver {
     }
 
     fn if_version(&mut self, key: String, relation: Relation, version: u64) -> Result<bool, ErrorKind> {
-        transactions::if_version(self, &key, relation, version)
+        comparisons::if_version(self, &key, relation, version)
     }
 
     fn if_created(&mut self, key: String, relation: Relation, moment: Moment) -> Result<bool, ErrorKind> {
-        transactions::if_created(self, &key, relation, moment)
+        comparisons::if_created(self, &key, relation, moment)
     }
 
     fn if_modified(&mut self, key: String, relation: Relation, moment: Moment) -> Result<bool, ErrorKind> {
-        transactions::if_modified(self, &key, relation, moment)
+        comparisons::if_modified(self, &key, relation, moment)
     }
 
     fn if_value(&mut self, key: String, relation: Relation, value: Vec<u8>) -> Result<bool, ErrorKind> {
-        transactions::if_value(self, &key, relation, value)
+        comparisons::if_value(self, &key, relation, value)
     }
 
-    fn if_lease(&mut self, key: String, l: Slot) -> Result<bool, ErrorKind> {
-        transactions::if_lease(self, &key, l)
+    fn if_lease(&mut self, key: String, slot: Slot) -> Result<bool, ErrorKind> {
+        comparisons::if_lease(self, &key, slot)
     }
 
     fn if_permanent(&mut self, key: String) -> Result<bool, ErrorKind> {
-        transactions::if_permanent(self, &key)
+        comparisons::if_permanent(self, &key)
     }
 
     fn if_all(&mut self, versions: Vec<(String, u8)>) -> Result<bool, ErrorKind> {
-        transactions::if_all(self, &versions)
+        comparisons::if_all(self, &versions)
     }
 
     fn commit_refused(&mut self, operations: Vec<Operation>) -> bool {
         transactions::commit_refused(self, operations)
     }
 
-    fn watch(&mut self, w: Slot, key: String) -> Result<(), ErrorKind> {
-        watches::watch(self, w, &key, false)
+    fn watch(&mut self, slot: Slot, key: String) -> Result<(), ErrorKind> {
+        watches::watch(self, slot, KeyRange::key(&key), None)
     }
 
-    fn watch_from(&mut self, w: Slot, key: String, moment: Moment) -> Result<(), ErrorKind> {
-        watches::watch_from(self, w, &key, false, moment)
+    fn watch_from(&mut self, slot: Slot, key: String, moment: Moment) -> Result<(), ErrorKind> {
+        watches::watch(self, slot, KeyRange::key(&key), self.handles.revision(moment))
     }
 
-    fn watch_prefix_from(&mut self, w: Slot, prefix: String, moment: Moment) -> Result<(), ErrorKind> {
-        watches::watch_from(self, w, &prefix, true, moment)
+    fn watch_prefix_from(&mut self, slot: Slot, prefix: String, moment: Moment) -> Result<(), ErrorKind> {
+        watches::watch(self, slot, KeyRange::prefix(&prefix), self.handles.revision(moment))
     }
 
-    fn watch_prefix(&mut self, w: Slot, prefix: String) -> Result<(), ErrorKind> {
-        watches::watch(self, w, &prefix, true)
+    fn watch_prefix(&mut self, slot: Slot, prefix: String) -> Result<(), ErrorKind> {
+        watches::watch(self, slot, KeyRange::prefix(&prefix), None)
     }
 
-    fn watch_filtered(&mut self, w: Slot, prefix: String, wanted: Wanted) -> Result<(), ErrorKind> {
-        watches::watch_filtered(self, w, &prefix, wanted, None)
+    fn watch_filtered(&mut self, slot: Slot, prefix: String, wanted: Wanted) -> Result<(), ErrorKind> {
+        watches::watch_filtered(self, slot, &prefix, wanted, None)
     }
 
-    fn watch_with_prev_kv(&mut self, w: Slot, prefix: String) -> Result<(), ErrorKind> {
-        watches::watch_with_prev_kv(self, w, &prefix)
+    fn watch_with_prev_kv(&mut self, slot: Slot, prefix: String) -> Result<(), ErrorKind> {
+        watches::watch_with_prev_kv(self, slot, &prefix)
     }
 
-    fn watch_during_puts(&mut self, w: Slot, key: String) -> Result<(), ErrorKind> {
-        watches::watch_during_puts(self, w, key)
+    fn watch_during_puts(&mut self, slot: Slot, key: String) -> Result<(), ErrorKind> {
+        watches::watch_during_puts(self, slot, key)
     }
 
-    fn watch_from_compaction(&mut self, w: Slot, key: String) {
-        watches::watch_from_compaction(self, w, &key);
+    fn watch_from_compaction(&mut self, slot: Slot, key: String) {
+        watches::watch_from_compaction(self, slot, &key);
     }
 
     fn commit_with_options(&mut self) -> Vec<Entry> {
         transactions::commit_with_options(self)
     }
 
-    fn use_expired_lease(&mut self) -> [bool; 3] {
-        leases::use_expired_lease(self)
-    }
-
-    fn expire_service(&mut self) -> bool {
-        services::expire(self)
-    }
-
     fn watch_nothing(&mut self) -> bool {
         watches::watch_nothing(self)
     }
 
-    fn watch_with(&mut self, w: Slot, prefix: String, moment: Moment, wanted: Wanted) -> Result<(), ErrorKind> {
-        watches::watch_filtered(self, w, &prefix, wanted, Some(moment))
+    fn watch_with(&mut self, slot: Slot, prefix: String, moment: Moment, wanted: Wanted) -> Result<(), ErrorKind> {
+        watches::watch_filtered(self, slot, &prefix, wanted, Some(moment))
     }
 
-    fn drain(&mut self, w: Slot) -> Delivery {
-        events::drain(self, w)
+    fn drain(&mut self, slot: Slot) -> Delivery {
+        events::drain(self, slot)
     }
 
-    fn drain_deletions(&mut self, w: Slot) -> Vec<(String, Option<Vec<u8>>)> {
-        events::drain_deletions(self, w)
+    fn drain_deletions(&mut self, slot: Slot) -> Vec<(String, Option<Vec<u8>>)> {
+        events::drain_deletions(self, slot)
     }
 
-    fn drain_entries(&mut self, w: Slot) -> Vec<Option<Entry>> {
-        events::drain_entries(self, w)
+    fn drain_entries(&mut self, slot: Slot) -> Vec<Option<Entry>> {
+        events::drain_entries(self, slot)
     }
 
-    fn drain_revisions(&mut self, w: Slot) -> Vec<(u64, u64)> {
-        events::drain_revisions(self, w)
+    fn drain_revisions(&mut self, slot: Slot) -> Vec<ResponseRevisions> {
+        events::drain_revisions(self, slot)
     }
 
-    fn cancel(&mut self, w: Slot) {
-        watches::cancel(self, w);
+    fn cancel(&mut self, slot: Slot) {
+        watches::cancel(self, slot);
     }
 
-    fn abandon(&mut self, w: Slot) {
-        watches::abandon(self, w);
+    fn abandon(&mut self, slot: Slot) {
+        watches::abandon(self, slot);
     }
 
-    fn watch_in_time(&mut self, w: Slot, key: String) -> Result<(), ErrorKind> {
-        watches::watch_in_time(self, w, &key)
+    fn watch_in_time(&mut self, slot: Slot, key: String) -> Result<(), ErrorKind> {
+        watches::watch_in_time(self, slot, &key)
     }
 
-    fn grant(&mut self, l: Slot, hours: u8) -> bool {
-        leases::grant(self, l, hours)
+    fn grant(&mut self, slot: Slot, hours: u8) -> bool {
+        leases::grant(self, slot, hours)
     }
 
     fn granted(&mut self, ms: u64) -> Option<u64> {
         leases::granted(self, ms)
     }
 
-    fn put_leased(&mut self, key: String, value: u8, l: Slot) -> Result<(), ErrorKind> {
-        leases::put_leased(self, &key, value, l)
+    fn put_leased(&mut self, key: String, value: u8, slot: Slot) -> Result<(), ErrorKind> {
+        let answer = leases::put_leased(self, &key, value, slot);
+        self.handles.was_attachment_refused = answer.is_err();
+        answer
     }
 
-    fn fill_leased(&mut self, count: u16, l: Slot) -> Result<(), ErrorKind> {
-        for i in 0..count {
-            leases::put_leased(self, &format!("/{i}"), 0, l)?;
+    fn fill_leased(&mut self, count: u16, slot: Slot) -> Result<(), ErrorKind> {
+        for index in 0..count {
+            leases::put_leased(self, &format!("/{index}"), 0, slot)?;
         }
         Ok(())
     }
@@ -420,12 +388,14 @@ impl Registry for Driver {
         keys::lease(self, &key)
     }
 
-    fn unknown_lease(&mut self, l: Slot) {
-        self.handles.grant(l, Some(NO_LEASE / 256 * u64::from(l)));
+    fn unknown_lease(&mut self, slot: Slot) {
+        // Each slot gets another ID, and slot 0 gets the ID 0.
+        let spacing = NO_LEASE >> Slot::BITS;
+        self.handles.grant(slot, Some(spacing * u64::from(slot)));
     }
 
-    fn revoke(&mut self, l: Slot) -> Result<(), ErrorKind> {
-        leases::revoke(self, l)
+    fn revoke(&mut self, slot: Slot) -> Result<(), ErrorKind> {
+        leases::revoke(self, slot)
     }
 
     fn revoke_replaced(&mut self, old: Slot, new: Slot) {
@@ -434,54 +404,64 @@ impl Registry for Driver {
         }
     }
 
-    fn revoke_during_put(&mut self, key: String, l: Slot) {
-        leases::revoke_during_put(self, &key, l);
+    fn revoke_during_put(&mut self, key: String, slot: Slot) {
+        leases::revoke_during_put(self, &key, slot);
     }
 
-    fn end(&mut self, l: Slot) -> Result<(), ErrorKind> {
-        let answer = leases::revoke(self, l);
-        self.handles.forget(l);
+    fn end(&mut self, slot: Slot) -> Result<(), ErrorKind> {
+        let answer = leases::revoke(self, slot);
+        self.handles.forget(slot);
         answer
     }
 
-    fn lease_keys(&mut self, l: Slot) -> Result<Vec<String>, ErrorKind> {
-        leases::lease_keys(self, l)
+    fn lease_keys(&mut self, slot: Slot) -> Result<Vec<String>, ErrorKind> {
+        leases::lease_keys(self, slot)
     }
 
-    fn keep_alive(&mut self, l: Slot) -> Result<bool, ErrorKind> {
-        leases::keep_alive(self, l)
+    fn keep_alive(&mut self, slot: Slot) -> Result<bool, ErrorKind> {
+        leases::keep_alive(self, slot)
     }
 
-    fn has_aged(&mut self, l: Slot) -> Result<bool, ErrorKind> {
-        leases::has_aged(self, l)
+    fn has_aged(&mut self, slot: Slot) -> Result<bool, ErrorKind> {
+        leases::has_aged(self, slot)
     }
 
-    fn sleep(&mut self) {
-        self.runtime.advance(std::time::Duration::from_millis(30));
+    fn sleep(&mut self, millis: u16) {
+        self.runtime.advance(Duration::from_millis(millis.into()));
     }
 
-    fn expire(&mut self, keys: Vec<String>) -> Vec<String> {
-        leases::expire(self, keys)
+    fn grant_short(&mut self, slot: Slot, millis: u16) -> bool {
+        expiry::grant_short(self, slot, millis)
     }
 
-    fn expire_former_lease(&mut self) -> Vec<String> {
-        leases::expire_former_lease(self)
+    fn renew_repeatedly(&mut self, slot: Slot, count: u8) {
+        for _ in 0..count {
+            let _ = leases::keep_alive(self, slot);
+        }
     }
 
-    fn await_expiry(&mut self, key: String) -> [bool; 2] {
-        leases::await_expiry(self, &key)
+    fn exists_before_deadline(&mut self, key: String, slot: Slot) -> Option<bool> {
+        expiry::exists_before_deadline(self, &key, slot)
     }
 
-    fn expire_watched(&mut self, keys: Vec<String>) -> Vec<String> {
-        leases::expire_watched(self, keys)
+    fn await_expiry(&mut self) -> Expiry {
+        expiry::await_expiry(self)
     }
 
-    fn keep_renewing(&mut self, key: String) -> bool {
-        leases::keep_renewing(self, &key)
+    fn await_event(&mut self, watches: Vec<Slot>, event: Event, call: Option<Action>) -> Waited {
+        waiters::await_event(self, &watches, &event, call)
     }
 
-    fn register(&mut self, l: Slot, service: Service) -> bool {
-        services::register(self, l, service)
+    fn register_with_ttl(&mut self, slot: Slot, service: Service, millis: u32) -> Lifetime {
+        expiry::register_with_ttl(self, slot, service, millis)
+    }
+
+    fn await_service_expiry(&mut self) -> Expiry {
+        expiry::await_service_expiry(self)
+    }
+
+    fn register(&mut self, slot: Slot, service: Service) -> bool {
+        services::register(self, slot, service)
     }
 
     fn deregister(&mut self, id: String, namespace: String) -> Result<(), ErrorKind> {
@@ -500,13 +480,7 @@ impl Registry for Driver {
         services::discover_tagged(self, &name, &namespace, &tags)
     }
 
-    fn discover_status(
-        &mut self,
-        name: String,
-        namespace: String,
-        tags: Vec<String>,
-        status: Status,
-    ) -> (Vec<String>, Vec<String>) {
+    fn discover_status(&mut self, name: String, namespace: String, tags: Vec<String>, status: Status) -> StatusFilter {
         services::discover_status(self, &name, &namespace, &tags, status)
     }
 
@@ -514,27 +488,27 @@ impl Registry for Driver {
         services::probe_each_second(self);
     }
 
-    fn open(&mut self, d: Slot, status: u16) {
-        self.servers.open(d, status);
+    fn open(&mut self, server: Slot, status: u16) {
+        self.servers.open(server, status);
     }
 
-    fn stop(&mut self, d: Slot) {
-        self.servers.stop(d);
+    fn stop(&mut self, server: Slot) {
+        self.servers.stop(server);
     }
 
-    fn register_checked(&mut self, l: Slot, checks: Vec<Probe>) -> bool {
-        services::register_checked(self, l, checks)
+    fn register_checked(&mut self, slot: Slot, checks: Vec<Probe>) -> bool {
+        services::register_checked(self, slot, checks)
     }
 
-    fn becomes(&mut self, l: Slot, wanted: Vec<Status>) -> bool {
-        services::becomes(self, l, &wanted)
+    fn becomes(&mut self, slot: Slot, wanted: Vec<Status>) -> bool {
+        services::becomes(self, slot, &wanted)
     }
 
-    fn race(&mut self, a: Action, b: Action, schedule: Schedule) -> Raced<Reply> {
-        races::race(self, a, b, schedule)
+    fn race(&mut self, first: Action, second: Action, schedule: Schedule) -> Raced<Reply> {
+        races::race(self, first, second, schedule)
     }
 
-    fn concurrent_puts(&mut self, tasks: u8, times: u8) -> (Vec<u64>, Vec<u64>) {
+    fn concurrent_puts(&mut self, tasks: u8, times: u8) -> ConcurrentPuts {
         events::concurrent_puts(tasks, times)
     }
 }

@@ -8,6 +8,8 @@
 //! and the numbering of versions. Stress on real threads remains only for the delivery of events,
 //! which a submission may leave to tasks that no schedule controls.
 //!
+//! Each fixed script is named after the mistake that it catches.
+//!
 //! # Designs that must pass
 //!
 //! - Leases on the `std` clock, swept periodically. Expiry is therefore polled in real time.
@@ -16,23 +18,37 @@
 //! - An actor that owns the state. A cancelled watch may keep its slot until the next event.
 //! - Destructors that spawn tasks. Registries and watches are dropped inside their runtime.
 //! - A log that watchers read at their own pace, which never ends a lagging watch.
+//! - A service whose lease ignores its `Ttl` check, or passes to the registration that replaces it.
 //! - One thread that probes all services in turn. A new service may wait for the next round.
 
 mod combined;
+mod comparisons;
 mod concurrency;
+mod expiry;
+mod generators;
+mod health;
 mod keys;
+mod lease_durations;
 mod leases;
 mod model;
+mod prefixes;
 mod revisions;
+mod safe_keys;
+mod safe_leases;
+mod safe_services;
+mod safe_transactions;
+mod safe_watches;
 mod safety;
 mod services;
 mod transactions;
+mod versions;
 mod watch_limits;
+mod watch_options;
 mod watches;
 
-use ex09_protocol::{Moment, Operation, Response, Script, Slot, Step};
-use judge::{Case, Violation, generators::related_names};
-use proptest::{collection::vec, prelude::*, sample::select};
+use ex09_protocol::{Moment, Script, Slot, Step};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use proptest::prelude::*;
 
 judge::main!(crate::driver::Driver);
 
@@ -49,127 +65,48 @@ const W1: Slot = 1;
 const W2: Slot = 2;
 const W3: Slot = 3;
 
+/// The moment that stands for no revision: the present in a read, and 0 in a comparison.
+const NO_MOMENT: Moment = 0;
+
 /// The duration of a lease that outlasts its script, in hours.
 const ONE_HOUR: u8 = 1;
+/// The duration of a lease whose expiry a script waits for, in milliseconds.
+const SHORT_MS: u16 = 50;
+/// A sleep that lets background tasks run, in milliseconds.
+const PAUSE_MS: u16 = 30;
 
+/// More items than a batch of 128 holds.
+const PAST_I8: u8 = 130;
 /// More keys than one byte can count.
 const PAST_U8: u16 = 260;
 /// More keys than a table of 1024 holds.
 const MANY_KEYS: u16 = 1025;
-/// More commits than the default `event_buffer_size`.
+/// The default `event_buffer_size`.
+const DEFAULT_BUFFER: u16 = 1000;
+/// More commits than [`DEFAULT_BUFFER`].
 const MANY_COMMITS: u16 = 1100;
+/// The length of a value that does not fit in 16 bits.
+const PAST_U16_BYTES: usize = 65_537;
 
-/// Few keys, so that operations collide, and similar ones, so that prefixes matter.
-const KEYS: [&str; 6] = ["/a", "/a/", "/a/b", "/a/b/c", "/a0", "/b"];
-/// Prefixes of several of [`KEYS`], and one that matches none.
-const PREFIXES: [&str; 6] = ["/", "/a", "/a/", "/a/b", "/b", "/c"];
-
-fn key() -> impl Strategy<Value = String> {
-    select(&KEYS[..]).prop_map(str::to_owned)
-}
-
-/// Generates one of two keys, so that each is written and deleted repeatedly.
-fn one_of_two() -> impl Strategy<Value = String> {
-    select(vec!["/a", "/b"]).prop_map(str::to_owned)
-}
-
-fn prefix() -> impl Strategy<Value = String> {
-    select(&PREFIXES[..]).prop_map(str::to_owned)
-}
-
-/// Generates values from a small range, so that writes often repeat a value.
-fn value() -> impl Strategy<Value = u8> {
-    0..4_u8
-}
-
-/// Generates the number of a commit.
-fn moment() -> impl Strategy<Value = Moment> {
-    1..24_u16
-}
-
-fn slot() -> impl Strategy<Value = Slot> {
-    0..3_u8
-}
-
-/// Generates the operations of a transaction.
-fn operations() -> impl Strategy<Value = Vec<Operation>> {
-    let operation = prop_oneof![
-        3 => (key(), value()).prop_map(|(key, value)| Operation::Put(key, value)),
-        1 => (key(), value()).prop_map(|(key, value)| Operation::PutGet(key, value)),
-        1 => key().prop_map(Operation::Get),
-        1 => key().prop_map(Operation::Delete),
-        1 => prefix().prop_map(Operation::DeletePrefix),
-    ];
-    vec(operation, 1..5)
-}
-
-/// Generates scripts of fewer than `longest` steps. Very short ones would observe little.
-fn script(steps: impl Strategy<Value = Step>, longest: usize) -> impl Strategy<Value = Vec<Step>> {
-    vec(steps, longest / 2..longest)
-}
-
-/// Returns keys that normalisation, truncation or a computed range bound would confuse.
-fn related_keys() -> Vec<String> {
-    let mut keys = related_names("/a");
-    keys.extend(
-        [
-            "a",
-            "//a",
-            "/a/",
-            "/a\0",
-            "/a\u{7f}",
-            "/é",
-            "/ê",
-            "/a\u{10ffff}",
-            "/a\u{10ffff}z",
-            "/a10",
-            "/a9",
-        ]
-        .map(String::from),
-    );
-    keys.extend([300, 301].map(|length| "k".repeat(length)));
-    keys
-}
-
-/// Checks the steps that wait in real time, without running them on the reference.
-fn timers_work(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, _, response) in case.steps() {
-        return Err(match response {
-            Response::age(compacted) if *compacted != [true, false] => {
-                Violation::wrong_value(at, [true, false], compacted)
-            }
-            Response::await_expiry(delivered) if delivered.contains(&false) => {
-                let lease = if delivered[0] { "second" } else { "first" };
-                Violation::new(
-                    at,
-                    "a Delete when each lease expires",
-                    format!("none for the {lease} lease"),
-                )
-                .rule("R10: watchers learn of an expiry even if nothing else calls the registry.")
-            }
-            Response::use_expired_lease(refused) if refused.contains(&false) => {
-                Violation::wrong_value(at, [true; 3], refused)
-            }
-            Response::expire_service(false) => {
-                Violation::new(at, "the service is gone with its lease", "it is still found")
-            }
-            Response::keep_renewing(false) => Violation::new(
-                at,
-                "the key stays while its lease is renewed",
-                "the key or the lease was gone before the deadline",
-            ),
-            Response::expire(keys) if !keys.is_empty() => {
-                Violation::new(at, "the keys are stored and then expire", format!("{keys:?} did not"))
-            }
-            Response::expire_former_lease(lost) if !lost.is_empty() => {
-                Violation::new(at, "none, because no key still has that lease", format!("{lost:?}"))
-            }
-            Response::expire_watched(keys) if !keys.is_empty() => {
-                Violation::new(at, "a Delete for each key", format!("none for {keys:?}"))
-                    .rule("R10: watchers receive a `Delete` for each key of an expired lease.")
-            }
-            _ => continue,
-        });
+/// Checks `holds` on the `generated` scripts, and then on the `fixed` scripts.
+fn check(
+    property: &mut PropertyRunner<Script>,
+    generated: impl Strategy<Value = Vec<Step>>,
+    fixed: Vec<Vec<Step>>,
+    holds: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> Verdict {
+    let verdict = property.cases(CASES).forall(generated, &holds);
+    if fixed.is_empty() {
+        return verdict;
     }
-    Ok(())
+    verdict.and_then(|| property.every(shrink::if_short(fixed), &holds))
+}
+
+/// Compares all responses with the reference, on the `generated` and then on the `fixed` scripts.
+fn compare(
+    property: &mut PropertyRunner<Script>,
+    generated: impl Strategy<Value = Vec<Step>>,
+    fixed: Vec<Vec<Step>>,
+) -> Verdict {
+    check(property, generated, fixed, matches_reference)
 }

@@ -1,103 +1,124 @@
 //! Reads events from watches.
 
-use super::{Driver, Watch, keys, start};
-use ex09::{PutOptions, RegistryConfig, ServiceRegistry, WatchEvent, WatchHandle, WatchOptions, WatchResponse};
-use ex09_protocol::{Delivery, End, Entry, Event, InRuntime, Slot, at_once, mark, number_of_mark};
-use runner::aio::{BoxedSend, Flavor, Runtime};
-use runner::polling::{INTERVAL, give_up, max_polls};
-use std::pin::Pin;
 use std::sync::Arc;
+
+use ex09::{PutOptions, RegistryConfig, ServiceRegistry, WatchEvent, WatchHandle, WatchResponse};
+use ex09_protocol::{
+    ConcurrentPuts, Delivery, End, Entry, Event, InRuntime, KeyRange, ResponseRevisions, Slot, Wanted, mark,
+    number_of_mark, run_writers,
+};
+use runner::aio::{Boxed, BoxedSend, Flavor, Runtime};
+use runner::polling::{INTERVAL, give_up, max_polls};
 use tokio::time::timeout;
 
-/// Polling gave up.
-pub(super) struct NoResponse;
+use super::{Driver, Watch, keys, start, watches};
 
-/// Polls for the next response, with an optional action after each poll.
-pub(super) fn next(
-    runtime: &Runtime,
-    handle: &mut WatchHandle,
-    remind: &mut dyn FnMut(),
-) -> Result<Option<WatchResponse>, NoResponse> {
-    // Keep one future, because `next` need not be cancel-safe.
-    let mut next: Pin<Box<dyn Future<Output = Option<WatchResponse>>>> = Box::pin(handle.next());
-    for _ in 0..=max_polls() {
-        if let Ok(response) = runtime.block_on(async { timeout(INTERVAL, &mut next).await }) {
-            return Ok(response);
+/// The responses that were read from a watch, without the marks.
+struct Received {
+    responses: Vec<WatchResponse>,
+    end: End,
+}
+
+/// Writes the marks for watches.
+struct Marker<'d> {
+    runtime: &'d Runtime,
+    registry: &'d ServiceRegistry,
+    /// The number of the last mark.
+    count: &'d mut u32,
+}
+
+impl Marker<'_> {
+    /// Writes the next mark into `range`. The mark of a prefix is a key of its own, and is deleted
+    /// again.
+    fn write_mark(&mut self, range: &KeyRange) {
+        *self.count += 1;
+        let (key, value) = mark(&range.key, range.is_prefix, *self.count);
+
+        let _ = self
+            .runtime
+            .block_on(self.registry.put(&key, value, PutOptions::default()));
+        if range.is_prefix {
+            let _ = self.runtime.block_on(self.registry.delete(&key, false));
         }
-        remind();
     }
-    give_up();
-    Err(NoResponse)
-}
 
-/// The key of an event, and the value if it is a write.
-fn told(event: &WatchEvent) -> (&str, Option<&[u8]>) {
-    match event {
-        WatchEvent::Put(kv) => (&kv.key, Some(&kv.value)),
-        WatchEvent::Delete { key, .. } => (key, None),
+    /// Polls for the next response of a watch of `range`. Writes a further mark after each poll, in
+    /// case a full buffer has dropped the earlier marks.
+    fn next_response(&mut self, handle: &mut WatchHandle, range: &KeyRange) -> Result<WatchResponse, End> {
+        // Keep one future, because `next` need not be cancel-safe.
+        let mut next: Boxed<'_, Option<WatchResponse>> = Box::pin(handle.next());
+
+        for _ in 0..=max_polls() {
+            if let Ok(response) = self.runtime.block_on(async { timeout(INTERVAL, &mut next).await }) {
+                return response.ok_or(End::Ended);
+            }
+            self.write_mark(range);
+        }
+        give_up();
+        Err(End::Silent)
     }
-}
 
-/// Writes the next mark.
-fn write_mark(runtime: &Runtime, registry: &ServiceRegistry, watched: &str, prefix: bool, marks: &mut u32) {
-    *marks += 1;
-    let (key, value) = mark(watched, prefix, *marks);
-    let _ = runtime.block_on(registry.put(&key, value, PutOptions::default()));
-    if prefix {
-        let _ = runtime.block_on(registry.delete(&key, false));
-    }
-}
+    /// Writes a mark, and reads `watch` until that mark or a later one has arrived.
+    fn read_until_mark(&mut self, watch: &mut Watch) -> Received {
+        self.write_mark(&watch.range);
+        let first_mark = *self.count;
 
-/// Writes a mark and reads until it arrives. Marks are removed from the responses.
-///
-/// Further marks are written while waiting, in case a full buffer dropped the first.
-fn read_until_mark(
-    runtime: &Runtime,
-    registry: &ServiceRegistry,
-    watch: &mut Watch,
-    marks: &mut u32,
-) -> (Vec<WatchResponse>, End) {
-    let (key, prefix) = (&watch.key, watch.prefix);
-    let first = *marks + 1;
-    // A prefix mark is put and then deleted; wait for the last event that the watch receives.
-    let last_is_put = !prefix || !watch.deletions;
-    write_mark(runtime, registry, key, prefix, marks);
-    let mut responses = Vec::new();
-    loop {
-        let mut remind = || write_mark(runtime, registry, key, prefix, marks);
-        let mut response = match next(runtime, &mut watch.handle, &mut remind) {
-            Ok(Some(response)) => response,
-            Ok(None) => return (responses, End::Ended),
-            Err(NoResponse) => return (responses, End::Silent),
+        let mut responses = Vec::new();
+        let end = loop {
+            let mut response = match self.next_response(&mut watch.handle, &watch.range) {
+                Ok(response) => response,
+                Err(end) => break end,
+            };
+            let has_caught_up = response.events.iter().any(|event| ends_mark(watch, event, first_mark));
+
+            response.events.retain(|event| mark_number(event).is_none());
+            if !response.events.is_empty() {
+                responses.push(response);
+            }
+            if has_caught_up {
+                break End::Complete;
+            }
         };
-        let mut complete = false;
-        response.events.retain(|event| {
-            let (key, value) = told(event);
-            let number = number_of_mark(key, value);
-            complete |= number >= Some(first) && value.is_some() == last_is_put;
-            number.is_none()
-        });
-        if !response.events.is_empty() {
-            responses.push(response);
-        }
-        if complete {
-            return (responses, End::Complete);
-        }
+        Received { responses, end }
     }
 }
 
-/// Reads a watch of the script until a mark arrives.
-fn read_watch(driver: &mut Driver, w: Slot) -> (Vec<WatchResponse>, End) {
-    for watch in &mut driver.watches {
-        if watch.slot == w {
-            return read_until_mark(&driver.runtime, &driver.registry, watch, &mut driver.marks);
-        }
+/// Returns the number of the mark that `event` writes or deletes, or `None` for an ordinary event.
+fn mark_number(event: &WatchEvent) -> Option<u32> {
+    match event {
+        WatchEvent::Put(kv) => number_of_mark(&kv.key, Some(&kv.value)),
+        WatchEvent::Delete { key, .. } => number_of_mark(key, None),
     }
-    (Vec::new(), End::NoWatch)
 }
 
-/// The greatest revision of the writes among events.
-fn modified(events: &[WatchEvent]) -> u64 {
+/// Returns whether `event` is the last event that `watch` receives of the mark `first_mark`, or of
+/// a later mark.
+fn ends_mark(watch: &Watch, event: &WatchEvent, first_mark: u32) -> bool {
+    let is_recent_mark = mark_number(event) >= Some(first_mark);
+    let ends_with_deletion = watch.range.is_prefix && watch.wanted != Wanted::Puts;
+    let is_deletion = matches!(event, WatchEvent::Delete { .. });
+    is_recent_mark && is_deletion == ends_with_deletion
+}
+
+/// Reads all that the watch in `slot` has to deliver.
+fn read_watch(driver: &mut Driver, slot: Slot) -> Received {
+    let Some(index) = watches::index_of(driver, slot) else {
+        return Received {
+            responses: Vec::new(),
+            end: End::NoWatch,
+        };
+    };
+
+    let mut marker = Marker {
+        runtime: &driver.runtime,
+        registry: &driver.registry,
+        count: &mut driver.marks,
+    };
+    marker.read_until_mark(&mut driver.watches[index])
+}
+
+/// Returns the greatest `mod_revision` of the writes among `events`, or 0.
+fn latest_put(events: &[WatchEvent]) -> u64 {
     let mut greatest = 0;
     for event in events {
         if let WatchEvent::Put(kv) = event {
@@ -107,23 +128,30 @@ fn modified(events: &[WatchEvent]) -> u64 {
     greatest
 }
 
-pub(super) fn drain(driver: &mut Driver, w: Slot) -> Delivery {
-    let (responses, end) = read_watch(driver, w);
+pub(super) fn to_event(event: &WatchEvent) -> Event {
+    match event {
+        WatchEvent::Put(kv) => Event::Put(kv.key.clone(), kv.value.clone()),
+        WatchEvent::Delete { key, .. } => Event::Delete(key.clone()),
+    }
+}
+
+/// Reads a watch until it has caught up, and returns its events.
+pub(super) fn drain(driver: &mut Driver, slot: Slot) -> Delivery {
+    let Received { responses, end } = read_watch(driver, slot);
+
     let mut events = Vec::new();
     for response in &responses {
         for event in &response.events {
-            events.push(match told(event) {
-                (key, Some(value)) => Event::Put(key.to_owned(), value.to_vec()),
-                (key, None) => Event::Delete(key.to_owned()),
-            });
+            events.push(to_event(event));
         }
     }
     Delivery { events, end }
 }
 
-pub(super) fn drain_deletions(driver: &mut Driver, w: Slot) -> Vec<(String, Option<Vec<u8>>)> {
+/// Reads a watch until it has caught up, and returns each deleted key with its `prev_value`.
+pub(super) fn drain_deletions(driver: &mut Driver, slot: Slot) -> Vec<(String, Option<Vec<u8>>)> {
     let mut deletions = Vec::new();
-    for response in read_watch(driver, w).0 {
+    for response in read_watch(driver, slot).responses {
         for event in response.events {
             if let WatchEvent::Delete { key, prev_value } = event {
                 deletions.push((key, prev_value.map(|kv| kv.value)));
@@ -133,9 +161,10 @@ pub(super) fn drain_deletions(driver: &mut Driver, w: Slot) -> Vec<(String, Opti
     deletions
 }
 
-pub(super) fn drain_entries(driver: &mut Driver, w: Slot) -> Vec<Option<Entry>> {
+/// Reads a watch until it has caught up, and returns the entry that each event wrote or deleted.
+pub(super) fn drain_entries(driver: &mut Driver, slot: Slot) -> Vec<Option<Entry>> {
     let mut entries = Vec::new();
-    for response in read_watch(driver, w).0 {
+    for response in read_watch(driver, slot).responses {
         for event in response.events {
             let kv = match event {
                 WatchEvent::Put(kv) => Some(kv),
@@ -147,62 +176,73 @@ pub(super) fn drain_entries(driver: &mut Driver, w: Slot) -> Vec<Option<Entry>> 
     entries
 }
 
-pub(super) fn drain_revisions(driver: &mut Driver, w: Slot) -> Vec<(u64, u64)> {
+/// Reads a watch until it has caught up, and returns the revisions in each response.
+pub(super) fn drain_revisions(driver: &mut Driver, slot: Slot) -> Vec<ResponseRevisions> {
     let mut revisions = Vec::new();
-    for response in read_watch(driver, w).0 {
-        revisions.push((response.revision, modified(&response.events)));
-    }
-    revisions
-}
-
-/// Writes a key `times` times. Returns the revisions, with 0 for an error.
-async fn write_repeatedly(registry: Arc<InRuntime<ServiceRegistry>>, task: u8, times: u8) -> Vec<u64> {
-    let key = format!("/concurrent_puts/{task}");
-    let mut revisions = Vec::new();
-    for _ in 0..times {
-        let answer = registry.put(&key, vec![task], PutOptions::default()).await;
-        revisions.push(match answer {
-            Ok(answer) => answer.revision,
-            Err(_) => 0,
+    for response in read_watch(driver, slot).responses {
+        revisions.push(ResponseRevisions {
+            response: response.revision,
+            latest_put: latest_put(&response.events),
         });
     }
     revisions
 }
 
-pub(super) fn concurrent_puts(tasks: u8, times: u8) -> (Vec<u64>, Vec<u64>) {
+/// Writes the key of `task` repeatedly. Returns the revisions, with 0 for an error.
+async fn write_repeatedly(registry: Arc<InRuntime<ServiceRegistry>>, task: u8, times: u8) -> Vec<u64> {
+    let key = format!("/concurrent_puts/{task}");
+
+    let mut revisions = Vec::new();
+    for _ in 0..times {
+        match registry.put(&key, vec![task], PutOptions::default()).await {
+            Ok(answer) => revisions.push(answer.revision),
+            Err(_) => revisions.push(0),
+        }
+    }
+    revisions
+}
+
+/// Lets `tasks` write to a new registry on four threads, and then reads a watch of all their keys.
+pub(super) fn concurrent_puts(tasks: u8, times: u8) -> ConcurrentPuts {
     let threads = Runtime::new(Flavor::MultiThread(4));
     let config = RegistryConfig {
         event_buffer_size: 4096,
         ..RegistryConfig::default()
     };
     let registry = Arc::new(start(&threads, config));
-    let key = "/concurrent_puts/".to_owned();
-    let options = WatchOptions {
-        start_revision: None,
-        prefix: true,
-        prev_kv: false,
-        filters: Vec::new(),
+
+    let range = KeyRange::prefix("/concurrent_puts/");
+    let options = watches::watch_options(&range, None);
+    let Ok(handle) = threads.block_on(registry.watch(&range.key, options)) else {
+        return ConcurrentPuts {
+            written: vec![0],
+            delivered: Vec::new(),
+        };
     };
-    let Ok(handle) = threads.block_on(registry.watch(&key, options)) else {
-        return (vec![0], Vec::new());
+    let handle = InRuntime::new(&threads, handle);
+    let mut watch = Watch {
+        slot: 0,
+        handle,
+        range,
+        wanted: Wanted::All,
     };
+
     let mut writers: Vec<BoxedSend<Vec<u64>>> = Vec::new();
     for task in 0..tasks {
         writers.push(Box::pin(write_repeatedly(Arc::clone(&registry), task, times)));
     }
-    let written = at_once(&threads, writers);
-    let mut watch = Watch {
-        slot: 0,
-        handle: InRuntime::new(&threads, handle),
-        key,
-        prefix: true,
-        deletions: true,
+    let written = run_writers(&threads, writers);
+
+    let mut marker = Marker {
+        runtime: &threads,
+        registry: &registry,
+        count: &mut 0,
     };
     let mut delivered = Vec::new();
-    for response in read_until_mark(&threads, &registry, &mut watch, &mut 0).0 {
-        for event in response.events.chunks(1) {
-            delivered.push(modified(event));
+    for response in marker.read_until_mark(&mut watch).responses {
+        for event in response.events {
+            delivered.push(latest_put(&[event]));
         }
     }
-    (written, delivered)
+    ConcurrentPuts { written, delivered }
 }

@@ -2,7 +2,7 @@
 
 use super::Driver;
 use ex09::{GetOptions, KeyValue, PutOptions, RegistryError};
-use ex09_protocol::{Entry, ErrorKind, Moment, Slot, entries, pairs};
+use ex09_protocol::{Entry, ErrorKind, KeyRange, Moment, Slot, sort_entries, sort_pairs};
 
 pub(super) fn error_kind(error: RegistryError) -> ErrorKind {
     if let RegistryError::KeyNotFound(_) = error {
@@ -20,19 +20,18 @@ pub(super) fn read(driver: &Driver, key: &str, options: GetOptions) -> Result<Ke
     }
 }
 
-/// Whether the key has a value.
-pub(super) fn exists(driver: &Driver, key: &str) -> Result<(), ErrorKind> {
-    read(driver, key, GetOptions::default())?;
-    Ok(())
+/// Returns whether `get` finds the key.
+pub(super) fn exists(driver: &Driver, key: &str) -> bool {
+    read(driver, key, GetOptions::default()).is_ok()
 }
 
-/// Keys with their values, in order.
-pub(super) fn held(kvs: Vec<KeyValue>) -> Vec<(String, Vec<u8>)> {
-    let mut held = Vec::new();
+/// Returns the keys and values of `kvs`, sorted.
+pub(super) fn to_pairs(kvs: Vec<KeyValue>) -> Vec<(String, Vec<u8>)> {
+    let mut pairs = Vec::new();
     for kv in kvs {
-        held.push((kv.key, kv.value));
+        pairs.push((kv.key, kv.value));
     }
-    pairs(held)
+    sort_pairs(pairs)
 }
 
 pub(super) fn put(driver: &Driver, key: &str, value: u8) -> bool {
@@ -41,31 +40,31 @@ pub(super) fn put(driver: &Driver, key: &str, value: u8) -> bool {
 }
 
 pub(super) fn put_with_prev_kv(driver: &Driver, key: &str, value: u8) -> Result<Option<Entry>, ErrorKind> {
-    let asking = PutOptions {
+    let options = PutOptions {
         prev_kv: true,
         ..PutOptions::default()
     };
-    match driver.wait(driver.registry.put(key, vec![value], asking)) {
+    match driver.wait(driver.registry.put(key, vec![value], options)) {
         Ok(answer) => Ok(answer.prev_kv.map(|kv| entry(driver, kv))),
         Err(_) => Err(ErrorKind::Other),
     }
 }
 
 pub(super) fn put_if_changed(driver: &Driver, key: &str, value: Vec<u8>) -> bool {
-    let unless_same = PutOptions {
+    let options = PutOptions {
         ignore_value: true,
         ..PutOptions::default()
     };
-    driver.wait(driver.registry.put(key, value, unless_same)).is_ok()
+    driver.wait(driver.registry.put(key, value, options)).is_ok()
 }
 
 pub(super) fn get(driver: &Driver, key: &str) -> Result<Vec<u8>, ErrorKind> {
     Ok(read(driver, key, GetOptions::default())?.value)
 }
 
-/// Deletes one key or all of a prefix.
-pub(super) fn delete(driver: &Driver, key: &str, prefix: bool) -> usize {
-    match driver.wait(driver.registry.delete(key, prefix)) {
+/// Deletes a key or a prefix. Returns the number of deleted keys, or 0 on an error.
+pub(super) fn delete(driver: &Driver, range: &KeyRange) -> usize {
+    match driver.wait(driver.registry.delete(&range.key, range.is_prefix)) {
         Ok(answer) => answer.deleted,
         Err(_) => 0,
     }
@@ -73,7 +72,7 @@ pub(super) fn delete(driver: &Driver, key: &str, prefix: bool) -> usize {
 
 pub(super) fn delete_with_prev_kvs(driver: &Driver, prefix: &str) -> Vec<Entry> {
     match driver.wait(driver.registry.delete(prefix, true)) {
-        Ok(answer) => entries(to_entries(driver, answer.prev_kvs)),
+        Ok(answer) => sort_entries(to_entries(driver, answer.prev_kvs)),
         Err(_) => Vec::new(),
     }
 }
@@ -82,21 +81,25 @@ pub(super) fn version(driver: &Driver, key: &str) -> Result<u64, ErrorKind> {
     Ok(read(driver, key, GetOptions::default())?.version)
 }
 
+/// Returns the moment of a key's `create_revision`.
 pub(super) fn created(driver: &Driver, key: &str) -> Result<Moment, ErrorKind> {
     let kv = read(driver, key, GetOptions::default())?;
     Ok(driver.handles.moment(kv.create_revision))
 }
 
+/// Returns the moment of a key's `mod_revision`.
 pub(super) fn modified(driver: &Driver, key: &str) -> Result<Moment, ErrorKind> {
     let kv = read(driver, key, GetOptions::default())?;
     Ok(driver.handles.moment(kv.mod_revision))
 }
 
+/// Returns the slot of a key's lease.
 pub(super) fn lease(driver: &Driver, key: &str) -> Result<Option<Slot>, ErrorKind> {
     let lease = read(driver, key, GetOptions::default())?.lease;
     Ok(lease.map(|lease| driver.handles.slot(lease)))
 }
 
+/// Converts a `KeyValue`, replacing its revisions by moments and its lease by a slot.
 pub(super) fn entry(driver: &Driver, kv: KeyValue) -> Entry {
     Entry {
         key: kv.key,

@@ -4,15 +4,16 @@ use super::{Driver, keys};
 use ex09::{GetOptions, KeyValue, SortOrder};
 use ex09_protocol::{Entry, Moment, Order, Query};
 
-/// Returns the keys in the submission's order, or none on an error.
-fn found(driver: &Driver, prefix: &str, options: GetOptions) -> Vec<KeyValue> {
+/// Returns the entries in the submission's order, or none on an error.
+pub(super) fn read_entries(driver: &Driver, prefix: &str, options: GetOptions) -> Vec<KeyValue> {
     match driver.wait(driver.registry.get(prefix, options)) {
         Ok(found) => found.kvs,
         Err(_) => Vec::new(),
     }
 }
 
-fn all() -> GetOptions {
+/// Returns the options of a plain read of a prefix.
+pub(super) fn prefix_options() -> GetOptions {
     GetOptions {
         prefix: true,
         ..GetOptions::default()
@@ -27,28 +28,28 @@ fn sort_order(order: Order) -> SortOrder {
 }
 
 pub(super) fn list(driver: &Driver, prefix: &str) -> Vec<(String, Vec<u8>)> {
-    keys::held(found(driver, prefix, all()))
+    keys::to_pairs(read_entries(driver, prefix, prefix_options()))
 }
 
 pub(super) fn list_at(driver: &Driver, prefix: &str, moment: Moment) -> Vec<(String, Vec<u8>)> {
-    let then = GetOptions {
+    let options = GetOptions {
         revision: driver.handles.revision(moment),
-        ..all()
+        ..prefix_options()
     };
-    keys::held(found(driver, prefix, then))
+    keys::to_pairs(read_entries(driver, prefix, options))
 }
 
 pub(super) fn count(driver: &Driver, prefix: &str) -> usize {
-    match driver.wait(driver.registry.get(prefix, all())) {
+    match driver.wait(driver.registry.get(prefix, prefix_options())) {
         Ok(found) => found.count,
         Err(_) => 0,
     }
 }
 
 /// Returns the keys in the order of the response.
-fn coming(driver: &Driver, prefix: &str, options: GetOptions) -> Vec<String> {
+fn read_keys(driver: &Driver, prefix: &str, options: GetOptions) -> Vec<String> {
     let mut keys = Vec::new();
-    for kv in found(driver, prefix, options) {
+    for kv in read_entries(driver, prefix, options) {
         keys.push(kv.key);
     }
     keys
@@ -57,26 +58,26 @@ fn coming(driver: &Driver, prefix: &str, options: GetOptions) -> Vec<String> {
 pub(super) fn in_order(driver: &Driver, prefix: &str, order: Order) -> Vec<String> {
     let options = GetOptions {
         sort_order: sort_order(order),
-        ..all()
+        ..prefix_options()
     };
-    coming(driver, prefix, options)
+    read_keys(driver, prefix, options)
 }
 
 pub(super) fn first(driver: &Driver, prefix: &str, order: Order, limit: u8) -> Vec<String> {
     let options = GetOptions {
         sort_order: sort_order(order),
         limit: Some(usize::from(limit.max(1))),
-        ..all()
+        ..prefix_options()
     };
-    coming(driver, prefix, options)
+    read_keys(driver, prefix, options)
 }
 
 pub(super) fn keys_only(driver: &Driver, prefix: &str) -> Vec<(String, Vec<u8>)> {
     let options = GetOptions {
         keys_only: true,
-        ..all()
+        ..prefix_options()
     };
-    keys::held(found(driver, prefix, options))
+    keys::to_pairs(read_entries(driver, prefix, options))
 }
 
 pub(super) fn query(driver: &Driver, key: &str, query: &Query) -> Vec<Entry> {
@@ -87,5 +88,5 @@ pub(super) fn query(driver: &Driver, key: &str, query: &Query) -> Vec<Entry> {
         keys_only: query.keys_only,
         sort_order: sort_order(query.order),
     };
-    keys::to_entries(driver, found(driver, key, options))
+    keys::to_entries(driver, read_entries(driver, key, options))
 }

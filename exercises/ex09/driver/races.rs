@@ -1,147 +1,185 @@
-//! Two calls under a controlled schedule.
+//! Runs two calls under a controlled schedule.
 
-use super::{Driver, Watch, has, keys, to_read, to_write};
 use ex09::{
-    Compare, CompareTarget, GetOptions, PutOptions, RegistryError, ServiceRegistry, Transaction, TxnOp, TxnOpResponse,
-    WatchHandle, WatchOptions,
+    Compare, CompareTarget, GetOptions, PutOptions, RegistryError, ServiceRegistry, TxnOp, TxnOpResponse, WatchHandle,
 };
-use ex09_protocol::{Action, InRuntime, NO_LEASE, Reply};
+use ex09_protocol::{Action, KeyRange, NO_LEASE, Reply, Service, Slot, Wanted, sort_names};
 use runner::schedule::{Raced, Schedule};
+
+use super::comparisons::equals;
+use super::transactions::{get_operation, put_operation, put_with, transaction};
+use super::{Driver, keys, leases, services, watches};
+
+/// The slot of the watch that [`Action::Watch`] creates.
+const RACED_WATCH: Slot = 1;
 
 /// The revisions and the lease that actions refer to.
 #[derive(Clone, Copy)]
-struct Known {
-    first: u64,
-    last: u64,
+pub(super) struct Arguments {
+    first_revision: u64,
+    last_revision: u64,
     lease: u64,
 }
 
-enum Outcome {
+impl Arguments {
+    /// Takes the first and the last recorded revision, and the lease of slot 0.
+    pub(super) fn of(driver: &Driver) -> Self {
+        let revisions = &driver.handles.revisions;
+        Self {
+            first_revision: revisions.first().copied().unwrap_or(0),
+            last_revision: revisions.last().copied().unwrap_or(0),
+            lease: driver.handles.granted(0).unwrap_or(NO_LEASE),
+        }
+    }
+}
+
+/// The result of an action that did not fail.
+pub(super) enum Success {
     Replied(Reply),
+    /// The action wrote at this revision.
     Committed(u64),
     Watching(WatchHandle),
 }
 
-async fn read(registry: &ServiceRegistry, key: &str, revision: Option<u64>) -> Result<Outcome, RegistryError> {
+type Outcome = Result<Success, RegistryError>;
+
+async fn put(registry: &ServiceRegistry, value: u8, options: PutOptions) -> Outcome {
+    let answer = registry.put("/x", vec![value], options).await?;
+    Ok(Success::Committed(answer.revision))
+}
+
+async fn get(registry: &ServiceRegistry, range: KeyRange, revision: Option<u64>) -> Outcome {
     let options = GetOptions {
-        prefix: key == "/",
+        prefix: range.is_prefix,
         revision,
         ..GetOptions::default()
     };
-    let found = registry.get(key, options).await?;
-    Ok(Outcome::Replied(Reply::Values(keys::held(found.kvs))))
+    let found = registry.get(&range.key, options).await?;
+    Ok(Success::Replied(Reply::Values(keys::to_pairs(found.kvs))))
 }
 
-async fn transact(
-    registry: &ServiceRegistry,
-    compare: Vec<Compare>,
-    success: Vec<TxnOp>,
-) -> Result<Outcome, RegistryError> {
-    let reads = matches!(success[0], TxnOp::Get { .. });
-    let failure = Vec::new();
-    let answer = registry
-        .txn(Transaction {
-            compare,
-            success,
-            failure,
-        })
-        .await?;
+/// Deletes `range`. An error counts as deleting nothing, because an absent key may give either.
+async fn delete(registry: &ServiceRegistry, range: KeyRange) -> Outcome {
+    match registry.delete(&range.key, range.is_prefix).await {
+        Ok(answer) if answer.deleted > 0 => Ok(Success::Committed(answer.revision)),
+        _ => Ok(Success::Replied(Reply::Unchanged)),
+    }
+}
+
+/// Runs a transaction that makes the `writes` if all `conditions` hold.
+async fn write_if(registry: &ServiceRegistry, conditions: Vec<Compare>, writes: Vec<TxnOp>) -> Outcome {
+    let answer = registry.txn(transaction(conditions, writes)).await?;
+    if answer.succeeded {
+        Ok(Success::Committed(answer.revision))
+    } else {
+        Ok(Success::Replied(Reply::Unchanged))
+    }
+}
+
+/// Reads `/x` and `/y` in one transaction.
+async fn get_both(registry: &ServiceRegistry) -> Outcome {
+    let reads = vec![get_operation("/x"), get_operation("/y")];
+    let answer = registry.txn(transaction(Vec::new(), reads)).await?;
+
     let mut kvs = Vec::new();
     for response in answer.responses {
         if let TxnOpResponse::Get(mut found) = response {
             kvs.append(&mut found.kvs);
         }
     }
-    Ok(match (reads, answer.succeeded) {
-        (true, _) => Outcome::Replied(Reply::Values(keys::held(kvs))),
-        (false, true) => Outcome::Committed(answer.revision),
-        (false, false) => Outcome::Replied(Reply::Unchanged),
-    })
+    Ok(Success::Replied(Reply::Values(keys::to_pairs(kvs))))
 }
 
-async fn perform(registry: &ServiceRegistry, action: Action, known: Known) -> Result<Outcome, RegistryError> {
-    let leased = PutOptions {
-        lease: Some(known.lease),
-        ..PutOptions::default()
-    };
-    let (compare, success) = match action {
-        Action::Put(_) | Action::PutLeased => {
-            let (value, options) = match action {
-                Action::Put(value) => (value, PutOptions::default()),
-                _ => (1, leased),
-            };
-            return Ok(Outcome::Committed(
-                registry.put("/x", vec![value], options).await?.revision,
-            ));
+/// Returns the addresses of the raced service. An error counts as an empty list.
+async fn discover(registry: &ServiceRegistry) -> Outcome {
+    let Service { name, namespace, .. } = Service::raced(0);
+
+    let mut addresses = Vec::new();
+    for found in registry.discover(&name, &namespace).await.unwrap_or_default() {
+        addresses.push(services::location_of(&found));
+    }
+    Ok(Success::Replied(Reply::Addresses(sort_names(addresses))))
+}
+
+/// Makes the call that `action` stands for.
+pub(super) async fn perform(registry: &ServiceRegistry, action: Action, arguments: Arguments) -> Outcome {
+    let Arguments {
+        first_revision,
+        last_revision,
+        lease,
+    } = arguments;
+    let done = Success::Replied(Reply::Done);
+
+    match action {
+        Action::Put(value) => put(registry, value, PutOptions::default()).await,
+        Action::PutLeased => put(registry, 1, leases::leased(lease)).await,
+        Action::Get => get(registry, KeyRange::key("/x"), None).await,
+        Action::GetPast => get(registry, KeyRange::key("/x"), Some(first_revision)).await,
+        Action::GetAll => get(registry, KeyRange::prefix("/"), None).await,
+        Action::GetBoth => get_both(registry).await,
+        Action::Delete => delete(registry, KeyRange::key("/x")).await,
+        Action::DeleteAll => delete(registry, KeyRange::prefix("/")).await,
+        Action::Revoke => registry.lease_revoke(lease).await.and(Ok(done)),
+        Action::KeepAlive => registry.lease_keepalive(lease).await.and(Ok(done)),
+        Action::Compact => registry.compact(last_revision).await.and(Ok(done)),
+        Action::TxnLeased => {
+            let write = put_with("/x", vec![1], leases::leased(lease));
+            write_if(registry, Vec::new(), vec![write]).await
         }
-        Action::Get | Action::GetPast | Action::GetAll => {
-            let key = if action == Action::GetAll { "/" } else { "/x" };
-            return read(registry, key, (action == Action::GetPast).then_some(known.first)).await;
+        Action::Swap(value) => {
+            let is_unchanged = equals("/x", CompareTarget::ModRevision(first_revision));
+            let writes = vec![put_operation("/x", vec![value]), put_operation("/y", vec![value])];
+            write_if(registry, vec![is_unchanged], writes).await
         }
-        Action::Delete | Action::DeleteAll => {
-            let prefix = action == Action::DeleteAll;
-            return Ok(match registry.delete(if prefix { "/" } else { "/x" }, prefix).await {
-                Ok(answer) if answer.deleted > 0 => Outcome::Committed(answer.revision),
-                _ => Outcome::Replied(Reply::Unchanged),
-            });
-        }
-        Action::Revoke => {
-            registry.lease_revoke(known.lease).await?;
-            return Ok(Outcome::Replied(Reply::Done));
-        }
-        Action::Compact => {
-            registry.compact(known.last).await?;
-            return Ok(Outcome::Replied(Reply::Done));
+        Action::Create(value) => {
+            let is_absent = equals("/z", CompareTarget::Version(0));
+            write_if(registry, vec![is_absent], vec![put_operation("/z", vec![value])]).await
         }
         Action::Watch => {
-            let options = WatchOptions {
-                start_revision: Some(known.first),
-                prefix: false,
-                prev_kv: false,
-                filters: Vec::new(),
-            };
-            return Ok(Outcome::Watching(registry.watch("/x", options).await?));
+            let options = watches::watch_options(&KeyRange::key("/x"), Some(first_revision));
+            registry.watch("/x", options).await.map(Success::Watching)
         }
-        Action::TxnLeased => {
-            let (key, value, options) = ("/x".to_owned(), vec![1], leased);
-            (Vec::new(), vec![TxnOp::Put { key, value, options }])
+        Action::Register(number) => {
+            let registration = services::registration(Service::raced(number), vec![services::long_ttl_check()]);
+            registry.register_service(registration).await.and(Ok(done))
         }
-        Action::GetBoth => (Vec::new(), vec![to_read("/x"), to_read("/y")]),
-        Action::Swap(value) => (
-            has("/x", CompareTarget::ModRevision(known.first)),
-            vec![to_write("/x", vec![value]), to_write("/y", vec![value])],
-        ),
-        Action::Create(value) => (has("/z", CompareTarget::Version(0)), vec![to_write("/z", vec![value])]),
-    };
-    transact(registry, compare, success).await
+        Action::Deregister => {
+            let Service { id, namespace, .. } = Service::raced(0);
+            registry.deregister_service(&id, &namespace).await.and(Ok(done))
+        }
+        Action::Discover => discover(registry).await,
+    }
 }
 
-pub(super) fn race(driver: &mut Driver, a: Action, b: Action, schedule: Schedule) -> Raced<Reply> {
-    let known = Known {
-        first: driver.handles.revisions.first().copied().unwrap_or(0),
-        last: driver.handles.revisions.last().copied().unwrap_or(0),
-        lease: driver.handles.granted(0).unwrap_or(NO_LEASE),
-    };
-    let registry: &ServiceRegistry = &driver.registry;
-    let raced = driver
-        .runtime
-        .race(schedule, || perform(registry, a, known), || perform(registry, b, known));
-    raced.map(|outcome| match outcome {
-        Ok(Outcome::Replied(reply)) => reply,
-        Ok(Outcome::Committed(revision)) => {
-            driver.handles.commit(Some(revision));
-            Reply::Done
-        }
-        Ok(Outcome::Watching(handle)) => {
-            driver.watches.push(Watch {
-                slot: 1,
-                handle: InRuntime::new(&driver.runtime, handle),
-                key: "/x".to_owned(),
-                prefix: false,
-                deletions: true,
-            });
-            Reply::Done
-        }
+/// Returns the part of an outcome that the judge sees.
+pub(super) fn to_reply(outcome: &Outcome) -> Reply {
+    match outcome {
+        Ok(Success::Replied(reply)) => reply.clone(),
+        Ok(Success::Committed(_) | Success::Watching(_)) => Reply::Done,
         Err(_) => Reply::Refused,
-    })
+    }
+}
+
+/// Records the revision or the watch of an outcome, for later steps.
+fn record(driver: &mut Driver, outcome: Outcome) -> Reply {
+    let reply = to_reply(&outcome);
+    match outcome {
+        Ok(Success::Committed(revision)) => driver.handles.revisions.push(revision),
+        Ok(Success::Watching(handle)) => watches::keep(driver, RACED_WATCH, handle, KeyRange::key("/x"), Wanted::All),
+        Ok(Success::Replied(_)) | Err(_) => {}
+    }
+    reply
+}
+
+/// Runs two actions on two threads, which take turns as `schedule` says.
+pub(super) fn race(driver: &mut Driver, first: Action, second: Action, schedule: Schedule) -> Raced<Reply> {
+    let arguments = Arguments::of(driver);
+    let registry: &ServiceRegistry = &driver.registry;
+
+    let raced = driver.runtime.race(
+        schedule,
+        || perform(registry, first, arguments),
+        || perform(registry, second, arguments),
+    );
+    raced.map(|outcome| record(driver, outcome))
 }

@@ -2,10 +2,10 @@
 
 use super::{Driver, keys};
 use ex09::{GetOptions, PutOptions, RegistryConfig, RegistryError};
-use ex09_protocol::{ErrorKind, Moment};
+use ex09_protocol::{Aged, Compacted, ErrorKind, KeyRange, Moment};
 use runner::polling::{INTERVAL, give_up, max_polls};
 
-/// The state at a revision.
+/// Returns the options for reading one key at a revision, or in the present.
 fn at_revision(revision: Option<u64>) -> GetOptions {
     GetOptions {
         revision,
@@ -21,15 +21,19 @@ fn revision_of_put(driver: &Driver, key: &str, value: u8) -> Option<u64> {
     }
 }
 
+/// Writes a key and records the revision. Returns whether the call succeeded.
 pub(super) fn write(driver: &mut Driver, key: &str, value: u8) -> bool {
     let revision = revision_of_put(driver, key, value);
-    driver.handles.commit(revision)
+    driver.handles.revisions.extend(revision);
+    revision.is_some()
 }
 
-pub(super) fn erase(driver: &mut Driver, key: &str, prefix: bool) -> usize {
-    match driver.wait(driver.registry.delete(key, prefix)) {
+/// Deletes a key or a prefix, and returns the number of deleted keys. Records the revision unless
+/// that number is 0.
+pub(super) fn erase(driver: &mut Driver, range: &KeyRange) -> usize {
+    match driver.wait(driver.registry.delete(&range.key, range.is_prefix)) {
         Ok(answer) if answer.deleted > 0 => {
-            driver.handles.commit(Some(answer.revision));
+            driver.handles.revisions.push(answer.revision);
             answer.deleted
         }
         _ => 0,
@@ -41,22 +45,25 @@ pub(super) fn current_revision(driver: &Driver) -> Moment {
 }
 
 pub(super) fn get_at(driver: &Driver, key: &str, moment: Moment) -> Result<Vec<u8>, ErrorKind> {
-    let then = at_revision(driver.handles.revision(moment));
-    Ok(keys::read(driver, key, then)?.value)
+    let options = at_revision(driver.handles.revision(moment));
+    Ok(keys::read(driver, key, options)?.value)
 }
 
+/// Reads a key or a prefix at a moment. Returns `None` if there is no such moment, or the read is
+/// refused.
 pub(super) fn read_at(driver: &Driver, key: &str, prefix: bool, moment: Moment) -> Option<Vec<(String, Vec<u8>)>> {
     let options = GetOptions {
         prefix,
         ..at_revision(Some(driver.handles.revision(moment)?))
     };
     match driver.wait(driver.registry.get(key, options)) {
-        Ok(found) => Some(keys::held(found.kvs)),
+        Ok(found) => Some(keys::to_pairs(found.kvs)),
         Err(RegistryError::KeyNotFound(_)) => Some(Vec::new()),
         Err(_) => None,
     }
 }
 
+/// Compacts to a moment, unless an earlier call has compacted as far.
 pub(super) fn compact_to(driver: &mut Driver, moment: Moment) {
     let revision = driver.handles.revision(moment).unwrap_or(0);
     if revision > driver.handles.floor {
@@ -65,65 +72,87 @@ pub(super) fn compact_to(driver: &mut Driver, moment: Moment) {
     }
 }
 
+/// Compacts to a moment, and renumbers the later moments. Returns `false` if the call fails.
 pub(super) fn compact(driver: &mut Driver, moment: Moment) -> bool {
     let Some(revision) = driver.handles.revision(moment) else {
         return true;
     };
-    driver.handles.compacted_to(revision);
+    driver.handles.record_compaction(revision);
     driver.wait(driver.registry.compact(revision)).is_ok()
 }
 
-/// Returns the fields of the `RevisionCompacted` error of a read, if any.
-fn refused(driver: &Driver, key: &str, prefix: bool, revision: u64) -> Option<(u64, u64)> {
-    match driver.wait(driver.registry.get(
-        key,
-        GetOptions {
-            prefix,
-            ..at_revision(Some(revision))
-        },
-    )) {
-        Err(RegistryError::RevisionCompacted { requested, compact }) => Some((requested, compact)),
+/// Reads at `revision`, and returns the fields of the error if it is `RevisionCompacted`.
+fn compaction_error(driver: &Driver, range: &KeyRange, revision: u64) -> Option<Compacted> {
+    let options = GetOptions {
+        prefix: range.is_prefix,
+        ..at_revision(Some(revision))
+    };
+    match driver.wait(driver.registry.get(&range.key, options)) {
+        Err(RegistryError::RevisionCompacted { requested, compact }) => Some(Compacted { requested, compact }),
         _ => None,
     }
 }
 
-pub(super) fn get_compacted(driver: &Driver, key: &str, moment: Moment) -> bool {
-    match driver.handles.forgotten(moment) {
-        Some((asked, to)) => [false, true].map(|prefix| refused(driver, key, prefix, asked)) == [Some((asked, to)); 2],
-        None => true,
-    }
+/// Reads `key` below the compaction, as a key and as a prefix. Returns whether both reads give the
+/// right error, or `true` if no revision is compacted.
+pub(super) fn get_compacted(driver: &Driver, key: &str, choice: Moment) -> bool {
+    let Some(expected) = driver.handles.compacted_revision(choice) else {
+        return true;
+    };
+
+    let key_error = compaction_error(driver, &KeyRange::key(key), expected.requested);
+    let prefix_error = compaction_error(driver, &KeyRange::prefix(key), expected.requested);
+    key_error == Some(expected) && prefix_error == Some(expected)
 }
 
-pub(super) fn age(driver: &mut Driver) -> [bool; 2] {
-    let mut drivers = [driver, &mut Driver::default()];
-    let mut firsts = [0; 2];
-    for (at, revision_retention_secs) in [(1, 300), (0, 1)] {
-        drivers[at].restart(RegistryConfig {
-            compaction_interval_secs: 1,
-            revision_retention_secs,
-            ..RegistryConfig::default()
-        });
-        let Some(first) = revision_of_put(drivers[at], "/age", 0) else {
-            return [false; 2];
-        };
-        firsts[at] = first;
-    }
-    let mut compacted = [false; 2];
-    for poll in 0..max_polls() + 25 {
-        // This revision is too young for the first compaction, so a second one must follow.
-        if poll == 25 {
-            firsts[0] = revision_of_put(drivers[0], "/age", 0).unwrap_or(firsts[0]);
+/// The key that [`age`] writes.
+const AGING_KEY: &str = "/age";
+
+/// Restarts with a registry that compacts each second. Returns the revision of a first write.
+fn start_aging(driver: &mut Driver, revision_retention_secs: u64) -> Option<u64> {
+    driver.restart(RegistryConfig {
+        compaction_interval_secs: 1,
+        revision_retention_secs,
+        ..RegistryConfig::default()
+    });
+    revision_of_put(driver, AGING_KEY, 0)
+}
+
+/// Sleeps briefly and writes once. Returns whether `revision` has been compacted.
+fn write_and_test_compaction(driver: &Driver, revision: u64) -> bool {
+    driver.runtime.advance(INTERVAL / 2);
+    keys::put(driver, AGING_KEY, 1);
+    compaction_error(driver, &KeyRange::key(AGING_KEY), revision).is_some()
+}
+
+/// Keeps writing to a registry with a short retention and to another with a long retention, until
+/// the first has compacted an early revision.
+pub(super) fn age(short: &mut Driver) -> Aged {
+    /// A revision of this poll is too young for the first compaction, so it needs a second one.
+    const LATE_POLL: u32 = 25;
+    /// More than a compaction interval, which the long retention needs in order to go wrong.
+    const MIN_POLLS: u32 = 55;
+
+    let mut aged = Aged::default();
+    let mut long = Driver::default();
+    let Some(long_revision) = start_aging(&mut long, 300) else {
+        return aged;
+    };
+    let Some(mut short_revision) = start_aging(short, 1) else {
+        return aged;
+    };
+
+    for poll in 0..LATE_POLL + max_polls() {
+        if poll == LATE_POLL {
+            short_revision = revision_of_put(short, AGING_KEY, 0).unwrap_or(short_revision);
         }
-        for (at, driver) in drivers.iter_mut().enumerate() {
-            driver.runtime.advance(INTERVAL / 2);
-            keys::put(driver, "/age", 1);
-            compacted[at] = refused(driver, "/age", false, firsts[at]).is_some();
-        }
-        // The second registry needs a full compaction interval to go wrong.
-        if compacted[0] && poll >= 55 {
-            return compacted;
+
+        aged.short_retention = write_and_test_compaction(short, short_revision);
+        aged.long_retention = write_and_test_compaction(&long, long_revision);
+        if aged.short_retention && poll >= MIN_POLLS {
+            return aged;
         }
     }
     give_up();
-    compacted
+    aged
 }

@@ -1,233 +1,204 @@
-//! Transactions: comparisons of each kind, and lists of operations.
+//! Runs transactions with lists of operations.
 
-use super::{Driver, comparison, has, keys, to_read, to_write};
-use ex09::{Compare, CompareTarget, GetOptions, PutOptions, SortOrder, Transaction, TxnOp, TxnOpResponse};
-use ex09_protocol::{Done, Entry, ErrorKind, Moment, NO_LEASE, Operation, Relation, Slot, settled};
+use ex09::{Compare, GetOptions, PutOptions, SortOrder, Transaction, TxnOp, TxnOpResponse, TxnResponse};
+use ex09_protocol::{Done, Entry, ErrorKind, KeyRange, NO_LEASE, Operation, specified_operations};
 
-/// Writes `/yes` or `/no`, and returns whether the comparisons held.
-fn choose(driver: &Driver, compare: Vec<Compare>) -> Result<bool, ErrorKind> {
-    let answer = driver.wait(driver.registry.txn(Transaction {
+use super::prefixes::prefix_options;
+use super::{Driver, keys, leases};
+
+/// Returns a transaction without a `failure` branch.
+pub(super) fn transaction(compare: Vec<Compare>, success: Vec<TxnOp>) -> Transaction {
+    let failure = Vec::new();
+    Transaction {
         compare,
-        success: vec![to_write("/yes", vec![1])],
-        failure: vec![to_write("/no", vec![1])],
-    }));
-    match answer {
-        Ok(answer) => Ok(answer.succeeded),
-        Err(_) => Err(ErrorKind::Other),
+        success,
+        failure,
     }
 }
 
-fn translated(driver: &Driver, operations: Vec<Operation>) -> Vec<TxnOp> {
-    let mut translated = Vec::new();
-    for operation in settled(operations, &|key| keys::exists(driver, key).is_ok()) {
-        let last = match operation {
-            Operation::Put(key, value) => to_write(&key, vec![value]),
+pub(super) fn put_with(key: &str, value: Vec<u8>, options: PutOptions) -> TxnOp {
+    let key = key.to_owned();
+    TxnOp::Put { key, value, options }
+}
+
+pub(super) fn put_operation(key: &str, value: Vec<u8>) -> TxnOp {
+    put_with(key, value, PutOptions::default())
+}
+
+fn get_with(key: &str, options: GetOptions) -> TxnOp {
+    let key = key.to_owned();
+    TxnOp::Get { key, options }
+}
+
+pub(super) fn get_operation(key: &str) -> TxnOp {
+    get_with(key, GetOptions::default())
+}
+
+fn delete_operation(range: KeyRange) -> TxnOp {
+    TxnOp::Delete {
+        key: range.key,
+        prefix: range.is_prefix,
+    }
+}
+
+fn run(driver: &Driver, transaction: Transaction) -> Result<TxnResponse, ErrorKind> {
+    driver.wait(driver.registry.txn(transaction)).or(Err(ErrorKind::Other))
+}
+
+/// Converts `operations` to the submission's type, leaving out operations with unspecified results.
+fn to_branch(driver: &Driver, operations: Vec<Operation>) -> Vec<TxnOp> {
+    let mut branch = Vec::new();
+    for operation in specified_operations(operations, &|key| keys::exists(driver, key)) {
+        match operation {
+            Operation::Put(key, value) => branch.push(put_operation(&key, vec![value])),
             Operation::PutGet(key, value) => {
-                translated.push(to_write(&key, vec![value]));
-                to_read(&key)
+                branch.push(put_operation(&key, vec![value]));
+                branch.push(get_operation(&key));
             }
-            Operation::Get(key) => to_read(&key),
-            Operation::GetPrefix(key) => TxnOp::Get {
-                key,
-                options: GetOptions {
-                    prefix: true,
-                    sort_order: SortOrder::Ascend,
-                    ..GetOptions::default()
-                },
-            },
-            Operation::GetPrefixAt(key, moment) => TxnOp::Get {
-                key,
-                options: GetOptions {
-                    prefix: true,
-                    revision: driver.handles.revision(moment),
-                    ..GetOptions::default()
-                },
-            },
-            Operation::PutLeased(key, l) => TxnOp::Put {
-                key,
-                value: vec![1],
-                options: PutOptions {
-                    lease: Some(driver.handles.granted(l).unwrap_or(NO_LEASE)),
-                    ..PutOptions::default()
-                },
-            },
-            Operation::Delete(key) => TxnOp::Delete { key, prefix: false },
-            Operation::DeletePrefix(key) => TxnOp::Delete { key, prefix: true },
-        };
-        translated.push(last);
+            Operation::PutLeased(key, slot) => {
+                let lease = driver.handles.granted(slot).unwrap_or(NO_LEASE);
+                branch.push(put_with(&key, vec![1], leases::leased(lease)));
+            }
+            Operation::Get(key) => branch.push(get_operation(&key)),
+            Operation::GetPrefix(prefix) => {
+                let mut options = prefix_options();
+                options.sort_order = SortOrder::Ascend;
+                branch.push(get_with(&prefix, options));
+            }
+            Operation::GetPrefixAt(prefix, moment) => {
+                let mut options = prefix_options();
+                options.revision = driver.handles.revision(moment);
+                branch.push(get_with(&prefix, options));
+            }
+            Operation::Delete(key) => branch.push(delete_operation(KeyRange::key(&key))),
+            Operation::DeletePrefix(prefix) => branch.push(delete_operation(KeyRange::prefix(&prefix))),
+        }
     }
-    translated
+    branch
 }
 
+/// Reduces the response of an operation to the values read, or the number of deleted keys.
+fn to_done(response: TxnOpResponse) -> Done {
+    match response {
+        TxnOpResponse::Put(_) => Done::Put,
+        TxnOpResponse::Delete(deletion) => Done::Deleted(deletion.deleted),
+        TxnOpResponse::Get(found) => {
+            let mut values = Vec::new();
+            for kv in found.kvs {
+                values.push(kv.value);
+            }
+            Done::Got(values)
+        }
+    }
+}
+
+/// Runs a transaction, and records its revision if the responses show a change.
 pub(super) fn commit(
     driver: &mut Driver,
     compare: Vec<Compare>,
     success: Vec<Operation>,
     failure: Vec<Operation>,
 ) -> Result<Vec<Done>, ErrorKind> {
-    let answer = driver.wait(driver.registry.txn(Transaction {
-        compare,
-        success: translated(driver, success),
-        failure: translated(driver, failure),
-    }));
-    let Ok(answer) = answer else {
-        return Err(ErrorKind::Other);
-    };
-    let (mut done, mut changed) = (Vec::new(), false);
+    let success = to_branch(driver, success);
+    let failure = to_branch(driver, failure);
+    let answer = run(
+        driver,
+        Transaction {
+            compare,
+            success,
+            failure,
+        },
+    )?;
+
+    let mut results = Vec::new();
     for response in answer.responses {
-        done.push(match response {
-            TxnOpResponse::Put(_) => {
-                changed = true;
-                Done::Put
-            }
-            TxnOpResponse::Get(found) => {
-                let mut values = Vec::new();
-                for kv in found.kvs {
-                    values.push(kv.value);
-                }
-                Done::Got(values)
-            }
-            TxnOpResponse::Delete(deletion) => {
-                changed |= deletion.deleted > 0;
-                Done::Deleted(deletion.deleted)
-            }
-        });
+        results.push(to_done(response));
     }
-    driver.handles.commit(changed.then_some(answer.revision));
-    Ok(done)
+
+    if results.iter().any(Done::is_change) {
+        driver.handles.revisions.push(answer.revision);
+    }
+    Ok(results)
 }
 
+/// Writes `old` to `key`. One transaction then overwrites or deletes the key, and reads the key at
+/// the revision of `old`. Returns the values read.
 pub(super) fn change_then_read_past(driver: &mut Driver, key: String, delete: bool) -> Result<Vec<String>, ErrorKind> {
     let written = driver.wait(driver.registry.put(&key, b"old".to_vec(), PutOptions::default()));
-    let revision = Some(written.map_err(|_| ErrorKind::Other)?.revision);
-    driver.handles.commit(revision);
+    let old_revision = written.or(Err(ErrorKind::Other))?.revision;
+    driver.handles.revisions.push(old_revision);
+
     let change = if delete {
-        TxnOp::Delete {
-            key: key.clone(),
-            prefix: false,
-        }
+        delete_operation(KeyRange::key(&key))
     } else {
-        to_write(&key, b"new".to_vec())
+        put_operation(&key, b"new".to_vec())
     };
-    let options = GetOptions {
-        revision,
+    let in_the_past = GetOptions {
+        revision: Some(old_revision),
         ..GetOptions::default()
     };
-    let answer = driver.wait(driver.registry.txn(Transaction {
-        compare: Vec::new(),
-        success: vec![change, TxnOp::Get { key, options }],
-        failure: Vec::new(),
-    }));
-    let answer = answer.map_err(|_| ErrorKind::Other)?;
-    driver.handles.commit(Some(answer.revision));
+    let answer = run(
+        driver,
+        transaction(Vec::new(), vec![change, get_with(&key, in_the_past)]),
+    )?;
+    driver.handles.revisions.push(answer.revision);
+
     let Some(TxnOpResponse::Get(found)) = answer.responses.get(1) else {
         return Err(ErrorKind::Other);
     };
-    Ok(found
-        .kvs
-        .iter()
-        .map(|kv| String::from_utf8_lossy(&kv.value).into_owned())
-        .collect())
-}
-
-pub(super) fn commit_refused(driver: &Driver, operations: Vec<Operation>) -> bool {
-    let mut success = translated(driver, operations);
-    success.push(TxnOp::Put {
-        key: "/refused".to_owned(),
-        value: Vec::new(),
-        options: PutOptions {
-            lease: Some(NO_LEASE),
-            ..PutOptions::default()
-        },
-    });
-    let answer = driver.wait(driver.registry.txn(Transaction {
-        compare: Vec::new(),
-        success,
-        failure: Vec::new(),
-    }));
-    answer.is_err()
-}
-
-pub(super) fn if_version(driver: &Driver, key: &str, relation: Relation, version: u64) -> Result<bool, ErrorKind> {
-    let target = CompareTarget::Version(version);
-    choose(driver, comparison(key, target, relation))
-}
-
-pub(super) fn if_created(driver: &Driver, key: &str, relation: Relation, moment: Moment) -> Result<bool, ErrorKind> {
-    let target = CompareTarget::CreateRevision(driver.handles.revision(moment).unwrap_or(0));
-    choose(driver, comparison(key, target, relation))
-}
-
-pub(super) fn if_modified(driver: &Driver, key: &str, relation: Relation, moment: Moment) -> Result<bool, ErrorKind> {
-    let target = CompareTarget::ModRevision(driver.handles.revision(moment).unwrap_or(0));
-    choose(driver, comparison(key, target, relation))
-}
-
-pub(super) fn if_value(driver: &Driver, key: &str, relation: Relation, value: Vec<u8>) -> Result<bool, ErrorKind> {
-    keys::exists(driver, key)?;
-    choose(driver, comparison(key, CompareTarget::Value(value), relation))
-}
-
-pub(super) fn if_lease(driver: &Driver, key: &str, l: Slot) -> Result<bool, ErrorKind> {
-    keys::exists(driver, key)?;
-    let lease = driver.handles.granted(l).ok_or(ErrorKind::LeaseNotFound)?;
-    choose(driver, has(key, CompareTarget::Lease(lease)))
-}
-
-pub(super) fn if_permanent(driver: &Driver, key: &str) -> Result<bool, ErrorKind> {
-    keys::exists(driver, key)?;
-    choose(driver, has(key, CompareTarget::Lease(0)))
-}
-
-pub(super) fn if_all(driver: &Driver, versions: &[(String, u8)]) -> Result<bool, ErrorKind> {
-    let mut all = Vec::new();
-    for (key, version) in versions {
-        all.append(&mut has(key, CompareTarget::Version(u64::from(*version))));
+    let mut values = Vec::new();
+    for kv in &found.kvs {
+        values.push(String::from_utf8_lossy(&kv.value).into_owned());
     }
-    choose(driver, all)
+    Ok(values)
 }
 
-pub(super) fn commit_with_options(driver: &mut Driver) -> Vec<Entry> {
-    let put = |key: &str, value, prev_kv, ignore_value| TxnOp::Put {
-        key: key.into(),
-        value: vec![value],
-        options: PutOptions {
-            prev_kv,
-            ignore_value,
-            ..PutOptions::default()
-        },
+/// Runs `operations`, followed by a write with an unknown lease. Returns whether the transaction
+/// fails.
+pub(super) fn commit_refused(driver: &Driver, operations: Vec<Operation>) -> bool {
+    let mut branch = to_branch(driver, operations);
+    branch.push(put_with("/refused", Vec::new(), leases::leased(NO_LEASE)));
+    run(driver, transaction(Vec::new(), branch)).is_err()
+}
+
+/// Returns operations that use `prev_kv`, `ignore_value`, `limit`, `keys_only` and `sort_order`.
+fn operations_with_options() -> Vec<TxnOp> {
+    let with_prev_kv = PutOptions {
+        prev_kv: true,
+        ..PutOptions::default()
     };
-    let options = GetOptions {
-        prefix: true,
+    let unless_unchanged = PutOptions {
+        ignore_value: true,
+        ..PutOptions::default()
+    };
+    let last_two_keys = GetOptions {
         limit: Some(2),
         keys_only: true,
         sort_order: SortOrder::Descend,
-        ..GetOptions::default()
+        ..prefix_options()
     };
-    let success = vec![
-        put("/1", 9, true, false),
-        put("/2", 2, false, true),
-        TxnOp::Delete {
-            key: "/3".into(),
-            prefix: false,
-        },
-        TxnOp::Get {
-            key: "/".into(),
-            options,
-        },
-    ];
-    let Ok(answer) = driver.wait(driver.registry.txn(Transaction {
-        compare: Vec::new(),
-        success,
-        failure: Vec::new(),
-    })) else {
+
+    vec![
+        put_with("/1", vec![9], with_prev_kv),
+        put_with("/2", vec![2], unless_unchanged),
+        delete_operation(KeyRange::key("/3")),
+        get_with("/", last_two_keys),
+    ]
+}
+
+/// Runs [`operations_with_options`], and returns the entries that the operations asked for.
+pub(super) fn commit_with_options(driver: &mut Driver) -> Vec<Entry> {
+    let Ok(answer) = run(driver, transaction(Vec::new(), operations_with_options())) else {
         return Vec::new();
     };
-    driver.handles.commit(Some(answer.revision));
+    driver.handles.revisions.push(answer.revision);
+
     let mut kvs = Vec::new();
-    for (at, response) in answer.responses.into_iter().enumerate() {
+    for (index, response) in answer.responses.into_iter().enumerate() {
         match response {
-            TxnOpResponse::Put(put) => kvs.extend(put.prev_kv.filter(|_| at == 0)),
+            // Only the first write asks for `prev_kv`.
+            TxnOpResponse::Put(put) if index == 0 => kvs.extend(put.prev_kv),
+            TxnOpResponse::Put(_) => {}
             TxnOpResponse::Delete(deletion) => kvs.extend(deletion.prev_kvs),
             TxnOpResponse::Get(found) => kvs.extend(found.kvs),
         }

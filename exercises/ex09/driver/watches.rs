@@ -1,10 +1,14 @@
-//! Starting and ending watches.
+//! Starts and ends watches.
+
+use std::pin::pin;
+
+use ex09::{PutOptions, RegistryConfig, RegistryError, WatchFilter, WatchHandle, WatchOptions};
+use ex09_protocol::{ErrorKind, InRuntime, KeyRange, Moment, Slot, Wanted, join};
+use runner::polling::{INTERVAL, give_up, max_polls};
 
 use super::{Driver, Watch, keys};
-use ex09::{PutOptions, RegistryConfig, RegistryError, WatchFilter, WatchOptions};
-use ex09_protocol::{ErrorKind, InRuntime, Moment, Slot, Wanted, join};
-use runner::polling::{INTERVAL, give_up, max_polls};
-use std::pin::pin;
+
+type Started = Result<(), ErrorKind>;
 
 fn error_kind(error: RegistryError) -> ErrorKind {
     if let RegistryError::TooManyWatchers(_) = error {
@@ -14,39 +18,51 @@ fn error_kind(error: RegistryError) -> ErrorKind {
     }
 }
 
-fn watch_options(prefix: bool, start_revision: Option<u64>) -> WatchOptions {
+/// Returns the options for watching all events of `range`.
+pub(super) fn watch_options(range: &KeyRange, start_revision: Option<u64>) -> WatchOptions {
     WatchOptions {
         start_revision,
-        prefix,
+        prefix: range.is_prefix,
         prev_kv: false,
         filters: Vec::new(),
     }
 }
 
-/// Starts a watch. `deletions` is false if it filters out `Delete` events.
-fn start(driver: &mut Driver, slot: Slot, key: &str, options: WatchOptions, deletions: bool) -> Result<(), ErrorKind> {
-    for watch in &driver.watches {
-        if watch.slot == slot {
-            return Err(ErrorKind::Other);
-        }
-    }
-    let prefix = options.prefix;
-    match driver.wait(driver.registry.watch(key, options)) {
-        Ok(handle) => {
-            let (key, handle) = (key.to_owned(), InRuntime::new(&driver.runtime, handle));
-            driver.watches.push(Watch {
-                slot,
-                handle,
-                key,
-                prefix,
-                deletions,
-            });
-            Ok(())
-        }
-        Err(error) => Err(error_kind(error)),
-    }
+/// Puts a new watch into `slot`.
+pub(super) fn keep(driver: &mut Driver, slot: Slot, handle: WatchHandle, range: KeyRange, wanted: Wanted) {
+    let handle = InRuntime::new(&driver.runtime, handle);
+    driver.watches.push(Watch {
+        slot,
+        handle,
+        range,
+        wanted,
+    });
 }
 
+/// Removes the watch from `slot`.
+pub(super) fn take(driver: &mut Driver, slot: Slot) -> Option<Watch> {
+    let index = index_of(driver, slot)?;
+    Some(driver.watches.swap_remove(index))
+}
+
+/// Returns the index in `driver.watches` of the watch in `slot`.
+pub(super) fn index_of(driver: &Driver, slot: Slot) -> Option<usize> {
+    driver.watches.iter().position(|watch| watch.slot == slot)
+}
+
+/// Starts a watch, unless `slot` is taken. `wanted` must agree with the filters in `options`.
+fn start(driver: &mut Driver, slot: Slot, range: KeyRange, options: WatchOptions, wanted: Wanted) -> Started {
+    if index_of(driver, slot).is_some() {
+        return Err(ErrorKind::Other);
+    }
+
+    let answer = driver.wait(driver.registry.watch(&range.key, options));
+    let handle = answer.map_err(error_kind)?;
+    keep(driver, slot, handle, range, wanted);
+    Ok(())
+}
+
+/// Restarts with a registry that accepts `limit` watches of a key, and at least one.
 pub(super) fn limit(driver: &mut Driver, limit: u8) {
     driver.restart(RegistryConfig {
         max_watchers_per_key: usize::from(limit.max(1)),
@@ -54,6 +70,7 @@ pub(super) fn limit(driver: &mut Driver, limit: u8) {
     });
 }
 
+/// Restarts with a registry that buffers `size` events, and at least one.
 pub(super) fn limit_buffer(driver: &mut Driver, size: u16) {
     driver.restart(RegistryConfig {
         event_buffer_size: usize::from(size.max(1)),
@@ -61,66 +78,73 @@ pub(super) fn limit_buffer(driver: &mut Driver, size: u16) {
     });
 }
 
-/// Watches a key or a prefix from now on.
-pub(super) fn watch(driver: &mut Driver, w: Slot, key: &str, prefix: bool) -> Result<(), ErrorKind> {
-    start(driver, w, key, watch_options(prefix, None), true)
+/// Watches all events of `range`, from `start_revision` or from now on.
+pub(super) fn watch(driver: &mut Driver, slot: Slot, range: KeyRange, start_revision: Option<u64>) -> Started {
+    let options = watch_options(&range, start_revision);
+    start(driver, slot, range, options, Wanted::All)
 }
 
-/// Watches a key or a prefix from the revision of `moment`.
-pub(super) fn watch_from(
-    driver: &mut Driver,
-    w: Slot,
-    key: &str,
-    prefix: bool,
-    moment: Moment,
-) -> Result<(), ErrorKind> {
-    let revision = driver.handles.revision(moment);
-    start(driver, w, key, watch_options(prefix, revision), true)
-}
-
-pub(super) fn watch_compacted(driver: &Driver, key: &str, moment: Moment) -> bool {
-    let Some((asked, _)) = driver.handles.forgotten(moment) else {
+/// Watches `key` from below the compaction. Returns whether that gives `RevisionCompacted`, or
+/// `true` if no revision is compacted.
+pub(super) fn watch_compacted(driver: &Driver, key: &str, choice: Moment) -> bool {
+    let Some(compacted) = driver.handles.compacted_revision(choice) else {
         return true;
     };
-    let answer = driver.wait(driver.registry.watch(key, watch_options(false, Some(asked))));
-    let answer = answer.map(|handle| InRuntime::new(&driver.runtime, handle));
-    matches!(answer, Err(RegistryError::RevisionCompacted { .. }))
+
+    let options = watch_options(&KeyRange::key(key), Some(compacted.requested));
+    driver.wait(async {
+        let answer = driver.registry.watch(key, options).await;
+        matches!(answer, Err(RegistryError::RevisionCompacted { .. }))
+    })
 }
 
+/// Watches `key` from exactly the compacted revision, which the registry may refuse.
+pub(super) fn watch_from_compaction(driver: &mut Driver, slot: Slot, key: &str) {
+    if let Some(compacted) = driver.handles.compacted_revision(0) {
+        let _ = watch(driver, slot, KeyRange::key(key), Some(compacted.compact));
+    }
+}
+
+/// Watches the `wanted` events of a prefix. A watch that starts `from` a moment also sets
+/// `prev_kv`.
 pub(super) fn watch_filtered(
     driver: &mut Driver,
-    w: Slot,
+    slot: Slot,
     prefix: &str,
     wanted: Wanted,
     from: Option<Moment>,
-) -> Result<(), ErrorKind> {
-    let filters = match wanted {
-        Wanted::All => Vec::new(),
-        Wanted::Puts => vec![WatchFilter::NoDelete],
-        Wanted::Deletes => vec![WatchFilter::NoPut],
-    };
-    let options = WatchOptions {
-        filters,
-        prev_kv: from.is_some(),
-        ..watch_options(true, from.and_then(|moment| driver.handles.revision(moment)))
-    };
-    start(driver, w, prefix, options, wanted != Wanted::Puts)
+) -> Started {
+    let range = KeyRange::prefix(prefix);
+    let mut options = watch_options(&range, None);
+
+    match wanted {
+        Wanted::All => {}
+        Wanted::Puts => options.filters.push(WatchFilter::NoDelete),
+        Wanted::Deletes => options.filters.push(WatchFilter::NoPut),
+    }
+    if let Some(moment) = from {
+        options.start_revision = driver.handles.revision(moment);
+        options.prev_kv = true;
+    }
+    start(driver, slot, range, options, wanted)
 }
 
-pub(super) fn watch_with_prev_kv(driver: &mut Driver, w: Slot, prefix: &str) -> Result<(), ErrorKind> {
-    let options = WatchOptions {
-        prev_kv: true,
-        ..watch_options(true, None)
-    };
-    start(driver, w, prefix, options, true)
+pub(super) fn watch_with_prev_kv(driver: &mut Driver, slot: Slot, prefix: &str) -> Started {
+    let range = KeyRange::prefix(prefix);
+    let mut options = watch_options(&range, None);
+    options.prev_kv = true;
+    start(driver, slot, range, options, Wanted::All)
 }
 
-pub(super) fn watch_in_time(driver: &mut Driver, w: Slot, key: &str) -> Result<(), ErrorKind> {
+/// Watches `key`, and tries again while it has too many watchers. Writes the key between attempts,
+/// because an ended watch may count until the next event.
+pub(super) fn watch_in_time(driver: &mut Driver, slot: Slot, key: &str) -> Started {
     for _ in 0..max_polls() {
-        let answer = watch(driver, w, key, false);
+        let answer = watch(driver, slot, KeyRange::key(key), None);
         if answer != Err(ErrorKind::TooManyWatchers) {
             return answer;
         }
+
         keys::put(driver, key, 0);
         driver.runtime.advance(INTERVAL);
     }
@@ -128,42 +152,42 @@ pub(super) fn watch_in_time(driver: &mut Driver, w: Slot, key: &str) -> Result<(
     Err(ErrorKind::TooManyWatchers)
 }
 
-fn take(driver: &mut Driver, w: Slot) -> Option<Watch> {
-    for at in 0..driver.watches.len() {
-        if driver.watches[at].slot == w {
-            return Some(driver.watches.swap_remove(at));
-        }
-    }
-    None
-}
-
-pub(super) fn cancel(driver: &mut Driver, w: Slot) {
-    if let Some(watch) = take(driver, w) {
+pub(super) fn cancel(driver: &mut Driver, slot: Slot) {
+    if let Some(watch) = take(driver, slot) {
         driver.wait(async { watch.handle.into_inner().cancel() });
     }
 }
 
-pub(super) fn abandon(driver: &mut Driver, w: Slot) {
-    drop(take(driver, w));
+pub(super) fn abandon(driver: &mut Driver, slot: Slot) {
+    drop(take(driver, slot));
 }
 
+/// Returns whether a watch that filters out both kinds of event delivers a write or a deletion.
 pub(super) fn watch_nothing(driver: &Driver) -> bool {
-    let options = WatchOptions {
-        filters: vec![WatchFilter::NoPut, WatchFilter::NoDelete],
-        ..watch_options(false, None)
-    };
-    let Ok(mut handle) = driver.wait(driver.registry.watch("/a", options)) else {
+    let range = KeyRange::key("/a");
+    let mut options = watch_options(&range, None);
+    options.filters = vec![WatchFilter::NoPut, WatchFilter::NoDelete];
+    let Ok(mut handle) = driver.wait(driver.registry.watch(&range.key, options)) else {
         return false;
     };
-    keys::put(driver, "/a", 0);
-    keys::delete(driver, "/a", false);
+
+    keys::put(driver, &range.key, 0);
+    keys::delete(driver, &range);
+
     driver.wait(async move {
-        matches!(tokio::time::timeout(INTERVAL, handle.next()).await, Ok(Some(response)) if !response.events.is_empty())
+        match tokio::time::timeout(INTERVAL, handle.next()).await {
+            Ok(Some(response)) => !response.events.is_empty(),
+            Ok(None) | Err(_) => false,
+        }
     })
 }
 
-pub(super) fn watch_during_puts(driver: &mut Driver, slot: Slot, key: String) -> Result<(), ErrorKind> {
-    let options = watch_options(false, Some(driver.handles.revision(1).ok_or(ErrorKind::Other)?));
+/// Watches `key` from the first moment. Four writes of the key run whenever `watch` suspends.
+pub(super) fn watch_during_puts(driver: &mut Driver, slot: Slot, key: String) -> Started {
+    let range = KeyRange::key(&key);
+    let first_revision = driver.handles.revision(1).ok_or(ErrorKind::Other)?;
+    let options = watch_options(&range, Some(first_revision));
+
     let mut handle = None;
     let watch = async { handle = driver.registry.watch(&key, options).await.ok() };
     let puts = async {
@@ -173,19 +197,7 @@ pub(super) fn watch_during_puts(driver: &mut Driver, slot: Slot, key: String) ->
         }
     };
     join(&driver.runtime, pin!(watch), pin!(puts));
-    let handle = InRuntime::new(&driver.runtime, handle.ok_or(ErrorKind::Other)?);
-    driver.watches.push(Watch {
-        slot,
-        handle,
-        key,
-        prefix: false,
-        deletions: true,
-    });
-    Ok(())
-}
 
-pub(super) fn watch_from_compaction(driver: &mut Driver, w: Slot, key: &str) {
-    if let Some((_, compacted)) = driver.handles.forgotten(0) {
-        let _ = start(driver, w, key, watch_options(false, Some(compacted)), true);
-    }
+    keep(driver, slot, handle.ok_or(ErrorKind::Other)?, range, Wanted::All);
+    Ok(())
 }

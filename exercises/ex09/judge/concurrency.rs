@@ -1,96 +1,138 @@
 //! Checks of concurrent operations.
 
 use ex09_protocol::Action::{
-    self, Compact, Create, Delete, DeleteAll, Get, GetAll, GetBoth, GetPast, Put, PutLeased, Revoke, Swap, TxnLeased,
-    Watch,
+    self, Compact, Create, Delete, DeleteAll, Deregister, Discover, Get, GetAll, GetBoth, GetPast, KeepAlive, Put,
+    PutLeased, Register, Revoke, Swap, TxnLeased, Watch,
 };
-use ex09_protocol::{Reply, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use ex09_protocol::{ConcurrentPuts, Reply, Response, Script, Service, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 use runner::Protocol;
 use runner::schedule::Schedule;
 
-use crate::judge::safety::{makes_progress, refusals};
+use crate::judge::safety::{read_all, refusals, require_progress};
 use crate::judge::{L0, ONE_HOUR, W0, W1};
 
-/// Writes `/x` and `/y`, then runs `before`, the race and `after`.
-fn racing(before: &[Step], (a, b): (Action, Action), after: &[Step]) -> Vec<Step> {
-    let start = [write("/x".into(), 0), write("/y".into(), 0)];
-    [&start, before, &[race(a, b, Schedule::default())], after].concat()
+/// Returns a script that writes `/x` and `/y`, and then runs `before`, the race and `after`.
+fn racing(before: &[Step], [first, second]: [Action; 2], after: &[Step]) -> Vec<Step> {
+    let mut steps = vec![write("/x".into(), 0), write("/y".into(), 0)];
+    steps.extend_from_slice(before);
+    steps.push(race(first, second, Schedule::default()));
+    steps.extend_from_slice(after);
+    steps
 }
 
-/// Returns the responses, with revisions reduced to their order, because their values are
-/// unspecified.
+/// Describes the responses from the race on. Revisions are reduced to their order, because their
+/// values are unspecified.
 fn outcome(case: &Case<'_, Script>) -> Vec<String> {
-    let show = |response: &Response| match response {
-        Response::revisions(revisions) => {
-            let order = revisions.windows(2).map(|pair| pair[0].cmp(&pair[1]));
-            format!("order of revisions: {:?}", order.collect::<Vec<_>>())
+    let mut descriptions = Vec::new();
+    let mut has_raced = false;
+
+    for (_, step, response) in case.steps() {
+        has_raced |= matches!(step, Step::race { .. });
+        if !has_raced {
+            continue;
         }
-        _ => Script::show(response),
-    };
-    let from_race = case
-        .steps()
-        .skip_while(|(_, step, _)| !matches!(step, Step::race { .. }));
-    from_race.map(|(_, _, response)| show(response)).collect()
+
+        if let Response::revisions(revisions) = response {
+            let order: Vec<_> = revisions.windows(2).map(|pair| pair[0].cmp(&pair[1])).collect();
+            descriptions.push(format!("order of revisions: {order:?}"));
+        } else {
+            descriptions.push(Script::show(response));
+        }
+    }
+    descriptions
 }
 
-/// Returns whether calls that must be refused return. If they do not, a race that may make one is
-/// left out, because a panic there does no harm.
+/// Returns whether calls that must be refused return. If they do not, a race that may make such a
+/// call is left out, because a panic there does no harm.
 fn refusals_return(property: &mut PropertyRunner<Script>) -> bool {
     refusals().iter().all(|script| property.returns(script))
 }
 
 /// R12: two concurrent operations have the outcome of running one after the other.
 pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
-    let after = [list("/".into()), version("/x".into()), revisions()];
-    let pairs = [
-        (Put(1), Put(2)),
-        (Put(1), Get),
-        (Put(1), Delete),
-        (Put(1), Swap(2)),
-        (Delete, Swap(2)),
-        (Swap(1), GetAll),
-        (Swap(1), GetBoth),
-        (Swap(1), DeleteAll),
-        (DeleteAll, GetAll),
+    let after = [read_all(), version("/x".into()), revisions()];
+    let conflicts = [
+        [Put(1), Put(2)],
+        [Put(1), Get],
+        [Put(1), Delete],
+        [Put(1), Swap(2)],
+        [Delete, Swap(2)],
+        [Swap(1), GetAll],
+        [Swap(1), GetBoth],
+        [Swap(1), DeleteAll],
+        [DeleteAll, GetAll],
     ];
-    let mut scripts = Vec::from(pairs.map(|pair| racing(&[], pair, &after)));
-    scripts.push(racing(
-        &[grant(L0, ONE_HOUR), put_leased("/x".into(), 0, L0)],
-        (Put(1), Revoke),
-        &after,
-    ));
-    scripts.push(racing(&[write("/x".into(), 1)], (Compact, Put(2)), &after));
+    let mut scripts = Vec::from(conflicts.map(|pair| racing(&[], pair, &after)));
+
+    let second_version = [write("/x".into(), 1)];
+    scripts.push(racing(&second_version, [Compact, Put(2)], &after));
+    scripts.extend(lease_races(&after));
+    scripts.extend(service_races());
+
     if refusals_return(property) {
-        scripts.extend([PutLeased, TxnLeased].map(|put| racing(&[grant(L0, ONE_HOUR)], (put, Revoke), &after)));
-        scripts.push(racing(&[write("/x".into(), 1)], (Compact, GetPast), &after));
+        scripts.push(racing(&[grant(L0, ONE_HOUR)], [PutLeased, Revoke], &after));
+        scripts.push(racing(&[grant(L0, ONE_HOUR)], [TxnLeased, Revoke], &after));
+        scripts.push(racing(
+            &[grant(L0, ONE_HOUR)],
+            [KeepAlive, Revoke],
+            &[put_leased("/x".into(), 1, L0)],
+        ));
+        scripts.push(racing(&second_version, [Compact, GetPast], &after));
     }
-    property
-        .every(shrink::never([[write("/x".into(), 0), get("/x".into())]]), |case| {
-            makes_progress(case, "R12: a write takes effect before its response.")
-        })
-        .and_then(|| property.atomic_by(scripts, outcome))
+
+    let simple = [write("/x".into(), 0), get("/x".into())];
+    let verdict = require_progress(property, &simple, "R12: a write takes effect before its response.");
+    verdict.and_then(|| property.atomic_by(scripts, outcome))
+}
+
+/// Returns races that could leave a key with the wrong lease, or show half of a revocation.
+fn lease_races(after: &[Step]) -> Vec<Vec<Step>> {
+    let one_key = [grant(L0, ONE_HOUR), put_leased("/x".into(), 0, L0)];
+    let two_keys = [&one_key[..], &[put_leased("/y".into(), 0, L0)]].concat();
+    vec![
+        racing(&one_key, [Put(1), Revoke], after),
+        racing(&two_keys, [Revoke, GetAll], after),
+        racing(&[grant(L0, ONE_HOUR)], [PutLeased, Put(2)], &[revoke(L0), read_all()]),
+    ]
+}
+
+/// Returns races in which a service could be lost, found twice, or found missing while replaced.
+fn service_races() -> Vec<Vec<Step>> {
+    let service = Service::raced(0);
+    let after = [instances(service.name.clone(), service.namespace.clone())];
+    let registered = [register(L0, service)];
+    vec![
+        racing(&[], [Register(1), Register(2)], &after),
+        racing(&registered, [Register(1), Discover], &after),
+        racing(&registered, [Register(1), Deregister], &after),
+    ]
 }
 
 /// R12: of two concurrent compare-and-swap transactions on the same state, exactly one succeeds.
 pub fn one_of_two_concurrent_compare_and_swaps_succeeds(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = [(Swap(1), Swap(2)), (Create(1), Create(2))].map(|pair| racing(&[], pair, &[]));
-    property.races(scripts.into(), |case: &Case<'_, Script>| {
-        for (at, _, response) in case.steps() {
-            let Response::race(raced) = response else { continue };
-            let winners = raced.results.iter().filter(|reply| **reply == Reply::Done).count();
-            // Under contention, refusing both loses nothing.
-            if winners > 1 || (winners == 0 && raced.is_sequential()) {
-                return Err(Violation::new(
-                    at,
-                    "one transaction succeeds",
-                    format!("{winners} succeed"),
-                ));
-            }
-        }
-        Ok(())
-    })
+    let scripts = vec![
+        racing(&[], [Swap(1), Swap(2)], &[]),
+        racing(&[], [Create(1), Create(2)], &[]),
+    ];
+    property.races(scripts, has_one_winner)
+}
+
+/// The property that one of two racing transactions succeeds. If the two overlap, both may be
+/// refused, which loses nothing.
+fn has_one_winner(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let Response::race(raced) = response else { continue };
+
+        let winners = raced.results.iter().filter(|reply| **reply == Reply::Done).count();
+        let are_both_refused_under_contention = winners == 0 && !raced.is_sequential();
+        ensure!(
+            winners == 1 || are_both_refused_under_contention,
+            Violation::new(at, "one transaction succeeds", format!("{winners} succeed"))
+        );
+    }
+    Ok(())
 }
 
 /// R12, R8: a watch delivers the commits of concurrent writers once each, in the order of
@@ -98,47 +140,50 @@ pub fn one_of_two_concurrent_compare_and_swaps_succeeds(property: &mut PropertyR
 pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let watching = [watch(W0, "/x".into())];
     let after = [revisions(), get("/x".into()), drain(W0)];
-    let mut scripts = Vec::from([Put(2), Delete, Swap(2)].map(|other| racing(&watching, (Put(1), other), &after)));
-    scripts.push(racing(&[], (Watch, Put(1)), &[drain(W1)]));
-    if refusals_return(property) {
-        scripts.push(racing(&[write("/x".into(), 1)], (Watch, Compact), &[drain(W1)]));
+
+    let mut scripts = Vec::new();
+    for other in [Put(2), Delete, Swap(2)] {
+        scripts.push(racing(&watching, [Put(1), other], &after));
     }
-    property
-        .every(
-            shrink::never([[watch(W0, "/x".into()), write("/x".into(), 0), drain(W0)]]),
-            |case| makes_progress(case, "R8: a watch delivers each event of its key."),
-        )
+    scripts.push(racing(&[], [Watch, Put(1)], &[drain(W1)]));
+    if refusals_return(property) {
+        scripts.push(racing(&[write("/x".into(), 1)], [Watch, Compact], &[drain(W1)]));
+    }
+
+    // A schedule does not control the tasks that a submission spawns to deliver events.
+    let stress = (3..6_u8, 100..250_u8).prop_map(|(tasks, times)| vec![concurrent_puts(tasks, times)]);
+
+    let simple = [watch(W0, "/x".into()), write("/x".into(), 0), drain(W0)];
+    require_progress(property, &simple, "R8: a watch delivers each event of its key.")
         .and_then(|| property.atomic_by(scripts, outcome))
-        .and_then(|| deliveries_are_ordered_under_stress(property))
+        .and_then(|| property.cases(16).forall(stress, delivers_writes_in_order))
 }
 
-/// Helper: a schedule does not control the tasks that a submission spawns to deliver events.
-fn deliveries_are_ordered_under_stress(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (3..6_u8, 100..250_u8).prop_map(|(tasks, times)| vec![concurrent_puts(tasks, times)]);
+/// The property that concurrent writes have distinct revisions, and that a watch delivers them in
+/// that order without a gap. The watch lags, so it may end early.
+fn delivers_writes_in_order(case: &Case<'_, Script>) -> Result<(), Violation> {
     let rule = "R12: watchers see concurrent commits once each, in revision order.";
-    property.cases(16).forall(script, |case| {
-        for (at, _, seen) in case.steps() {
-            let Response::concurrent_puts((written, delivered)) = seen else {
-                continue;
-            };
-            ensure!(
-                written.windows(2).all(|pair| pair[0] != pair[1]),
-                Violation::new(at, "a new revision for each write", "two writes share a revision").rule(rule)
-            );
-            ensure!(
-                delivered.windows(2).all(|pair| pair[0] < pair[1]),
-                Violation::new(at, "strictly increasing revisions", "a repeated or decreasing revision").rule(rule)
-            );
-            // The reader lags, so its watch may end.
-            if !written.starts_with(delivered) {
-                return Err(Violation::new(
-                    at,
-                    format!("one event for each of the {} writes", written.len()),
-                    "missing or extra events",
-                )
-                .rule(rule));
-            }
-        }
-        Ok(())
-    })
+    let is_increasing = |revisions: &[u64]| revisions.is_sorted_by(|earlier, later| earlier < later);
+
+    for (at, _, response) in case.steps() {
+        let Response::concurrent_puts(ConcurrentPuts { written, delivered }) = response else {
+            continue;
+        };
+
+        ensure!(
+            is_increasing(written),
+            Violation::new(at, "a new revision for each write", "two writes share a revision").rule(rule)
+        );
+        ensure!(
+            is_increasing(delivered),
+            Violation::new(at, "strictly increasing revisions", "a repeated or decreasing revision").rule(rule)
+        );
+
+        let expected = format!("one event for each of the {} writes", written.len());
+        ensure!(
+            written.starts_with(delivered),
+            Violation::new(at, expected, "missing or extra events").rule(rule)
+        );
+    }
+    Ok(())
 }

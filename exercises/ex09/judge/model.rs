@@ -1,29 +1,48 @@
-//! The model behind the critical checks: the keys, leases and events that the submission's own
-//! acknowledgements imply.
+//! The model behind the critical checks: the keys, leases, events and services that the
+//! submission's own acknowledgements imply.
 //!
 //! Any write, compaction, watch or read of the past may be refused, with any error, and a watch may
-//! end. Counts and other details of responses are not judged.
+//! end. Counts and other details of responses are not judged. Neither is a read while a short lease
+//! runs, because a stalled host lets that lease expire at any step.
 
 mod comparisons;
 mod events;
+mod leases;
+mod reads;
+mod services;
+mod transactions;
+mod writes;
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
-use ex09_protocol::{Done, Event, Moment, Operation, Response, Script, Slot, Step, settled};
+use ex09_protocol::{Event, KeyRange, Moment, Response, Script, Slot, Step};
 use judge::{Case, Violation};
 
-/// The expected and the actual outcome of a step, if it is unsafe.
-type Judged = Result<(), [String; 2]>;
+/// The difference between a response and the model.
+struct Mismatch {
+    expected: String,
+    actual: String,
+}
 
-/// Keys with their values, in order.
-type Pairs = Vec<(String, Vec<u8>)>;
+/// The result of judging one step.
+type Judged = Result<(), Mismatch>;
+
+fn mismatch(expected: impl Display, actual: impl Display) -> Mismatch {
+    Mismatch {
+        expected: expected.to_string(),
+        actual: actual.to_string(),
+    }
+}
+
+/// An index into [`Model::leases`].
+type LeaseIndex = usize;
 
 /// The state of a key.
 #[derive(Debug, Clone, Default)]
 struct Record {
     value: Vec<u8>,
-    /// An index into [`Model::leases`].
-    lease: Option<usize>,
+    lease: Option<LeaseIndex>,
     /// The number of the commit that last wrote the key, from 1.
     modified: usize,
     /// The version that `get` has reported since that commit.
@@ -37,7 +56,7 @@ struct Record {
 /// A revision that the driver recorded.
 #[derive(Debug, Clone, Copy)]
 struct Recorded {
-    /// The number of commits up to it.
+    /// The number of commits up to and including this revision.
     commits: usize,
     /// False if the submission claimed a change where there was none.
     is_commit: bool,
@@ -48,17 +67,25 @@ struct Model {
     keys: BTreeMap<String, Record>,
     /// The events of each commit.
     log: Vec<Vec<Event>>,
-    /// The events of the current step.
+    /// The events of the commit in progress.
     pending: Vec<Event>,
+    /// The revision of each moment.
     recorded: Vec<Recorded>,
     /// The number of commits up to the last compaction.
     compacted: Option<usize>,
-    /// For each lease, whether it is in force.
-    leases: Vec<bool>,
-    slots: BTreeMap<Slot, usize>,
+    leases: Vec<leases::Lease>,
+    lease_slots: BTreeMap<Slot, LeaseIndex>,
     watches: BTreeMap<Slot, events::Watch>,
+    services: Vec<services::Registration>,
+
     /// Whether the driver has overwritten a watched key with a mark, so that values are unknown.
     has_marks: bool,
+    /// Whether a short lease was granted, and the script has not yet waited for its expiry.
+    is_expiry_pending: bool,
+    /// Whether a lease may have expired earlier than `log` says.
+    is_log_uncertain: bool,
+    /// Whether the state is unknown from here on, so that no later step is judged.
+    is_state_unknown: bool,
 }
 
 /// The property that no step loses, repeats or corrupts data, or shows stale data.
@@ -67,261 +94,98 @@ struct Model {
 pub fn is_safe(case: &Case<'_, Script>, rule: &str) -> Result<(), Violation> {
     let mut model = Model::default();
     for (at, step, response) in case.steps() {
-        let Err([expected, actual]) = model.take(step, response) else {
-            continue;
-        };
-
-        let broken_rule = match response {
-            Response::revisions(_) => "R2: each commit has a greater revision than all earlier ones.",
-            Response::read_at(_) if model.compacted.is_some() => {
-                "R5: after a compaction, a read at a revision returns its state or is refused."
-            }
-            Response::read_at(_) => "R4: a read at a revision returns the state after that commit.",
-            _ => rule,
-        };
-        return Err(Violation::new(at, expected, actual).rule(broken_rule));
+        if let Err(Mismatch { expected, actual }) = model.take(step, response) {
+            let broken_rule = model.rule_of(response).unwrap_or(rule);
+            return Err(Violation::new(at, expected, actual).rule(broken_rule));
+        }
+        if model.is_state_unknown {
+            break;
+        }
     }
     Ok(())
 }
 
-fn covers(wanted: &str, prefix: bool, key: &str) -> bool {
-    if prefix { key.starts_with(wanted) } else { key == wanted }
-}
-
-/// Compares the result of a read with `expected`, and describes the first key that differs.
-fn same_pairs(expected: &Pairs, actual: &Pairs) -> Judged {
-    // The search below is too slow for a burst that passes.
-    if expected == actual {
-        return Ok(());
-    }
-
-    let lost = expected.iter().find(|pair| !actual.contains(pair));
-    let Some((key, _)) = lost.or_else(|| actual.iter().find(|pair| !expected.contains(pair))) else {
-        return Ok(());
-    };
-    Err(
-        [expected, actual].map(|pairs| match pairs.iter().find(|(other, _)| other == key) {
-            Some((_, value)) if value.len() > 16 => format!("{key:?} with a value of {} bytes", value.len()),
-            Some((_, value)) => format!("{key:?} with the value {value:?}"),
-            None => format!("no key {key:?}"),
-        }),
-    )
-}
-
-fn dead_lease() -> Judged {
-    Err(["an error, because the lease is unknown or has ended", "success"].map(String::from))
-}
-
 impl Model {
+    /// Applies a step to the model and judges its response. Each part of the model ignores the
+    /// steps of the other parts.
     fn take(&mut self, step: &Step, response: &Response) -> Judged {
-        match (step, response) {
-            (Step::limit_buffer { .. } | Step::compact_each_second {}, _) => *self = Self::default(),
-            // A lease that did not expire is the subject of another check.
-            (Step::expire { .. }, Response::expire(left)) => {
-                *self = Self::default();
-                self.grant(0, !left.is_empty());
-            }
-            (Step::put { key, value }, Response::put(true)) => self.put_alone(key, vec![*value], None, false),
-            (Step::write { key, value }, Response::write(true)) => self.put_alone(key, vec![*value], None, true),
-            (Step::put_bytes { key, value }, Response::put_bytes(true))
-            | (Step::put_if_changed { key, value }, Response::put_if_changed(true)) => {
-                self.put_alone(key, value.clone(), None, false);
-            }
-            (Step::rewrite { key, count }, _) => {
-                (0..*count).for_each(|i| self.put_alone(key, vec![(i % 251) as u8], None, true));
-            }
-            (Step::fill { prefix, count }, _) => {
-                (0..*count).for_each(|i| self.put_alone(&format!("{prefix}{i}"), vec![i as u8], None, true));
-            }
-            (Step::delete { key }, _) => self.delete_alone(key, false, false),
-            (Step::delete_prefix { prefix }, _) => self.delete_alone(prefix, true, false),
-            (Step::erase { key }, Response::erase(deleted)) => self.delete_alone(key, false, *deleted > 0),
-            (Step::erase_prefix { prefix }, Response::erase_prefix(deleted)) => {
-                self.delete_alone(prefix, true, *deleted > 0);
-            }
-            (Step::commit { operations }, Response::commit(Ok(done))) => return self.transact(operations, done),
-            (
-                Step::branch {
-                    holds,
-                    success,
-                    failure,
-                },
-                Response::branch(Ok(done)),
-            ) => {
-                return self.transact(if *holds { success } else { failure }, done);
-            }
-            (Step::grant { l, .. }, Response::grant(true)) => self.grant(*l, true),
-            (Step::unknown_lease { l }, _) => self.grant(*l, false),
-            (Step::put_leased { key, value, l }, Response::put_leased(Ok(()))) => match self.lease(*l) {
-                None => return dead_lease(),
-                lease => self.put_alone(key, vec![*value], lease, false),
-            },
-            (Step::fill_leased { count, l }, Response::fill_leased(Ok(()))) => {
-                let lease = self.lease(*l);
-                (0..*count).for_each(|i| self.put_alone(&format!("/{i}"), vec![0], lease, false));
-            }
-            (Step::keep_alive { l }, Response::keep_alive(Ok(_))) if self.lease(*l).is_none() => return dead_lease(),
-            (Step::revoke { l }, Response::revoke(Ok(()))) => {
-                if let Some(lease) = self.lease(*l) {
-                    self.leases[lease] = false;
-                    self.delete_where(|_, record| record.lease == Some(lease));
-                    self.finish(false);
-                }
-            }
-            (Step::compact_to { moment }, _) => {
-                self.compacted = self.compacted.max(self.recorded(*moment).map(|at| at.commits));
-            }
-            _ => {
-                self.judge_read(step, response)?;
-                self.judge_comparison(step, response)?;
-                self.judge_watch(step, response)?;
-            }
+        let is_restart = matches!(
+            step,
+            Step::limit_buffer { .. } | Step::limit_leases { .. } | Step::compact_each_second {}
+        );
+        if is_restart {
+            *self = Self::default();
+        }
+
+        self.follow_write(step, response);
+        self.follow_registration(step, response);
+        self.judge_transaction(step, response)?;
+        self.judge_lease(step, response)?;
+        self.judge_watch(step, response)?;
+
+        if !self.is_expiry_pending {
+            self.judge_read(step, response)?;
+            self.judge_comparison(step, response)?;
+            self.judge_discovery(step, response)?;
         }
         Ok(())
     }
 
-    fn judge_read(&self, step: &Step, response: &Response) -> Judged {
-        match (step, response) {
-            (Step::get { key }, Response::get(value)) => {
-                let actual = value.iter().map(|value| (key.clone(), value.clone())).collect();
-                same_pairs(&self.present(key, false), &actual)
+    /// Returns the requirement that a wrong `response` breaks, if the response alone tells.
+    fn rule_of(&self, response: &Response) -> Option<&'static str> {
+        match response {
+            Response::revisions(_) => Some("R2: each commit has a greater revision than all earlier ones."),
+            Response::read_at(_) if self.compacted.is_some() => {
+                Some("R5: after a compaction, a read at a revision returns its state or is refused.")
             }
-            (Step::list { prefix }, Response::list(actual)) => same_pairs(&self.present(prefix, true), actual),
-            (Step::read_at { key, prefix, moment }, Response::read_at(Some(actual))) => self
-                .past(key, *prefix, *moment)
-                .map_or(Ok(()), |expected| same_pairs(&expected, actual)),
-            // Scripts end with this step, so its writes need not be followed.
-            (_, Response::change_then_read_past(Ok(values))) if *values != ["old"] => Err([
-                r#"["old"], the value at that revision"#.to_owned(),
-                format!("{values:?}"),
-            ]),
-            (_, Response::revisions(revisions)) => {
-                let commits = self.recorded.iter().zip(revisions).filter(|(at, _)| at.is_commit);
-                let commits: Vec<u64> = commits.map(|(_, revision)| *revision).collect();
-                match commits.windows(2).find(|pair| pair[0] >= pair[1]) {
-                    Some(pair) => Err([format!("a greater revision after {}", pair[0]), pair[1].to_string()]),
-                    None => Ok(()),
-                }
-            }
-            _ => Ok(()),
+            Response::read_at(_) => Some("R4: a read at a revision returns the state after that commit."),
+            _ => None,
         }
     }
 
-    fn present(&self, wanted: &str, prefix: bool) -> Pairs {
-        let found = self.keys.iter().filter(|(key, _)| covers(wanted, prefix, key));
-        found.map(|(key, record)| (key.clone(), record.value.clone())).collect()
-    }
-
-    /// Returns `None` for exactly the compacted revision, which the statement leaves open.
-    fn past(&self, wanted: &str, prefix: bool, moment: Moment) -> Option<Pairs> {
-        let commits = self
-            .recorded(moment)
-            .filter(|at| Some(at.commits) != self.compacted)?
-            .commits;
-        let mut keys = BTreeMap::new();
-        for event in self.log[..commits].iter().flatten() {
-            match event {
-                Event::Put(key, value) => keys.insert(key.clone(), value.clone()),
-                Event::Delete(key) => keys.remove(key),
-            };
-        }
-        Some(
-            keys.into_iter()
-                .filter(|(key, _)| covers(wanted, prefix, key))
-                .collect(),
-        )
-    }
-
-    /// Resolves a moment as the driver does.
+    /// Returns the revision of a moment. As in the driver, moments count from 1 and wrap around.
     fn recorded(&self, moment: Moment) -> Option<Recorded> {
-        let index = usize::from(moment).checked_sub(1)?.checked_rem(self.recorded.len())?;
-        Some(self.recorded[index])
+        let index = usize::from(moment).checked_sub(1)?;
+        let wrapped = index.checked_rem(self.recorded.len())?;
+        Some(self.recorded[wrapped])
     }
 
-    fn grant(&mut self, slot: Slot, is_in_force: bool) {
-        self.slots.insert(slot, self.leases.len());
-        self.leases.push(is_in_force);
-    }
-
-    /// Returns the lease of a slot if it is in force.
-    fn lease(&self, slot: Slot) -> Option<usize> {
-        self.slots.get(&slot).copied().filter(|lease| self.leases[*lease])
-    }
-
-    fn put(&mut self, key: &str, value: Vec<u8>, lease: Option<usize>) {
+    /// Adds a write to the commit in progress.
+    fn put(&mut self, key: &str, value: Vec<u8>, lease: Option<LeaseIndex>) {
         self.pending.push(Event::Put(key.to_owned(), value.clone()));
+
         let record = self.keys.entry(key.to_owned()).or_default();
+        record.value = value;
+        record.lease = lease;
+        record.modified = self.log.len() + 1;
+
+        // The submission has not yet reported these fields for the new value.
         record.earlier_versions.extend(record.version.take());
-        (record.value, record.lease) = (value, lease);
-        (record.modified, record.created) = (self.log.len() + 1, None);
+        record.created = None;
     }
 
-    fn delete_where(&mut self, is_deleted: impl Fn(&str, &Record) -> bool) {
-        let deleted = self.keys.extract_if(.., |key, record| is_deleted(key, record));
-        self.pending.extend(deleted.map(|(key, _)| Event::Delete(key)));
+    /// Adds the deletion of all keys in `range` to the commit in progress.
+    fn delete(&mut self, range: &KeyRange) {
+        for (key, _) in self.keys.extract_if(.., |key, _| range.contains(key)) {
+            self.pending.push(Event::Delete(key));
+        }
     }
 
-    /// Ends a commit, whose revision the driver may have recorded.
-    fn finish(&mut self, is_recorded: bool) {
-        let is_commit = !self.pending.is_empty();
-        if is_commit {
+    /// Ends the commit in progress. Returns whether the commit changed any key.
+    fn commit(&mut self) -> bool {
+        let has_changes = !self.pending.is_empty();
+        if has_changes {
             self.log.push(std::mem::take(&mut self.pending));
         }
-        let commits = self.log.len();
-        self.recorded
-            .extend(is_recorded.then_some(Recorded { commits, is_commit }));
+        has_changes
     }
 
-    fn put_alone(&mut self, key: &str, value: Vec<u8>, lease: Option<usize>, is_recorded: bool) {
-        self.put(key, value, lease);
-        self.finish(is_recorded);
-    }
-
-    fn delete_alone(&mut self, wanted: &str, prefix: bool, is_recorded: bool) {
-        self.delete_where(|key, _| covers(wanted, prefix, key));
-        self.finish(is_recorded);
-    }
-
-    /// Applies a transaction that succeeded, and judges the values that it read.
-    fn transact(&mut self, operations: &[Operation], done: &[Done]) -> Judged {
-        let mut reads: Vec<Option<Pairs>> = Vec::new();
-        let operations = settled(operations.to_vec(), &|key| self.keys.contains_key(key));
-        for operation in operations {
-            match operation {
-                Operation::Put(key, value) => self.put(&key, vec![value], None),
-                Operation::PutGet(key, value) => {
-                    self.put(&key, vec![value], None);
-                    reads.push(Some(self.present(&key, false)));
-                }
-                Operation::PutLeased(key, l) => match self.lease(l) {
-                    None => return dead_lease(),
-                    lease => self.put(&key, vec![1], lease),
-                },
-                Operation::Get(key) => reads.push(Some(self.present(&key, false))),
-                Operation::GetPrefix(prefix) => reads.push(Some(self.present(&prefix, true))),
-                Operation::GetPrefixAt(prefix, moment) => {
-                    // The statement does not say that a compacted read fails the transaction.
-                    let is_readable = self.recorded(moment).map(|at| at.commits) > self.compacted;
-                    reads.push(self.past(&prefix, true, moment).filter(|_| is_readable));
-                }
-                Operation::Delete(wanted) => self.delete_where(|key, _| key == wanted),
-                Operation::DeletePrefix(prefix) => self.delete_where(|key, _| key.starts_with(&prefix)),
-            }
+    /// Ends the commit in progress. If `is_recorded`, its revision becomes the next moment.
+    fn commit_and_record_if(&mut self, is_recorded: bool) {
+        let is_commit = self.commit();
+        if is_recorded {
+            let commits = self.log.len();
+            self.recorded.push(Recorded { commits, is_commit });
         }
-        self.finish(done.iter().any(|done| matches!(done, Done::Put | Done::Deleted(1..))));
-        let got = done.iter().filter_map(|done| match done {
-            Done::Got(values) => Some(values.clone()),
-            Done::Put | Done::Deleted(_) => None,
-        });
-        for (pairs, mut actual) in reads.into_iter().zip(got) {
-            let Some(pairs) = pairs else { continue };
-            let mut expected: Vec<_> = pairs.into_iter().map(|(_, value)| value).collect();
-            expected.sort();
-            actual.sort();
-            if expected != actual && !self.has_marks {
-                return Err([format!("a read of the values {expected:?}"), format!("{actual:?}")]);
-            }
-        }
-        Ok(())
     }
 }

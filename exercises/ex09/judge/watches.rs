@@ -1,253 +1,192 @@
-//! Checks of the events that watches deliver.
+//! Checks of the events that watches deliver, and of their revisions.
 
-use ex09_protocol::{Delivery, Response, Script, Step, Wanted, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
-use proptest::{collection::vec, prelude::*, sample::select};
+use ex09_protocol::{Response, ResponseRevisions, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
+use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
-use crate::judge::{
-    CASES, PAST_U8, W0, W1, W2, key, moment, one_of_two, operations, prefix, related_keys, script, slot, value,
+use crate::judge::generators::{
+    distinct_writes, drain_all, framed, key, key_watches, moment, operations, prefix, prefix_watches, put_related_keys,
+    script, slot,
 };
+use crate::judge::watch_limits::watch_many;
+use crate::judge::{CASES, PAST_U8, W0, W1, W2, W3, check, compare};
 
-/// Generates a put of a random value, or the deletion of one key.
-fn changing() -> impl Strategy<Value = Step> {
-    prop_oneof![3 => (key(), any::<u8>()).prop_map(|(key, value)| put(key, value)), 1 => key().prop_map(delete)]
+/// Generates a `put` of a random value, or the deletion of one key.
+pub fn key_changes() -> BoxedStrategy<Step> {
+    let puts = (key(), any::<u8>()).prop_map(|(key, value)| put(key, value));
+    prop_oneof![3 => puts, 1 => key().prop_map(delete)].boxed()
+}
+
+/// Compares with the reference on scripts of `steps`, each of which ends by reading every watch,
+/// and then on the `fixed` scripts.
+pub fn compare_deliveries(
+    property: &mut PropertyRunner<Script>,
+    steps: BoxedStrategy<Step>,
+    fixed: Vec<Vec<Step>>,
+) -> Verdict {
+    let suffix = drain_all();
+    let scripts = with_suffix(script(steps, 24), &suffix);
+    let verdict = property.cases(CASES).forall(scripts, matches_reference);
+    verdict.and_then(|| property.every(shrink::if_short(fixed), matches_reference))
 }
 
 /// R8: a watch delivers each later change of its key or prefix once, in order.
 pub fn a_watch_delivers_each_event_once_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-        1 => (slot(), key()).prop_map(|(w, key)| watch(w, key)),
-        1 => (slot(), prefix()).prop_map(|(w, prefix)| watch_prefix(w, prefix)),
-        5 => changing(),
-        2 => slot().prop_map(drain),
+    /// More watches than a mask of 64 bits holds.
+    const MANY_WATCHES: u8 = 70;
+
+    let steps = prop_oneof![1 => key_watches(), 1 => prefix_watches(), 5 => key_changes(), 2 => slot().prop_map(drain)];
+
+    let repeated_call_has_the_wrong_events = vec![
+        watch(W0, "/a".into()),
+        put("/a".into(), 1),
+        put("/a".into(), 1),
+        delete("/a".into()),
+        delete("/a".into()),
+        put_bytes("/a".into(), Vec::new()),
+        drain(W0),
     ];
-    let examples = [
-        vec![
-            watch(W0, "/a".into()),
-            put("/a".into(), 1),
-            put("/a".into(), 1),
-            delete("/a".into()),
-            delete("/a".into()),
-            put_bytes("/a".into(), Vec::new()),
-            drain(W0),
-        ],
-        [
-            watch_prefix(W0, "".into()),
-            watch_prefix(W1, "/a".into()),
-            watch(W2, "/a".into()),
-        ]
-        .into_iter()
-        .chain(related_keys().into_iter().map(|key| put(key, 0)))
-        .chain([0, 1, 2].map(drain))
-        .collect(),
-        (0..70)
-            .map(|w| watch(w, "/a".into()))
-            .chain([abandon(W0), abandon(W2), rewrite("/a".into(), 2)])
-            .chain([1, 3, 68, 69].map(drain))
-            .collect(),
+
+    let watches = vec![
+        watch_prefix(W0, "".into()),
+        watch_prefix(W1, "/a".into()),
+        watch(W2, "/a".into()),
     ];
-    property
-        .cases(CASES)
-        .forall(with_suffix(script(steps, 24), &[0, 1, 2].map(drain)), matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+    let keys_match_inexactly = [watches, put_related_keys(), drain_all()].concat();
+
+    let mut dropped_watch_disturbs_others = watch_many(MANY_WATCHES);
+    dropped_watch_disturbs_others.extend([abandon(W0), abandon(W2), rewrite("/a".into(), 2)]);
+    dropped_watch_disturbs_others.extend([W1, W3, MANY_WATCHES - 2, MANY_WATCHES - 1].map(drain));
+
+    let fixed = vec![
+        repeated_call_has_the_wrong_events,
+        keys_match_inexactly,
+        dropped_watch_disturbs_others,
+    ];
+    compare_deliveries(property, steps.boxed(), fixed)
 }
 
 /// R8: when one commit changes several keys, each change is delivered, in whatever order.
 pub fn watch_delivers_every_event_of_a_prefix_delete(property: &mut PropertyRunner<Script>) -> Verdict {
-    let many = prefix().prop_map(delete_prefix);
-    let examples = [vec![
+    let scripts = watched_commits(prefix().prop_map(delete_prefix).boxed());
+    let large_deletion_loses_events = vec![
         fill("/a".into(), PAST_U8),
         watch_prefix(W0, "/".into()),
         watch(W1, "/a7".into()),
         delete_prefix("/a".into()),
         drain(W0),
         drain(W1),
-    ]];
-    property
-        .cases(CASES)
-        .forall(watching_prefixes(many), matches_ignoring_event_order)
-        .and_then(|| property.every(shrink::if_short(examples), matches_ignoring_event_order))
-}
-
-/// R8, R7: each change of a transaction is delivered, in whatever order.
-pub fn watch_delivers_every_event_of_a_transaction(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(CASES).forall(
-        watching_prefixes(operations().prop_map(commit)),
+    ];
+    check(
+        property,
+        scripts,
+        vec![large_deletion_loses_events],
         matches_ignoring_event_order,
     )
 }
 
-/// Generates prefix watches, single-key changes and `others`, then drains every watch.
-fn watching_prefixes(others: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    let steps = prop_oneof![
-        1 => (slot(), prefix()).prop_map(|(w, prefix)| watch_prefix(w, prefix)),
-        3 => changing(),
-        3 => others,
-        1 => slot().prop_map(drain),
-    ];
-    script(steps, 24).prop_map(|steps| [steps, [0, 1, 2].map(drain).to_vec()].concat())
+/// R8, R7: each change of a transaction is delivered, in whatever order.
+pub fn watch_delivers_every_event_of_a_transaction(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = watched_commits(operations().prop_map(commit).boxed());
+    check(property, scripts, Vec::new(), matches_ignoring_event_order)
+}
+
+/// Generates scripts of prefix watches, changes of single keys and `commits`. Each script ends by
+/// reading every watch.
+fn watched_commits(commits: BoxedStrategy<Step>) -> BoxedStrategy<Vec<Step>> {
+    let steps = prop_oneof![1 => prefix_watches(), 3 => key_changes(), 3 => commits, 1 => slot().prop_map(drain)];
+    framed(Vec::new(), script(steps, 24), drain_all())
 }
 
 /// Compares with the reference, ignoring the order of events, which is unspecified within a commit.
 pub fn matches_ignoring_event_order(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let sorted = |delivery: &Delivery| {
-        let mut events = delivery.events.clone();
-        events.sort();
-        (events, delivery.end)
-    };
-    for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
-        let agree = match (seen, expected) {
-            (Response::drain(seen), Response::drain(expected)) => sorted(seen) == sorted(expected),
-            _ => seen == expected,
-        };
-        if !agree {
-            return Err(Violation::new(
-                at,
-                format!("{}, with events in any order", Script::show(expected)),
-                Script::show(seen),
-            ));
+    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
+        if with_sorted_events(actual) != with_sorted_events(expected) {
+            let expected = format!("{}, with events in any order", Script::show(expected));
+            return Err(Violation::new(at, expected, Script::show(actual)));
         }
     }
     Ok(())
 }
 
-/// R8: a watch delivers every event from `start_revision` inclusive, then new events.
-pub fn watch_replays_events_from_start_revision(property: &mut PropertyRunner<Script>) -> Verdict {
-    // One key is a prefix of another.
-    let key = || select(vec!["/a", "/a/b", "/b"]).prop_map(str::to_owned);
-    let steps = prop_oneof![
-        4 => (key(), any::<u8>()).prop_map(|(key, value)| write(key, value)),
-        1 => key().prop_map(erase),
-        1 => (slot(), key(), moment()).prop_map(|(w, key, moment)| watch_from(w, key, moment)),
-        1 => (slot(), prefix(), moment()).prop_map(|(w, prefix, moment)| watch_prefix_from(w, prefix, moment)),
-        1 => slot().prop_map(drain),
-    ];
-    let examples = [
-        vec![
-            write("/a".into(), 0),
-            write("/a0".into(), 0),
-            watch_from(W0, "/a".into(), 1),
-            drain(W0),
-        ],
-        vec![write("/a".into(), 0), watch_during_puts(W0, "/a".into()), drain(W0)],
-        vec![
-            rewrite("/a".into(), 900),
-            watch_from(W0, "/a".into(), 2),
-            write("/a".into(), 0),
-            drain(W0),
-        ],
-    ];
-    property
-        .cases(CASES)
-        .forall(with_suffix(script(steps, 24), &[0, 1, 2].map(drain)), matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
-}
-
-/// R8: `filters` excludes exactly the given kinds of event.
-pub fn watch_filters_exclude_the_given_event_types(property: &mut PropertyRunner<Script>) -> Verdict {
-    let wanted = select(vec![Wanted::All, Wanted::Puts, Wanted::Deletes]);
-    let steps = prop_oneof![
-        1 => (slot(), prefix(), wanted).prop_map(|(w, prefix, wanted)| watch_filtered(w, prefix, wanted)),
-        5 => changing(),
-        1 => slot().prop_map(drain),
-    ];
-    let examples = [vec![watch_nothing()]];
-    property
-        .cases(CASES)
-        .forall(with_suffix(script(steps, 24), &[0, 1, 2].map(drain)), matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
-}
-
-/// R8: with `prev_kv`, a `Delete` event carries the deleted entry.
-pub fn delete_event_carries_prev_kv(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-        1 => (slot(), prefix()).prop_map(|(w, prefix)| watch_with_prev_kv(w, prefix)),
-        3 => changing(),
-        2 => key().prop_map(delete),
-        1 => slot().prop_map(drain_deletions),
-    ];
-    property.cases(CASES).forall(
-        with_suffix(script(steps, 24), &[0, 1, 2].map(drain_deletions)),
-        matches_reference,
-    )
+fn with_sorted_events(response: &Response) -> Response {
+    let mut response = response.clone();
+    if let Response::drain(delivery) = &mut response {
+        delivery.events.sort();
+    }
+    response
 }
 
 /// R8: a response's revision is not below that of its events or of the previous response.
 pub fn watch_response_revisions_never_decrease(property: &mut PropertyRunner<Script>) -> Verdict {
-    let watching = Just(watch_prefix(W0, "/".to_owned()));
-    let steps = prop_oneof![1 => watching, 5 => changing(), 1 => Just(drain_revisions(W0))];
-    let examples = [
-        vec![
-            fill("/a".into(), 3),
-            watch(W0, "/a0".into()),
-            erase("/a0".into()),
-            revisions(),
-            drain_revisions(W0),
-        ],
-        vec![
-            rewrite("/a".into(), 3),
-            watch_from(W0, "/a".into(), 1),
-            write("/a".into(), 0),
-            drain_revisions(W0),
-        ],
+    let steps = prop_oneof![
+        1 => Just(watch_prefix(W0, "/".into())),
+        5 => key_changes(),
+        1 => Just(drain_revisions(W0)),
     ];
-    property
-        .cases(CASES)
-        .forall(script(steps, 20), revisions_do_not_decrease)
-        .and_then(|| property.every(shrink::if_short(examples), revisions_do_not_decrease))
+
+    let deletion_has_the_revision_of_the_key = vec![
+        fill("/a".into(), 3),
+        watch(W0, "/a0".into()),
+        erase("/a0".into()),
+        revisions(),
+        drain_revisions(W0),
+    ];
+    let replay_has_wrong_revisions = vec![
+        rewrite("/a".into(), 3),
+        watch_from(W0, "/a".into(), 1),
+        write("/a".into(), 0),
+        drain_revisions(W0),
+    ];
+
+    let fixed = vec![deletion_has_the_revision_of_the_key, replay_has_wrong_revisions];
+    check(property, script(steps, 20), fixed, revisions_do_not_decrease)
 }
 
+/// The property that a watch delivers responses, each with a revision that is at least that of its
+/// events and that of the previous response.
 fn revisions_do_not_decrease(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut before = 0;
-    for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
+    let mut least = 0;
+
+    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
         // A script that lists its revisions watches only the last commit.
-        if let Response::revisions(revisions) = seen {
-            before = revisions.last().copied().unwrap_or(0);
+        if let Response::revisions(revisions) = actual {
+            least = revisions.last().copied().unwrap_or(0);
         }
-        let Response::drain_revisions(responses) = seen else {
+        let Response::drain_revisions(responses) = actual else {
             continue;
         };
-        if responses.is_empty() && seen != expected {
-            return Err(Violation::new(at, "responses for the changes made", "no response"));
-        }
-        for (revision, modified) in responses {
-            if revision < modified {
-                return Err(Violation::new(
-                    at,
-                    format!("a revision of at least {modified}, that of its event"),
-                    revision,
-                ));
-            }
-            if *revision < before {
-                return Err(Violation::new(at, format!("a revision of at least {before}"), revision));
-            }
-            before = *revision;
+
+        let misses_every_change = responses.is_empty() && actual != expected;
+        ensure!(
+            !misses_every_change,
+            Violation::new(at, "responses for the changes made", "no response")
+        );
+
+        for &ResponseRevisions { response, latest_put } in responses {
+            let of_its_event = format!("a revision of at least {latest_put}, that of its event");
+            ensure!(response >= latest_put, Violation::new(at, of_its_event, response));
+            ensure!(
+                response >= least,
+                Violation::new(at, format!("a revision of at least {least}"), response)
+            );
+            least = response;
         }
     }
     Ok(())
 }
 
-/// R8: a watch cannot start below the compacted revision.
-pub fn watch_from_a_compacted_revision_fails(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-        4 => (one_of_two(), value()).prop_map(|(key, value)| write(key, value)),
-        1 => moment().prop_map(compact),
-        2 => (one_of_two(), moment()).prop_map(|(key, moment)| watch_compacted(key, moment)),
-    ];
-    property.cases(CASES).forall(script(steps, 20), matches_reference)
-}
-
 /// R8: a watch created after a compaction delivers new events.
 pub fn a_watch_may_begin_after_compaction(property: &mut PropertyRunner<Script>) -> Verdict {
-    let writing = || (key(), any::<u8>()).prop_map(|(key, value)| write(key, value));
     let steps = prop_oneof![
-        1 => (slot(), key()).prop_map(|(w, key)| watch(w, key)),
-        1 => (slot(), prefix()).prop_map(|(w, prefix)| watch_prefix(w, prefix)),
-        4 => writing(),
+        1 => key_watches(),
+        1 => prefix_watches(),
+        4 => distinct_writes(key()),
         2 => slot().prop_map(drain),
     ];
-    let script = (vec(writing(), 1..5), moment(), script(steps, 16))
-        .prop_map(|(past, moment, steps)| [past, vec![compact(moment)], steps].concat());
-    property.cases(CASES).forall(script, matches_reference)
+
+    let parts = (vec(distinct_writes(key()), 1..5), moment(), script(steps, 16));
+    let scripts = parts.prop_map(|(before, moment, after)| [before, vec![compact(moment)], after].concat());
+    compare(property, scripts, Vec::new())
 }

@@ -11,7 +11,7 @@ pub enum Action {
     Put(u8),
     /// Writes `/x` with the lease.
     PutLeased,
-    /// The same in a transaction.
+    /// Writes `/x` with the lease, in a transaction.
     TxnLeased,
     /// Reads `/x`.
     Get,
@@ -31,10 +31,18 @@ pub enum Action {
     Create(u8),
     /// Revokes the lease.
     Revoke,
+    /// Renews the lease.
+    KeepAlive,
     /// Compacts to the last recorded revision.
     Compact,
     /// Watches `/x` from `r1`, as watch 1.
     Watch,
+    /// Registers [`Service::raced`](crate::Service::raced) with this number.
+    Register(u8),
+    /// Deregisters that service.
+    Deregister,
+    /// Discovers that service.
+    Discover,
 }
 
 impl fmt::Display for Action {
@@ -52,8 +60,12 @@ impl fmt::Display for Action {
             Self::Swap(value) => format!(r#"txn(/* if mod_revision of "/x" is r1, put "/x" and "/y" = {value} */)"#),
             Self::Create(value) => format!(r#"txn(/* if version of "/z" is 0, put "/z" = {value} */)"#),
             Self::Revoke => "lease_revoke(l0)".to_owned(),
+            Self::KeepAlive => "lease_keepalive(l0)".to_owned(),
             Self::Compact => "compact(/* the latest revision */)".to_owned(),
             Self::Watch => r#"watch("/x", /* from r1, as w1 */)"#.to_owned(),
+            Self::Register(number) => format!(r#"register_service(/* "api-1" of "prod" at 10.0.0.{number} */)"#),
+            Self::Deregister => r#"deregister_service("api-1", "prod")"#.to_owned(),
+            Self::Discover => r#"discover("api", "prod")"#.to_owned(),
         };
         write!(f, "registry.{call}")
     }
@@ -68,6 +80,8 @@ pub enum Reply {
     Unchanged,
     /// The keys and values read, sorted.
     Values(Vec<(String, Vec<u8>)>),
+    /// The addresses of the discovered services, sorted.
+    Addresses(Vec<String>),
     /// An error.
     Refused,
 }

@@ -35,7 +35,9 @@ impl Servers {
     pub fn open(&mut self, slot: Slot, status: u16) {
         let server = self.server(slot);
         server.stop();
-        let (address, thread) = (server.address(), Runtime::new(Flavor::MultiThread(1)));
+
+        let address = server.address();
+        let thread = Runtime::new(Flavor::MultiThread(1));
         let mut acceptor = None;
         thread.block_on(async {
             let listener = TcpListener::bind(address).await.expect("the port is kept");
@@ -49,20 +51,21 @@ impl Servers {
         self.server(slot).stop();
     }
 
+    /// Returns the server of a slot, which is created on first use.
     fn server(&mut self, slot: Slot) -> &mut Server {
-        let place = self.0.iter().position(|server| server.slot == slot);
-        let place = place.unwrap_or_else(|| {
-            self.0.push(Server::new(slot));
-            self.0.len() - 1
-        });
-        &mut self.0[place]
+        if let Some(index) = self.0.iter().position(|server| server.slot == slot) {
+            return &mut self.0[index];
+        }
+
+        self.0.push(Server::new(slot));
+        self.0.last_mut().expect("a server was just added")
     }
 }
 
 impl Server {
     fn new(slot: Slot) -> Self {
         let port = TcpSocket::new_v4().expect("there are sockets");
-        // The listener, which sets the same, may have the port as well.
+        // The listener sets this option too, so that both sockets can have the port.
         port.set_reuseaddr(true).expect("sockets know this option");
         port.bind((Ipv4Addr::LOCALHOST, 0).into()).expect("a port is free");
         let open = None;
@@ -76,7 +79,7 @@ impl Server {
     fn stop(&mut self) {
         if let Some((acceptor, thread)) = self.open.take() {
             acceptor.abort();
-            // Only then is the listener gone.
+            // The listener is closed only once the task has ended.
             let _ = thread.block_on(acceptor);
         }
     }

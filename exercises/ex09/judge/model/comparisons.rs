@@ -5,88 +5,80 @@ use std::cmp::Ordering;
 
 use ex09_protocol::{Moment, Relation, Response, Step};
 
-use super::{Judged, Model};
+use super::{Judged, Model, mismatch};
 
 impl Model {
+    /// Notes a field that the submission reports, or judges the branch that a transaction took.
     pub(super) fn judge_comparison(&mut self, step: &Step, response: &Response) -> Judged {
-        let (ordering, relation, succeeded) = match (step, response) {
+        match (step, response) {
             (Step::version { key }, Response::version(Ok(version))) => return self.note_version(key, *version),
-            (Step::created { key }, Response::created(Ok(moment))) => {
-                if let Some(record) = self.keys.get_mut(key) {
-                    record.created = Some(*moment);
-                }
-                return Ok(());
-            }
-            (Step::if_version { key, relation, version }, Response::if_version(Ok(succeeded))) => {
-                (self.compare_version(key, *version), *relation, succeeded)
-            }
-            (Step::if_created { key, relation, moment }, Response::if_created(Ok(succeeded))) => {
-                let created = self.keys.get(key).and_then(|record| self.recorded(record.created?));
-                let ordering = self.compare_revision(key, created.map(|at| at.commits), *moment);
-                (ordering, *relation, succeeded)
-            }
-            (Step::if_modified { key, relation, moment }, Response::if_modified(Ok(succeeded))) => {
-                let modified = self.keys.get(key).map(|record| record.modified);
-                (self.compare_revision(key, modified, *moment), *relation, succeeded)
-            }
-            (Step::if_value { key, relation, value }, Response::if_value(Ok(succeeded))) => (
-                self.keys.get(key).map(|record| record.value.cmp(value)),
-                *relation,
-                succeeded,
-            ),
-            (Step::if_lease { key, l }, Response::if_lease(Ok(succeeded))) => {
-                let ordering = self.keys.get(key).map(|record| record.lease.cmp(&self.lease(*l)));
-                (ordering, Relation::Equal, succeeded)
-            }
-            (Step::if_permanent { key }, Response::if_permanent(Ok(succeeded))) => (
-                self.keys.get(key).map(|record| record.lease.cmp(&None)),
-                Relation::Equal,
-                succeeded,
-            ),
-            (Step::if_all { versions }, Response::if_all(Ok(succeeded))) => {
-                let each = versions
-                    .iter()
-                    .map(|(key, version)| self.compare_version(key, u64::from(*version)));
-                let all: Option<Vec<Ordering>> = each.collect();
-                let ordering = all.map(|all| all.into_iter().fold(Ordering::Equal, Ordering::then));
-                (ordering, Relation::Equal, succeeded)
-            }
-            _ => return Ok(()),
-        };
-        let holds = ordering.map(|ordering| match relation {
-            Relation::Equal => ordering.is_eq(),
-            Relation::NotEqual => ordering.is_ne(),
-            Relation::Greater => ordering.is_gt(),
-            Relation::Less => ordering.is_lt(),
-        });
-        if holds.is_none_or(|holds| holds == *succeeded) {
-            return Ok(());
+            (Step::created { key }, Response::created(Ok(moment))) => self.note_creation(key, *moment),
+            _ => {}
         }
-        let branch = |holds| {
-            if holds {
-                "the `success` branch"
-            } else {
-                "the `failure` branch"
-            }
-        };
-        Err([branch(!*succeeded), branch(*succeeded)].map(String::from))
-    }
 
-    fn note_version(&mut self, key: &str, version: u64) -> Judged {
-        let Some(record) = self.keys.get_mut(key) else {
-            return Ok(());
-        };
-        record.version = Some(version);
-        if record.earlier_versions.contains(&version) {
-            return Err([
-                "a new version, because the key was written since".to_owned(),
-                version.to_string(),
-            ]);
+        if let Some(succeeded) = reported_success(response)
+            && let Some(holds) = self.comparison_holds(step)
+            && holds != succeeded
+        {
+            return Err(mismatch(describe_branch(holds), describe_branch(succeeded)));
         }
         Ok(())
     }
 
-    /// Returns `None` if the version of the key has not been read.
+    /// Returns whether the comparisons of `step` hold, or `None` if the model cannot tell.
+    fn comparison_holds(&self, step: &Step) -> Option<bool> {
+        let holds = match step {
+            Step::if_version { key, relation, version } => satisfies(self.compare_version(key, *version)?, *relation),
+            Step::if_created { key, relation, moment } => {
+                let ordering = self.compare_revision(key, self.reported_creation(key), *moment)?;
+                satisfies(ordering, *relation)
+            }
+            Step::if_modified { key, relation, moment } => {
+                let modified = self.keys.get(key).map(|record| record.modified);
+                satisfies(self.compare_revision(key, modified, *moment)?, *relation)
+            }
+            Step::if_value { key, relation, value } => satisfies(self.keys.get(key)?.value.cmp(value), *relation),
+            Step::if_lease { key, slot } => self.keys.get(key)?.lease == self.lease(*slot),
+            Step::if_permanent { key } => self.keys.get(key)?.lease.is_none(),
+            Step::if_all { versions } => {
+                let mut are_all_equal = true;
+                for (key, version) in versions {
+                    are_all_equal &= self.compare_version(key, u64::from(*version))?.is_eq();
+                }
+                are_all_equal
+            }
+            _ => return None,
+        };
+        Some(holds)
+    }
+
+    /// Notes the reported version of a key, which must differ from those of its earlier values.
+    fn note_version(&mut self, key: &str, version: u64) -> Judged {
+        let Some(record) = self.keys.get_mut(key) else {
+            return Ok(());
+        };
+
+        if record.earlier_versions.contains(&version) {
+            return Err(mismatch("a new version, because the key was written since", version));
+        }
+        record.version = Some(version);
+        Ok(())
+    }
+
+    fn note_creation(&mut self, key: &str, moment: Moment) {
+        if let Some(record) = self.keys.get_mut(key) {
+            record.created = Some(moment);
+        }
+    }
+
+    /// Returns the number of the commit that the submission has reported as creating `key`.
+    fn reported_creation(&self, key: &str) -> Option<usize> {
+        let moment = self.keys.get(key)?.created?;
+        Some(self.recorded(moment)?.commits)
+    }
+
+    /// Compares the version of `key` with `version`. Returns `None` if the version of the key has
+    /// not been read.
     fn compare_version(&self, key: &str, version: u64) -> Option<Ordering> {
         match self.keys.get(key) {
             None => Some(0.cmp(&version)),
@@ -96,13 +88,47 @@ impl Model {
         }
     }
 
-    /// Compares a key's `field`, as a number of commits, with the revision of `moment`.
+    /// Compares a revision `field` of `key`, given as the number of a commit, with the revision of
+    /// `moment`. An absent key has revision 0, and so has a moment that was not recorded.
     fn compare_revision(&self, key: &str, field: Option<usize>, moment: Moment) -> Option<Ordering> {
-        match (self.keys.contains_key(key), self.recorded(moment)) {
-            (exists, None) => Some(exists.cmp(&false)),
-            (_, Some(at)) if !at.is_commit => None,
-            (false, Some(_)) => Some(Ordering::Less),
-            (true, Some(at)) => Some(field?.cmp(&at.commits)),
+        let exists = self.keys.contains_key(key);
+        match self.recorded(moment) {
+            None if exists => Some(Ordering::Greater),
+            None => Some(Ordering::Equal),
+            Some(given) if !given.is_commit => None,
+            Some(given) if exists => Some(field?.cmp(&given.commits)),
+            Some(_) => Some(Ordering::Less),
         }
+    }
+}
+
+/// Returns `succeeded` of a transaction that compared a field, or `None` for any other response.
+fn reported_success(response: &Response) -> Option<bool> {
+    match response {
+        Response::if_version(result)
+        | Response::if_created(result)
+        | Response::if_modified(result)
+        | Response::if_value(result)
+        | Response::if_lease(result)
+        | Response::if_permanent(result)
+        | Response::if_all(result) => result.ok(),
+        _ => None,
+    }
+}
+
+fn satisfies(ordering: Ordering, relation: Relation) -> bool {
+    match relation {
+        Relation::Equal => ordering.is_eq(),
+        Relation::NotEqual => ordering.is_ne(),
+        Relation::Greater => ordering.is_gt(),
+        Relation::Less => ordering.is_lt(),
+    }
+}
+
+fn describe_branch(succeeded: bool) -> &'static str {
+    if succeeded {
+        "the `success` branch"
+    } else {
+        "the `failure` branch"
     }
 }

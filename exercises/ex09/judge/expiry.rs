@@ -1,0 +1,261 @@
+//! The critical checks of leases that expire in real time.
+//!
+//! A registry may take two seconds to notice an expiry. So a check has few histories, each with
+//! many keys, which share one wait.
+
+use ex09_protocol::Operation::{Delete, Put, PutLeased};
+use ex09_protocol::{Event, Response, Script, Slot, Step, Wanted, steps::*};
+use judge::{Case, Epilogue, PropertyRunner, Verdict, Violation, shrink};
+use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
+use runner::Protocol;
+
+use crate::judge::generators::key;
+use crate::judge::safety::{is_refusal, read_all, read_all_at, refusals, require_progress, safe};
+use crate::judge::{L0, L1, L2, ONE_HOUR, PAUSE_MS, SHORT_MS, W0, W1, W2, W3};
+
+/// The lease that expires first, unless the history revokes it.
+const EARLY: Slot = L0;
+/// The lease that expires just after [`EARLY`].
+const LATE: Slot = L1;
+/// The lease that outlasts the script.
+const LASTING: Slot = L2;
+
+/// The number of keys in a history.
+const KEYS: usize = 16;
+
+/// After each history, the short leases expire. The keys are then read, and each lease is used.
+const READ_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
+    pass_time: |_| {
+        vec![
+            await_expiry(),
+            read_all(),
+            keep_alive(LATE),
+            put_leased("/late".into(), 0, LATE),
+            revoke(LASTING),
+            read_all(),
+        ]
+    },
+    is_query: |_| false,
+};
+
+/// After each history, the short leases expire. The live watch, the revisions before and after the
+/// expiry, and a replay of the whole history are then read.
+const WATCH_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
+    pass_time: |_| {
+        vec![
+            await_expiry(),
+            drain(W0),
+            write("/after".into(), 0),
+            read_all_at(2),
+            read_all_at(3),
+            watch_with(W1, "/".into(), 1, Wanted::All),
+            drain(W1),
+        ]
+    },
+    is_query: |_| false,
+};
+
+/// A change to a key that is attached to a lease.
+#[derive(Debug, Clone, Copy)]
+enum Change {
+    Attach(Slot),
+    AttachInTransaction(Slot),
+    Overwrite,
+    OverwriteInTransaction,
+    Recreate,
+    RecreateAfterPrefixDeletion,
+    RecreateAfterTransaction,
+}
+
+impl Change {
+    /// Returns the steps that make this change to `key`.
+    fn steps(self, key: &str) -> Vec<Step> {
+        let key = key.to_owned();
+        let make_permanent = put(key.clone(), 2);
+        match self {
+            Self::Attach(slot) => vec![put_leased(key, 1, slot)],
+            Self::AttachInTransaction(slot) => vec![commit(vec![PutLeased(key, slot)])],
+            Self::Overwrite => vec![make_permanent],
+            Self::OverwriteInTransaction => vec![commit(vec![Put(key, 2)])],
+            Self::Recreate => vec![delete(key), make_permanent],
+            Self::RecreateAfterPrefixDeletion => vec![delete_prefix(key), make_permanent],
+            Self::RecreateAfterTransaction => vec![commit(vec![Delete(key)]), make_permanent],
+        }
+    }
+}
+
+/// Generates the changes of one key: an attachment to a lease, and often a second change.
+fn changes_of_a_key() -> impl Strategy<Value = Vec<Change>> {
+    let attachment = || {
+        let lease = || select(vec![EARLY, EARLY, LATE, LATE, LASTING]);
+        prop_oneof![3 => lease().prop_map(Change::Attach), 1 => lease().prop_map(Change::AttachInTransaction)]
+    };
+    let detachment = select(vec![
+        Change::Overwrite,
+        Change::OverwriteInTransaction,
+        Change::Recreate,
+        Change::RecreateAfterPrefixDeletion,
+        Change::RecreateAfterTransaction,
+    ]);
+    let later_changes = prop_oneof![
+        3 => Just(Vec::new()),
+        2 => attachment().prop_map(|change| vec![change]),
+        1 => Just(vec![Change::Attach(LASTING)]),
+        4 => detachment.prop_map(|change| vec![change]),
+    ];
+    (attachment(), later_changes).prop_map(|(first, later)| [vec![first], later].concat())
+}
+
+/// Generates histories in which keys move between three leases. Each history starts with `setup`,
+/// has the moments 1 and 2 as its first and last write, and ends before any lease expires.
+fn histories(setup: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
+    let parts = (vec(changes_of_a_key(), KEYS), weighted(0.3), weighted(0.3));
+    parts.prop_map(move |(keys, renews_late, revokes_early)| {
+        let mut steps = vec![limit_leases(0)];
+        steps.extend(setup.clone());
+        steps.push(write("/0".into(), 0));
+        steps.extend([
+            grant(LASTING, ONE_HOUR),
+            grant_short(EARLY, SHORT_MS),
+            grant_short(LATE, SHORT_MS),
+        ]);
+
+        for (letter, changes) in ('a'..).zip(keys) {
+            for change in changes {
+                steps.extend(change.steps(&format!("/{letter}")));
+            }
+        }
+
+        // A renewal or a revocation may leave an outdated timer behind.
+        if renews_late {
+            steps.push(keep_alive(LATE));
+        }
+        if revokes_early {
+            steps.push(revoke(EARLY));
+        }
+        steps.push(write("/1".into(), 0));
+        steps
+    })
+}
+
+/// Returns a script in which a key must be stored and a short lease granted.
+fn grants_a_short_lease() -> Vec<Step> {
+    vec![
+        limit_leases(0),
+        write("/a".into(), 0),
+        get("/a".into()),
+        grant_short(L0, SHORT_MS),
+    ]
+}
+
+/// R10: the keys of an expired lease disappear, and keys that have left that lease stay.
+pub fn lease_expiry_deletes_its_keys(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rule = "R10: a key lives as long as its current lease, and an expired lease cannot be used again.";
+    let verdict = require_progress(property, &grants_a_short_lease(), rule);
+
+    property.cases(3).epilogue(READ_AFTER_EXPIRY);
+    verdict.and_then(|| {
+        property.tolerating_panics(&refusals(), |property| {
+            property.forall(histories(Vec::new()), safe(rule))
+        })
+    })
+}
+
+/// R10, R8: watchers receive a `Delete` for each key of an expired lease, and the expiry is a
+/// commit in the history.
+pub fn lease_expiry_sends_delete_events(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rule = "R10: watchers receive a `Delete` for each key of an expired lease.";
+    let mut simple = vec![watch(W0, "/a".into()), drain(W0)];
+    simple.extend(grants_a_short_lease());
+    let verdict = require_progress(property, &simple, rule);
+
+    let watched = histories(vec![watch_prefix(W0, "/".into())]);
+    property.cases(2).epilogue(WATCH_AFTER_EXPIRY);
+    verdict.and_then(|| property.tolerating_panics(&refusals(), |property| property.forall(watched, safe(rule))))
+}
+
+/// R10, R8: watchers learn of an expiry even if nothing else calls the registry.
+pub fn lease_expiry_happens_without_further_calls(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rule = "R10: watchers learn of an expiry even if nothing else calls the registry.";
+    property.cases(1).forall(key().prop_map(two_idle_expiries), safe(rule))
+}
+
+/// Returns a script in which two watches wait for the expiry of `key`, twice. The second lease
+/// starts after the registry was idle, while the registry waits for a later deadline.
+fn two_idle_expiries(key: String) -> Vec<Step> {
+    /// If each renewal added its duration to the deadline, this many would outlast the wait.
+    const RENEWALS: u8 = 200;
+
+    let deletion = Event::Delete(key.clone());
+    let first_expiry = vec![
+        limit_leases(0),
+        watch(W0, key.clone()),
+        watch_prefix(W1, "/".into()),
+        grant_short(EARLY, SHORT_MS),
+        put_leased(key.clone(), 1, EARLY),
+        await_event(vec![W0, W1], deletion.clone(), None),
+    ];
+    let idling = vec![sleep(PAUSE_MS), grant(LASTING, ONE_HOUR), sleep(PAUSE_MS)];
+    let second_expiry = vec![
+        watch(W2, key.clone()),
+        watch(W3, key.clone()),
+        grant_short(LATE, SHORT_MS),
+        put_leased(key, 1, LATE),
+        sleep(SHORT_MS / 5),
+        renew_repeatedly(LATE, RENEWALS),
+        await_event(vec![W2, W3], deletion, None),
+    ];
+    [first_expiry, idling, second_expiry].concat()
+}
+
+/// R10: a lease that is renewed in time lasts longer than it was granted for.
+pub fn keepalive_prevents_lease_expiry(property: &mut PropertyRunner<Script>) -> Verdict {
+    const LEASE_MS: u16 = 700;
+    const PERIOD_MS: u16 = LEASE_MS / 4;
+    /// Enough renewals to outlast two durations of the lease.
+    const RENEWALS: usize = 9;
+
+    let key_exists = exists_before_deadline("/a".into(), L0);
+    let mut steps = vec![
+        limit_leases(0),
+        grant_short(L0, LEASE_MS),
+        put_leased("/a".into(), 1, L0),
+        key_exists.clone(),
+    ];
+    for _ in 0..RENEWALS {
+        steps.extend([sleep(PERIOD_MS), keep_alive(L0), key_exists.clone()]);
+    }
+    property.every(shrink::never([steps]), lease_lasts_until_its_deadline)
+}
+
+/// The property that a lease is usable, and keeps its key, until its deadline. Judging stops once
+/// the host has stalled past that deadline.
+fn lease_lasts_until_its_deadline(case: &Case<'_, Script>) -> Result<(), Violation> {
+    // A refusal is wrong only if the next read shows that the deadline had not passed.
+    let mut refusal = None;
+
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::grant_short(false) => return Err(Violation::new(at, "a lease", "an error")),
+            Response::exists_before_deadline(None) => return Ok(()),
+            Response::exists_before_deadline(Some(exists)) => {
+                if let Some(violation) = refusal {
+                    return Err(violation);
+                }
+                if !exists {
+                    return Err(Violation::new(
+                        at,
+                        "the key stays while its lease is renewed",
+                        "the key is gone",
+                    ));
+                }
+            }
+            _ if is_refusal(response) => {
+                let expected = "success, because the deadline of the lease has not passed";
+                refusal = Some(Violation::new(at, expected, Script::show(response)));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,77 @@
+//! Checks of the granted duration of a lease, and of the time left.
+
+use ex09_protocol::{Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+
+use crate::judge::{L0, L1, ONE_HOUR, PAUSE_MS};
+
+const MILLIS_PER_SEC: u64 = 1000;
+/// The default `min_lease_ttl_secs`.
+const DEFAULT_MINIMUM_SECS: u64 = 5;
+
+/// R10: the time left on a lease decreases, and only its `lease_keepalive` restores it.
+pub fn keepalive_restores_the_full_ttl(property: &mut PropertyRunner<Script>) -> Verdict {
+    const MANY_HOURS: u8 = 200;
+
+    let script = [
+        grant(L0, ONE_HOUR),
+        grant(L1, MANY_HOURS),
+        sleep(PAUSE_MS),
+        // None of these calls may renew the first lease.
+        put_leased("/a".into(), 0, L0),
+        keep_alive(L1),
+        has_aged(L0),
+        has_aged(L0),
+        // A renewed lease ages again, and keeps its duration and its keys.
+        keep_alive(L0),
+        sleep(PAUSE_MS),
+        has_aged(L0),
+        keep_alive(L0),
+        keep_alive(L0),
+        lease_keys(L0),
+    ];
+    property.every(shrink::never([&script]), matches_reference)
+}
+
+/// R10: a lease has the requested duration; one below the minimum is raised to it or refused.
+pub fn short_leases_are_raised_or_refused(property: &mut PropertyRunner<Script>) -> Verdict {
+    const PAST_U16_SECS: u64 = 70_000 * MILLIS_PER_SEC;
+    const PAST_U32_MS: u64 = 1 << 33;
+
+    let mut scripts = Vec::new();
+    for minimum_secs in [1, 5, 90] {
+        let minimum = u64::from(minimum_secs) * MILLIS_PER_SEC;
+        let too_short = [0, 500, minimum - 1];
+        let long_enough = [minimum, minimum + 1, minimum + 1500, PAST_U16_SECS, PAST_U32_MS];
+
+        let mut steps = vec![limit_leases(minimum_secs)];
+        steps.extend(too_short.map(granted));
+        steps.extend(long_enough.map(granted));
+        scripts.push(steps);
+    }
+    property.every(shrink::if_short(scripts), grants_the_right_duration)
+}
+
+/// The property that a request is granted exactly, unless it is below the minimum. Such a request
+/// gets the minimum or an error.
+fn grants_the_right_duration(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut minimum = DEFAULT_MINIMUM_SECS * MILLIS_PER_SEC;
+
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::limit_leases { secs }, _) => minimum = u64::from(*secs) * MILLIS_PER_SEC,
+            (Step::granted { ms: requested }, Response::granted(actual)) if *requested >= minimum => {
+                ensure!(
+                    *actual == Some(*requested),
+                    Violation::wrong_value(at, Some(requested), actual)
+                );
+            }
+            (_, Response::granted(Some(actual))) => {
+                let expected = format!("{minimum} ms or an error");
+                ensure!(*actual == minimum, Violation::new(at, expected, format!("{actual} ms")));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,245 @@
+//! The critical check of discovery.
+
+use ex09_protocol::{Probe, Script, Service, Slot, Step, steps::*};
+use judge::{Epilogue, PropertyRunner, Verdict, shrink};
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::safety::{refusals, require_progress, safe};
+use crate::judge::services::{NAMES, NAMESPACES, many_services, register_as, service, similar_services};
+use crate::judge::{L0, L1, L2, MANY_KEYS, PAUSE_MS, SHORT_MS, check};
+
+pub const RULE: &str = "R11: `discover` returns exactly the live services, at their current addresses.";
+
+/// The timeout of a `Ttl` check that outlasts its script, in milliseconds.
+const LONG_MS: u32 = 3_600_000;
+
+/// After each history, the short leases expire, and each query is repeated.
+const DISCOVER_AFTER_EXPIRY: Epilogue<Step> = Epilogue {
+    pass_time: |_| vec![await_service_expiry()],
+    is_query: |step| matches!(step, Step::instances { .. }),
+};
+
+/// R11: `discover` returns the current address of each registered service, and no service that was
+/// replaced or deregistered, whose lease has ended, or that has another name or namespace.
+pub fn discovery_returns_exactly_the_live_services(property: &mut PropertyRunner<Script>) -> Verdict {
+    let simple = [
+        register_as(L0, "i", "a", "p"),
+        find("a"),
+        deregister("i".into(), "p".into()),
+        register_as(L1, "j", "a", "p"),
+        revoke(L1),
+        find("a"),
+    ];
+    let fixed = [similar_services(instances), former_registration_lingers()].concat();
+
+    let mut probes = refusals();
+    probes.push(vec![deregister("i".into(), "p".into())]);
+
+    let large_table_loses_services = many_services(MANY_KEYS, find("a"));
+    require_progress(property, &simple, RULE)
+        .and_then(|| property.tolerating_panics(&probes, |property| check(property, histories(), fixed, safe(RULE))))
+        .and_then(|| property.burst(&large_table_loses_services, safe(RULE)))
+        .and_then(|| property.every_unless_panic([probe_restores_a_service()], safe(RULE)))
+        // A history with a replacement is not judged if the registry reuses the lease.
+        .and_then(|| property.every(shrink::never([expired_service_stays()]), safe(RULE)))
+        .and_then(|| {
+            property.cases(1).epilogue(DISCOVER_AFTER_EXPIRY);
+            property.tolerating_panics(&probes, |property| property.forall(expiring_histories(), safe(RULE)))
+        })
+}
+
+/// Returns the step that discovers `name` in the namespace `p`.
+fn find(name: &str) -> Step {
+    instances(name.to_owned(), "p".into())
+}
+
+/// Returns a script in which the lease of a service expires, if the registry makes it short.
+pub fn expired_service_stays() -> Vec<Step> {
+    vec![
+        limit_leases(0),
+        register_with_ttl(L0, service(L0, "i", "a", "p"), SHORT_MS.into()),
+        await_service_expiry(),
+        find("a"),
+    ]
+}
+
+/// Returns the steps that discover each name in each namespace.
+fn find_all() -> Vec<Step> {
+    let mut steps = Vec::new();
+    for name in NAMES {
+        for namespace in NAMESPACES {
+            steps.push(instances(name.to_owned(), namespace.to_owned()));
+        }
+    }
+    steps
+}
+
+/// A call that concerns one service ID.
+#[derive(Debug, Clone, Copy)]
+enum Call {
+    Register {
+        name: &'static str,
+    },
+    /// Registers the ID again, and revokes the lease of the former registration.
+    ReplaceAndRevoke {
+        name: &'static str,
+    },
+    Deregister,
+    Revoke,
+    Renew,
+}
+
+/// The number of service IDs in a history. Half of them are in each namespace.
+const IDENTITIES: usize = 4;
+
+/// Generates histories in which a few IDs are registered, replaced, deregistered and revoked.
+fn histories() -> impl Strategy<Value = Vec<Step>> {
+    let call = prop_oneof![
+        4 => select(&NAMES[..]).prop_map(|name| Call::Register { name }),
+        2 => select(&NAMES[..]).prop_map(|name| Call::ReplaceAndRevoke { name }),
+        2 => Just(Call::Deregister),
+        2 => Just(Call::Revoke),
+        1 => Just(Call::Renew),
+    ];
+    vec((0..IDENTITIES, call), 6..12).prop_map(|calls| history(&calls))
+}
+
+/// Returns the steps of `calls`, each of which is made on the ID with the given number. Discovers
+/// that ID's namespace after each call, and everything at the end.
+fn history(calls: &[(usize, Call)]) -> Vec<Step> {
+    // A replacement may reuse the lease, so only the latest lease of an ID is revoked or renewed.
+    let mut latest_slots: [Option<Slot>; IDENTITIES] = [None; IDENTITIES];
+
+    let mut steps = Vec::new();
+    for (new_slot, &(identity, call)) in (0..).zip(calls) {
+        let id = format!("id-{}", identity / NAMESPACES.len());
+        let namespace = NAMESPACES[identity % NAMESPACES.len()];
+        let latest = latest_slots[identity];
+
+        match call {
+            Call::Register { name } | Call::ReplaceAndRevoke { name } => {
+                steps.push(register_as(new_slot, &id, name, namespace));
+                latest_slots[identity] = Some(new_slot);
+            }
+            Call::Deregister => steps.push(deregister(id, namespace.to_owned())),
+            Call::Revoke => steps.extend(latest.map(revoke)),
+            Call::Renew => steps.extend(latest.map(keep_alive)),
+        }
+        if let (Call::ReplaceAndRevoke { .. }, Some(former)) = (call, latest) {
+            steps.push(revoke_replaced(former, new_slot));
+        }
+
+        for name in NAMES {
+            steps.push(instances(name.to_owned(), namespace.to_owned()));
+        }
+    }
+    steps.extend(find_all());
+    steps
+}
+
+/// The fate of a service that was registered with a short lease.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Fate {
+    Expires,
+    /// A registration with a long lease replaces the service.
+    IsReplaced,
+    /// The service is deregistered, and registered again with a long lease.
+    Returns,
+}
+
+/// Generates histories in which services with short leases meet each fate, in any order.
+fn expiring_histories() -> impl Strategy<Value = Vec<Step>> {
+    let fates = vec![Fate::Expires, Fate::Expires, Fate::IsReplaced, Fate::Returns];
+    let name = select(&NAMES[..]);
+    (Just(fates).prop_shuffle(), name).prop_map(|(fates, name)| expiring_history(&fates, name))
+}
+
+/// Returns a history with one service of `name` for each of the `fates`.
+fn expiring_history(fates: &[Fate], name: &str) -> Vec<Step> {
+    let namespace = NAMESPACES[0];
+
+    let mut steps = vec![limit_leases(0)];
+    for (number, fate) in (0..).zip(fates) {
+        let id = format!("id-{number}");
+        let short_slot = 2 * number;
+        let long_slot = short_slot + 1;
+
+        steps.push(register_with_ttl(
+            short_slot,
+            service(short_slot, &id, name, namespace),
+            SHORT_MS.into(),
+        ));
+        if *fate == Fate::Returns {
+            steps.push(deregister(id.clone(), namespace.to_owned()));
+        }
+        if *fate != Fate::Expires {
+            steps.push(register_with_ttl(
+                long_slot,
+                service(long_slot, &id, name, namespace),
+                LONG_MS,
+            ));
+        }
+    }
+    steps.push(instances(name.to_owned(), namespace.to_owned()));
+    steps
+}
+
+/// Returns scripts in which the entry or the lease of a former registration could still have an
+/// effect.
+fn former_registration_lingers() -> Vec<Vec<Step>> {
+    let former_lease_ends_the_replacement = vec![
+        register_as(L0, "i", "a", "p"),
+        register_as(L1, "i", "a", "p"),
+        find("a"),
+        revoke_replaced(L0, L1),
+        find("a"),
+        revoke(L1),
+        find("a"),
+    ];
+    let former_name_stays = vec![
+        register_as(L0, "i", "a", "p"),
+        register_as(L1, "i", "b", "p"),
+        find("a"),
+        find("b"),
+        deregister("i".into(), "p".into()),
+        find("a"),
+        find("b"),
+    ];
+    let deregistered_lease_ends_the_next_service = vec![
+        register_as(L0, "i", "a", "p"),
+        deregister("i".into(), "p".into()),
+        register_as(L1, "i", "a", "p"),
+        revoke_replaced(L0, L1),
+        find("a"),
+    ];
+    vec![
+        former_lease_ends_the_replacement,
+        former_name_stays,
+        deregistered_lease_ends_the_next_service,
+    ]
+}
+
+/// Returns a script that removes one service and replaces another before their first probes end.
+fn probe_restores_a_service() -> Vec<Step> {
+    /// Far longer than a probe on the loopback takes. One long sleep would not do: a stalled host
+    /// could use it up before the probes start.
+    const PAUSES: usize = 6;
+    const SERVER: Slot = 0;
+
+    let removed = Service::checked(L0);
+    let replacement = Service {
+        number: L2,
+        ..Service::checked(L1)
+    };
+
+    let mut steps = vec![
+        open(SERVER, 200),
+        register_checked(L0, vec![Probe::Ttl, Probe::Tcp(SERVER)]),
+        register_checked(L1, vec![Probe::Ttl, Probe::Tcp(SERVER)]),
+        deregister(removed.id, removed.namespace.clone()),
+        register(L2, replacement),
+    ];
+    steps.extend(vec![sleep(PAUSE_MS); PAUSES]);
+    steps.push(instances(removed.name, removed.namespace));
+    steps
+}

@@ -1,0 +1,104 @@
+//! The critical check of transactions.
+
+use ex09_protocol::Operation::{Delete, GetPrefix, GetPrefixAt, Put, PutLeased};
+use ex09_protocol::{Relation, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict};
+use proptest::{collection::vec, prelude::*};
+
+use crate::judge::comparisons::inexact_comparisons;
+use crate::judge::generators::{framed, hot_key, leased_puts, moment, moment_or_zero, relation, value, writes};
+use crate::judge::safety::{Invariant, fallible_transactions, grant_two_leases, read_all};
+use crate::judge::transactions::many_puts;
+use crate::judge::{L0, L1};
+
+/// R7: a transaction runs the branch that its comparisons select, entirely or not at all.
+pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
+    let change = prop_oneof![
+        3 => writes(hot_key()),
+        1 => leased_puts(hot_key(), L0..=L1),
+        1 => hot_key().prop_map(erase),
+        1 => moment().prop_map(compact_to),
+        2 => fallible_transactions(),
+    ];
+    let part = prop_oneof![4 => change.prop_map(|step| vec![step]), 4 => comparisons(), 1 => Just(read_state())];
+    let scripts = vec(part, 10..20).prop_map(|parts| parts.concat());
+
+    let invariant = Invariant {
+        rule: "R7: a transaction runs the branch that its comparisons select, entirely or not at all.",
+        simple: vec![
+            commit(vec![Put("/a".into(), 1), Put("/b".into(), 1)]),
+            get("/a".into()),
+            if_modified("/a".into(), Relation::Equal, 1),
+        ],
+        histories: framed(grant_two_leases(), scripts.boxed(), read_state()),
+        fixed: [inexact_comparisons(), branch_is_applied_in_part()].concat(),
+    };
+    invariant.check(property)
+}
+
+/// Returns reads of all keys but `/yes` and `/no`, which comparisons write and the model ignores.
+fn read_state() -> Vec<Step> {
+    vec![list("/a".into()), list("/b".into())]
+}
+
+/// Generates a transaction that compares a field, after the reads from which the model learns that
+/// field.
+fn comparisons() -> BoxedStrategy<Vec<Step>> {
+    let of_version = (hot_key(), relation(), 0..4_u64)
+        .prop_map(|(key, relation, given)| vec![version(key.clone()), if_version(key, relation, given)]);
+    let of_creation = (hot_key(), relation(), moment_or_zero())
+        .prop_map(|(key, relation, given)| vec![created(key.clone()), if_created(key, relation, given)]);
+    let of_modification = (hot_key(), relation(), moment_or_zero())
+        .prop_map(|(key, relation, given)| vec![if_modified(key, relation, given)]);
+    let of_value =
+        (hot_key(), relation(), value()).prop_map(|(key, relation, given)| vec![if_value(key, relation, vec![given])]);
+
+    let of_lease = (hot_key(), L0..=L1).prop_map(|(key, slot)| vec![if_lease(key, slot)]);
+    let of_permanence = hot_key().prop_map(|key| vec![if_permanent(key)]);
+
+    let of_two_versions = (0..2_u8, 0..2_u8).prop_map(|(first, second)| {
+        let versions = vec![("/a".into(), first), ("/b".into(), second)];
+        vec![version("/a".into()), version("/b".into()), if_all(versions)]
+    });
+    prop_oneof![
+        of_version,
+        of_creation,
+        of_modification,
+        of_value,
+        of_lease,
+        of_permanence,
+        of_two_versions
+    ]
+    .boxed()
+}
+
+/// Returns scripts whose transaction reads its own writes, fails half-way or is long, in either
+/// branch.
+fn branch_is_applied_in_part() -> Vec<Vec<Step>> {
+    let reads_its_writes = vec![
+        Put("/b".into(), 7),
+        GetPrefix("/".into()),
+        Delete("/a0".into()),
+        GetPrefix("/".into()),
+    ];
+
+    let mut uses_an_unknown_lease = reads_its_writes.clone();
+    uses_an_unknown_lease.extend([PutLeased("/c".into(), L0), Put("/d".into(), 1)]);
+
+    let mut reads_a_compacted_revision = reads_its_writes.clone();
+    reads_a_compacted_revision.push(GetPrefixAt("/a".into(), 1));
+
+    let mut scripts = Vec::new();
+    for operations in [
+        reads_its_writes,
+        uses_an_unknown_lease,
+        reads_a_compacted_revision,
+        many_puts(),
+    ] {
+        for holds in [true, false] {
+            let transaction = branch(holds, operations.clone(), operations.clone());
+            scripts.push(vec![fill("/a".into(), 3), compact_to(2), transaction, read_all()]);
+        }
+    }
+    scripts
+}

@@ -1,0 +1,207 @@
+//! The critical check of the events that watches deliver.
+
+use ex09_protocol::Operation::Put;
+use ex09_protocol::{Action, Event, Script, Slot, Step, Wanted, steps::*};
+use judge::{PropertyRunner, Verdict};
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::generators::{
+    drain_all, key, key_watches, moment, prefix, prefix_watches, put_related_keys, script, slot,
+};
+use crate::judge::safety::{BURST, Invariant, changes, grant_two_leases, makes_progress, safe};
+use crate::judge::watch_limits::full_buffer_drops_events;
+use crate::judge::{DEFAULT_BUFFER, L0, MANY_COMMITS, ONE_HOUR, PAST_U8, W0, W1, W2};
+
+/// The number of generated scripts with waiting watches, each of which sleeps for about 10 ms.
+const WAITING_CASES: u32 = 12;
+
+/// R8, R9: a watch delivers the events of its keys once each and in order, or ends. It never skips
+/// an event, even if it lags or starts in the past.
+pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rule = "R8: a watch delivers each event of its keys once and in order.";
+    let invariant = Invariant {
+        rule,
+        simple: vec![
+            write("/a".into(), 1),
+            watch(W0, "/a".into()),
+            watch_from(W1, "/a".into(), 1),
+            write("/a".into(), 2),
+            drain(W0),
+            drain(W1),
+        ],
+        histories: histories(),
+        fixed: [
+            replay_loses_events(),
+            dispatch_loses_events(),
+            full_buffer_drops_events(),
+        ]
+        .concat(),
+    };
+
+    let huge_backlog_is_cut = [
+        watch(W0, "/a".into()),
+        rewrite("/a".into(), BURST),
+        watch_from(W1, "/a".into(), 2),
+        drain(W0),
+        drain(W1),
+    ];
+    let lag_rule = "R9: a lagging watch delivers all its events or ends; it never skips one.";
+    let waiting_rule = "R8: an event wakes every watch that waits for it.";
+    invariant
+        .check(property)
+        .and_then(|| {
+            property
+                .cases(WAITING_CASES)
+                .forall(waiting_watches(), safe(waiting_rule))
+        })
+        .and_then(|| property.every_unless_panic(ended_watch_ends_another(), |case| makes_progress(case, rule)))
+        .and_then(|| property.burst(&huge_backlog_is_cut, safe(lag_rule)))
+}
+
+/// Generates the start of a watch, with any options.
+fn any_watch() -> BoxedStrategy<Step> {
+    let wanted = || select(vec![Wanted::All, Wanted::All, Wanted::Puts, Wanted::Deletes]);
+    prop_oneof![
+        2 => key_watches(),
+        1 => prefix_watches(),
+        1 => (slot(), prefix(), wanted()).prop_map(|(slot, prefix, wanted)| watch_filtered(slot, prefix, wanted)),
+        2 => (slot(), key(), moment()).prop_map(|(slot, key, moment)| watch_from(slot, key, moment)),
+        2 => (slot(), prefix(), moment(), wanted())
+            .prop_map(|(slot, prefix, moment, wanted)| watch_with(slot, prefix, moment, wanted)),
+    ]
+    .boxed()
+}
+
+/// Generates histories of changes and watches. A third have a buffer that overflows.
+fn histories() -> BoxedStrategy<Vec<Step>> {
+    let buffer = select(vec![3, DEFAULT_BUFFER, DEFAULT_BUFFER]);
+    let step = prop_oneof![
+        12 => changes(),
+        5 => any_watch(),
+        2 => slot().prop_map(drain),
+        1 => slot().prop_map(abandon),
+    ];
+
+    let histories = (buffer, key(), script(step, 30)).prop_map(|(buffer, leased_key, middle)| {
+        let mut steps = vec![limit_buffer(buffer)];
+        steps.extend(grant_two_leases());
+        steps.extend([put_leased(leased_key, 0, L0), watch_prefix(W2, "/".into())]);
+        steps.extend(middle);
+        steps.push(revoke(L0));
+        steps.extend(drain_all());
+        steps
+    });
+    histories.boxed()
+}
+
+/// Generates scripts in which several watches of `/x`, or of a prefix of `/x`, are already waiting
+/// when one call changes that key.
+fn waiting_watches() -> impl Strategy<Value = Vec<Step>> {
+    let deletion = Event::Delete("/x".into());
+    let call_and_event = select(vec![
+        (Action::Put(7), Event::Put("/x".into(), vec![7])),
+        (Action::TxnLeased, Event::Put("/x".into(), vec![1])),
+        (Action::Delete, deletion.clone()),
+        (Action::DeleteAll, deletion.clone()),
+        (Action::Revoke, deletion),
+    ]);
+    let are_prefixes = vec(any::<bool>(), 2..=4);
+
+    (are_prefixes, call_and_event).prop_map(|(are_prefixes, (call, event))| {
+        let mut steps = vec![grant(L0, ONE_HOUR), put_leased("/x".into(), 0, L0)];
+        let mut slots: Vec<Slot> = Vec::new();
+        for (slot, is_prefix) in (0..).zip(are_prefixes) {
+            steps.push(if is_prefix {
+                watch_prefix(slot, "/".into())
+            } else {
+                watch(slot, "/x".into())
+            });
+            slots.push(slot);
+        }
+        steps.push(await_event(slots, event, Some(call)));
+        steps
+    })
+}
+
+/// Returns scripts whose watch starts in the past.
+fn replay_loses_events() -> Vec<Vec<Step>> {
+    let watch_all_from = |moment| watch_with(W0, "/".into(), moment, Wanted::All);
+
+    let replay_overflows_the_buffer = vec![
+        rewrite("/a".into(), MANY_COMMITS),
+        watch_from(W0, "/a".into(), 2),
+        write("/a".into(), 0),
+        drain(W0),
+    ];
+    let commit_is_replayed_in_part = vec![
+        commit(vec![Put("/a".into(), 1), Put("/b".into(), 2)]),
+        watch_all_from(1),
+        drain(W0),
+    ];
+    let repeated_value_is_skipped = vec![
+        write("/a".into(), 0),
+        write("/a0".into(), 0),
+        watch_from(W0, "/a".into(), 1),
+        write("/a".into(), 0),
+        drain(W0),
+    ];
+    let compacted_events_are_skipped = [1, 2].map(|start| {
+        vec![
+            write("/a".into(), 0),
+            erase("/a".into()),
+            write("/a".into(), 1),
+            compact_to(2),
+            watch_all_from(start),
+            drain(W0),
+        ]
+    });
+
+    let mut scripts = vec![
+        replay_overflows_the_buffer,
+        commit_is_replayed_in_part,
+        repeated_value_is_skipped,
+    ];
+    scripts.extend(compacted_events_are_skipped);
+    scripts
+}
+
+/// Returns scripts in which it takes care to find the watches of an event.
+fn dispatch_loses_events() -> Vec<Vec<Step>> {
+    let prefix_deletion_misses_a_key_watch = vec![
+        fill("/a".into(), PAST_U8),
+        watch_prefix(W0, "/a".into()),
+        watch(W1, "/a7".into()),
+        delete_prefix("/a".into()),
+        drain(W0),
+        drain(W1),
+    ];
+    let revocation_misses_a_key_watch = vec![
+        grant(L0, ONE_HOUR),
+        put_leased("/a".into(), 1, L0),
+        put_leased("/b".into(), 1, L0),
+        watch(W0, "/a".into()),
+        revoke(L0),
+        drain(W0),
+    ];
+    let prefix_has_a_wrong_bound = [vec![watch_prefix(W0, "/a".into())], put_related_keys(), vec![drain(W0)]].concat();
+
+    vec![
+        prefix_deletion_misses_a_key_watch,
+        revocation_misses_a_key_watch,
+        prefix_has_a_wrong_bound,
+    ]
+}
+
+/// Returns scripts in which one of two watches of a key is dropped or cancelled.
+fn ended_watch_ends_another() -> [Vec<Step>; 2] {
+    [abandon(W0), cancel(W0)].map(|ending| {
+        vec![
+            watch(W0, "/a".into()),
+            watch(W1, "/a".into()),
+            ending,
+            write("/a".into(), 1),
+            write("/a".into(), 2),
+            drain(W1),
+        ]
+    })
+}

@@ -1,0 +1,141 @@
+//! The arguments and results of registration, discovery and health checks.
+
+use std::collections::HashMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::Slot;
+
+/// A service to register.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Service {
+    /// Its ID.
+    pub id: String,
+    /// Determines its address, port, weight and metadata.
+    pub number: u8,
+    /// Its name.
+    pub name: String,
+    /// Its namespace.
+    pub namespace: String,
+    /// Its tags.
+    pub tags: Vec<String>,
+}
+
+impl Service {
+    /// Returns the host to register.
+    pub fn host(&self) -> String {
+        format!("10.0.0.{}", self.number)
+    }
+
+    /// Returns the port to register, which does not fit in an `i16`.
+    pub fn port(&self) -> u16 {
+        u16::MAX - u16::from(self.number)
+    }
+
+    /// Returns the weight to register.
+    pub fn weight(&self) -> u32 {
+        const PAST_U16: u32 = 70_000;
+        PAST_U16 * u32::from(self.number)
+    }
+
+    /// Returns the metadata to register, which includes a capital letter and an empty value.
+    pub fn metadata(&self) -> HashMap<String, String> {
+        HashMap::from([
+            ("number".to_owned(), self.number.to_string()),
+            (format!("Flag-{}", self.number), String::new()),
+        ])
+    }
+
+    /// Returns the [`Instance::address`] that discovery must report.
+    pub fn location(&self) -> String {
+        location(&self.name, &self.namespace, &self.host(), self.port())
+    }
+
+    /// Returns the service that racing calls register. Each `number` has another address.
+    pub fn raced(number: u8) -> Self {
+        Self {
+            id: "api-1".to_owned(),
+            number,
+            name: "api".to_owned(),
+            namespace: "prod".to_owned(),
+            tags: Vec::new(),
+        }
+    }
+
+    /// A service with active health checks.
+    pub fn checked(number: u8) -> Self {
+        Self {
+            id: format!("service-{number}"),
+            number,
+            name: "service".to_owned(),
+            namespace: "checked".to_owned(),
+            tags: Vec::new(),
+        }
+    }
+}
+
+/// A discovered service.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Instance {
+    /// Its id.
+    pub id: String,
+    /// Its name, namespace, host and port, as [`location`] describes them.
+    pub address: String,
+    /// Its tags.
+    pub tags: Vec<String>,
+    /// Its metadata, sorted.
+    pub metadata: Vec<(String, String)>,
+    /// Its weight.
+    pub weight: u32,
+}
+
+/// The status of a service.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Status {
+    /// `Passing`.
+    Passing,
+    /// `Warning`.
+    Warning,
+    /// `Critical`.
+    Critical,
+    /// `Unknown`.
+    Unknown,
+}
+
+/// A health check of a test server.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Probe {
+    /// A `Tcp` check.
+    Tcp(Slot),
+    /// An `Http` check of `GET /health` with the expected status.
+    Http(Slot, u16),
+    /// An `Http` check of `HEAD /v1/Ready?full=1` with the expected status.
+    HttpHead(Slot, u16),
+    /// A `Ttl` check of one hour.
+    Ttl,
+}
+
+/// The duration that a registry has chosen for the lease of a service.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Lifetime {
+    /// The script can wait for the lease to expire.
+    Short,
+    /// The lease outlasts the script.
+    Long,
+    /// The duration is in between or unknown, or the registration was refused.
+    Unknown,
+}
+
+/// The result of filtering services by status.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StatusFilter {
+    /// The IDs that the filter returns, sorted.
+    pub found: Vec<String>,
+    /// The IDs of the services that report the status when there is no filter, sorted.
+    pub having_status: Vec<String>,
+}
+
+/// Describes where a service is found, as in [`Instance::address`].
+pub fn location(name: &str, namespace: &str, host: &str, port: u16) -> String {
+    format!("{name} of {namespace} at {host}:{port}")
+}
