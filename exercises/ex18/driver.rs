@@ -1,5 +1,6 @@
 //! Executes protocol steps on the API of the exercise.
 
+mod bursts;
 mod job;
 mod kafka;
 mod messages;
@@ -7,9 +8,11 @@ mod nats;
 mod rabbit;
 mod races;
 mod redis;
+mod stream_groups;
 
 use ex18_protocol::{
-    Accepted, Envelope, Op, Outcome, Pending, Queues, Received, Record, Reset, Slot, StreamId, Waited,
+    Accepted, Delivery, Drained, Envelope, IDLE_SECONDS, Op, Outcome, Pending, Queues, Received, Record, Reset, Slot,
+    StreamId, Waited,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
@@ -20,17 +23,18 @@ use std::time::Duration;
 /// The time limit when no message is due.
 const TIMEOUT: Duration = Duration::from_millis(10);
 /// The time limit when a message is due.
-const LONG: Duration = Duration::from_secs(1);
+const LONG_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// One of each system, and the number of the last message.
+/// One instance of each system.
 pub struct Driver {
     runtime: Runtime,
     kafka: kafka::Kafka,
     nats: nats::Nats,
     rabbit: rabbit::Rabbit,
     redis: redis::Redis,
+    /// The number of messages so far, in all systems together.
     messages: u32,
-    repeats: bool,
+    repeats_payloads: bool,
 }
 
 impl Default for Driver {
@@ -42,16 +46,18 @@ impl Default for Driver {
             rabbit: rabbit::Rabbit::default(),
             redis: redis::Redis::default(),
             messages: 0,
-            repeats: false,
+            repeats_payloads: false,
         }
     }
 }
 
 impl Drop for Driver {
-    /// Inside the runtime, where a submission may expect to be.
+    /// Drops the systems inside the runtime, because a submission's `Drop` may need the runtime.
     fn drop(&mut self) {
-        let (kafka, nats) = (mem::take(&mut self.kafka), mem::take(&mut self.nats));
-        let (rabbit, redis) = (mem::take(&mut self.rabbit), mem::take(&mut self.redis));
+        let kafka = mem::take(&mut self.kafka);
+        let nats = mem::take(&mut self.nats);
+        let rabbit = mem::take(&mut self.rabbit);
+        let redis = mem::take(&mut self.redis);
         self.runtime.block_on(async { drop((kafka, nats, rabbit, redis)) });
     }
 }
@@ -59,7 +65,7 @@ impl Drop for Driver {
 impl Driver {
     /// Returns the payload of the next message.
     fn next_message(&mut self) -> String {
-        if self.repeats {
+        if self.repeats_payloads {
             return "same".to_owned();
         }
         self.messages += 1;
@@ -67,148 +73,192 @@ impl Driver {
     }
 }
 
-/// A payload as text.
+/// Returns a payload as text.
 fn text(payload: &[u8]) -> String {
     String::from_utf8_lossy(payload).into_owned()
 }
 
 impl Queues for Driver {
     fn message_ids(&mut self, messages: u16) -> bool {
-        messages::ids(messages)
+        messages::have_distinct_ids(messages)
     }
+
     fn message_is_dated(&mut self) -> bool {
         messages::is_dated()
     }
 
-    fn create(&mut self, t: Slot, partitions: u16) -> bool {
-        kafka::create(self, t, partitions)
-    }
-    fn send(&mut self, t: Slot, key: Option<u8>) -> Option<Record> {
-        kafka::send(self, t, key)
-    }
-    fn spread(&mut self, t: Slot, keys: u16, pattern: String) -> Vec<i64> {
-        kafka::spread(self, t, keys, pattern)
-    }
-    fn send_payload(&mut self, t: Slot, letter: Envelope) -> bool {
-        kafka::send_payload(self, t, letter)
-    }
-    fn poll_payload(&mut self, c: Slot) -> Option<Envelope> {
-        kafka::poll_payload(self, c)
-    }
-    fn join(&mut self, c: Slot, group: Option<Slot>, reset: Reset, topics: Vec<Slot>) -> Option<Record> {
-        kafka::join(self, c, group, reset, topics)
-    }
-    fn subscribe(&mut self, c: Slot, topics: Vec<Slot>) {
-        kafka::subscribe(self, c, topics);
-    }
-    fn poll(&mut self, c: Slot) -> Option<Record> {
-        kafka::poll(self, c)
-    }
-    fn poll_all(&mut self, c: Slot, most: u16) -> Vec<Record> {
-        kafka::poll_all(self, c, most)
-    }
-    fn leave(&mut self, c: Slot) {
-        kafka::leave(self, c);
-    }
-    fn poll_meanwhile(&mut self, c: Slot, t: Slot, after: u16, time: u16) -> Option<Waited> {
-        kafka::poll_meanwhile(self, c, t, after, time)
-    }
-    fn timed_poll(&mut self, c: Slot, time: u32) -> Option<Waited> {
-        kafka::timed_poll(self, c, time)
+    fn create(&mut self, topic: Slot, partitions: u16) -> bool {
+        kafka::create(self, topic, partitions)
     }
 
-    fn listen(&mut self, l: Slot, s: Slot) -> bool {
-        nats::listen(self, l, s)
+    fn send(&mut self, topic: Slot, key: Option<u8>) -> Option<Record> {
+        kafka::send(self, topic, key)
     }
-    fn stop_listening(&mut self, l: Slot) {
-        nats::stop_listening(self, l);
+
+    fn spread(&mut self, topic: Slot, keys: u16, pattern: String) -> Vec<i64> {
+        kafka::spread(self, topic, keys, pattern)
     }
-    fn publish(&mut self, s: Slot, messages: u16) -> bool {
-        nats::publish(self, s, messages)
+
+    fn send_payload(&mut self, topic: Slot, envelope: Envelope) -> bool {
+        kafka::send_payload(self, topic, envelope)
     }
-    fn publish_payload(&mut self, s: Slot, payload: Vec<u8>) -> bool {
-        nats::publish_payload(self, s, payload)
+
+    fn poll_payload(&mut self, consumer: Slot) -> Option<Envelope> {
+        kafka::poll_payload(self, consumer)
     }
-    fn receive(&mut self, l: Slot) -> Option<Received> {
-        nats::receive(self, l)
+
+    fn join(&mut self, consumer: Slot, group: Option<Slot>, reset: Reset, topics: Vec<Slot>) -> Option<Record> {
+        kafka::join(self, consumer, group, reset, topics)
     }
-    fn receive_all(&mut self, l: Slot) -> Option<(Vec<String>, Received)> {
-        nats::receive_all(self, l)
+
+    fn subscribe(&mut self, consumer: Slot, topics: Vec<Slot>) {
+        kafka::subscribe(self, consumer, topics);
     }
-    fn receive_payload(&mut self, l: Slot) -> Option<(String, Vec<u8>)> {
-        nats::receive_payload(self, l)
+
+    fn poll(&mut self, consumer: Slot) -> Option<Record> {
+        kafka::poll(self, consumer)
     }
-    fn receive_meanwhile(&mut self, l: Slot, s: Slot, after: u16) -> Option<Received> {
-        nats::receive_meanwhile(self, l, s, after)
+
+    fn poll_all(&mut self, consumer: Slot, limit: u16) -> Vec<Record> {
+        kafka::poll_all(self, consumer, limit)
     }
+
+    fn leave(&mut self, consumer: Slot) {
+        kafka::leave(self, consumer);
+    }
+
+    fn poll_meanwhile(&mut self, consumer: Slot, topic: Slot, delay_ms: u16, timeout_ms: u16) -> Option<Waited> {
+        kafka::poll_meanwhile(self, consumer, topic, delay_ms, timeout_ms)
+    }
+
+    fn timed_poll(&mut self, consumer: Slot, timeout_us: u32) -> Option<Waited> {
+        kafka::timed_poll(self, consumer, timeout_us)
+    }
+
+    fn listen(&mut self, subscriber: Slot, subject: Slot) -> bool {
+        nats::listen(self, subscriber, subject)
+    }
+
+    fn stop_listening(&mut self, subscriber: Slot) {
+        nats::stop_listening(self, subscriber);
+    }
+
+    fn publish(&mut self, subject: Slot, messages: u16) -> bool {
+        nats::publish(self, subject, messages)
+    }
+
+    fn publish_payload(&mut self, subject: Slot, payload: Vec<u8>) -> bool {
+        nats::publish_payload(self, subject, payload)
+    }
+
+    fn receive(&mut self, subscriber: Slot) -> Option<Received> {
+        nats::receive(self, subscriber)
+    }
+
+    fn receive_all(&mut self, subscriber: Slot) -> Option<Drained> {
+        nats::receive_all(self, subscriber)
+    }
+
+    fn receive_payload(&mut self, subscriber: Slot) -> Option<Delivery> {
+        nats::receive_payload(self, subscriber)
+    }
+
+    fn receive_meanwhile(&mut self, subscriber: Slot, subject: Slot, delay_ms: u16) -> Option<Received> {
+        nats::receive_meanwhile(self, subscriber, subject, delay_ms)
+    }
+
     fn disconnect(&mut self) {
         nats::disconnect(self);
     }
 
-    fn declare(&mut self, q: Slot) -> bool {
-        rabbit::declare(self, q)
+    fn declare(&mut self, queue: Slot) -> bool {
+        rabbit::declare(self, queue)
     }
+
     fn another_channel(&mut self) {
         rabbit::another_channel(self);
     }
-    fn put(&mut self, q: Slot) -> bool {
-        rabbit::put(self, q)
-    }
-    fn put_on_exchange(&mut self, q: Slot, exchange: String) -> bool {
-        rabbit::put_on_exchange(self, q, exchange)
-    }
-    fn consume(&mut self, w: Slot, q: Slot) -> bool {
-        rabbit::consume(self, w, q)
-    }
-    fn take(&mut self, w: Slot) -> Option<String> {
-        rabbit::take(self, w)
-    }
-    fn take_all(&mut self, w: Slot) -> Vec<String> {
-        rabbit::take_all(self, w)
-    }
-    fn take_payload(&mut self, w: Slot, q: Slot, payload: Vec<u8>) -> (bool, Option<(String, Vec<u8>)>) {
-        rabbit::take_payload(self, w, q, payload)
-    }
-    fn take_meanwhile(&mut self, w: Slot, q: Slot, after: u16) -> Option<String> {
-        rabbit::take_meanwhile(self, w, q, after)
-    }
-    fn take_together(&mut self, w: Slot, other: Slot, q: Slot) -> Vec<String> {
-        rabbit::take_together(self, w, other, q)
-    }
-    fn ack(&mut self, w: Slot, number: u8) -> Accepted {
-        Accepted(rabbit::ack(self, w, number))
-    }
-    fn ack_for(&mut self, w: Slot, other: Slot) -> Accepted {
-        Accepted(rabbit::ack_for(self, w, other))
-    }
-    fn ack_again(&mut self, w: Slot) -> Accepted {
-        Accepted(rabbit::ack_again(self, w))
-    }
-    fn ack_returned(&mut self, w: Slot) -> Accepted {
-        Accepted(rabbit::ack_returned(self, w))
-    }
-    fn drop_consumer(&mut self, w: Slot) {
-        rabbit::drop_consumer(self, w);
+
+    fn put(&mut self, queue: Slot) -> bool {
+        rabbit::put(self, queue)
     }
 
-    fn add(&mut self, x: Slot, entries: u16) -> bool {
-        redis::add(self, x, entries)
+    fn put_on_exchange(&mut self, queue: Slot, exchange: String) -> bool {
+        rabbit::put_on_exchange(self, queue, exchange)
     }
-    fn add_in_order(&mut self, x: Slot, entries: u16) -> bool {
-        redis::add_in_order(self, x, entries)
+
+    fn consume(&mut self, worker: Slot, queue: Slot) -> bool {
+        rabbit::consume(self, worker, queue)
     }
-    fn add_dated(&mut self, x: Slot) -> bool {
-        redis::add_dated(self, x)
+
+    fn take(&mut self, worker: Slot) -> Option<String> {
+        rabbit::take(self, worker)
     }
-    fn add_fields(&mut self, x: Slot, fields: BTreeMap<String, String>) -> bool {
-        redis::add_fields(self, x, fields)
+
+    fn take_all(&mut self, worker: Slot) -> Vec<String> {
+        rabbit::take_all(self, worker)
     }
-    fn read_fields(&mut self, x: Slot) -> Vec<BTreeMap<String, String>> {
-        redis::read_fields(self, x)
+
+    fn put_payload(&mut self, queue: Slot, payload: Vec<u8>) -> bool {
+        rabbit::publish(self, "", queue, &payload)
     }
-    fn read(&mut self, x: Slot, after: StreamId, count: Option<usize>) -> Option<Vec<u32>> {
-        redis::read(self, x, after, count)
+
+    fn take_payload(&mut self, worker: Slot) -> Option<Delivery> {
+        rabbit::take_payload(self, worker)
     }
+
+    fn take_meanwhile(&mut self, worker: Slot, queue: Slot, delay_ms: u16) -> Option<String> {
+        rabbit::take_meanwhile(self, worker, queue, delay_ms)
+    }
+
+    fn take_cancelled(&mut self, worker: Slot, queue: Slot, polls: u8) -> Option<String> {
+        rabbit::take_cancelled(self, worker, queue, polls)
+    }
+
+    fn ack(&mut self, worker: Slot, number: u8) -> Accepted {
+        Accepted(rabbit::ack(self, worker, number))
+    }
+
+    fn ack_for(&mut self, worker: Slot, holder: Slot) -> Accepted {
+        Accepted(rabbit::ack_for(self, worker, holder))
+    }
+
+    fn ack_again(&mut self, worker: Slot) -> Accepted {
+        Accepted(rabbit::ack_again(self, worker))
+    }
+
+    fn ack_returned(&mut self, worker: Slot) -> Accepted {
+        Accepted(rabbit::ack_returned(self, worker))
+    }
+
+    fn drop_consumer(&mut self, worker: Slot) {
+        rabbit::drop_consumer(self, worker);
+    }
+
+    fn add(&mut self, stream: Slot, entries: u16) -> bool {
+        redis::add(self, stream, entries)
+    }
+
+    fn add_in_order(&mut self, stream: Slot, entries: u16) -> bool {
+        redis::add_in_order(self, stream, entries)
+    }
+
+    fn add_dated(&mut self, stream: Slot) -> bool {
+        redis::add_dated(self, stream)
+    }
+
+    fn add_fields(&mut self, stream: Slot, fields: BTreeMap<String, String>) -> bool {
+        redis::add_fields(self, stream, fields)
+    }
+
+    fn read_fields(&mut self, stream: Slot) -> Vec<BTreeMap<String, String>> {
+        redis::read_fields(self, stream)
+    }
+
+    fn read(&mut self, stream: Slot, after: StreamId, count: Option<usize>) -> Option<Vec<u32>> {
+        redis::read(self, stream, after, count)
+    }
+
     fn read_several(
         &mut self,
         streams: Vec<(Slot, StreamId)>,
@@ -216,93 +266,122 @@ impl Queues for Driver {
     ) -> Option<Vec<(String, Vec<u32>)>> {
         redis::read_several(self, streams, count)
     }
-    fn read_raw_id(&mut self, x: Slot, id: String) -> bool {
-        redis::read_raw_id(self, x, id)
+
+    fn read_raw_id(&mut self, stream: Slot, id: String) -> bool {
+        redis::read_raw_id(self, stream, id)
     }
+
     fn read_unbalanced(&mut self, streams: u8, ids: u8) -> bool {
         redis::read_unbalanced(self, streams, ids)
     }
-    fn group(&mut self, x: Slot, g: Slot, start: StreamId) -> Accepted {
-        Accepted(redis::group(self, x, g, start))
+
+    fn group(&mut self, stream: Slot, group: Slot, start: StreamId) -> Accepted {
+        Accepted(stream_groups::group(self, stream, group, start))
     }
-    fn group_raw_id(&mut self, x: Slot, start: String) -> Accepted {
-        Accepted(redis::group_raw_id(self, x, start))
+
+    fn group_raw_id(&mut self, stream: Slot, start: String) -> Accepted {
+        Accepted(stream_groups::group_raw_id(self, stream, start))
     }
-    fn group_read(&mut self, x: Slot, g: Slot, consumer: Slot, count: Option<usize>) -> Option<Vec<u32>> {
-        redis::group_read(self, x, g, consumer, count)
+
+    fn group_read(&mut self, stream: Slot, group: Slot, consumer: Slot, count: Option<usize>) -> Option<Vec<u32>> {
+        stream_groups::group_read(self, stream, group, consumer, count)
     }
-    fn group_read_all(&mut self, x: Slot, g: Slot) -> Vec<u32> {
-        redis::group_read_all(self, x, g)
+
+    fn group_read_all(&mut self, stream: Slot, group: Slot) -> Vec<u32> {
+        stream_groups::group_read_all(self, stream, group)
     }
-    fn group_claim_all(&mut self, x: Slot, g: Slot) -> Vec<u32> {
-        redis::group_claim_all(self, x, g)
+
+    fn group_claim_all(&mut self, stream: Slot, group: Slot) -> Vec<u32> {
+        stream_groups::group_claim_all(self, stream, group)
     }
-    fn group_ack(&mut self, x: Slot, g: Slot, entries: Vec<u8>) -> Option<usize> {
-        redis::group_ack(self, x, g, entries)
+
+    fn group_ack(&mut self, stream: Slot, group: Slot, entries: Vec<u8>) -> Option<usize> {
+        stream_groups::group_ack(self, stream, group, entries)
     }
-    fn group_claim(&mut self, x: Slot, g: Slot, consumer: Slot, entries: Vec<u8>) -> Option<Vec<u32>> {
-        redis::group_claim(self, x, g, consumer, entries)
+
+    fn group_claim(&mut self, stream: Slot, group: Slot, consumer: Slot, entries: Vec<u8>) -> Option<Vec<u32>> {
+        stream_groups::group_claim(self, stream, group, consumer, entries)
     }
+
     fn ack_invalid(&mut self, entry: u8, invalid: String) -> bool {
-        redis::ack_invalid(self, entry, invalid)
+        stream_groups::ack_invalid(self, entry, invalid)
     }
+
     fn claim_invalid(&mut self, entry: u8, invalid: String) -> bool {
-        redis::claim_invalid(self, entry, invalid)
-    }
-    fn pending(&mut self, x: Slot, g: Slot) -> Option<Pending> {
-        redis::pending(self, x, g)
-    }
-    fn delivered(&mut self, x: Slot, g: Slot) -> Option<u32> {
-        redis::delivered(self, x, g)
-    }
-    fn described(&mut self, x: Slot, g: Slot) -> Option<(String, String)> {
-        redis::described(self, x, g)
+        stream_groups::claim_invalid(self, entry, invalid)
     }
 
-    fn start_id(&mut self, x: Slot, g: Slot) -> Option<(u64, u64)> {
-        redis::last_delivered(self, x, g)
+    fn pending(&mut self, stream: Slot, group: Slot) -> Option<Pending> {
+        stream_groups::pending(self, stream, group)
     }
 
-    fn short_ids_agree(&mut self, x: Slot) -> bool {
-        redis::short_ids_agree(self, x)
+    fn delivered(&mut self, stream: Slot, group: Slot) -> Option<u32> {
+        stream_groups::delivered(self, stream, group)
+    }
+
+    fn described(&mut self, stream: Slot, group: Slot) -> Option<(String, String)> {
+        stream_groups::described(self, stream, group)
+    }
+
+    fn start_id(&mut self, stream: Slot, group: Slot) -> Option<(u64, u64)> {
+        stream_groups::last_delivered(self, stream, group)
+    }
+
+    fn short_ids_agree(&mut self, stream: Slot) -> bool {
+        redis::short_ids_agree(self, stream)
     }
 
     fn repeat_payloads(&mut self) {
-        self.repeats = true;
+        self.repeats_payloads = true;
     }
 
-    fn poll_metadata(&mut self, c: Slot) -> bool {
-        kafka::poll_metadata(self, c)
+    fn idle(&mut self) {
+        // A jump is cheap even if a task of the submission wakes up every millisecond.
+        let jump = tokio::time::advance(Duration::from_secs(IDLE_SECONDS));
+        self.runtime.block_on(jump);
     }
 
-    fn disconnect_meanwhile(&mut self, l: Slot) -> Option<Received> {
-        nats::disconnect_meanwhile(self, l)
+    fn next_millisecond(&mut self) {
+        self.runtime.advance_every_clock(Duration::from_millis(1));
+    }
+
+    fn poll_metadata(&mut self, consumer: Slot) -> bool {
+        kafka::poll_metadata(self, consumer)
+    }
+
+    fn disconnect_meanwhile(&mut self, subscriber: Slot) -> Option<Received> {
+        nats::disconnect_meanwhile(self, subscriber)
     }
 
     fn send_burst(&mut self, messages: u32) -> Option<u32> {
-        kafka::burst(self, messages)
+        bursts::send(self, messages)
     }
+
     fn publish_burst(&mut self, messages: u32) -> Option<u32> {
-        nats::burst(self, messages)
+        bursts::publish(self, messages)
     }
+
     fn put_burst(&mut self, messages: u32) -> Option<u32> {
-        rabbit::burst(self, messages)
+        bursts::put(self, messages)
     }
+
     fn requeue_burst(&mut self, messages: u32) -> Option<u32> {
-        rabbit::requeue_burst(self, messages)
+        bursts::requeue(self, messages)
     }
+
     fn add_burst(&mut self, entries: u32) -> Option<u32> {
-        redis::burst(self, entries)
+        bursts::add(self, entries)
     }
-    fn put_elsewhere(&mut self, q: Slot) -> bool {
-        rabbit::put_elsewhere(self, q)
+
+    fn put_elsewhere(&mut self, queue: Slot) -> bool {
+        rabbit::put_elsewhere(self, queue)
     }
 
     fn while_waiting(&mut self, waiters: Vec<Op>, events: Vec<Op>) -> Vec<Outcome> {
         races::while_waiting(self, waiters, events)
     }
 
-    fn race(&mut self, a: Op, b: Vec<Op>, schedule: Schedule) -> Raced<Vec<Outcome>> {
-        races::race(self, a, b, schedule)
+    fn race(&mut self, first: Op, second: Vec<Op>, schedule: Schedule) -> Raced<Vec<Outcome>> {
+        races::race(self, first, second, schedule)
     }
 }

@@ -3,16 +3,25 @@
 //! Topic 0 is `t0`, subject 0 `s0`, queue 0 `q0`, stream 0 `x0` and group 0 `g0`. Payloads are
 //! `m1`, `m2`, ... in sending order, and stream entries are numbered from 0. IDs that depend on the
 //! time stay in the driver.
+//!
+//! Kafka's consumer 0 is `c0`, NATS's subscriber 0 is `l0`, and RabbitMQ's consumer, or worker, 0
+//! is `w0`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
+// This file is a crate root; the inline module places its parts in `protocol/`.
+mod protocol {
+    pub mod ops;
+}
+pub use protocol::ops::{Op, Outcome, RACE_TIMEOUT_MS};
+
 /// The number of a topic, a consumer, a subject, a queue, a stream or a group.
 pub type Slot = u8;
 
-/// Where a group begins that has no position.
+/// The value of `auto_offset_reset`: the start of a group that has no position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reset {
     /// At the beginning.
@@ -34,12 +43,21 @@ pub struct Record {
     pub message: String,
 }
 
-/// A message with all that the sender chose.
+/// The key and payload of a Kafka message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Envelope {
-    /// Its key.
+    /// The key.
     pub key: Option<String>,
-    /// Its payload.
+    /// The payload.
+    pub payload: Vec<u8>,
+}
+
+/// A message that NATS or RabbitMQ delivered.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Delivery {
+    /// The subject or routing key.
+    pub topic: String,
+    /// The payload.
     pub payload: Vec<u8>,
 }
 
@@ -63,16 +81,25 @@ pub enum Received {
     Closed,
 }
 
+/// The results of calling `next` on a subscription until it returns no message.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Drained {
+    /// The payloads, in the order of their arrival.
+    pub payloads: Vec<String>,
+    /// The result of the last call.
+    pub last: Received,
+}
+
 /// A stream ID given to a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StreamId {
-    /// An id that is this number alone.
+    /// An ID that is this number alone.
     Number(u64),
     /// An ID with both numbers.
     Pair(u64, u64),
-    /// The id of an entry; of the last one, if there are not so many.
+    /// The ID of the entry with this number, or of the last entry if the stream is shorter.
     Entry(u8),
-    /// The id just before it: one less in the second number, or in the first.
+    /// The greatest ID below that of [`Self::Entry`].
     Before(u8),
     /// The largest ID in the millisecond of the last entry.
     EndOfMillisecond,
@@ -93,99 +120,8 @@ impl std::fmt::Debug for Accepted {
     }
 }
 
-/// The time after which an operation in a race stops waiting for a message.
-pub const RACE_TIMEOUT_MS: u64 = 60;
-
-/// An operation in a race, on topic, subject, queue, stream or group 0.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Op {
-    /// Creates the topic with two partitions.
-    CreateTopic,
-    /// Sends the next message, without a key.
-    Send,
-    /// Creates a member of the group and subscribes it.
-    Join(Slot),
-    /// Polls a consumer.
-    Poll(Slot),
-    /// Drops a consumer.
-    Leave(Slot),
-    /// Publishes the next message on the subject.
-    Publish,
-    /// Subscribes to the subject.
-    Listen(Slot),
-    /// Receives a message of a subscription.
-    Receive(Slot),
-    /// Drops a subscription.
-    StopListening(Slot),
-    /// Declares the queue.
-    Declare,
-    /// Publishes the next message to the queue.
-    Put,
-    /// Receives a message of the queue.
-    Take(Slot),
-    /// Acknowledges the first message that a consumer holds.
-    Ack(Slot),
-    /// Drops a consumer of the queue.
-    DropConsumer(Slot),
-    /// Adds the next entry. It must precede the reads of its race.
-    Add,
-    /// Creates the group at the start of the stream.
-    Group,
-    /// Reads all new entries for a consumer of the group.
-    GroupRead(Slot),
-    /// Acknowledges entry 0.
-    GroupAck,
-    /// Claims entry 0 for a consumer.
-    GroupClaim(Slot),
-}
-
-impl std::fmt::Display for Op {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let wait = format!("Duration::from_millis({RACE_TIMEOUT_MS})");
-        f.write_str(&match self {
-            Self::CreateTopic => r#"producer.create_topic("t0", 2).await"#.to_owned(),
-            Self::Send => r#"producer.send("t0", None, /* the next message */).await"#.to_owned(),
-            Self::Join(c) => format!(r#"c{c} = StreamConsumer::new(/* group "g0" */); c{c}.subscribe(&["t0"])"#),
-            Self::Poll(c) => format!("c{c}.poll({wait}).await"),
-            Self::Leave(c) => format!("drop(c{c})"),
-            Self::Publish => r#"client.publish("s0", /* the next message */).await"#.to_owned(),
-            Self::Listen(l) => format!(r#"l{l} = client.subscribe("s0").await?"#),
-            Self::Receive(l) => format!("timeout({wait}, l{l}.next()).await"),
-            Self::StopListening(l) => format!("drop(l{l})"),
-            Self::Declare => r#"channel.queue_declare("q0").await"#.to_owned(),
-            Self::Put => r#"channel.basic_publish("", "q0", /* the next message */).await"#.to_owned(),
-            Self::Take(w) => format!("timeout({wait}, w{w}.next()).await"),
-            Self::Ack(w) => format!("w{w}.basic_ack(/* the first that it holds */).await"),
-            Self::DropConsumer(w) => format!("drop(w{w})"),
-            Self::Add => r#"ids.push(redis.xadd("x0", /* the next entry */).await?)"#.to_owned(),
-            Self::Group => r#"redis.xgroup_create("x0", "g0", "0").await"#.to_owned(),
-            Self::GroupRead(c) => format!(r#"redis.xreadgroup("g0", "c{c}", "x0", None).await"#),
-            Self::GroupAck => r#"redis.xack("x0", "g0", &[&ids[0]]).await"#.to_owned(),
-            Self::GroupClaim(c) => format!(r#"redis.xclaim("x0", "g0", "c{c}", &[&ids[0]]).await"#),
-        })
-    }
-}
-
-/// The result of an [`Op`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Outcome {
-    /// Its object does not exist.
-    Skipped,
-    /// It returns nothing.
-    Done,
-    /// Whether it was accepted.
-    IsOk(bool),
-    /// The Kafka message that was sent or polled.
-    Record(Option<Record>),
-    /// The payload that was received.
-    Payload(Option<String>),
-    /// The numbers of the returned entries, or `None` on error.
-    Entries(Option<Vec<u32>>),
-    /// The result of `xack`, or `None` on error.
-    Count(Option<usize>),
-    /// It returned only when its time was up.
-    AtTimeout(Box<Outcome>),
-}
+/// The virtual time that passes in the step `idle`.
+pub const IDLE_SECONDS: u64 = 61;
 
 /// The objects that the driver creates on first use.
 const SETUP: &[&str] = &[
@@ -198,32 +134,39 @@ const SETUP: &[&str] = &[
 /// Returns the lines that precede a printed script. Comments tell where the driver treats
 /// consumers and subscriptions differently from the printed code.
 fn setup_lines(script: &[Step]) -> Vec<String> {
-    let (mut live, mut notes) = (BTreeSet::new(), BTreeSet::new());
+    let mut live_variables = BTreeSet::new();
+    let mut comments = BTreeSet::new();
     for step in script {
-        let (letter, slot, is_created) = match *step {
-            Step::join { c, .. } => ('c', c, true),
-            Step::leave { c } => ('c', c, false),
-            Step::listen { l, .. } => ('l', l, true),
-            Step::stop_listening { l } => ('l', l, false),
-            Step::consume { w, .. } => ('w', w, true),
-            Step::drop_consumer { w } => ('w', w, false),
+        let variable = match *step {
+            Step::join { consumer, .. } | Step::leave { consumer } => name('c', consumer),
+            Step::listen { subscriber, .. } | Step::stop_listening { subscriber } => name('l', subscriber),
+            Step::consume { worker, .. } | Step::drop_consumer { worker } => name('w', worker),
             _ => continue,
         };
-        if is_created && !live.insert((letter, slot)) {
-            notes.insert("// A `let` first drops the earlier value of its variable.");
-        } else if !is_created && !live.remove(&(letter, slot)) {
-            notes.insert("// A `drop` of a variable that does not exist is skipped.");
+        let was_live = live_variables.remove(&variable);
+
+        let is_creation = matches!(step, Step::join { .. } | Step::listen { .. } | Step::consume { .. });
+        if is_creation {
+            live_variables.insert(variable);
+        }
+
+        if is_creation && was_live {
+            comments.insert("// A `let` first drops the earlier value of its variable.");
+        } else if !is_creation && !was_live {
+            comments.insert("// A `drop` of a variable that does not exist is skipped.");
         }
     }
+
     let mut lines = runner::default_setup(script, SETUP);
-    lines.extend(notes.into_iter().map(str::to_owned));
+    lines.extend(comments.into_iter().map(str::to_owned));
     lines
 }
 
 /// The numbers of each consumer's pending entries.
 pub type Pending = BTreeMap<String, Vec<u32>>;
 
-/// Returns a name such as `t1`. Numbers from 200 give variants that resemble name 1.
+/// Returns a name such as `t1`. The numbers 200 to 205 give names that resemble name 1, and 206 and
+/// 207 give two long names that differ only in their last character.
 #[must_use]
 pub fn name(letter: char, number: Slot) -> String {
     match number {
@@ -244,20 +187,31 @@ pub fn key_name(key: u8) -> String {
     if key == 0 { String::new() } else { format!("key{key}") }
 }
 
-fn names(letter: char, numbers: &[Slot]) -> String {
-    let names: Vec<String> = numbers
-        .iter()
-        .map(|number| format!("{:?}", name(letter, *number)))
-        .collect();
+/// Returns the consumer tag of a worker: its last digit, so that `w0` and `w10` have the same tag.
+#[must_use]
+pub fn consumer_tag(worker: Slot) -> String {
+    name('w', worker % 10)
+}
+
+/// Returns a [`name`] as a string literal.
+fn quoted(letter: char, number: &Slot) -> String {
+    format!("{:?}", name(letter, *number))
+}
+
+/// Returns names as string literals, separated by commas.
+fn quoted_list(letter: char, numbers: &[Slot]) -> String {
+    let names: Vec<String> = numbers.iter().map(|number| quoted(letter, number)).collect();
     names.join(", ")
 }
 
-fn key_text(key: Option<u8>) -> String {
-    format!("{:?}", key.map(key_name))
+/// Returns the arguments that name a group of a stream, such as `"x0", "g1"`.
+fn group_code(stream: &Slot, group: &Slot) -> String {
+    format!("{}, {}", quoted('x', stream), quoted('g', group))
 }
 
-fn place_text(place: StreamId) -> String {
-    match place {
+/// Returns the code of a stream ID.
+fn id_code(id: &StreamId) -> String {
+    match id {
         StreamId::Number(number) => format!("\"{number}\""),
         StreamId::Entry(number) => format!("&ids[{number}]"),
         StreamId::Before(number) => format!("/* just before &ids[{number}] */"),
@@ -267,193 +221,340 @@ fn place_text(place: StreamId) -> String {
     }
 }
 
-fn ids_text(entries: &[u8]) -> String {
+/// Returns the code of a slice with the IDs of these entries.
+fn ids_code(entries: &[u8]) -> String {
     let ids: Vec<String> = entries.iter().map(|number| format!("&ids[{number}]")).collect();
     format!("&[{}]", ids.join(", "))
 }
 
-fn count_text(count: Option<usize>) -> String {
-    format!("{count:?}")
+/// Returns the code of the step `join`.
+fn join_code(consumer: Slot, group: Option<Slot>, reset: Reset, topics: &[Slot]) -> String {
+    let mut config = "KafkaConfig::new(\"localhost:9092\")".to_owned();
+    if let Some(group) = group {
+        config += &format!(".group_id({})", quoted('g', &group));
+    }
+
+    let mut code = format!("let mut c{consumer} = StreamConsumer::new({config} /* {reset:?} */, producer.topics());");
+    code += &format!(" c{consumer}.subscribe(&[{}]);", quoted_list('t', topics));
+    if reset == Reset::Latest {
+        code += &format!(" c{consumer}.poll(Duration::from_millis(10)).await");
+    }
+    code
+}
+
+/// Returns the code that runs `waiting_call`, and `event` after a delay.
+fn meanwhile_code(waiting_call: &str, delay_ms: u16, event: &str) -> String {
+    format!("tokio::join!({waiting_call}, async {{ sleep(Duration::from_millis({delay_ms})).await; {event} }})")
+}
+
+/// Returns the code that publishes the next message to a queue.
+fn put_code(queue: &Slot) -> String {
+    format!(
+        "channel.basic_publish(\"\", {}, /* the next message */).await",
+        quoted('q', queue)
+    )
 }
 
 runner::protocol! {
     /// One instance of each system. Steps on a missing object do nothing. Waits end after 10 ms of
-    /// virtual time unless stated otherwise.
+    /// virtual time unless stated otherwise. A step returns `true` if its call was accepted, unless
+    /// stated otherwise.
     pub trait Queues {
         /// Creates messages on several threads and returns whether their IDs are distinct.
-        fn message_ids(messages: u16) -> bool => "all_distinct((0..{messages}).map(|_| Message::new(\"t0\", vec![]).id)) /* on several threads */";
+        fn message_ids(messages: u16) -> bool
+            => "all_distinct((0..{messages}).map(|_| Message::new(\"t0\", vec![]).id)) /* on several threads */";
         /// Returns whether new messages carry the current time.
         fn message_is_dated() -> bool => "is_now(Message::new(\"t0\", vec![]).timestamp)";
-
-        /// Creates a topic, and says whether it was accepted.
-        fn create(t: Slot, partitions: u16) -> bool => { format!("producer.create_topic({t:?}, {partitions}).await.is_ok()", t = name('t', *t)) };
-        /// Sends the next message and returns its position.
-        fn send(t: Slot, key: Option<u8>) -> Option<Record> => { format!("producer.send({t:?}, {}, /* the next message */).await", key_text(*key), t = name('t', *t)) };
-        /// Sends messages with distinct keys and returns the sorted partitions that they reach.
-        fn spread(t: Slot, keys: u16, pattern: String) -> Vec<i64> => { format!("for i in 0..{keys} {{ producer.send({t:?}, Some(&format!({pattern:?}, id(i))), b\"\").await; }} // the partitions", t = name('t', *t)) };
-        /// Sends a message with this key and payload.
-        fn send_payload(t: Slot, letter: Envelope) -> bool => { format!("producer.send({t:?}, /* {letter:?} */).await.is_ok()", t = name('t', *t)) };
-        /// Polls a message and returns its key and payload.
-        fn poll_payload(c: Slot) -> Option<Envelope> => "c{c}.poll(Duration::from_millis(10)).await";
-        /// Creates or replaces a consumer and subscribes it. With `latest`, it omits unknown topics
-        /// and polls once, because messages sent before the first poll are unspecified.
-        fn join(c: Slot, group: Option<Slot>, reset: Reset, topics: Vec<Slot>) -> Option<Record> => {
-            let group = group.map_or_else(String::new, |group| format!(".group_id({:?})", name('g', group)));
-            let first = if *reset == Reset::Latest { format!(" c{c}.poll(Duration::from_millis(10)).await") } else { String::new() };
-            format!("let mut c{c} = StreamConsumer::new(KafkaConfig::new(\"localhost:9092\"){group} /* {reset:?} */, producer.topics()); c{c}.subscribe(&[{}]);{first}", names('t', topics))
-        };
-        /// Has a consumer read these topics instead.
-        fn subscribe(c: Slot, topics: Vec<Slot>) => { format!("c{c}.subscribe(&[{}]);", names('t', topics)) };
-        /// The next message of a consumer.
-        fn poll(c: Slot) -> Option<Record> => "c{c}.poll(Duration::from_millis(10)).await";
-        /// The next messages of a consumer, until there are none, at most so many.
-        fn poll_all(c: Slot, most: u16) -> Vec<Record> => "while let Some(message) = c{c}.poll(Duration::from_millis(10)).await {{ /* {most} at most */ }}";
-        /// Drops a consumer.
-        fn leave(c: Slot) => "drop(c{c});";
-        /// Polls with this much time, and sends a message after a while.
-        fn poll_meanwhile(c: Slot, t: Slot, after: u16, time: u16) -> Option<Waited> => { format!("tokio::join!(c{c}.poll(Duration::from_millis({time})), async {{ sleep(Duration::from_millis({after})).await; producer.send({t:?}, None, /* the next message */).await }})", t = name('t', *t)) };
-        /// Polls with a timeout in microseconds.
-        fn timed_poll(c: Slot, time: u32) -> Option<Waited> => "c{c}.poll(Duration::from_micros({time})).await";
-
-        /// Subscribes to a subject; a subscription of this number is dropped first. Says whether it
-        /// was accepted.
-        fn listen(l: Slot, s: Slot) -> bool => { format!("let mut l{l} = client.subscribe({s:?}).await?;", s = name('s', *s)) };
-        /// Drops a subscription.
-        fn stop_listening(l: Slot) => "drop(l{l});";
-        /// Publishes the next messages, so many, and says whether each was accepted.
-        fn publish(s: Slot, messages: u16) -> bool => { format!("for _ in 0..{messages} {{ client.publish({s:?}, /* the next message */).await?; }}", s = name('s', *s)) };
-        /// Publishes this payload.
-        fn publish_payload(s: Slot, payload: Vec<u8>) -> bool => { format!("client.publish({s:?}, &{payload:?}).await.is_ok()", s = name('s', *s)) };
-        /// Receives the next message.
-        fn receive(l: Slot) -> Option<Received> => "timeout(Duration::from_millis(10), l{l}.next()).await";
-        /// Receives all waiting messages. Also returns the result of the last call.
-        fn receive_all(l: Slot) -> Option<(Vec<String>, Received)> => "while let Ok(Some(message)) = timeout(Duration::from_millis(10), l{l}.next()).await {{ .. }}";
-        /// Receives a message and returns its subject and payload.
-        fn receive_payload(l: Slot) -> Option<(String, Vec<u8>)> => "timeout(Duration::from_millis(10), l{l}.next()).await";
-        /// Waits for a message that is published after a delay.
-        fn receive_meanwhile(l: Slot, s: Slot, after: u16) -> Option<Received> => { format!("tokio::join!(l{l}.next(), async {{ sleep(Duration::from_millis({after})).await; client.publish({s:?}, /* the next message */).await }})", s = name('s', *s)) };
-        /// Drops the client.
-        fn disconnect() => "drop(client);";
-
-        /// Declares a queue, and says whether it was accepted.
-        fn declare(q: Slot) -> bool => { format!("channel.queue_declare({q:?}).await.is_ok()", q = name('q', *q)) };
-        /// Goes on with another channel of the connection.
-        fn another_channel() => "let channel = connection.create_channel();";
-        /// Publishes the next message on the default exchange, and says whether it was accepted.
-        fn put(q: Slot) -> bool => { format!("channel.basic_publish(\"\", {q:?}, /* the next message */).await.is_ok()", q = name('q', *q)) };
-        /// The same on an exchange that does not exist.
-        fn put_on_exchange(q: Slot, exchange: String) -> bool => { format!("channel.basic_publish({exchange:?}, {q:?}, /* the next message */).await.is_ok()", q = name('q', *q)) };
-        /// Makes a consumer of a queue, and says whether it was accepted; a consumer of this number
-        /// is dropped first.
-        fn consume(w: Slot, q: Slot) -> bool => { format!("let w{w} = channel.basic_consume({q:?}, \"w{}\").await?;", w % 10, q = name('q', *q)) };
-        /// Receives a message. Waiting and returning `None` both give `None`.
-        fn take(w: Slot) -> Option<String> => "timeout(Duration::from_millis(10), w{w}.next()).await";
-        /// Receives all available messages.
-        fn take_all(w: Slot) -> Vec<String> => "while let Ok(Some(message)) = timeout(Duration::from_millis(10), w{w}.next()).await {{ .. }}";
-        /// Puts a message and takes it. Returns whether it was accepted, and its routing key and payload.
-        fn take_payload(w: Slot, q: Slot, payload: Vec<u8>) -> (bool, Option<(String, Vec<u8>)>) => { format!("(channel.basic_publish(\"\", {q:?}, &{payload:?}).await.is_ok(), timeout(Duration::from_millis(10), w{w}.next()).await)", q = name('q', *q)) };
-        /// Retries `next` for a second while a message is published after a delay.
-        fn take_meanwhile(w: Slot, q: Slot, after: u16) -> Option<String> => { format!("tokio::join!(timeout(Duration::from_secs(1), w{w}.next()), async {{ sleep(Duration::from_millis({after})).await; channel.basic_publish(\"\", {q:?}, /* the next message */).await }})", q = name('q', *q)) };
-        /// Two consumers retry `next` while two messages are published. Returns the sorted
-        /// payloads.
-        fn take_together(w: Slot, other: Slot, q: Slot) -> Vec<String> => "tokio::join!(w{w}.next(), w{other}.next(), async {{ /* two messages for q{q} */ }})";
-        /// Acknowledges one of the messages that a consumer holds, and says whether it was
-        /// accepted.
-        fn ack(w: Slot, number: u8) -> Accepted => "w{w}.basic_ack(/* number {number} of those that it holds */).await.is_ok()";
-        /// Has a consumer acknowledge a message that another one holds.
-        fn ack_for(w: Slot, other: Slot) -> Accepted => "w{w}.basic_ack(/* a message that w{other} holds */).await.is_ok()";
-        /// Acknowledges once more what this consumer acknowledged last.
-        fn ack_again(w: Slot) -> Accepted => "w{w}.basic_ack(/* the one acknowledged last */).await.is_ok()";
-        /// Acknowledges the last message that a dropped consumer held, unless this one holds it now.
-        fn ack_returned(w: Slot) -> Accepted => "w{w}.basic_ack(/* the last message that a dropped consumer held */).await.is_ok()";
-        /// Drops a consumer.
-        fn drop_consumer(w: Slot) => "drop(w{w});";
-
-        /// Adds so many entries, and says whether each was accepted.
-        fn add(x: Slot, entries: u16) -> bool => { format!("for _ in 0..{entries} {{ ids.push(redis.xadd({x:?}, /* the next entry */).await?); }}", x = name('x', *x)) };
-        /// The same, and says whether each id is `ms-seq` and larger than the one before.
-        fn add_in_order(x: Slot, entries: u16) -> bool => { format!("for _ in 0..{entries} {{ ids.push(redis.xadd({x:?}, /* the next entry */).await?); }} are_increasing(&ids)", x = name('x', *x)) };
-        /// Adds entries and returns whether their IDs start with the current time.
-        fn add_dated(x: Slot) -> bool => { format!("redis.xadd({x:?}, /* the next entry */).await?", x = name('x', *x)) };
-        /// Adds an entry with these fields.
-        fn add_fields(x: Slot, fields: BTreeMap<String, String>) -> bool => { format!("redis.xadd({x:?}, /* {fields:?} */).await.is_ok()", x = name('x', *x)) };
-        /// Returns the fields of all entries.
-        fn read_fields(x: Slot) -> Vec<BTreeMap<String, String>> => { format!("redis.xread(&[{x:?}], &[\"0\"], None).await", x = name('x', *x)) };
-        /// Returns the numbers of the entries after an ID, or `None` on error.
-        fn read(x: Slot, after: StreamId, count: Option<usize>) -> Option<Vec<u32>> => { format!("redis.xread(&[{x:?}], &[{}], {}).await", place_text(*after), count_text(*count), x = name('x', *x)) };
-        /// The same from several streams: the number of each that has entries, and the entries.
-        /// Sorted by stream.
-        fn read_several(streams: Vec<(Slot, StreamId)>, count: Option<usize>) -> Option<Vec<(String, Vec<u32>)>> => {
-            let numbers: Vec<Slot> = streams.iter().map(|(x, _)| *x).collect();
-            let places: Vec<String> = streams.iter().map(|(_, place)| place_text(*place)).collect();
-            format!("redis.xread(&[{}], &[{}], {}).await", names('x', &numbers), places.join(", "), count_text(*count))
-        };
-        /// Whether this is accepted as an id.
-        fn read_raw_id(x: Slot, id: String) -> bool => { format!("redis.xread(&[{x:?}], &[{id:?}], None).await.is_ok()", x = name('x', *x)) };
-        /// Whether `xread` accepts these numbers of streams and IDs.
-        fn read_unbalanced(streams: u8, ids: u8) -> bool => "redis.xread(/* {streams} streams */, &[\"0\"; {ids}], None).await.is_ok()";
-        /// Creates a group of a stream, and says whether it was accepted; nothing is done if the
-        /// stream has no entries.
-        fn group(x: Slot, g: Slot, start: StreamId) -> Accepted => { format!("redis.xgroup_create({x:?}, {g:?}, {}).await.is_ok()", place_text(*start), x = name('x', *x), g = name('g', *g)) };
-        /// Whether this is accepted as the beginning of a group of its own.
-        fn group_raw_id(x: Slot, start: String) -> Accepted => { format!("redis.xgroup_create({x:?}, \"nonsense\", {start:?}).await.is_ok()", x = name('x', *x)) };
-        /// Returns the numbers of the delivered entries, or `None` on error.
-        fn group_read(x: Slot, g: Slot, consumer: Slot, count: Option<usize>) -> Option<Vec<u32>> => { format!("redis.xreadgroup({g:?}, {consumer:?}, {x:?}, {}).await", count_text(*count), g = name('g', *g), consumer = name('c', *consumer), x = name('x', *x)) };
-        /// Reads as consumer 0 until nothing is returned.
-        fn group_read_all(x: Slot, g: Slot) -> Vec<u32> => { format!("redis.xreadgroup({g:?}, \"c0\", {x:?}, None).await // until it returns nothing", g = name('g', *g), x = name('x', *x)) };
-        /// Claims each entry of the stream separately, and returns those that were pending.
-        fn group_claim_all(x: Slot, g: Slot) -> Vec<u32> => { format!("for id in &ids {{ redis.xclaim({x:?}, {g:?}, \"c9\", &[id]).await; }}", g = name('g', *g), x = name('x', *x)) };
-        /// Acknowledges entries by number. A number past the end stands for an unknown ID.
-        fn group_ack(x: Slot, g: Slot, entries: Vec<u8>) -> Option<usize> => { format!("redis.xack({x:?}, {g:?}, {}).await", ids_text(entries), x = name('x', *x), g = name('g', *g)) };
-        /// Claims entries by their numbers for a consumer. Sorted.
-        fn group_claim(x: Slot, g: Slot, consumer: Slot, entries: Vec<u8>) -> Option<Vec<u32>> => { format!("redis.xclaim({x:?}, {g:?}, {consumer:?}, {}).await", ids_text(entries), x = name('x', *x), g = name('g', *g), consumer = name('c', *consumer)) };
-        /// Acknowledges an entry and an invalid ID in group 0. Returns whether that was accepted.
-        fn ack_invalid(entry: u8, invalid: String) -> bool => "redis.xack(\"x0\", \"g0\", &[/* the id of entry {entry} */, {invalid:?}]).await.is_ok()";
-        /// Claims an entry and an invalid ID in group 0. Returns whether that was accepted.
-        fn claim_invalid(entry: u8, invalid: String) -> bool => "redis.xclaim(\"x0\", \"g0\", \"other\", &[/* the id of entry {entry} */, {invalid:?}]).await.is_ok()";
-        /// Returns the sorted pending entries, omitting consumers that have none.
-        fn pending(x: Slot, g: Slot) -> Option<Pending> => { format!("redis.xinfo_group({x:?}, {g:?}).await?.pending", x = name('x', *x), g = name('g', *g)) };
-        /// Counts the entries up to and including `last_delivered`.
-        fn delivered(x: Slot, g: Slot) -> Option<u32> => { format!("redis.xinfo_group({x:?}, {g:?}).await?.last_delivered", x = name('x', *x), g = name('g', *g)) };
-        /// Returns the stream and name of a group.
-        fn described(x: Slot, g: Slot) -> Option<(String, String)> => { format!("redis.xinfo_group({x:?}, {g:?}).await? // stream and name", x = name('x', *x), g = name('g', *g)) };
-        /// Returns the numbers in `last_delivered`, for a group that started at a fixed ID.
-        fn start_id(x: Slot, g: Slot) -> Option<(u64, u64)> => { format!("redis.xinfo_group({x:?}, {g:?}).await?.last_delivered", x = name('x', *x), g = name('g', *g)) };
-        /// Whether reading after `ms` and after `ms-0` agree, for the times of the last entries.
-        fn short_ids_agree(x: Slot) -> bool => { format!("redis.xread(&[{x:?}], &[ms], None).await == redis.xread(&[{x:?}], &[ms + \"-0\"], None).await", x = name('x', *x)) };
-
         /// Gives all later messages the same payload.
         fn repeat_payloads() => "// From here on, every payload is \"same\".";
-        /// Drains a consumer. Returns whether the IDs are distinct and the timestamps recent.
-        fn poll_metadata(c: Slot) -> bool => "have_distinct_ids_and_recent_timestamps(/* all that c{c}.poll(..) returns */)";
-        /// Drops the NATS client while a subscription waits.
-        fn disconnect_meanwhile(l: Slot) -> Option<Received> => "tokio::join!(l{l}.next(), async {{ sleep(..).await; drop(client) }})";
-        /// Declares a queue on a second RabbitMQ connection and publishes to it.
-        fn put_elsewhere(q: Slot) -> bool => { format!("let other = RabbitConnection::connect(same_uri).await?.create_channel(); other.queue_declare({q:?}).await?; other.basic_publish(\"\", {q:?}, b\"other\").await.is_ok()", q = name('q', *q)) };
+        /// Moves tokio's clock forward by [`IDLE_SECONDS`].
+        fn idle() => { format!("tokio::time::advance(Duration::from_secs({IDLE_SECONDS})).await;") };
+        /// Lets a millisecond of real time pass, so that the next entry ID has a new first number.
+        fn next_millisecond() => "std::thread::sleep(Duration::from_millis(1));";
 
-        /// Sends many messages before a consumer reads any. Returns the number of the first accepted
-        /// one that does not arrive in its turn.
-        fn send_burst(messages: u32) -> Option<u32> => "/* {messages} times */ producer.send(\"t0\", None, /* its number */).await; /* then poll them all in two groups: the first that is missing */";
-        /// The same for a subscriber.
-        fn publish_burst(messages: u32) -> Option<u32> => "let mut l0 = client.subscribe(\"s0\").await?; /* {messages} times */ client.publish(\"s0\", /* its number */).await; /* then receive them all: the first that is missing */";
-        /// The same for a queue, whose consumer acknowledges each message.
-        fn put_burst(messages: u32) -> Option<u32> => "/* {messages} times */ channel.basic_publish(\"\", \"q0\", /* its number */).await; /* then take and acknowledge them all: the first that is missing */";
-        /// Fills a queue, and drops a consumer that holds all its messages. The next one acknowledges
-        /// them, and is dropped too. Returns the first that is not delivered again exactly once.
-        fn requeue_burst(messages: u32) -> Option<u32> => "/* w0 takes {messages} messages and is dropped; w1 takes and acknowledges them, and is dropped; w2 takes the rest: the first that is lost or repeated */";
+        /// Creates a topic.
+        fn create(topic: Slot, partitions: u16) -> bool => {
+            format!("producer.create_topic({}, {partitions}).await.is_ok()", quoted('t', topic))
+        };
+        /// Sends the next message and returns its position.
+        fn send(topic: Slot, key: Option<u8>) -> Option<Record> => {
+            format!("producer.send({}, {:?}, /* the next message */).await", quoted('t', topic), key.map(key_name))
+        };
+        /// Sends messages with distinct keys and returns the sorted partitions that they reach.
+        /// Each key is `pattern` with an ID in place of `{}`.
+        fn spread(topic: Slot, keys: u16, pattern: String) -> Vec<i64> => {
+            let send = format!("producer.send({}, Some(&format!({pattern:?}, id(i))), b\"\")", quoted('t', topic));
+            format!("for i in 0..{keys} {{ {send}.await; }} // the partitions")
+        };
+        /// Sends a message with this key and payload.
+        fn send_payload(topic: Slot, envelope: Envelope) -> bool => {
+            format!("producer.send({}, /* {envelope:?} */).await.is_ok()", quoted('t', topic))
+        };
+        /// Polls a message and returns its key and payload.
+        fn poll_payload(consumer: Slot) -> Option<Envelope> => "c{consumer}.poll(Duration::from_millis(10)).await";
+        /// Drains a consumer. Returns whether the IDs are distinct and the timestamps recent.
+        fn poll_metadata(consumer: Slot) -> bool
+            => "have_distinct_ids_and_recent_timestamps(/* all that c{consumer}.poll(..) returns */)";
+        /// Creates or replaces a consumer and subscribes it. With `latest`, the step omits unknown
+        /// topics and polls once, because messages sent before the first poll are unspecified.
+        fn join(consumer: Slot, group: Option<Slot>, reset: Reset, topics: Vec<Slot>) -> Option<Record> => {
+            join_code(*consumer, *group, *reset, topics)
+        };
+        /// Replaces the topics of a consumer.
+        fn subscribe(consumer: Slot, topics: Vec<Slot>) => {
+            format!("c{consumer}.subscribe(&[{}]);", quoted_list('t', topics))
+        };
+        /// Returns the next message of a consumer.
+        fn poll(consumer: Slot) -> Option<Record> => "c{consumer}.poll(Duration::from_millis(10)).await";
+        /// Polls until the consumer gets `None` or has received `limit` messages.
+        fn poll_all(consumer: Slot, limit: u16) -> Vec<Record>
+            => "while let Some(message) = c{consumer}.poll(Duration::from_millis(10)).await \
+                {{ /* {limit} at most */ }}";
+        /// Drops a consumer.
+        fn leave(consumer: Slot) => "drop(c{consumer});";
+        /// Polls while the next message is sent after a delay.
+        fn poll_meanwhile(consumer: Slot, topic: Slot, delay_ms: u16, timeout_ms: u16) -> Option<Waited> => {
+            let poll = format!("c{consumer}.poll(Duration::from_millis({timeout_ms}))");
+            let send = format!("producer.send({}, None, /* the next message */).await", quoted('t', topic));
+            meanwhile_code(&poll, *delay_ms, &send)
+        };
+        /// Polls with a timeout in microseconds.
+        fn timed_poll(consumer: Slot, timeout_us: u32) -> Option<Waited>
+            => "c{consumer}.poll(Duration::from_micros({timeout_us})).await";
+
+        /// Subscribes to a subject. An earlier subscription in this slot is dropped first.
+        fn listen(subscriber: Slot, subject: Slot) -> bool => {
+            format!("let mut l{subscriber} = client.subscribe({}).await?;", quoted('s', subject))
+        };
+        /// Drops a subscription.
+        fn stop_listening(subscriber: Slot) => "drop(l{subscriber});";
+        /// Publishes the next messages, and returns whether all were accepted.
+        fn publish(subject: Slot, messages: u16) -> bool => {
+            let subject = quoted('s', subject);
+            format!("for _ in 0..{messages} {{ client.publish({subject}, /* the next message */).await?; }}")
+        };
+        /// Publishes this payload.
+        fn publish_payload(subject: Slot, payload: Vec<u8>) -> bool => {
+            format!("client.publish({}, &{payload:?}).await.is_ok()", quoted('s', subject))
+        };
+        /// Receives the next message.
+        fn receive(subscriber: Slot) -> Option<Received>
+            => "timeout(Duration::from_millis(10), l{subscriber}.next()).await";
+        /// Receives all waiting messages.
+        fn receive_all(subscriber: Slot) -> Option<Drained>
+            => "while let Ok(Some(message)) = timeout(Duration::from_millis(10), l{subscriber}.next()).await {{ .. }}";
+        /// Receives a message and returns its subject and payload.
+        fn receive_payload(subscriber: Slot) -> Option<Delivery>
+            => "timeout(Duration::from_millis(10), l{subscriber}.next()).await";
+        /// Waits for a message that is published after a delay.
+        fn receive_meanwhile(subscriber: Slot, subject: Slot, delay_ms: u16) -> Option<Received> => {
+            let publish = format!("client.publish({}, /* the next message */).await", quoted('s', subject));
+            meanwhile_code(&format!("l{subscriber}.next()"), *delay_ms, &publish)
+        };
+        /// Drops the client.
+        fn disconnect() => "drop(client);";
+        /// Drops the client while a subscription waits.
+        fn disconnect_meanwhile(subscriber: Slot) -> Option<Received>
+            => "tokio::join!(l{subscriber}.next(), async {{ sleep(..).await; drop(client) }})";
+
+        /// Declares a queue.
+        fn declare(queue: Slot) -> bool => { format!("channel.queue_declare({}).await.is_ok()", quoted('q', queue)) };
+        /// Creates the channel that later steps use.
+        fn another_channel() => "let channel = connection.create_channel();";
+        /// Publishes the next message on the default exchange.
+        fn put(queue: Slot) -> bool => { format!("{}.is_ok()", put_code(queue)) };
+        /// Publishes the next message on an exchange that does not exist.
+        fn put_on_exchange(queue: Slot, exchange: String) -> bool => {
+            format!("channel.basic_publish({exchange:?}, {}, /* the next message */).await.is_ok()", quoted('q', queue))
+        };
+        /// Publishes this payload on the default exchange.
+        fn put_payload(queue: Slot, payload: Vec<u8>) -> bool => {
+            format!("channel.basic_publish(\"\", {}, &{payload:?}).await.is_ok()", quoted('q', queue))
+        };
+        /// Declares a queue on a second connection and publishes to that queue.
+        fn put_elsewhere(queue: Slot) -> bool => {
+            let queue = quoted('q', queue);
+            let connect = "let other = RabbitConnection::connect(same_uri).await?.create_channel();";
+            let publish = format!("other.basic_publish(\"\", {queue}, b\"other\").await.is_ok()");
+            format!("{connect} other.queue_declare({queue}).await?; {publish}")
+        };
+        /// Creates a consumer of a queue. An earlier consumer in this slot is dropped first.
+        fn consume(worker: Slot, queue: Slot) -> bool => {
+            let tag = consumer_tag(*worker);
+            format!("let w{worker} = channel.basic_consume({}, {tag:?}).await?;", quoted('q', queue))
+        };
+        /// Receives a message. Waiting and returning `None` both give `None`.
+        fn take(worker: Slot) -> Option<String> => "timeout(Duration::from_millis(10), w{worker}.next()).await";
+        /// Receives all available messages.
+        fn take_all(worker: Slot) -> Vec<String>
+            => "while let Ok(Some(message)) = timeout(Duration::from_millis(10), w{worker}.next()).await {{ .. }}";
+        /// Receives a message and returns its routing key and payload.
+        fn take_payload(worker: Slot) -> Option<Delivery>
+            => "timeout(Duration::from_millis(10), w{worker}.next()).await";
+        /// Retries `next` for a second while a message is published after a delay.
+        fn take_meanwhile(worker: Slot, queue: Slot, delay_ms: u16) -> Option<String> => {
+            meanwhile_code(&format!("timeout(Duration::from_secs(1), w{worker}.next())"), *delay_ms, &put_code(queue))
+        };
+        /// Starts `next` and publishes the next message. If `next` is still waiting, the step polls
+        /// its future `polls` more times, and then cancels it. Returns the payload if `next`
+        /// returned.
+        fn take_cancelled(worker: Slot, queue: Slot, polls: u8) -> Option<String> => {
+            let start = format!("let mut next = Box::pin(w{worker}.next());");
+            let wait = "timeout(Duration::from_millis(10), &mut next).await;";
+            let cancel = format!("drop(next) /* unless it is ready within {polls} more polls */");
+            format!("{start} {wait} {}; {cancel}", put_code(queue))
+        };
+        /// Acknowledges a message that a consumer holds. `number` wraps around the held messages.
+        fn ack(worker: Slot, number: u8) -> Accepted
+            => "w{worker}.basic_ack(/* number {number} of those that it holds */).await.is_ok()";
+        /// Has `worker` acknowledge a message that `holder` holds.
+        fn ack_for(worker: Slot, holder: Slot) -> Accepted
+            => "w{worker}.basic_ack(/* a message that w{holder} holds */).await.is_ok()";
+        /// Repeats the last acknowledgement of a consumer.
+        fn ack_again(worker: Slot) -> Accepted => "w{worker}.basic_ack(/* the one acknowledged last */).await.is_ok()";
+        /// Acknowledges the last message that a dropped consumer held, unless `worker` holds it
+        /// now.
+        fn ack_returned(worker: Slot) -> Accepted
+            => "w{worker}.basic_ack(/* the last message that a dropped consumer held */).await.is_ok()";
+        /// Drops a consumer.
+        fn drop_consumer(worker: Slot) => "drop(w{worker});";
+
+        /// Adds entries, and returns whether all were accepted.
+        fn add(stream: Slot, entries: u16) -> bool => {
+            let stream = quoted('x', stream);
+            format!("for _ in 0..{entries} {{ ids.push(redis.xadd({stream}, /* the next entry */).await?); }}")
+        };
+        /// Adds entries, and returns whether each ID is `ms-seq` and greater than the previous ID.
+        fn add_in_order(stream: Slot, entries: u16) -> bool => {
+            let add = format!("ids.push(redis.xadd({}, /* the next entry */).await?);", quoted('x', stream));
+            format!("for _ in 0..{entries} {{ {add} }} are_increasing(&ids)")
+        };
+        /// Adds entries and returns whether their IDs start with the current time.
+        fn add_dated(stream: Slot) -> bool => {
+            format!("redis.xadd({}, /* the next entry */).await?", quoted('x', stream))
+        };
+        /// Adds an entry with these fields.
+        fn add_fields(stream: Slot, fields: BTreeMap<String, String>) -> bool => {
+            format!("redis.xadd({}, /* {fields:?} */).await.is_ok()", quoted('x', stream))
+        };
+        /// Returns the fields of all entries.
+        fn read_fields(stream: Slot) -> Vec<BTreeMap<String, String>> => {
+            format!("redis.xread(&[{}], &[\"0\"], None).await", quoted('x', stream))
+        };
+        /// Returns the numbers of the entries after an ID, or `None` on error.
+        fn read(stream: Slot, after: StreamId, count: Option<usize>) -> Option<Vec<u32>> => {
+            format!("redis.xread(&[{}], &[{}], {count:?}).await", quoted('x', stream), id_code(after))
+        };
+        /// Reads several streams, each after its own ID. Returns the name of each stream in the
+        /// result and the numbers of its entries, sorted by name.
+        fn read_several(streams: Vec<(Slot, StreamId)>, count: Option<usize>) -> Option<Vec<(String, Vec<u32>)>> => {
+            let names: Vec<String> = streams.iter().map(|(stream, _)| quoted('x', stream)).collect();
+            let ids: Vec<String> = streams.iter().map(|(_, after)| id_code(after)).collect();
+            format!("redis.xread(&[{}], &[{}], {count:?}).await", names.join(", "), ids.join(", "))
+        };
+        /// Calls `xread` with this text as the ID.
+        fn read_raw_id(stream: Slot, id: String) -> bool => {
+            format!("redis.xread(&[{}], &[{id:?}], None).await.is_ok()", quoted('x', stream))
+        };
+        /// Calls `xread` with these numbers of streams and IDs.
+        fn read_unbalanced(streams: u8, ids: u8) -> bool
+            => "redis.xread(/* {streams} streams */, &[\"0\"; {ids}], None).await.is_ok()";
+        /// Returns whether reading after `ms` and after `ms-0` agree, for the times of the last
+        /// entries.
+        fn short_ids_agree(stream: Slot) -> bool => {
+            let stream = quoted('x', stream);
+            let read_after = |id| format!("redis.xread(&[{stream}], &[{id}], None).await");
+            format!("{} == {}", read_after("ms"), read_after("ms + \"-0\""))
+        };
+        /// Creates a group. The step is skipped if the stream has no entries.
+        fn group(stream: Slot, group: Slot, start: StreamId) -> Accepted => {
+            format!("redis.xgroup_create({}, {}).await.is_ok()", group_code(stream, group), id_code(start))
+        };
+        /// Creates the group `nonsense` with this text as its start ID.
+        fn group_raw_id(stream: Slot, start: String) -> Accepted => {
+            format!("redis.xgroup_create({}, \"nonsense\", {start:?}).await.is_ok()", quoted('x', stream))
+        };
+        /// Returns the numbers of the delivered entries, or `None` on error.
+        fn group_read(stream: Slot, group: Slot, consumer: Slot, count: Option<usize>) -> Option<Vec<u32>> => {
+            let names = [quoted('g', group), quoted('c', consumer), quoted('x', stream)];
+            format!("redis.xreadgroup({}, {count:?}).await", names.join(", "))
+        };
+        /// Reads as consumer 0 until nothing is returned.
+        fn group_read_all(stream: Slot, group: Slot) -> Vec<u32> => {
+            let read = format!("redis.xreadgroup({}, \"c0\", {}, None).await", quoted('g', group), quoted('x', stream));
+            format!("{read} // until it returns nothing")
+        };
+        /// Claims each entry of the stream separately, and returns the entries that were pending.
+        fn group_claim_all(stream: Slot, group: Slot) -> Vec<u32> => {
+            format!("for id in &ids {{ redis.xclaim({}, \"c9\", &[id]).await; }}", group_code(stream, group))
+        };
+        /// Acknowledges entries by number. A number past the end stands for an unknown ID.
+        fn group_ack(stream: Slot, group: Slot, entries: Vec<u8>) -> Option<usize> => {
+            format!("redis.xack({}, {}).await", group_code(stream, group), ids_code(entries))
+        };
+        /// Claims entries by number for a consumer, and returns the sorted numbers of the result.
+        fn group_claim(stream: Slot, group: Slot, consumer: Slot, entries: Vec<u8>) -> Option<Vec<u32>> => {
+            let consumer = quoted('c', consumer);
+            format!("redis.xclaim({}, {consumer}, {}).await", group_code(stream, group), ids_code(entries))
+        };
+        /// Acknowledges an entry and an invalid ID in group 0.
+        fn ack_invalid(entry: u8, invalid: String) -> bool
+            => "redis.xack(\"x0\", \"g0\", &[/* the id of entry {entry} */, {invalid:?}]).await.is_ok()";
+        /// Claims an entry and an invalid ID in group 0.
+        fn claim_invalid(entry: u8, invalid: String) -> bool
+            => "redis.xclaim(\"x0\", \"g0\", \"other\", &[/* the id of entry {entry} */, {invalid:?}]).await.is_ok()";
+        /// Returns the sorted pending entries, omitting consumers that have none.
+        fn pending(stream: Slot, group: Slot) -> Option<Pending> => {
+            format!("redis.xinfo_group({}).await?.pending", group_code(stream, group))
+        };
+        /// Counts the entries up to and including `last_delivered`.
+        fn delivered(stream: Slot, group: Slot) -> Option<u32> => {
+            format!("redis.xinfo_group({}).await?.last_delivered", group_code(stream, group))
+        };
+        /// Returns the stream and name of a group.
+        fn described(stream: Slot, group: Slot) -> Option<(String, String)> => {
+            format!("redis.xinfo_group({}).await? // stream and name", group_code(stream, group))
+        };
+        /// Returns the numbers in `last_delivered`, for a group that started at a fixed ID.
+        fn start_id(stream: Slot, group: Slot) -> Option<(u64, u64)> => {
+            format!("redis.xinfo_group({}).await?.last_delivered", group_code(stream, group))
+        };
+
+        /// Sends many messages before a consumer reads any. Returns the number of the first
+        /// accepted message that does not arrive in its turn.
+        fn send_burst(messages: u32) -> Option<u32>
+            => "/* {messages} times */ producer.send(\"t0\", None, /* its number */).await; \
+                /* then poll them all in two groups: the first that is missing */";
+        /// Like `send_burst`, for a subscriber.
+        fn publish_burst(messages: u32) -> Option<u32>
+            => "let mut l0 = client.subscribe(\"s0\").await?; \
+                /* {messages} times */ client.publish(\"s0\", /* its number */).await; \
+                /* then receive them all: the first that is missing */";
+        /// Like `send_burst`, for a queue whose consumer acknowledges each message.
+        fn put_burst(messages: u32) -> Option<u32>
+            => "/* {messages} times */ channel.basic_publish(\"\", \"q0\", /* its number */).await; \
+                /* then take and acknowledge them all: the first that is missing */";
+        /// Fills a queue, and drops a consumer that holds all its messages. Returns the number of
+        /// the first message that later consumers do not receive exactly once.
+        fn requeue_burst(messages: u32) -> Option<u32>
+            => "/* w0 takes {messages} messages and is dropped; w1 takes and acknowledges them, and is dropped; \
+                w2 takes the rest: the first that is lost or repeated */";
         /// Like `send_burst`, for a group of a stream.
-        fn add_burst(entries: u32) -> Option<u32> => "/* {entries} times */ redis.xadd(\"x0\", /* an entry */).await; /* then read them all in a group: the first that is missing */";
+        fn add_burst(entries: u32) -> Option<u32>
+            => "/* {entries} times */ redis.xadd(\"x0\", /* an entry */).await; \
+                /* then read them all in a group: the first that is missing */";
+
         /// Starts each of `waiters` in a task of its own, and then runs `events` in order. Returns
-        /// the outcomes of the waiters, followed by those of the events.
+        /// the outcomes of the waiters, followed by the outcomes of the events.
         fn while_waiting(waiters: Vec<Op>, events: Vec<Op>) -> Vec<Outcome> => {
             let mut statements: Vec<String> = waiters.iter().map(|op| format!("spawn(async {{ {op} }});")).collect();
             statements.extend(events.iter().map(|op| format!("{op};")));
             statements.join(" ") + " // the results of the tasks, then of the other calls"
         };
-        /// Runs `a` on one thread, and the operations `b` on another.
-        fn race(a: Op, b: Vec<Op>, schedule: Schedule) -> Raced<Vec<Outcome>> => {
-            let b: Vec<String> = b.iter().map(Op::to_string).collect();
-            format!("race(async {{ {a} }}, async {{ {} }})", b.join("; "))
+        /// Runs the operation `first` on one thread, and the operations `second` on another.
+        fn race(first: Op, second: Vec<Op>, schedule: Schedule) -> Raced<Vec<Outcome>> => {
+            let second: Vec<String> = second.iter().map(Op::to_string).collect();
+            format!("race(async {{ {first} }}, async {{ {} }})", second.join("; "))
         };
     }
     setup = setup_lines;

@@ -15,24 +15,33 @@ pub(super) type Finish = Box<dyn FnOnce(&mut Driver) -> Outcome + Send>;
 /// An operation that owns the handles it needs.
 pub(super) struct Job(Box<dyn FnOnce() -> Boxed<'static, Finish> + Send>);
 
+/// Runs `call`, and returns a function that passes the result to `finish`. That function marks the
+/// outcome if the call took until its timeout.
+async fn run_timed<T: Send + 'static>(
+    call: impl AsyncFnOnce() -> T,
+    finish: impl FnOnce(&mut Driver, T) -> Outcome + Send + 'static,
+) -> Finish {
+    let started = Instant::now();
+    let result = call().await;
+    let has_timed_out = started.elapsed() >= WAIT;
+
+    Box::new(move |driver| {
+        let outcome = finish(driver, result);
+        if has_timed_out {
+            Outcome::AtTimeout(Box::new(outcome))
+        } else {
+            outcome
+        }
+    })
+}
+
 impl Job {
     /// Creates a job that runs `call` in the race, and `finish` after it.
     pub(super) fn new<T: Send + 'static>(
         call: impl AsyncFnOnce() -> T + Send + 'static,
         finish: impl FnOnce(&mut Driver, T) -> Outcome + Send + 'static,
     ) -> Self {
-        Self(Box::new(move || {
-            Box::pin(async move {
-                let started = Instant::now();
-                let result = call().await;
-                let is_late = started.elapsed() >= WAIT;
-                let finish = move |driver: &mut Driver| match finish(driver, result) {
-                    outcome if is_late => Outcome::AtTimeout(Box::new(outcome)),
-                    outcome => outcome,
-                };
-                Box::new(finish) as Finish
-            })
-        }))
+        Self(Box::new(move || Box::pin(run_timed(call, finish))))
     }
 
     /// Creates a job whose result needs no conversion.

@@ -1,11 +1,10 @@
-//! The producer and its consumers.
+//! Kafka's producer and its consumers.
 
 use super::job::{Job, WAIT};
-use super::{Driver, TIMEOUT, text};
+use super::{Driver, TIMEOUT, messages, text};
 use ex18::{FutureProducer, KafkaConfig, Message, StreamConsumer};
 use ex18_protocol::{Envelope, Outcome, Record, Reset, Slot, Waited, key_name, name};
 use runner::collections::{VecMap, VecSet};
-use runner::sorting::sort;
 use runner::trace;
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,78 +18,99 @@ pub struct Kafka {
     producer: Option<Arc<FutureProducer>>,
     consumers: VecMap<Slot, StreamConsumer>,
     /// The topics that were created or written to.
-    known: VecSet<Slot>,
+    known_topics: VecSet<Slot>,
 }
 
-/// Creates the producer on first use.
-fn connect(driver: &mut Driver) {
+/// Returns the producer, which is created on first use.
+pub(super) fn producer(driver: &mut Driver) -> Option<Arc<FutureProducer>> {
     if driver.kafka.producer.is_none() {
-        let made = async { FutureProducer::new(KafkaConfig::new(SERVERS)) };
-        driver.kafka.producer = Some(Arc::new(driver.runtime.block_on(made)));
+        let creation = async { FutureProducer::new(KafkaConfig::new(SERVERS)) };
+        driver.kafka.producer = Some(Arc::new(driver.runtime.block_on(creation)));
     }
+    driver.kafka.producer.clone()
 }
 
-pub(super) fn create(driver: &mut Driver, t: Slot, partitions: u16) -> bool {
-    connect(driver);
-    let Some(producer) = &driver.kafka.producer else {
+/// Creates a topic, and returns whether the producer accepted the call.
+pub(super) fn create(driver: &mut Driver, topic: Slot, partitions: u16) -> bool {
+    let Some(producer) = producer(driver) else {
         return false;
     };
-    let topic = name('t', t);
-    let created = producer.create_topic(&topic, u32::from(partitions));
-    let created = driver.runtime.block_on(created).is_ok();
-    if created {
-        driver.kafka.known.insert(t);
+    let topic_name = name('t', topic);
+    let creation = producer.create_topic(&topic_name, u32::from(partitions));
+
+    let is_created = driver.runtime.block_on(creation).is_ok();
+    if is_created {
+        driver.kafka.known_topics.insert(topic);
     }
-    created
+    is_created
 }
 
-/// Sends a message and returns its partition and offset.
-fn put(driver: &mut Driver, t: Slot, key: Option<&str>, payload: &[u8]) -> Option<(i64, i64)> {
-    connect(driver);
-    driver.kafka.known.insert(t);
-    let producer = driver.kafka.producer.as_ref()?;
-    let topic = name('t', t);
-    let sent: Result<(i32, i64), _> = driver.runtime.block_on(producer.send(&topic, key, payload));
-    let (partition, offset) = sent.ok()?;
-    Some((i64::from(partition), offset))
-}
-
-pub(super) fn send(driver: &mut Driver, t: Slot, key: Option<u8>) -> Option<Record> {
-    let message = driver.next_message();
-    let key = key.map(key_name);
-    let (partition, offset) = put(driver, t, key.as_deref(), message.as_bytes())?;
-    trace::message("producer", name('t', t), format_args!("Send {message}"));
+/// Sends a message, and returns its position unless the producer refuses the message.
+async fn send_record(producer: &FutureProducer, topic: Slot, key: Option<&str>, payload: &[u8]) -> Option<Record> {
+    let topic = name('t', topic);
+    let position: Result<(i32, i64), _> = producer.send(&topic, key, payload).await;
+    let (partition, offset) = position.ok()?;
     Some(Record {
-        topic: name('t', t),
-        partition,
+        topic,
+        partition: i64::from(partition),
         offset,
-        message,
+        message: text(payload),
     })
 }
 
-pub(super) fn spread(driver: &mut Driver, t: Slot, keys: u16, pattern: String) -> Vec<i64> {
-    let mut reached = VecSet::new();
-    for number in 0..keys {
-        // Later keys vary more, so that even a weak hash reaches many partitions.
-        let mut id = number.to_string();
-        if number >= 400 {
-            id = format!(
-                "{}-{:x}",
-                id.repeat(usize::from(number % 7)),
-                u64::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15)
-            );
-        }
-        let place = put(driver, t, Some(&pattern.replace("{}", &id)), b"");
-        reached.extend(place.map(|(partition, _)| partition));
+/// Runs [`send_record`] on the driver's producer, and notes that the topic exists.
+fn send_bytes(driver: &mut Driver, topic: Slot, key: Option<&str>, payload: &[u8]) -> Option<Record> {
+    let producer = producer(driver)?;
+    driver.kafka.known_topics.insert(topic);
+    driver.runtime.block_on(send_record(&producer, topic, key, payload))
+}
+
+/// Sends the next numbered message, and returns its position.
+pub(super) fn send(driver: &mut Driver, topic: Slot, key: Option<u8>) -> Option<Record> {
+    let payload = driver.next_message();
+    let key = key.map(key_name);
+
+    let record = send_bytes(driver, topic, key.as_deref(), payload.as_bytes())?;
+    trace::message("producer", &record.topic, format_args!("Send {payload}"));
+    Some(record)
+}
+
+/// Returns a distinct ID for each `number`. Later IDs vary in length and content, so that even a
+/// weak hash reaches many partitions.
+fn key_id(number: u16) -> String {
+    const PLAIN_IDS: u16 = 400;
+    const LENGTHS: u16 = 7;
+    /// The multiplier of Fibonacci hashing.
+    const SCRAMBLER: u64 = 0x9e37_79b9_7f4a_7c15;
+
+    let digits = number.to_string();
+    if number < PLAIN_IDS {
+        return digits;
     }
-    reached.into_iter().collect()
+
+    let prefix = digits.repeat(usize::from(number % LENGTHS));
+    let scrambled = u64::from(number).wrapping_mul(SCRAMBLER);
+    format!("{prefix}-{scrambled:x}")
 }
 
-pub(super) fn send_payload(driver: &mut Driver, t: Slot, letter: Envelope) -> bool {
-    put(driver, t, letter.key.as_deref(), &letter.payload).is_some()
+/// Sends a message for each of `keys` distinct keys, and returns the sorted partitions that the
+/// messages reach. Each key is `pattern` with an ID in place of `{}`.
+pub(super) fn spread(driver: &mut Driver, topic: Slot, keys: u16, pattern: String) -> Vec<i64> {
+    let mut partitions = VecSet::new();
+    for number in 0..keys {
+        let key = pattern.replace("{}", &key_id(number));
+        if let Some(record) = send_bytes(driver, topic, Some(&key), b"") {
+            partitions.insert(record.partition);
+        }
+    }
+    partitions.into_iter().collect()
 }
 
-fn record(message: Message) -> Record {
+pub(super) fn send_payload(driver: &mut Driver, topic: Slot, envelope: Envelope) -> bool {
+    send_bytes(driver, topic, envelope.key.as_deref(), &envelope.payload).is_some()
+}
+
+fn to_record(message: Message) -> Record {
     Record {
         message: text(&message.payload),
         topic: message.topic,
@@ -99,38 +119,52 @@ fn record(message: Message) -> Record {
     }
 }
 
-/// Polls a consumer with a short timeout.
-fn next(driver: &mut Driver, c: Slot) -> Option<Message> {
-    let consumer = driver.kafka.consumers.get_mut(&c)?;
-    let message = driver.runtime.block_on(consumer.poll(TIMEOUT));
-    match &message {
-        Some(message) => trace::message(
-            &message.topic,
-            format_args!("c{c}"),
-            format_args!("Deliver {}", text(&message.payload)),
-        ),
-        None => trace::local(format_args!("c{c}"), "poll: None"),
-    }
-    message
+/// Polls the consumer in `slot` with a short timeout, and records the result for diagrams.
+fn poll_message(driver: &mut Driver, slot: Slot) -> Option<Message> {
+    let consumer = driver.kafka.consumers.get_mut(&slot)?;
+    let Some(message) = driver.runtime.block_on(consumer.poll(TIMEOUT)) else {
+        trace::local(format_args!("c{slot}"), "poll: None");
+        return None;
+    };
+
+    let payload = text(&message.payload);
+    trace::message(
+        &message.topic,
+        format_args!("c{slot}"),
+        format_args!("Deliver {payload}"),
+    );
+    Some(message)
 }
 
-pub(super) fn poll_metadata(driver: &mut Driver, c: Slot) -> bool {
+/// Drains a consumer, and returns whether its messages have distinct IDs and recent timestamps.
+pub(super) fn poll_metadata(driver: &mut Driver, slot: Slot) -> bool {
     const HOUR_MS: u64 = 3_600_000;
+    const MAX_MESSAGES: usize = 1000;
+
     let mut ids = VecSet::new();
-    std::iter::from_fn(|| next(driver, c))
-        .take(1000)
-        .all(|message| super::messages::now().abs_diff(message.timestamp) < HOUR_MS && ids.insert(message.id))
+    while ids.len() < MAX_MESSAGES {
+        let Some(message) = poll_message(driver, slot) else {
+            break;
+        };
+        let is_recent = messages::now().abs_diff(message.timestamp) < HOUR_MS;
+        let has_new_id = ids.insert(message.id);
+        if !is_recent || !has_new_id {
+            return false;
+        }
+    }
+    true
 }
 
-pub(super) fn poll_payload(driver: &mut Driver, c: Slot) -> Option<Envelope> {
-    let message = next(driver, c)?;
+pub(super) fn poll_payload(driver: &mut Driver, slot: Slot) -> Option<Envelope> {
+    let message = poll_message(driver, slot)?;
     Some(Envelope {
         key: message.key,
         payload: message.payload,
     })
 }
 
-fn config(group: Option<Slot>, reset: Reset) -> KafkaConfig {
+/// Returns the configuration of a consumer. `earliest` is left to the submission's default.
+pub(super) fn config(group: Option<Slot>, reset: Reset) -> KafkaConfig {
     let mut config = KafkaConfig::new(SERVERS);
     if reset == Reset::Latest {
         config.auto_offset_reset = "latest".to_owned();
@@ -141,123 +175,126 @@ fn config(group: Option<Slot>, reset: Reset) -> KafkaConfig {
     config
 }
 
+/// Puts a new consumer into `slot` and subscribes it. With `latest`, returns the result of a first
+/// poll, which fixes the consumer's starting position.
 pub(super) fn join(
     driver: &mut Driver,
-    c: Slot,
+    slot: Slot,
     group: Option<Slot>,
     reset: Reset,
     mut topics: Vec<Slot>,
 ) -> Option<Record> {
-    leave(driver, c);
-    sort(&mut topics);
-    topics.dedup();
-    if reset == Reset::Latest {
-        topics.retain(|t| driver.kafka.known.contains(t));
+    leave(driver, slot);
+
+    let producer = producer(driver)?;
+    let creation = async { StreamConsumer::new(config(group, reset), producer.topics()) };
+    let consumer = driver.runtime.block_on(creation);
+    driver.kafka.consumers.insert(slot, consumer);
+
+    if reset == Reset::Earliest {
+        subscribe(driver, slot, topics);
+        return None;
     }
-    connect(driver);
-    let producer = driver.kafka.producer.as_ref()?;
-    let made = async { StreamConsumer::new(config(group, reset), producer.topics()) };
-    let consumer = driver.runtime.block_on(made);
-    driver.kafka.consumers.insert(c, consumer);
-    subscribe(driver, c, topics);
-    if reset == Reset::Latest { poll(driver, c) } else { None }
+
+    topics.retain(|topic| driver.kafka.known_topics.contains(topic));
+    subscribe(driver, slot, topics);
+    poll(driver, slot)
 }
 
-pub(super) fn subscribe(driver: &mut Driver, c: Slot, topics: Vec<Slot>) {
-    if let Some(consumer) = driver.kafka.consumers.get_mut(&c) {
-        let names: VecSet<String> = topics.into_iter().map(|t| name('t', t)).collect();
-        let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        trace::local(format_args!("c{c}"), format_args!("subscribe {}", names.join(" ")));
-        driver.runtime.block_on(async { consumer.subscribe(&names) });
-    }
+/// Replaces the topics of the consumer in `slot`. A repeated topic is passed once.
+pub(super) fn subscribe(driver: &mut Driver, slot: Slot, topics: Vec<Slot>) {
+    let Some(consumer) = driver.kafka.consumers.get_mut(&slot) else {
+        return;
+    };
+    let distinct_names: VecSet<String> = topics.into_iter().map(|topic| name('t', topic)).collect();
+    let names: Vec<&str> = distinct_names.iter().map(String::as_str).collect();
+
+    trace::local(format_args!("c{slot}"), format_args!("subscribe {}", names.join(" ")));
+    driver.runtime.block_on(async { consumer.subscribe(&names) });
 }
 
-pub(super) fn poll(driver: &mut Driver, c: Slot) -> Option<Record> {
-    next(driver, c).map(record)
+pub(super) fn poll(driver: &mut Driver, slot: Slot) -> Option<Record> {
+    poll_message(driver, slot).map(to_record)
 }
 
-pub(super) fn poll_all(driver: &mut Driver, c: Slot, most: u16) -> Vec<Record> {
+/// Polls until the consumer gets `None` or has received `limit` messages.
+pub(super) fn poll_all(driver: &mut Driver, slot: Slot, limit: u16) -> Vec<Record> {
     let mut records = Vec::new();
-    while records.len() < usize::from(most) {
-        let Some(message) = next(driver, c) else {
+    while records.len() < usize::from(limit) {
+        let Some(record) = poll(driver, slot) else {
             break;
         };
-        records.push(record(message));
+        records.push(record);
     }
     records
 }
 
-pub(super) fn leave(driver: &mut Driver, c: Slot) {
-    if let Some(consumer) = driver.kafka.consumers.remove(&c) {
-        trace::local(format_args!("c{c}"), "dropped");
+/// Drops the consumer in `slot`, inside the runtime.
+pub(super) fn leave(driver: &mut Driver, slot: Slot) {
+    if let Some(consumer) = driver.kafka.consumers.remove(&slot) {
+        trace::local(format_args!("c{slot}"), "dropped");
         driver.runtime.block_on(async { drop(consumer) });
     }
 }
 
-pub(super) fn poll_meanwhile(driver: &mut Driver, c: Slot, t: Slot, after: u16, time: u16) -> Option<Waited> {
-    let message = driver.next_message();
-    connect(driver);
-    driver.kafka.known.insert(t);
-    let producer = driver.kafka.producer.as_ref()?;
-    let consumer = driver.kafka.consumers.get_mut(&c)?;
-    let topic = name('t', t);
-    driver.runtime.block_on(async {
-        let started = Instant::now();
-        let polled = async {
-            let polled = consumer.poll(Duration::from_millis(u64::from(time))).await;
-            (polled, started.elapsed())
-        };
-        let sent = async {
-            sleep(Duration::from_millis(u64::from(after))).await;
-            let _ = producer.send(&topic, None, message.as_bytes()).await;
-        };
-        let ((polled, elapsed), ()) = tokio::join!(biased; polled, sent);
-        Some(waited(polled, elapsed))
-    })
-}
-
-pub(super) fn timed_poll(driver: &mut Driver, c: Slot, time: u32) -> Option<Waited> {
-    let consumer = driver.kafka.consumers.get_mut(&c)?;
-    driver.runtime.block_on(async {
-        let started = Instant::now();
-        let polled = consumer.poll(Duration::from_micros(u64::from(time))).await;
-        Some(waited(polled, started.elapsed()))
-    })
-}
-
-fn waited(polled: Option<Message>, elapsed: Duration) -> Waited {
+/// Polls `consumer`, and measures the call in virtual time.
+async fn measure_poll(consumer: &mut StreamConsumer, timeout: Duration) -> Waited {
+    let started = Instant::now();
+    let message: Option<Message> = consumer.poll(timeout).await;
     Waited {
-        message: polled.map(|message| text(&message.payload)),
-        microseconds: elapsed.as_micros() as u64,
+        message: message.map(|message| text(&message.payload)),
+        microseconds: started.elapsed().as_micros() as u64,
     }
 }
 
-fn producer(driver: &mut Driver) -> Option<Arc<FutureProducer>> {
-    connect(driver);
-    driver.kafka.producer.clone()
+/// Measures a poll during which the next message is sent to `topic`, after `delay_ms`.
+pub(super) fn poll_meanwhile(
+    driver: &mut Driver,
+    slot: Slot,
+    topic: Slot,
+    delay_ms: u16,
+    timeout_ms: u16,
+) -> Option<Waited> {
+    let payload = driver.next_message();
+    let producer = producer(driver)?;
+    driver.kafka.known_topics.insert(topic);
+    let consumer = driver.kafka.consumers.get_mut(&slot)?;
+
+    let poll = measure_poll(consumer, Duration::from_millis(timeout_ms.into()));
+    let delayed_send = async {
+        sleep(Duration::from_millis(delay_ms.into())).await;
+        send_record(&producer, topic, None, payload.as_bytes()).await;
+    };
+    let (waited, ()) = driver
+        .runtime
+        .block_on(async { tokio::join!(biased; poll, delayed_send) });
+    Some(waited)
 }
 
+/// Measures a poll whose timeout is given in microseconds.
+pub(super) fn timed_poll(driver: &mut Driver, slot: Slot, timeout_us: u32) -> Option<Waited> {
+    let consumer = driver.kafka.consumers.get_mut(&slot)?;
+    let timeout = Duration::from_micros(timeout_us.into());
+    Some(driver.runtime.block_on(measure_poll(consumer, timeout)))
+}
+
+/// Returns a job that creates topic 0 with two partitions.
 pub(super) fn create_job(driver: &mut Driver) -> Option<Job> {
     let producer = producer(driver)?;
-    Some(Job::plain(async move || {
-        Outcome::IsOk(producer.create_topic("t0", 2).await.is_ok())
-    }))
+    let create = async move || Outcome::IsOk(producer.create_topic("t0", 2).await.is_ok());
+    Some(Job::plain(create))
 }
 
+/// Returns a job that sends the next message to topic 0.
 pub(super) fn send_job(driver: &mut Driver) -> Option<Job> {
-    let (message, producer) = (driver.next_message(), producer(driver)?);
-    Some(Job::plain(async move || {
-        let sent: Result<(i32, i64), _> = producer.send("t0", None, message.as_bytes()).await;
-        Outcome::Record(sent.ok().map(|(partition, offset)| Record {
-            topic: name('t', 0),
-            partition: partition.into(),
-            offset,
-            message,
-        }))
-    }))
+    let payload = driver.next_message();
+    let producer = producer(driver)?;
+    let send = async move || Outcome::Record(send_record(&producer, 0, None, payload.as_bytes()).await);
+    Some(Job::plain(send))
 }
 
-pub(super) fn join_job(driver: &mut Driver, c: Slot) -> Option<Job> {
+/// Returns a job that creates a member of group 0 for topic 0, and stores the member in `slot`.
+pub(super) fn join_job(driver: &mut Driver, slot: Slot) -> Option<Job> {
     let producer = producer(driver)?;
     let join = async move || {
         let mut consumer = StreamConsumer::new(config(Some(0), Reset::Earliest), producer.topics());
@@ -265,45 +302,26 @@ pub(super) fn join_job(driver: &mut Driver, c: Slot) -> Option<Job> {
         consumer
     };
     Some(Job::new(join, move |driver, consumer| {
-        driver.kafka.consumers.insert(c, consumer);
+        driver.kafka.consumers.insert(slot, consumer);
         Outcome::Done
     }))
 }
 
-pub(super) fn poll_job(driver: &mut Driver, c: Slot) -> Option<Job> {
-    let mut consumer = driver.kafka.consumers.remove(&c)?;
-    let poll = async move || (consumer.poll(WAIT).await, consumer);
+/// Returns a job that polls once. The job owns the consumer, and returns it to `slot` afterwards.
+pub(super) fn poll_job(driver: &mut Driver, slot: Slot) -> Option<Job> {
+    let mut consumer = driver.kafka.consumers.remove(&slot)?;
+    let poll = async move || {
+        let message = consumer.poll(WAIT).await;
+        (message, consumer)
+    };
     Some(Job::new(poll, move |driver, (message, consumer)| {
-        driver.kafka.consumers.insert(c, consumer);
-        Outcome::Record(message.map(record))
+        driver.kafka.consumers.insert(slot, consumer);
+        Outcome::Record(message.map(to_record))
     }))
 }
 
-pub(super) fn leave_job(driver: &mut Driver, c: Slot) -> Option<Job> {
-    let consumer = driver.kafka.consumers.remove(&c)?;
+/// Returns a job that drops the consumer in `slot`.
+pub(super) fn leave_job(driver: &mut Driver, slot: Slot) -> Option<Job> {
+    let consumer = driver.kafka.consumers.remove(&slot)?;
     Some(Job::new(async move || drop(consumer), |_, ()| Outcome::Done))
-}
-
-/// Returns the number of the first message of a burst that does not arrive. A refusal ends the burst.
-pub(super) fn burst(driver: &mut Driver, messages: u32) -> Option<u32> {
-    let producer = producer(driver)?;
-    driver.runtime.block_on(async {
-        let mut sent = 0;
-        while sent < messages && producer.send("t0", None, sent.to_string().as_bytes()).await.is_ok() {
-            sent += 1;
-        }
-
-        // The second group shows whether reading has trimmed the log.
-        for group in [0, 1] {
-            let mut consumer = StreamConsumer::new(config(Some(group), Reset::Earliest), producer.topics());
-            consumer.subscribe(&["t0"]);
-            for number in 0..sent {
-                let message = consumer.poll(TIMEOUT).await;
-                if message.is_none_or(|message| message.payload != number.to_string().as_bytes()) {
-                    return Some(number);
-                }
-            }
-        }
-        None
-    })
 }

@@ -1,215 +1,228 @@
 //! The NATS client and its subscriptions.
 
 use super::job::{Job, WAIT};
-use super::{Driver, TIMEOUT, text};
+use super::{Driver, LONG_TIMEOUT, TIMEOUT, text};
 use ex18::{Message, NatsClient, NatsSubscription, nats_connect};
-use ex18_protocol::{Outcome, Received, Slot, name};
+use ex18_protocol::{Delivery, Drained, Outcome, Received, Slot, name};
 use runner::collections::VecMap;
 use runner::trace;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::time::error::Elapsed;
 use tokio::time::{Instant, sleep, timeout};
 
-/// A client, its subscriptions, and whether it was dropped.
+/// A client and its subscriptions.
 #[derive(Default)]
 pub struct Nats {
     client: Option<Arc<NatsClient>>,
     subscriptions: VecMap<Slot, NatsSubscription>,
-    gone: bool,
+    is_disconnected: bool,
 }
 
-/// Connects on first use.
-fn connect(driver: &mut Driver) {
-    if driver.nats.client.is_none() && !driver.nats.gone {
+/// Returns the client, which connects on first use. Returns `None` once a step has dropped it.
+pub(super) fn client(driver: &mut Driver) -> Option<Arc<NatsClient>> {
+    if driver.nats.client.is_none() && !driver.nats.is_disconnected {
         let client = driver.runtime.block_on(nats_connect("nats://localhost:4222"));
         driver.nats.client = client.ok().map(Arc::new);
     }
+    driver.nats.client.clone()
 }
 
-pub(super) fn listen(driver: &mut Driver, l: Slot, s: Slot) -> bool {
-    stop_listening(driver, l);
-    connect(driver);
-    let Some(client) = &driver.nats.client else {
+/// Puts a new subscription into `slot`, and returns whether the client accepted the call.
+pub(super) fn listen(driver: &mut Driver, slot: Slot, subject: Slot) -> bool {
+    stop_listening(driver, slot);
+
+    let Some(client) = client(driver) else {
         return false;
     };
-    let Ok(subscription) = driver.runtime.block_on(client.subscribe(&name('s', s))) else {
+    let subject = name('s', subject);
+    let Ok(subscription) = driver.runtime.block_on(client.subscribe(&subject)) else {
         return false;
     };
-    trace::message(format_args!("l{l}"), name('s', s), "Subscribe");
-    driver.nats.subscriptions.insert(l, subscription);
+
+    trace::message(format_args!("l{slot}"), &subject, "Subscribe");
+    driver.nats.subscriptions.insert(slot, subscription);
     true
 }
 
-pub(super) fn stop_listening(driver: &mut Driver, l: Slot) {
-    if let Some(subscription) = driver.nats.subscriptions.remove(&l) {
+/// Drops the subscription in `slot`, inside the runtime.
+pub(super) fn stop_listening(driver: &mut Driver, slot: Slot) {
+    if let Some(subscription) = driver.nats.subscriptions.remove(&slot) {
         driver.runtime.block_on(async { drop(subscription) });
     }
 }
 
-pub(super) fn publish(driver: &mut Driver, s: Slot, messages: u16) -> bool {
-    (0..messages).fold(true, |accepted, _| {
-        let message = driver.next_message();
-        publish_payload(driver, s, message.into_bytes()) && accepted
-    })
+/// Publishes the next `count` messages, and returns whether all were accepted.
+pub(super) fn publish(driver: &mut Driver, subject: Slot, count: u16) -> bool {
+    let mut are_all_accepted = true;
+    for _ in 0..count {
+        let payload = driver.next_message();
+        are_all_accepted &= publish_payload(driver, subject, payload.into_bytes());
+    }
+    are_all_accepted
 }
 
-pub(super) fn publish_payload(driver: &mut Driver, s: Slot, payload: Vec<u8>) -> bool {
-    connect(driver);
-    let Some(client) = &driver.nats.client else {
+/// Publishes `payload`, and returns whether it was accepted.
+pub(super) fn publish_payload(driver: &mut Driver, subject: Slot, payload: Vec<u8>) -> bool {
+    let Some(client) = client(driver) else {
         return false;
     };
-    let subject = name('s', s);
+    let subject = name('s', subject);
+
     trace::message("client", &subject, format_args!("Publish {}", text(&payload)));
     driver.runtime.block_on(client.publish(&subject, &payload)).is_ok()
 }
 
-/// Calls `next` with a timeout.
-fn next(driver: &mut Driver, l: Slot) -> Option<Result<Option<Message>, ()>> {
-    let subscription = driver.nats.subscriptions.get_mut(&l)?;
-    let next = async { timeout(TIMEOUT, subscription.next()).await };
-    let next = driver.runtime.block_on(next).map_err(drop);
-    match &next {
-        Ok(Some(message)) => trace::message(
+/// Calls `next` with a short timeout. Returns `None` if `slot` has no subscription.
+fn next(driver: &mut Driver, slot: Slot) -> Option<Result<Option<Message>, Elapsed>> {
+    let subscription = driver.nats.subscriptions.get_mut(&slot)?;
+    let result = driver
+        .runtime
+        .block_on(async { timeout(TIMEOUT, subscription.next()).await });
+
+    if let Ok(Some(message)) = &result {
+        let payload = text(&message.payload);
+        trace::message(
             &message.topic,
-            format_args!("l{l}"),
-            format_args!("Deliver {}", text(&message.payload)),
-        ),
-        _ => trace::local(format_args!("l{l}"), "no message"),
+            format_args!("l{slot}"),
+            format_args!("Deliver {payload}"),
+        );
+    } else {
+        trace::local(format_args!("l{slot}"), "no message");
     }
-    Some(next)
+    Some(result)
 }
 
-fn received(next: Result<Option<Message>, ()>) -> Received {
-    match next {
+/// Converts the result of a `next` that had a timeout.
+fn to_received(result: Result<Option<Message>, Elapsed>) -> Received {
+    match result {
         Ok(Some(message)) => Received::Message(text(&message.payload)),
         Ok(None) => Received::Closed,
-        Err(()) => Received::StillWaiting,
+        Err(_) => Received::StillWaiting,
     }
 }
 
-pub(super) fn receive(driver: &mut Driver, l: Slot) -> Option<Received> {
-    next(driver, l).map(received)
+pub(super) fn receive(driver: &mut Driver, slot: Slot) -> Option<Received> {
+    next(driver, slot).map(to_received)
 }
 
-pub(super) fn receive_all(driver: &mut Driver, l: Slot) -> Option<(Vec<String>, Received)> {
-    let mut messages = Vec::new();
+/// Calls `next` until it returns no message.
+pub(super) fn receive_all(driver: &mut Driver, slot: Slot) -> Option<Drained> {
+    /// Ends the loop if a subscription repeats a message for ever.
+    const MAX_MESSAGES: usize = 65_535;
+
+    let mut payloads = Vec::new();
     loop {
-        match receive(driver, l)? {
-            Received::Message(message) if messages.len() < usize::from(u16::MAX) => messages.push(message),
-            ending => return Some((messages, ending)),
+        match receive(driver, slot)? {
+            Received::Message(payload) if payloads.len() < MAX_MESSAGES => payloads.push(payload),
+            last => return Some(Drained { payloads, last }),
         }
     }
 }
 
-pub(super) fn receive_payload(driver: &mut Driver, l: Slot) -> Option<(String, Vec<u8>)> {
-    let message = next(driver, l)?.ok()??;
-    Some((message.topic, message.payload))
-}
-
-pub(super) fn receive_meanwhile(driver: &mut Driver, l: Slot, s: Slot, after: u16) -> Option<Received> {
-    let message = driver.next_message();
-    connect(driver);
-    let client = driver.nats.client.as_ref()?;
-    let subscription = driver.nats.subscriptions.get_mut(&l)?;
-    let subject = name('s', s);
-    driver.runtime.block_on(async {
-        let published = async {
-            sleep(Duration::from_millis(u64::from(after))).await;
-            let _ = client.publish(&subject, message.as_bytes()).await;
-        };
-        Some(tokio::join!(biased; wait(subscription, after), published).0)
+/// Returns the subject and payload of the next message, if a message is waiting.
+pub(super) fn receive_payload(driver: &mut Driver, slot: Slot) -> Option<Delivery> {
+    let Some(Ok(Some(message))) = next(driver, slot) else {
+        return None;
+    };
+    Some(Delivery {
+        topic: message.topic,
+        payload: message.payload,
     })
 }
 
-pub(super) fn disconnect(driver: &mut Driver) {
-    connect(driver);
-    driver.nats.gone = true;
-    if let Some(client) = driver.nats.client.take() {
-        driver.runtime.block_on(async { drop(client) });
-    }
-}
+/// Calls `next`, which an event should end after `delay`, and gives up a second later.
+async fn wait_for_event(subscription: &mut NatsSubscription, delay: Duration) -> Received {
+    let started = Instant::now();
+    let limit = delay + LONG_TIMEOUT;
+    let result = timeout(limit, subscription.next()).await;
 
-/// Waits for an event that is due after `after` milliseconds.
-async fn wait(subscription: &mut NatsSubscription, after: u16) -> Received {
-    let (started, limit) = (Instant::now(), Duration::from_millis(after.into()) + super::LONG);
-    let next = timeout(limit, subscription.next()).await;
     // `timeout` polls once more when it expires, which would hide a missing wake-up.
     if started.elapsed() >= limit {
-        Received::StillWaiting
-    } else {
-        received(next.map_err(drop))
+        return Received::StillWaiting;
     }
+    to_received(result)
 }
 
-pub(super) fn disconnect_meanwhile(driver: &mut Driver, l: Slot) -> Option<Received> {
-    let subscription = driver.nats.subscriptions.get_mut(&l)?;
+/// Calls `next`, and publishes the next message on `subject` after `delay_ms`.
+pub(super) fn receive_meanwhile(driver: &mut Driver, slot: Slot, subject: Slot, delay_ms: u16) -> Option<Received> {
+    let payload = driver.next_message();
+    let client = client(driver)?;
+    let subscription = driver.nats.subscriptions.get_mut(&slot)?;
+    let delay = Duration::from_millis(delay_ms.into());
+
+    let wait = wait_for_event(subscription, delay);
+    let delayed_publish = async {
+        sleep(delay).await;
+        let _ = client.publish(&name('s', subject), payload.as_bytes()).await;
+    };
+    let (received, ()) = driver
+        .runtime
+        .block_on(async { tokio::join!(biased; wait, delayed_publish) });
+    Some(received)
+}
+
+/// Drops the client, inside the runtime. Later steps do not connect again.
+pub(super) fn disconnect(driver: &mut Driver) {
     let client = driver.nats.client.take();
-    driver.nats.gone = true;
-    let dropping = async {
+    driver.nats.is_disconnected = true;
+    driver.runtime.block_on(async { drop(client) });
+}
+
+/// Calls `next`, and drops the client during the call.
+pub(super) fn disconnect_meanwhile(driver: &mut Driver, slot: Slot) -> Option<Received> {
+    let subscription = driver.nats.subscriptions.get_mut(&slot)?;
+    let client = driver.nats.client.take();
+    driver.nats.is_disconnected = true;
+
+    let wait = wait_for_event(subscription, TIMEOUT);
+    let delayed_drop = async {
         sleep(TIMEOUT).await;
         drop(client);
     };
-    Some(
-        driver
-            .runtime
-            .block_on(async { tokio::join!(biased; wait(subscription, 10), dropping).0 }),
-    )
+    let (received, ()) = driver
+        .runtime
+        .block_on(async { tokio::join!(biased; wait, delayed_drop) });
+    Some(received)
 }
 
-fn client(driver: &mut Driver) -> Option<Arc<NatsClient>> {
-    connect(driver);
-    driver.nats.client.clone()
-}
-
+/// Returns a job that publishes the next message on subject 0.
 pub(super) fn publish_job(driver: &mut Driver) -> Option<Job> {
-    let (message, client) = (driver.next_message(), client(driver)?);
-    Some(Job::plain(async move || {
-        Outcome::IsOk(client.publish("s0", message.as_bytes()).await.is_ok())
-    }))
+    let payload = driver.next_message();
+    let client = client(driver)?;
+    let publish = async move || Outcome::IsOk(client.publish("s0", payload.as_bytes()).await.is_ok());
+    Some(Job::plain(publish))
 }
 
-pub(super) fn listen_job(driver: &mut Driver, l: Slot) -> Option<Job> {
+/// Returns a job that subscribes to subject 0, and stores the subscription in `slot`.
+pub(super) fn listen_job(driver: &mut Driver, slot: Slot) -> Option<Job> {
     let client = client(driver)?;
     let listen = async move || client.subscribe("s0").await.ok();
     Some(Job::new(listen, move |driver, subscription| {
-        let stored = subscription.map(|subscription| driver.nats.subscriptions.insert(l, subscription));
-        Outcome::IsOk(stored.is_some())
+        let Some(subscription) = subscription else {
+            return Outcome::IsOk(false);
+        };
+        driver.nats.subscriptions.insert(slot, subscription);
+        Outcome::IsOk(true)
     }))
 }
 
-pub(super) fn receive_job(driver: &mut Driver, l: Slot) -> Option<Job> {
-    let mut subscription = driver.nats.subscriptions.remove(&l)?;
+/// Returns a job that calls `next`. The job owns the subscription, and returns it to `slot`
+/// afterwards.
+pub(super) fn receive_job(driver: &mut Driver, slot: Slot) -> Option<Job> {
+    let mut subscription = driver.nats.subscriptions.remove(&slot)?;
     let receive = async move || {
         let message = timeout(WAIT, subscription.next()).await.ok().flatten();
         (message, subscription)
     };
     Some(Job::new(receive, move |driver, (message, subscription)| {
-        driver.nats.subscriptions.insert(l, subscription);
+        driver.nats.subscriptions.insert(slot, subscription);
         Outcome::Payload(message.map(|message| text(&message.payload)))
     }))
 }
 
-pub(super) fn stop_job(driver: &mut Driver, l: Slot) -> Option<Job> {
-    let subscription = driver.nats.subscriptions.remove(&l)?;
+/// Returns a job that drops the subscription in `slot`.
+pub(super) fn stop_job(driver: &mut Driver, slot: Slot) -> Option<Job> {
+    let subscription = driver.nats.subscriptions.remove(&slot)?;
     Some(Job::new(async move || drop(subscription), |_, ()| Outcome::Done))
-}
-
-/// Returns the number of the first message of a burst that does not arrive. A refusal ends the burst.
-pub(super) fn burst(driver: &mut Driver, messages: u32) -> Option<u32> {
-    let client = client(driver)?;
-    driver.runtime.block_on(async {
-        let mut subscription = client.subscribe("s0").await.ok()?;
-        let mut sent = 0;
-        while sent < messages && client.publish("s0", sent.to_string().as_bytes()).await.is_ok() {
-            sent += 1;
-        }
-
-        for number in 0..sent {
-            match timeout(TIMEOUT, subscription.next()).await {
-                Ok(Some(message)) if message.payload == number.to_string().as_bytes() => {}
-                _ => return Some(number),
-            }
-        }
-        None
-    })
 }

@@ -11,24 +11,28 @@ pub const SUBSCRIBER_BURST: u32 = 140_000;
 /// The property that no message of a burst is lost.
 pub fn loses_no_message(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
-        let (number, rule) = match response {
-            Response::send_burst(Some(number)) => (number, "R7: each group receives all messages, in order."),
-            Response::publish_burst(Some(number)) => (
+        let missed = |number: &u32, rule| {
+            let actual = format!("message {number}, counted from 0, does not arrive in its turn");
+            Violation::new(at, "every accepted message, in order", actual).rule(rule)
+        };
+
+        let violation = match response {
+            Response::send_burst(Some(number)) => missed(number, "R7: each group receives all messages, in order."),
+            Response::publish_burst(Some(number)) => missed(
                 number,
                 "R10: a subscriber that does not read for a while loses nothing.",
             ),
             Response::put_burst(Some(number)) => {
-                (number, "R13: a message stays in its queue until it is acknowledged.")
+                missed(number, "R13: a message stays in its queue until it is acknowledged.")
             }
-            Response::add_burst(Some(number)) => (number, "R17: a group receives all entries, in order."),
+            Response::add_burst(Some(number)) => missed(number, "R17: a group receives all entries, in order."),
             Response::requeue_burst(Some(number)) => {
                 let actual = format!("message {number}, counted from 0, is lost or repeated");
-                return Err(Violation::new(at, "each message that w0 held, once", actual));
+                Violation::new(at, "each message that w0 held, once", actual)
             }
             _ => continue,
         };
-        let actual = format!("message {number}, counted from 0, does not arrive in its turn");
-        return Err(Violation::new(at, "every accepted message, in order", actual).rule(rule));
+        return Err(violation);
     }
     Ok(())
 }

@@ -13,41 +13,46 @@ mod redis;
 use ex18_protocol::{RACE_TIMEOUT_MS, Step};
 use judge::Violation;
 
-use crate::judge::Case;
+use crate::judge::{Case, Mismatch};
 use history::Call;
-
-/// The expected and the actual outcome of a step.
-type Mismatch = (String, String);
 
 /// Returns the mismatch that `receiver` was not woken, although `payload` was there for it.
 fn not_woken(receiver: &str, payload: &str) -> Mismatch {
-    let expected = format!("the waiting call of {receiver} is woken, and returns {payload}");
-    (expected, format!("it still waits after {RACE_TIMEOUT_MS} ms"))
+    Mismatch::new(
+        format!("the waiting call of {receiver} is woken, and returns {payload}"),
+        format!("it still waits after {RACE_TIMEOUT_MS} ms"),
+    )
 }
 
-/// The model of one system. It ignores the steps of the others.
+/// The model of one system. A model ignores the steps of the other systems.
 trait Model {
-    /// Applies a call.
+    /// Applies a call, and fails if its response breaks an invariant.
     fn apply(&mut self, call: &Call) -> Result<(), Mismatch>;
 
     /// Returns a description of a message that should have been delivered by now.
     fn undelivered(&self) -> Option<String>;
 }
 
-/// Checks a script. With a race in it, some order of the concurrent calls must pass.
+/// The property that each message is delivered once and in order. If the script has a race, some
+/// order of the concurrent calls must pass.
 pub fn delivers_once(case: &Case<'_>) -> Result<(), Violation> {
     let mut violations = Vec::new();
-    for history in history::orders(case) {
+    for history in history::possible_orders(case) {
         match replay(&history) {
             Ok(()) => return Ok(()),
             Err(violation) => violations.push(violation),
         }
     }
+
     // The order that explains most of the script gives the best message.
-    let best = violations.into_iter().rev().max_by_key(|violation| violation.step);
-    best.map_or(Ok(()), Err)
+    let latest_violation = violations.into_iter().rev().max_by_key(|violation| violation.step);
+    match latest_violation {
+        Some(violation) => Err(violation),
+        None => Ok(()),
+    }
 }
 
+/// Applies `history` to the model of each system, and then requires that no message is left.
 fn replay(history: &[Call]) -> Result<(), Violation> {
     let mut models: [Box<dyn Model>; 4] = [
         Box::<kafka::Kafka>::default(),
@@ -56,22 +61,24 @@ fn replay(history: &[Call]) -> Result<(), Violation> {
         Box::<redis::Redis>::default(),
     ];
     for call in history {
-        let result = models.iter_mut().try_for_each(|model| model.apply(call));
-        result.map_err(|(expected, actual)| violation(call, expected, actual))?;
+        for model in &mut models {
+            model.apply(call).map_err(|mismatch| violation(call, mismatch))?;
+        }
     }
-    match (models.iter().find_map(|model| model.undelivered()), history.last()) {
-        (Some(message), Some(last)) => Err(violation(
-            last,
-            format!("the delivery of {message}"),
-            "it never arrives".to_owned(),
-        )),
-        _ => Ok(()),
+
+    let lost_message = models.iter().find_map(|model| model.undelivered());
+    if let Some(message) = lost_message
+        && let Some(last_call) = history.last()
+    {
+        let mismatch = Mismatch::new(format!("the delivery of {message}"), "it never arrives");
+        return Err(violation(last_call, mismatch));
     }
+    Ok(())
 }
 
-/// Returns a violation at `call` that names the rule of its operation.
-fn violation(call: &Call, expected: String, actual: String) -> Violation {
-    let violation = Violation::new(call.at, expected, actual);
+/// Returns a violation at `call` that names the rule of the call's operation.
+fn violation(call: &Call, mismatch: Mismatch) -> Violation {
+    let violation = mismatch.at(call.at);
     let rule = match call.step {
         Step::send { .. } => "R4: sends with the same key go to the same partition.",
         Step::join { .. } | Step::poll { .. } | Step::poll_all { .. } => {
@@ -80,7 +87,7 @@ fn violation(call: &Call, expected: String, actual: String) -> Violation {
         Step::receive { .. } | Step::receive_all { .. } => {
             "R9: a subscriber receives each later message of its subject once, in order."
         }
-        Step::take { .. } | Step::take_all { .. } | Step::take_meanwhile { .. } => {
+        Step::take { .. } | Step::take_all { .. } | Step::take_meanwhile { .. } | Step::take_cancelled { .. } => {
             "R12: `next` returns the oldest message that is neither held nor acknowledged."
         }
         Step::add { .. } => "R14: `xadd` appends an entry and returns its ID.",

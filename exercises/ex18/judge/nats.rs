@@ -4,167 +4,165 @@ use ex18_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{PAST_64, after, for_related, payloads};
+use crate::judge::scripts::*;
 
 /// More unread messages than a buffer of 10,000 holds.
 const UNREAD: u16 = 10_100;
 /// A wait of over a minute.
 const LONG_WAIT_MS: u16 = 61_000;
 
-fn listener() -> impl Strategy<Value = u8> {
-    0..3_u8
+/// Generates a new subscription to [`SUBJECT`] in one of three slots.
+fn listening() -> impl Strategy<Value = Step> {
+    one_of_three().prop_map(|subscriber| listen(subscriber, SUBJECT))
 }
 
 /// R9: each subscriber receives, in order, all messages published since it subscribed.
 pub fn nats_subscribers_receive_all_messages_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-        1 => listener().prop_map(|l| listen(l, 0)),
-        3 => (1..3_u16).prop_map(|messages| publish(0, messages)),
-        3 => listener().prop_map(receive_all),
+    let step = prop_oneof![
+        1 => listening(),
+        3 => (1..3_u16).prop_map(|messages| publish(SUBJECT, messages)),
+        3 => one_of_three().prop_map(receive_all),
     ];
-    let beginning = vec![listen(0, 0), listen(1, 0)];
+    let histories = after(vec![listen(0, SUBJECT), listen(1, SUBJECT)], step, 14);
+    let ending = [receive_all(0), receive_all(1)];
+
+    let fixed = [vec![repeat_payloads()], subscribers_are_limited()].concat();
     property
         .cases(96)
-        .forall(
-            with_suffix(after(beginning, steps, 14), &[receive_all(0), receive_all(1)]),
-            matches_reference,
-        )
-        .and_then(|| {
-            let script = (0..PAST_64)
-                .map(|l| listen(l, 0))
-                .chain([repeat_payloads(), publish(0, 2)])
-                .chain((0..PAST_64).map(receive_all))
-                .collect();
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+        .forall(with_suffix(histories, &ending), matches_reference)
+        .and_then(|| property.every(shrink::by_steps([fixed]), matches_reference))
 }
 
 /// R9: a new or dropped subscription affects no other, and earlier messages are not replayed.
 pub fn nats_subscriptions_are_independent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-        2 => listener().prop_map(|l| listen(l, 0)),
-        1 => listener().prop_map(stop_listening),
-        3 => Just(publish(0, 1)),
-        3 => listener().prop_map(receive),
+    let step = prop_oneof![
+        2 => listening(),
+        1 => one_of_three().prop_map(stop_listening),
+        3 => Just(publish(SUBJECT, 1)),
+        3 => one_of_three().prop_map(receive),
     ];
-    let ending: Vec<Step> = (0..3).map(receive_all).collect();
+    let ending: Vec<Step> = one_of_three().map(receive_all).collect();
+
+    let dropped_subscriber_ends_the_delivery = vec![
+        listen(0, SUBJECT),
+        listen(1, SUBJECT),
+        listen(2, SUBJECT),
+        stop_listening(0),
+        publish(SUBJECT, 1),
+        disconnect(),
+        receive_all(1),
+        receive_all(2),
+    ];
+
     property
         .cases(96)
-        .forall(with_suffix(vec(steps, 1..20), &ending), matches_reference)
+        .forall(with_suffix(vec(step, 1..20), &ending), matches_reference)
         .and_then(|| {
-            let script = vec![
-                listen(0, 0),
-                listen(1, 0),
-                listen(2, 0),
-                stop_listening(0),
-                publish(0, 1),
-                disconnect(),
-                receive_all(1),
-                receive_all(2),
-            ];
-            property.every(shrink::by_steps([script]), matches_reference)
+            property.every(
+                shrink::by_steps([dropped_subscriber_ends_the_delivery]),
+                matches_reference,
+            )
         })
 }
 
 /// R9: a subscription receives only its exact subject; publishing without subscribers succeeds.
 pub fn nats_subscription_receives_only_its_subject(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-        3 => (0..3_u8).prop_map(|s| publish(s, 1)),
-        2 => (0..2_u8).prop_map(receive),
+    let step = prop_oneof![
+        3 => one_of_three().prop_map(|subject| publish(subject, 1)),
+        2 => one_of_two().prop_map(receive),
     ];
-    let beginning = vec![listen(0, 0), listen(1, 1)];
+    let histories = after(vec![listen(0, SUBJECT), listen(1, OTHER)], step, 16);
+
     property
         .cases(64)
-        .forall(after(beginning, steps, 16), matches_reference)
-        .and_then(|| {
-            let script = for_related(&[|s| listen(s, s), |s| publish(s, 1), receive_all]);
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+        .forall(histories, matches_reference)
+        .and_then(|| property.every(shrink::by_steps([similar_subjects_are_confused()]), matches_reference))
 }
 
 /// R9: a message carries its subject and its payload.
 pub fn nats_message_keeps_its_subject_and_payload(property: &mut PropertyRunner<Script>) -> Verdict {
-    let message = vec(any::<u8>(), 0..6).prop_map(|payload| publish_payload(0, payload));
-    let steps = prop_oneof![1 => message, 1 => Just(receive_payload(0))];
+    let step = prop_oneof![
+        short_payload().prop_map(|payload| publish_payload(SUBJECT, payload)),
+        Just(receive_payload(0)),
+    ];
+
+    let mut unusual_content_is_changed = vec![listen(0, UPPER_CASE)];
+    for payload in unusual_payloads() {
+        unusual_content_is_changed.extend([publish_payload(UPPER_CASE, payload), receive_payload(0)]);
+    }
+
     property
         .cases(64)
-        .forall(after(vec![listen(0, 0)], steps, 12), matches_reference)
-        .and_then(|| {
-            let script = [
-                vec![listen(0, 200)],
-                payloads()
-                    .map(|payload| [publish_payload(200, payload), receive_payload(0)])
-                    .concat(),
-            ]
-            .concat();
-            property.every(shrink::never([&script]), matches_reference)
-        })
+        .forall(after(vec![listen(0, SUBJECT)], step, 12), matches_reference)
+        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), matches_reference))
 }
 
 /// R10: a slow subscriber loses no message and does not delay the others.
 pub fn a_slow_subscriber_loses_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..300_u16, 1..5_u16).prop_map(|(many, more)| {
-        let received = || vec![receive_all(0)];
-        let begin = vec![listen(0, 0), listen(1, 0), publish(0, many)];
-        [
-            begin,
-            received(),
-            vec![publish(0, more)],
-            received(),
-            vec![receive_all(1)],
+    const FAST: u8 = 0;
+    const SLOW: u8 = 1;
+
+    let histories = (1..PAST_U8, 1..5_u16).prop_map(|(many, more)| {
+        vec![
+            listen(FAST, SUBJECT),
+            listen(SLOW, SUBJECT),
+            publish(SUBJECT, many),
+            receive_all(FAST),
+            publish(SUBJECT, more),
+            receive_all(FAST),
+            receive_all(SLOW),
         ]
-        .concat()
     });
-    property.cases(2).forall(script, matches_reference).and_then(|| {
-        let script = [listen(0, 0), publish(0, UNREAD), receive_all(0)];
-        property.every(shrink::never([&script]), matches_reference)
-    })
+
+    let channel_is_bounded = [listen(SLOW, SUBJECT), publish(SUBJECT, UNREAD), receive_all(SLOW)];
+    property
+        .cases(2)
+        .forall(histories, matches_reference)
+        .and_then(|| property.every(shrink::never([channel_is_bounded]), matches_reference))
 }
 
 /// R10: `next` waits until a message is published, then returns it.
 pub fn a_subscription_waits_for_messages(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-        2 => (1..100_u16).prop_map(|after| receive_meanwhile(0, 0, after)),
+    const SHORT_WAIT_MS: u16 = 5;
+
+    let step = prop_oneof![
+        2 => (1..100_u16).prop_map(|delay_ms| receive_meanwhile(0, SUBJECT, delay_ms)),
         2 => Just(receive(0)),
-        1 => Just(publish(0, 1)),
+        1 => Just(publish(SUBJECT, 1)),
     ];
+
+    let other_subject_or_timeout_ends_the_wait = vec![
+        listen(0, SUBJECT),
+        receive_meanwhile(0, OTHER, SHORT_WAIT_MS),
+        receive_meanwhile(0, SUBJECT, LONG_WAIT_MS),
+    ];
+
     property
         .cases(48)
-        .forall(after(vec![listen(0, 0)], steps, 8), matches_reference)
+        .forall(after(vec![listen(0, SUBJECT)], step, 8), matches_reference)
         .and_then(|| {
-            let script = vec![
-                listen(0, 0),
-                receive_meanwhile(0, 1, 5),
-                receive_meanwhile(0, 0, LONG_WAIT_MS),
-            ];
-            property.every(shrink::by_steps([script]), matches_reference)
+            property.every(
+                shrink::by_steps([other_subject_or_timeout_ends_the_wait]),
+                matches_reference,
+            )
         })
 }
 
 /// R10: once the client is dropped, `next` returns the remaining messages and then `None`.
 pub fn nats_subscription_ends_when_the_client_is_dropped(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (0..4_u16, 0..3_usize).prop_map(|(messages, received)| {
-        let read = vec![receive(0); received];
-        [
-            vec![listen(0, 0), listen(1, 1), publish(0, messages)],
-            read,
-            vec![disconnect()],
-        ]
-        .concat()
+    let histories = (0..4_u16, 0..3_usize).prop_map(|(messages, early_reads)| {
+        let mut script = vec![listen(0, SUBJECT), listen(1, OTHER), publish(SUBJECT, messages)];
+        script.extend(vec![receive(0); early_reads]);
+        script.push(disconnect());
+        script
     });
     let ending = [receive_all(0), receive_all(1), receive(0)];
+
+    let mut waiting_subscriber_is_not_told: Vec<Step> = one_of_three().map(|slot| listen(slot, slot)).collect();
+    waiting_subscriber_is_not_told.extend([stop_listening(0), disconnect_meanwhile(2), receive(1)]);
+
     property
         .cases(24)
-        .forall(with_suffix(script, &ending), matches_reference)
-        .and_then(|| {
-            let script = vec![
-                listen(0, 0),
-                listen(1, 1),
-                listen(2, 2),
-                stop_listening(0),
-                disconnect_meanwhile(2),
-                receive(1),
-            ];
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+        .forall(with_suffix(histories, &ending), matches_reference)
+        .and_then(|| property.every(shrink::by_steps([waiting_subscriber_is_not_told]), matches_reference))
 }

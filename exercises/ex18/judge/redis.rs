@@ -2,16 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use ex18_protocol::{Response, Script, Step, StreamId, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
-use proptest::{
-    collection::{btree_map, vec},
-    option,
-    prelude::*,
-    sample::select,
-};
+use ex18_protocol::{Response, Script, Slot, Step, StreamId, steps::*};
+use judge::generators::related_names;
+use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
+use proptest::collection::{btree_map, vec};
+use proptest::sample::select;
+use proptest::{option, prelude::*};
 
-use crate::judge::{BACKLOG, PAST_U8, after, for_related};
+use crate::judge::Case;
+use crate::judge::scripts::*;
 
 /// Strings that no command accepts as an ID.
 pub const INVALID_IDS: [&str; 18] = [
@@ -35,170 +34,190 @@ pub const INVALID_IDS: [&str; 18] = [
     "1-18446744073709551616",
 ];
 
-/// Generates the `count` argument.
+/// Generates the `count` argument. Some counts overflow an integer type.
 pub fn count() -> impl Strategy<Value = Option<usize>> {
-    option::of(prop_oneof![8 => 1..5_usize, 1 => select(vec![256, 1 << 32, usize::MAX])])
+    let huge = select(vec![1 << u8::BITS, 1 << u32::BITS, usize::MAX]);
+    option::of(prop_oneof![8 => 1..5_usize, 1 => huge])
 }
 
-/// Generates an ID whose position does not depend on the time.
+/// Generates an ID whose position among the entries does not depend on the time.
 fn start_id() -> impl Strategy<Value = StreamId> {
     prop_oneof![
         4 => (0..12_u8).prop_map(StreamId::Entry),
         2 => (0..12_u8).prop_map(StreamId::Before),
-        1 => Just(StreamId::Number(0)),
+        1 => Just(START),
         1 => Just(StreamId::Last),
     ]
-}
-
-/// Generates an addition of entries to one of the first `streams` streams.
-pub fn adding(streams: u8) -> impl Strategy<Value = Step> {
-    (0..streams, 1..4_u16).prop_map(|(x, entries)| add(x, entries))
 }
 
 /// R14: an id is `ms-seq`, and larger than all ids of its stream before, also within one
 /// millisecond.
 pub fn xadd_ids_increase_within_a_millisecond(property: &mut PropertyRunner<Script>) -> Verdict {
-    let adding = (0..2_u8, 1..200_u16).prop_map(|(x, entries)| add_in_order(x, entries));
+    let step = (one_of_two(), 1..200_u16).prop_map(|(stream, entries)| add_in_order(stream, entries));
+    let sequence_number_wraps = [add_in_order(STREAM, BACKLOG)];
+
     property
         .cases(8)
-        .forall(vec(adding, 1..5), |case| {
-            match case
-                .steps()
-                .find(|(_, _, seen)| **seen == Response::add_in_order(false))
-            {
-                Some((at, _, _)) => Err(Violation::new(
-                    at,
-                    "IDs of the form ms-seq, each greater than the previous one",
-                    "a malformed, repeated or smaller ID",
-                )),
-                None => Ok(()),
-            }
-        })
-        .and_then(|| {
-            let script = [add_in_order(0, BACKLOG)];
-            property.every(shrink::never([&script]), matches_reference)
-        })
+        .forall(vec(step, 1..5), has_increasing_ids)
+        .and_then(|| property.every(shrink::never([sequence_number_wraps]), has_increasing_ids))
+}
+
+/// The property that each `add_in_order` step finds its IDs well formed and increasing.
+fn has_increasing_ids(case: &Case<'_>) -> Result<(), Violation> {
+    let expected = "IDs of the form ms-seq, each greater than the previous one";
+    for (at, _, response) in case.steps() {
+        if let Response::add_in_order(are_increasing) = response {
+            ensure!(
+                *are_increasing,
+                Violation::new(at, expected, "a malformed, repeated or smaller ID")
+            );
+        }
+    }
+    Ok(())
 }
 
 /// R14: the first number of an id is the time, in milliseconds since 1970.
 pub fn xadd_id_starts_with_the_current_time(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(shrink::never([[add(0, PAST_U8), add_dated(0)]]), |case| {
-        match case.steps().find(|(_, _, seen)| **seen == Response::add_dated(false)) {
-            Some((at, _, _)) => Err(Violation::new(
-                at,
-                "an ID that starts with the current time in milliseconds",
-                "another ID",
-            )),
-            None => Ok(()),
+    let many_entries_push_the_time_ahead = [add(STREAM, PAST_U8), add_dated(STREAM)];
+    property.every(shrink::never([many_entries_push_the_time_ahead]), has_current_ids)
+}
+
+/// The property that each `add_dated` step finds the current time in its IDs.
+fn has_current_ids(case: &Case<'_>) -> Result<(), Violation> {
+    let expected = "an ID that starts with the current time in milliseconds";
+    for (at, _, response) in case.steps() {
+        if let Response::add_dated(is_current) = response {
+            ensure!(*is_current, Violation::new(at, expected, "another ID"));
         }
-    })
+    }
+    Ok(())
 }
 
 /// R14: an entry keeps its fields.
 pub fn stream_entries_keep_their_fields(property: &mut PropertyRunner<Script>) -> Verdict {
     let fields = btree_map("[a-z]{1,3}", "[a-zé ]{0,4}", 1..4);
-    let steps = prop_oneof![
-        3 => fields.prop_map(|fields: BTreeMap<String, String>| add_fields(0, fields)),
-        1 => Just(read_fields(0)),
+    let step = prop_oneof![
+        3 => fields.prop_map(|fields| add_fields(STREAM, fields)),
+        1 => Just(read_fields(STREAM)),
     ];
+
+    let add_unusual_entry = add_fields(STREAM, unusual_fields());
+    let unusual_content_is_changed = [add_unusual_entry.clone(), add_unusual_entry, read_fields(STREAM)];
+
     property
         .cases(64)
-        .forall(with_suffix(vec(steps, 1..8), &[read_fields(0)]), matches_reference)
-        .and_then(|| {
-            let names = judge::generators::related_names("id")
-                .into_iter()
-                .chain((0..PAST_U8).map(|n| n.to_string()));
-            let mut fields: BTreeMap<_, _> = names.map(|name| (name, "a=b,\n".to_owned())).collect();
-            fields.insert("long".into(), "é".repeat(3000));
-            property.every(
-                shrink::never([[add_fields(0, fields.clone()), add_fields(0, fields), read_fields(0)]]),
-                matches_reference,
-            )
-        })
+        .forall(with_suffix(vec(step, 1..8), &[read_fields(STREAM)]), matches_reference)
+        .and_then(|| property.every(shrink::never([unusual_content_is_changed]), matches_reference))
+}
+
+/// Returns many fields, with similar names, separators in the values, and one long value.
+fn unusual_fields() -> BTreeMap<String, String> {
+    let numbers = (0..PAST_U8).map(|number| number.to_string());
+
+    let mut fields = BTreeMap::new();
+    for name in related_names("id").into_iter().chain(numbers) {
+        fields.insert(name, "a=b,\n".to_owned());
+    }
+    fields.insert("long".to_owned(), "é".repeat(3000));
+    fields
 }
 
 /// R15: `xread` returns the entries after the given ID, in order, at most `count` of them.
 pub fn xread_returns_the_entries_after_the_id(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
+    const MOST_OF_THE_BACKLOG: usize = 1050;
+
+    let step = prop_oneof![
         2 => adding(1),
-        3 => (start_id(), count()).prop_map(|(after, count)| read(0, after, count)),
+        3 => (start_id(), count()).prop_map(|(id, count)| read(STREAM, id, count)),
     ];
+
+    let long_read_is_cut_short = [
+        add(STREAM, BACKLOG),
+        read(STREAM, START, None),
+        read(STREAM, StreamId::Entry(1), Some(MOST_OF_THE_BACKLOG)),
+        short_ids_agree(STREAM),
+    ];
+
     property
         .cases(96)
-        .forall(vec(steps, 1..14), matches_reference)
-        .and_then(|| {
-            let script = [
-                add(0, BACKLOG),
-                read(0, StreamId::Number(0), None),
-                read(0, StreamId::Entry(1), Some(usize::from(BACKLOG) - 50)),
-                short_ids_agree(0),
-            ];
-            property.every(shrink::never([&script]), matches_reference)
-        })
-        .and_then(|| {
-            let script = for_related(&[|x| add(x, 1), |x| read(x, StreamId::Number(0), None)]);
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+        .forall(vec(step, 1..14), matches_reference)
+        .and_then(|| property.every(shrink::never([long_read_is_cut_short]), matches_reference))
+        .and_then(|| property.every(shrink::by_steps([similar_streams_are_confused()]), matches_reference))
 }
 
 /// R15: ids compare as numbers, whatever their lengths, and the second number decides where the
 /// first is equal.
 pub fn stream_ids_compare_as_numbers(property: &mut PropertyRunner<Script>) -> Verdict {
-    let number = select(vec![0, 1, 2, 9, 10, 99, 999_999_999_999, 99_999_999_999_999, u64::MAX]);
-    let reading = prop_oneof![
-        2 => number.prop_map(StreamId::Number),
-        3 => (0..255_u8).prop_map(StreamId::Entry),
-        1 => (0..255_u8).prop_map(StreamId::Before),
+    const ENTRIES: u8 = 255;
+    /// The current time in milliseconds has 13 digits, so no number here is close to it.
+    const NUMBERS: [u64; 9] = [0, 1, 2, 9, 10, 99, 999_999_999_999, 99_999_999_999_999, u64::MAX];
+    const PAST_I64: u64 = 1 << 63;
+
+    let id = prop_oneof![
+        2 => select(NUMBERS.to_vec()).prop_map(StreamId::Number),
+        3 => (0..ENTRIES).prop_map(StreamId::Entry),
+        1 => (0..ENTRIES).prop_map(StreamId::Before),
     ];
-    let reading = (reading, count()).prop_map(|(after, count)| read(0, after, count));
+    let step = (id, count()).prop_map(|(id, count)| read(STREAM, id, count));
+    let histories = after(vec![add(STREAM, ENTRIES.into())], step, 8);
+
+    let extreme_ids_overflow = vec![
+        add(STREAM, 2),
+        read(STREAM, START_UNLESS_TEXT, None),
+        read(STREAM, StreamId::Pair(9, u64::MAX), None),
+        read(STREAM, StreamId::EndOfMillisecond, None),
+        read(STREAM, StreamId::Pair(u64::MAX, u64::MAX), None),
+        read(STREAM, StreamId::Number(PAST_I64), None),
+    ];
+
     property
         .cases(16)
-        .forall(after(vec![add(0, 255)], reading, 8), matches_reference)
-        .and_then(|| {
-            let script = vec![
-                add(0, 2),
-                read(0, StreamId::Number(9), None),
-                read(0, StreamId::Pair(9, u64::MAX), None),
-                read(0, StreamId::EndOfMillisecond, None),
-                read(0, StreamId::Pair(u64::MAX, u64::MAX), None),
-                read(0, StreamId::Number(1 << 63), None),
-            ];
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+        .forall(histories, matches_reference)
+        .and_then(|| property.every(shrink::by_steps([extreme_ids_overflow]), matches_reference))
 }
 
 /// R15: several streams are read at once, each from its own id and up to `count`; those without new
 /// entries are left out.
 pub fn several_streams_are_read_at_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let reading = (vec((0..4_u8, start_id()), 1..4), count());
-    let steps = prop_oneof![
-        2 => adding(3),
-        3 => reading.prop_map(|(streams, count)| read_several(streams, count)),
+    const FILLED_STREAMS: u8 = 3;
+
+    // The last stream of this range never gets an entry.
+    let streams_and_ids = vec((0..=FILLED_STREAMS, start_id()), 1..4);
+    let step = prop_oneof![
+        2 => adding(FILLED_STREAMS),
+        3 => (streams_and_ids, count()).prop_map(|(streams, count)| read_several(streams, count)),
     ];
-    property.cases(72).forall(vec(steps, 1..12), matches_reference)
+
+    property.cases(72).forall(vec(step, 1..12), matches_reference)
 }
 
 /// R15: an invalid ID is an error, and so are unequal numbers of streams and IDs.
 pub fn xread_rejects_invalid_ids(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Stream 2 does not exist. A refused group must not be created.
-    let script = |id: &str| {
-        vec![
-            add(0, 2),
-            read_raw_id(0, id.into()),
-            read_raw_id(2, id.into()),
-            group_raw_id(0, id.into()),
-            group_raw_id(0, "0".into()),
-            read(0, StreamId::Entry(0), None),
-        ]
-    };
-    let mut scripts = INVALID_IDS.map(script).to_vec();
-    scripts.push(vec![
-        add(0, 2),
-        add(1, 1),
+    let lengths_are_not_compared = vec![
+        add(STREAM, 2),
+        add(OTHER, 1),
         read_unbalanced(2, 1),
         read_unbalanced(1, 2),
         read_unbalanced(1, 0),
         read_unbalanced(0, 1),
-    ]);
+    ];
+
+    let mut scripts = INVALID_IDS.map(invalid_id_is_accepted).to_vec();
+    scripts.push(lengths_are_not_compared);
     property.every(scripts, matches_reference)
+}
+
+/// Returns a script that passes the invalid `id` to `xread` and `xgroup_create`. The refused group
+/// must not have been created.
+fn invalid_id_is_accepted(id: &str) -> Vec<Step> {
+    const UNKNOWN_STREAM: Slot = 2;
+
+    vec![
+        add(STREAM, 2),
+        read_raw_id(STREAM, id.to_owned()),
+        read_raw_id(UNKNOWN_STREAM, id.to_owned()),
+        group_raw_id(STREAM, id.to_owned()),
+        group_raw_id(STREAM, "0".to_owned()),
+        read(STREAM, StreamId::Entry(0), None),
+    ]
 }

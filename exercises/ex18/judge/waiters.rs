@@ -1,53 +1,111 @@
-//! Histories in which several calls wait at once, and must be woken.
+//! Histories in which several calls wait at once, each in a task of its own.
+//!
+//! Redis Streams has no call that waits.
 
-use ex18_protocol::{Op, Script, Slot, Step, steps::*};
+use ex18_protocol::{Op, Reset::Earliest, Script, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::sample::{select, subsequence};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::model::delivers_once;
+use crate::judge::scripts::{OTHER, QUEUE, SUBJECT, TOPIC, drain, member};
 
 const CASES: u32 = 48;
 /// The most events during one wait.
 const MAX_EVENTS: usize = 3;
 
-const SUBSCRIBERS: [Slot; 3] = [0, 1, 2];
-
-/// The consumer that holds the messages of queue 0 before the wait.
-pub const HOLDER: Slot = 0;
-/// The most messages that [`HOLDER`] holds.
-const MAX_HELD: usize = 4;
-/// The other consumers of queue 0.
-const CONSUMERS: [Slot; 3] = [1, 2, 3];
-/// A consumer of queue 1, which stays empty. Waking it does not deliver a message.
+/// The consumer or subscriber that is dropped during the wait. In RabbitMQ, it holds messages.
+pub const LEAVER: Slot = 0;
+/// The consumers or subscribers that wait for the messages of the events.
+const WAITERS: [Slot; 3] = [1, 2, 3];
+/// A waiter on another topic, subject or queue, which gets no message.
 const BYSTANDER: Slot = 4;
+/// The consumer or subscriber that is created during the wait.
+const NEWCOMER: Slot = 5;
 
-/// Generates at least two of the `calls`, in any order.
-fn several_of(calls: Vec<Op>) -> impl Strategy<Value = Vec<Op>> {
-    let count = 2..=calls.len();
-    subsequence(calls, count).prop_shuffle()
+/// The most messages that [`LEAVER`] holds.
+const MAX_HELD: usize = 4;
+
+/// Returns the `call` of each of the [`WAITERS`] and of the [`BYSTANDER`].
+fn waiting_calls(call: fn(Slot) -> Op) -> Vec<Op> {
+    let mut calls = WAITERS.map(call).to_vec();
+    calls.push(call(BYSTANDER));
+    calls
 }
 
-/// Helper: requires that a published message wakes each subscriber that waits.
-pub fn check_waiting_subscribers(property: &mut PropertyRunner<Script>) -> Verdict {
-    let waiters = several_of(SUBSCRIBERS.map(Op::Receive).to_vec());
-    let events = vec(Just(Op::Publish), 1..=MAX_EVENTS);
-    let histories = (waiters, events).prop_map(|(waiters, events)| {
-        let mut script = SUBSCRIBERS.map(|l| listen(l, 0)).to_vec();
+/// Generates at least two of the `ops`, in any order.
+fn several_of(ops: Vec<Op>) -> impl Strategy<Value = Vec<Op>> {
+    let count = 2..=ops.len();
+    subsequence(ops, count).prop_shuffle()
+}
+
+/// Helper: requires that polls which wait at once lose and repeat no message. A poll that is not
+/// woken ends at its own timeout, and so passes.
+pub fn check_waiting_polls(property: &mut PropertyRunner<Script>) -> Verdict {
+    let waiters = several_of(waiting_calls(Op::Poll));
+    let events = several_of(vec![
+        Op::Send,
+        Op::Send,
+        Op::Send,
+        Op::Leave(LEAVER),
+        Op::Join(NEWCOMER),
+    ]);
+    let histories = (0..=2_usize, waiters, events).prop_map(|(backlog, waiters, events)| {
+        let mut script = kafka_consumers();
+        script.extend(vec![send(TOPIC, None); backlog]);
         script.push(while_waiting(waiters, events));
         script
     });
 
-    let drain = SUBSCRIBERS.map(receive_all);
+    // A member may get `None` before its turn comes, so each consumer is drained twice.
+    let drain_once: Vec<Step> = (LEAVER..=NEWCOMER).map(drain).collect();
+    let ending = [drain_once.clone(), drain_once].concat();
     property
         .cases(CASES)
-        .forall(with_suffix(histories, &drain), delivers_once)
+        .forall(with_suffix(histories, &ending), delivers_once)
+}
+
+/// Creates a group of [`LEAVER`] and two waiters, a second group of one waiter, and the
+/// [`BYSTANDER`].
+fn kafka_consumers() -> Vec<Step> {
+    let [first_member, second_member, outsider] = WAITERS;
+    vec![
+        member(first_member),
+        member(LEAVER),
+        member(second_member),
+        join(outsider, Some(OTHER), Earliest, vec![TOPIC]),
+        join(BYSTANDER, None, Earliest, vec![OTHER]),
+    ]
+}
+
+/// Helper: requires that a published message wakes each subscriber that waits, while other
+/// subscribers come and go.
+pub fn check_waiting_subscribers(property: &mut PropertyRunner<Script>) -> Verdict {
+    let waiters = several_of(waiting_calls(Op::Receive));
+    let events = several_of(vec![
+        Op::Publish,
+        Op::Publish,
+        Op::StopListening(LEAVER),
+        Op::Listen(NEWCOMER),
+    ]);
+    let histories = (waiters, events).prop_map(|(waiters, events)| {
+        let mut script = vec![listen(LEAVER, SUBJECT), listen(BYSTANDER, OTHER)];
+        script.extend(WAITERS.map(|subscriber| listen(subscriber, SUBJECT)));
+        script.push(while_waiting(waiters, events));
+        script
+    });
+
+    let ending: Vec<Step> = (LEAVER..=NEWCOMER).map(receive_all).collect();
+    property
+        .cases(CASES)
+        .forall(with_suffix(histories, &ending), delivers_once)
 }
 
 /// Requires that no consumer keeps waiting while its queue has a message, after any of `events`.
 pub fn check_waiting_consumers(property: &mut PropertyRunner<Script>, events: &[Op]) -> Verdict {
-    let mut calls = CONSUMERS.map(Op::Take).to_vec();
-    calls.push(Op::Take(BYSTANDER));
+    // `next` takes `&self`, so two tasks can wait on the same consumer.
+    let mut calls = waiting_calls(Op::Take);
+    calls.push(Op::Take(WAITERS[0]));
 
     let events = vec(select(events.to_vec()), 1..=MAX_EVENTS);
     let histories = (0..=MAX_HELD, several_of(calls), events).prop_map(|(held, waiters, events)| {
@@ -56,19 +114,19 @@ pub fn check_waiting_consumers(property: &mut PropertyRunner<Script>, events: &[
         script
     });
 
-    let drain = CONSUMERS.map(take_all);
+    let ending = WAITERS.map(take_all);
     property
         .cases(CASES)
-        .forall(with_suffix(histories, &drain), delivers_once)
+        .forall(with_suffix(histories, &ending), delivers_once)
 }
 
-/// Returns the steps that create all consumers, and let [`HOLDER`] take `held` messages.
+/// Returns the steps that create all consumers, and let [`LEAVER`] take `held` messages.
 fn queues_with_held_messages(held: usize) -> Vec<Step> {
-    let mut script = vec![declare(0), declare(1), consume(HOLDER, 0)];
-    script.extend(vec![put(0); held]);
-    script.push(take_all(HOLDER));
+    let mut script = vec![declare(QUEUE), declare(OTHER), consume(LEAVER, QUEUE)];
+    script.extend(vec![put(QUEUE); held]);
+    script.push(take_all(LEAVER));
 
-    script.extend(CONSUMERS.map(|w| consume(w, 0)));
-    script.push(consume(BYSTANDER, 1));
+    script.extend(WAITERS.map(|worker| consume(worker, QUEUE)));
+    script.push(consume(BYSTANDER, OTHER));
     script
 }

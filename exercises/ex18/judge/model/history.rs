@@ -1,10 +1,11 @@
-//! Turns a script with a race into sequences of ordinary steps.
+//! Turns a script with concurrent calls into sequences of ordinary steps.
 
 use std::collections::BTreeMap;
 
-use ex18_protocol::{Accepted, Op, Outcome, Received, Reset, Response, Slot, Step, StreamId, steps};
+use ex18_protocol::{Accepted, Op, Outcome, Received, Response, Slot, Step, steps};
 
 use crate::judge::Case;
+use crate::judge::scripts::{GROUP, QUEUE, STREAM, SUBJECT, TOPIC, create_stream_group, member};
 
 /// A step and its response.
 #[derive(Clone)]
@@ -15,29 +16,56 @@ pub struct Call {
     pub step: Step,
     /// The response.
     pub response: Response,
-    /// The number of the first message or entry that the step adds, if any.
+    /// The number of the first message or entry that the step adds, if it adds any.
     pub number: u32,
-    /// Whether the call waited until its timeout, long after the last message had become available.
+    /// Whether the call is a `next` that waited until its timeout, long after the last event.
     pub has_timed_out: bool,
+}
+
+impl Call {
+    /// Returns the number of the message that the call received, such as 3 for the payload `m3`.
+    fn received_number(&self) -> Option<u32> {
+        let payload = match &self.response {
+            Response::poll(Some(record)) => &record.message,
+            Response::take(Some(payload)) => payload,
+            _ => return None,
+        };
+        payload.strip_prefix('m')?.parse().ok()
+    }
 }
 
 /// Numbers messages and entries as the driver does.
 #[derive(Default)]
-struct Counters {
+struct Numbering {
+    /// The number of messages so far, in all systems together.
     messages: u32,
+    /// The number of entries so far in each stream.
     entries: BTreeMap<Slot, u32>,
 }
 
-impl Counters {
-    fn call(&mut self, at: usize, step: Step, response: Response) -> Call {
-        let (counter, first, added) = match step {
-            Step::add { x, entries } => (self.entries.entry(x).or_default(), 0, entries),
-            Step::publish { messages, .. } => (&mut self.messages, 1, messages),
-            Step::send { .. } | Step::put { .. } | Step::take_meanwhile { .. } => (&mut self.messages, 1, 1),
-            _ => (&mut self.messages, 0, 0),
+impl Numbering {
+    /// Counts the messages or entries that `step` adds, and returns the number of the first.
+    /// Messages are numbered from 1, and entries from 0.
+    fn count(&mut self, step: &Step) -> u32 {
+        if let Step::add { stream, entries } = step {
+            let length = self.entries.entry(*stream).or_default();
+            let first_entry = *length;
+            *length += u32::from(*entries);
+            return first_entry;
+        }
+
+        let first_message = self.messages + 1;
+        self.messages += match step {
+            Step::publish { messages, .. } => u32::from(*messages),
+            Step::send { .. } | Step::put { .. } | Step::take_meanwhile { .. } | Step::take_cancelled { .. } => 1,
+            _ => 0,
         };
-        let number = *counter + first;
-        *counter += u32::from(added);
+        first_message
+    }
+
+    /// Returns the call of the step with index `at`, and counts the messages that the step adds.
+    fn call(&mut self, at: usize, step: Step, response: Response) -> Call {
+        let number = self.count(&step);
         Call {
             at,
             step,
@@ -47,80 +75,128 @@ impl Counters {
         }
     }
 
+    /// Returns a call for each of `ops` that was not skipped.
+    fn calls(&mut self, at: usize, ops: &[Op], outcomes: &[Outcome]) -> Vec<Call> {
+        let mut calls = Vec::new();
+        for (op, outcome) in ops.iter().zip(outcomes) {
+            if let Some(response) = as_response(*op, outcome.clone()) {
+                calls.push(self.call(at, as_step(*op), response));
+            }
+        }
+        calls
+    }
+
     /// Returns the calls of a `while_waiting` step: the events, then the waiters that returned in
     /// time, and then the other waiters.
     fn waiting_calls(&mut self, at: usize, waiters: &[Op], events: &[Op], outcomes: &[Outcome]) -> Vec<Call> {
         let (waiter_outcomes, event_outcomes) = outcomes.split_at(waiters.len());
-        let events = events.iter().zip(event_outcomes);
-        let waiters = waiters.iter().zip(waiter_outcomes);
+        let event_calls = self.calls(at, events, event_outcomes);
 
-        let mut calls = Vec::new();
-        for (op, outcome) in events.chain(waiters) {
-            if let Some((step, response)) = as_step(*op, outcome.clone()) {
-                let mut call = self.call(at, step, response);
-                call.has_timed_out = matches!(outcome, Outcome::AtTimeout(_));
-                calls.push(call);
+        let mut waiter_calls = Vec::new();
+        for (op, outcome) in waiters.iter().zip(waiter_outcomes) {
+            if let Some(response) = as_response(*op, outcome.clone()) {
+                // A `poll` has a timeout of its own, so a late `poll` does no harm.
+                let must_be_woken = !matches!(op, Op::Poll(_));
+
+                let mut call = self.call(at, as_step(*op), response);
+                call.has_timed_out = must_be_woken && matches!(outcome, Outcome::AtTimeout(_));
+                waiter_calls.push(call);
             }
         }
-        calls.sort_by_key(|call| call.has_timed_out);
-        calls
+
+        // Waiters may be served in any order, so assume the order of their messages.
+        waiter_calls.sort_by_key(|call| (call.has_timed_out, call.received_number()));
+        [event_calls, waiter_calls].concat()
     }
 }
 
-/// Returns the calls of a script, once for each order of its concurrent operations.
-pub fn orders(case: &Case<'_>) -> Vec<Vec<Call>> {
-    let (mut counters, mut orders) = (Counters::default(), vec![Vec::new()]);
+/// Returns the calls of a script, once for each order of its racing operations.
+pub fn possible_orders(case: &Case<'_>) -> Vec<Vec<Call>> {
+    let mut numbering = Numbering::default();
+    let mut histories = vec![Vec::new()];
     for (at, step, response) in case.steps() {
-        if let (Step::while_waiting { waiters, events }, Response::while_waiting(outcomes)) = (step, response) {
-            let calls = counters.waiting_calls(at, waiters, events, outcomes);
-            orders.iter_mut().for_each(|order| order.extend_from_slice(&calls));
-            continue;
-        }
+        let calls = match (step, response) {
+            (Step::race { first, second, .. }, Response::race(raced)) => {
+                let first_calls = numbering.calls(at, &[*first], &raced.results[0]);
+                let second_calls = numbering.calls(at, second, &raced.results[1]);
 
-        let (Step::race { a, b, .. }, Response::race(raced)) = (step, response) else {
-            let call = counters.call(at, step.clone(), response.clone());
-            orders.iter_mut().for_each(|order| order.push(call.clone()));
-            continue;
+                // A script has at most one race, so there is one history so far.
+                histories = interleavings(&histories[0], &first_calls, &second_calls);
+                continue;
+            }
+            (Step::while_waiting { waiters, events }, Response::while_waiting(outcomes)) => {
+                numbering.waiting_calls(at, waiters, events, outcomes)
+            }
+            _ => vec![numbering.call(at, step.clone(), response.clone())],
         };
-        let [first, second] = [(std::slice::from_ref(a), 0), (b.as_slice(), 1)].map(|(ops, thread)| {
-            let pairs = ops.iter().zip(&raced.results[thread]);
-            let calls = pairs.filter_map(|(op, outcome)| as_step(*op, outcome.clone()));
-            Vec::from_iter(calls.map(|(step, response)| counters.call(at, step, response)))
-        });
-        let merge = |split| [&orders[0], &second[..split], &first, &second[split..]].concat();
-        orders = (0..=second.len()).map(merge).collect();
+
+        for history in &mut histories {
+            history.extend_from_slice(&calls);
+        }
     }
-    orders
+    histories
 }
 
-/// Returns the ordinary step and response that an operation amounts to.
-fn as_step(op: Op, outcome: Outcome) -> Option<(Step, Response)> {
-    Some(match (op, outcome) {
-        (_, Outcome::AtTimeout(outcome)) => return as_step(op, *outcome),
-        (Op::CreateTopic, Outcome::IsOk(is_ok)) => (steps::create(0, 2), Response::create(is_ok)),
-        (Op::Send, Outcome::Record(record)) => (steps::send(0, None), Response::send(record)),
-        (Op::Join(c), Outcome::Done) => (steps::join(c, Some(0), Reset::Earliest, vec![0]), Response::join(None)),
-        (Op::Poll(c), Outcome::Record(record)) => (steps::poll(c), Response::poll(record)),
-        (Op::Leave(c), Outcome::Done) => (steps::leave(c), Response::leave(())),
-        (Op::Publish, Outcome::IsOk(is_ok)) => (steps::publish(0, 1), Response::publish(is_ok)),
-        (Op::Listen(l), Outcome::IsOk(is_ok)) => (steps::listen(l, 0), Response::listen(is_ok)),
-        (Op::Receive(l), Outcome::Payload(text)) => (steps::receive(l), Response::receive(text.map(Received::Message))),
-        (Op::StopListening(l), Outcome::Done) => (steps::stop_listening(l), Response::stop_listening(())),
-        (Op::Declare, Outcome::IsOk(is_ok)) => (steps::declare(0), Response::declare(is_ok)),
-        (Op::Put, Outcome::IsOk(is_ok)) => (steps::put(0), Response::put(is_ok)),
-        (Op::Take(w), Outcome::Payload(text)) => (steps::take(w), Response::take(text)),
-        (Op::Ack(w), Outcome::IsOk(is_ok)) => (steps::ack(w, 0), Response::ack(Accepted(Some(is_ok)))),
-        (Op::DropConsumer(w), Outcome::Done) => (steps::drop_consumer(w), Response::drop_consumer(())),
-        (Op::Add, Outcome::IsOk(is_ok)) => (steps::add(0, 1), Response::add(is_ok)),
-        (Op::Group, Outcome::IsOk(is_ok)) => (
-            steps::group(0, 0, StreamId::Number(0)),
-            Response::group(Accepted(Some(is_ok))),
-        ),
-        (Op::GroupRead(c), Outcome::Entries(read)) => (steps::group_read(0, 0, c, None), Response::group_read(read)),
-        (Op::GroupAck, Outcome::Count(count)) => (steps::group_ack(0, 0, vec![0]), Response::group_ack(count)),
-        (Op::GroupClaim(c), Outcome::Entries(read)) => {
-            (steps::group_claim(0, 0, c, vec![0]), Response::group_claim(read))
-        }
+/// Returns each history that consists of `earlier`, and then `second` with `first` inserted at some
+/// place.
+fn interleavings(earlier: &[Call], first: &[Call], second: &[Call]) -> Vec<Vec<Call>> {
+    let mut histories = Vec::new();
+    for place in 0..=second.len() {
+        let (before, after) = second.split_at(place);
+        histories.push([earlier, before, first, after].concat());
+    }
+    histories
+}
+
+/// Returns the ordinary step that makes the same call as `op`.
+fn as_step(op: Op) -> Step {
+    match op {
+        Op::CreateTopic => steps::create(TOPIC, 2),
+        Op::Send => steps::send(TOPIC, None),
+        Op::Join(consumer) => member(consumer),
+        Op::Poll(consumer) => steps::poll(consumer),
+        Op::Leave(consumer) => steps::leave(consumer),
+        Op::Publish => steps::publish(SUBJECT, 1),
+        Op::Listen(subscriber) => steps::listen(subscriber, SUBJECT),
+        Op::Receive(subscriber) => steps::receive(subscriber),
+        Op::StopListening(subscriber) => steps::stop_listening(subscriber),
+        Op::Declare => steps::declare(QUEUE),
+        Op::Put => steps::put(QUEUE),
+        Op::Take(worker) => steps::take(worker),
+        Op::Ack(worker) => steps::ack(worker, 0),
+        Op::DropConsumer(worker) => steps::drop_consumer(worker),
+        Op::Add => steps::add(STREAM, 1),
+        Op::Group => create_stream_group(),
+        Op::GroupRead(consumer) => steps::group_read(STREAM, GROUP, consumer, None),
+        Op::GroupAck => steps::group_ack(STREAM, GROUP, vec![0]),
+        Op::GroupClaim(consumer) => steps::group_claim(STREAM, GROUP, consumer, vec![0]),
+    }
+}
+
+/// Returns `outcome` as the response to the step of [`as_step`], or `None` if `op` was skipped.
+fn as_response(op: Op, outcome: Outcome) -> Option<Response> {
+    let response = match (op, outcome) {
+        (_, Outcome::AtTimeout(outcome)) => return as_response(op, *outcome),
+        (Op::CreateTopic, Outcome::IsOk(is_ok)) => Response::create(is_ok),
+        (Op::Send, Outcome::Record(record)) => Response::send(record),
+        (Op::Join(_), Outcome::Done) => Response::join(None),
+        (Op::Poll(_), Outcome::Record(record)) => Response::poll(record),
+        (Op::Leave(_), Outcome::Done) => Response::leave(()),
+        (Op::Publish, Outcome::IsOk(is_ok)) => Response::publish(is_ok),
+        (Op::Listen(_), Outcome::IsOk(is_ok)) => Response::listen(is_ok),
+        (Op::Receive(_), Outcome::Payload(payload)) => Response::receive(payload.map(Received::Message)),
+        (Op::StopListening(_), Outcome::Done) => Response::stop_listening(()),
+        (Op::Declare, Outcome::IsOk(is_ok)) => Response::declare(is_ok),
+        (Op::Put, Outcome::IsOk(is_ok)) => Response::put(is_ok),
+        (Op::Take(_), Outcome::Payload(payload)) => Response::take(payload),
+        (Op::Ack(_), Outcome::IsOk(is_ok)) => Response::ack(Accepted(Some(is_ok))),
+        (Op::DropConsumer(_), Outcome::Done) => Response::drop_consumer(()),
+        (Op::Add, Outcome::IsOk(is_ok)) => Response::add(is_ok),
+        (Op::Group, Outcome::IsOk(is_ok)) => Response::group(Accepted(Some(is_ok))),
+        (Op::GroupRead(_), Outcome::Entries(entries)) => Response::group_read(entries),
+        (Op::GroupAck, Outcome::Count(count)) => Response::group_ack(count),
+        (Op::GroupClaim(_), Outcome::Entries(entries)) => Response::group_claim(entries),
         _ => return None,
-    })
+    };
+    Some(response)
 }

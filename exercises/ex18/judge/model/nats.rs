@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use ex18_protocol::{Received, Response, Slot, Step, name};
 
-use super::{Call, Mismatch, Model, not_woken};
+use super::{Call, Model, not_woken};
+use crate::judge::Mismatch;
 
 struct Published {
     payload: String,
@@ -14,11 +15,19 @@ struct Published {
 
 /// A subscriber's indices into the messages of its subject.
 struct Subscriber {
-    s: Slot,
+    subject: Slot,
     /// The first message published after the subscription.
     start: usize,
-    /// The message after the last one received.
+    /// The message after the last received message.
     next: usize,
+}
+
+impl Subscriber {
+    /// Returns the index of the next of `messages` that the subscriber must not miss.
+    fn first_owed(&self, messages: &[Published]) -> Option<usize> {
+        let first_candidate = self.start.max(self.next);
+        (first_candidate..messages.len()).find(|&index| messages[index].is_accepted)
+    }
 }
 
 /// The messages of each subject, and the subscribers.
@@ -31,29 +40,41 @@ pub struct Nats {
 impl Model for Nats {
     fn apply(&mut self, call: &Call) -> Result<(), Mismatch> {
         match (&call.step, &call.response) {
-            (Step::listen { l, s }, Response::listen(true)) => {
-                let start = self.subjects.entry(*s).or_default().len();
-                self.subscribers.insert(*l, Subscriber { s: *s, start, next: 0 });
+            (&Step::listen { subscriber, subject }, Response::listen(true)) => {
+                let start = self.subjects.entry(subject).or_default().len();
+                self.subscribers.insert(
+                    subscriber,
+                    Subscriber {
+                        subject,
+                        start,
+                        next: 0,
+                    },
+                );
             }
-            (Step::listen { l, .. } | Step::stop_listening { l }, _) => self.subscribers.retain(|other, _| other != l),
-            (Step::publish { s, messages }, Response::publish(is_accepted)) => {
-                let published = (call.number..).take(usize::from(*messages)).map(|number| Published {
-                    payload: format!("m{number}"),
-                    is_accepted: *is_accepted,
-                });
-                self.subjects.entry(*s).or_default().extend(published);
+            (Step::listen { subscriber, .. } | Step::stop_listening { subscriber }, _) => {
+                self.subscribers.remove(subscriber);
             }
-            (Step::receive { l }, _) if call.has_timed_out => {
-                let subscriber = self.subscribers.get(l);
-                if let Some((_, payload)) = subscriber.and_then(|subscriber| self.owed(subscriber)) {
-                    return Err(not_woken(&format!("l{l}"), payload));
+            (&Step::publish { subject, messages }, &Response::publish(is_accepted)) => {
+                let published = self.subjects.entry(subject).or_default();
+                for number in call.number..call.number + u32::from(messages) {
+                    published.push(Published {
+                        payload: format!("m{number}"),
+                        is_accepted,
+                    });
                 }
             }
-            (Step::receive { l }, Response::receive(Some(Received::Message(payload)))) => {
-                return self.deliver(*l, payload);
+            (Step::receive { subscriber }, _) if call.has_timed_out => {
+                if let Some(payload) = self.owed_payload(*subscriber) {
+                    return Err(not_woken(&format!("l{subscriber}"), payload));
+                }
             }
-            (Step::receive_all { l }, Response::receive_all(Some((payloads, _)))) => {
-                return payloads.iter().try_for_each(|payload| self.deliver(*l, payload));
+            (Step::receive { subscriber }, Response::receive(Some(Received::Message(payload)))) => {
+                self.deliver(*subscriber, payload)?;
+            }
+            (Step::receive_all { subscriber }, Response::receive_all(Some(drained))) => {
+                for payload in &drained.payloads {
+                    self.deliver(*subscriber, payload)?;
+                }
             }
             _ => {}
         }
@@ -61,38 +82,45 @@ impl Model for Nats {
     }
 
     fn undelivered(&self) -> Option<String> {
-        let owed = |(l, subscriber)| Some(format!("{} to l{l}", self.owed(subscriber)?.1));
-        self.subscribers.iter().find_map(owed)
+        for &slot in self.subscribers.keys() {
+            if let Some(payload) = self.owed_payload(slot) {
+                return Some(format!("{payload} to l{slot}"));
+            }
+        }
+        None
     }
 }
 
 impl Nats {
-    /// Returns the next message that a subscriber must not miss, with its index.
-    fn owed(&self, subscriber: &Subscriber) -> Option<(usize, &str)> {
-        let first = subscriber.start.max(subscriber.next);
-        let mut rest = (first..).zip(&self.subjects[&subscriber.s][first..]);
-        rest.find(|(_, message)| message.is_accepted)
-            .map(|(index, message)| (index, message.payload.as_str()))
+    /// Returns the payload of the next message that the subscriber in `slot` must not miss.
+    fn owed_payload(&self, slot: Slot) -> Option<&str> {
+        let subscriber = self.subscribers.get(&slot)?;
+        let messages = &self.subjects[&subscriber.subject];
+        let index = subscriber.first_owed(messages)?;
+        Some(&messages[index].payload)
     }
 
-    fn deliver(&mut self, l: Slot, payload: &str) -> Result<(), Mismatch> {
-        let Some(subscriber) = self.subscribers.get(&l) else {
+    /// Records that the subscriber in `slot` received `payload`. Fails if the message is foreign or
+    /// repeated, or if the subscriber has missed an earlier message.
+    fn deliver(&mut self, slot: Slot, payload: &str) -> Result<(), Mismatch> {
+        let Some(subscriber) = self.subscribers.get_mut(&slot) else {
             return Ok(());
         };
-        let mut rest = (subscriber.next..).zip(&self.subjects[&subscriber.s][subscriber.next..]);
-        let found = rest
-            .find(|(_, message)| message.payload == payload)
-            .map(|(index, _)| index);
-        let expected = match (found, self.owed(subscriber)) {
-            (Some(index), owed) if owed.is_none_or(|(owed, _)| index <= owed) => {
-                self.subscribers
-                    .entry(l)
-                    .and_modify(|subscriber| subscriber.next = index + 1);
+        let messages = &self.subjects[&subscriber.subject];
+        let first_owed = subscriber.first_owed(messages);
+
+        let end_of_allowed = first_owed.map_or(messages.len(), |index| index + 1);
+        for (index, message) in messages[..end_of_allowed].iter().enumerate().skip(subscriber.next) {
+            if message.payload == payload {
+                subscriber.next = index + 1;
                 return Ok(());
             }
-            (_, Some((_, owed))) => format!("{owed} next"),
-            (_, None) => format!("no further message on `{}`", name('s', subscriber.s)),
+        }
+
+        let expected = match first_owed {
+            Some(index) => format!("{} next", messages[index].payload),
+            None => format!("no further message on `{}`", name('s', subscriber.subject)),
         };
-        Err((expected, payload.to_owned()))
+        Err(Mismatch::new(expected, payload))
     }
 }

@@ -5,21 +5,26 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ex18_protocol::{Accepted, Response, Slot, Step, StreamId, name};
 
-use super::{Call, Mismatch, Model};
+use super::{Call, Model};
+use crate::judge::Mismatch;
 
+#[derive(Default)]
 struct Group {
-    /// The index of the next entry to deliver.
+    /// The index in the stream of the next entry to deliver.
     next: usize,
     has_read: bool,
+    /// The numbers of the pending entries.
     pending: BTreeSet<u32>,
-    /// Pending entries whose acknowledgement returned an error.
+    /// The entries whose acknowledgement returned an error. They may be pending or not.
     doubtful: BTreeSet<u32>,
 }
 
-/// The entry numbers of each stream, in order, and the groups by stream and name.
+/// The streams and their groups.
 #[derive(Default)]
 pub struct Redis {
+    /// The entry numbers of each stream, in order.
     streams: BTreeMap<Slot, Vec<u32>>,
+    /// The groups, by stream and name.
     groups: BTreeMap<(Slot, Slot), Group>,
 }
 
@@ -27,130 +32,183 @@ impl Model for Redis {
     fn apply(&mut self, call: &Call) -> Result<(), Mismatch> {
         match (&call.step, &call.response) {
             // The name of a new stream may be refused.
-            (Step::add { x, entries: 1 }, Response::add(false)) if !self.streams.contains_key(x) => {}
-            (_, Response::add(false)) => return Err(("an ID".to_owned(), "an error".to_owned())),
-            (Step::add { x, entries }, _) => {
-                let numbers = (call.number..).take(usize::from(*entries));
-                self.streams.entry(*x).or_default().extend(numbers);
+            (Step::add { stream, entries: 1 }, Response::add(false)) if !self.streams.contains_key(stream) => {}
+            (_, Response::add(false)) => return Err(Mismatch::new("an ID", "an error")),
+            (Step::add { stream, entries }, _) => {
+                let numbers = call.number..call.number + u32::from(*entries);
+                self.streams.entry(*stream).or_default().extend(numbers);
             }
-            (Step::read { x, after, .. }, Response::read(read)) => {
-                return self.read(*x, *after, read.as_deref().unwrap_or_default());
+            (Step::read { stream, after, .. }, Response::read(entries)) => {
+                self.check_read(*stream, *after, entries.as_deref().unwrap_or_default())?;
             }
-            (Step::read_several { streams, .. }, Response::read_several(Some(found))) => {
-                for (x, after) in streams {
-                    let read = found.iter().find(|(stream, _)| *stream == name('x', *x));
-                    self.read(*x, *after, read.map_or(&[], |(_, entries)| entries.as_slice()))?;
+            (Step::read_several { streams, .. }, Response::read_several(Some(result))) => {
+                for &(stream, after) in streams {
+                    self.check_read(stream, after, entries_of(stream, result))?;
                 }
             }
-            (Step::group { x, g, start }, Response::group(Accepted(Some(true)))) => {
-                let next = self.index_after(*x, *start);
-                self.groups.entry((*x, *g)).or_insert(Group {
+            (&Step::group { stream, group, start }, Response::group(Accepted(Some(true)))) => {
+                let next = self.index_after(stream, start);
+                self.groups.entry((stream, group)).or_insert(Group {
                     next,
-                    has_read: false,
-                    pending: BTreeSet::new(),
-                    doubtful: BTreeSet::new(),
+                    ..Group::default()
                 });
             }
-            (Step::group_read { x, g, .. }, Response::group_read(Some(read))) => {
-                return self.deliver(*x, *g, read, false);
-            }
-            (Step::group_read_all { x, g }, Response::group_read_all(read)) => return self.deliver(*x, *g, read, true),
-            (Step::group_ack { x, g, entries }, Response::group_ack(count)) => {
-                if let Some(group) = self.groups.get_mut(&(*x, *g)) {
-                    let removed = entries
-                        .iter()
-                        .filter_map(|entry| group.pending.take(&u32::from(*entry)));
-                    group.doubtful.extend(removed.filter(|_| count.is_none()));
+            (
+                &Step::group_read { stream, group, .. }
+                | &Step::group_read_all { stream, group }
+                | &Step::group_ack { stream, group, .. }
+                | &Step::group_claim { stream, group, .. }
+                | &Step::group_claim_all { stream, group },
+                _,
+            ) => {
+                if let Some(log) = self.streams.get(&stream)
+                    && let Some(group) = self.groups.get_mut(&(stream, group))
+                {
+                    group.apply(call, log)?;
                 }
-            }
-            (Step::group_claim { x, g, .. }, Response::group_claim(Some(claimed))) => {
-                return self.claim(*x, *g, claimed, false);
-            }
-            (Step::group_claim_all { x, g }, Response::group_claim_all(claimed)) => {
-                return self.claim(*x, *g, claimed, true);
             }
             _ => {}
         }
         Ok(())
     }
 
-    /// The steps that drain a group are checked when they happen.
+    /// Returns `None`, because the steps that drain a group are checked when they happen.
     fn undelivered(&self) -> Option<String> {
         None
     }
 }
 
 impl Redis {
-    fn log(&self, x: Slot) -> &[u32] {
-        self.streams.get(&x).map_or(&[], Vec::as_slice)
+    /// Returns the entry numbers of `stream`, in order.
+    fn log(&self, stream: Slot) -> &[u32] {
+        self.streams.get(&stream).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the index of the first entry after `0`, `$` or the ID of an entry.
-    fn index_after(&self, x: Slot, id: StreamId) -> usize {
-        let log = self.log(x);
-        let after = |number: u8| {
-            log.iter()
-                .position(|entry| *entry == u32::from(number))
-                .map(|at| at + 1)
-        };
+    /// Returns the index of the first entry after `id`. Critical checks use only `$`, the ID of an
+    /// entry, and small numbers, which are before every entry.
+    fn index_after(&self, stream: Slot, id: StreamId) -> usize {
+        let log = self.log(stream);
         match id {
-            StreamId::Entry(number) => after(number).unwrap_or(log.len()),
+            StreamId::Entry(number) => {
+                let index = log.iter().position(|entry| *entry == u32::from(number));
+                index.map_or(log.len(), |index| index + 1)
+            }
             StreamId::Last => log.len(),
             _ => 0,
         }
     }
 
-    fn read(&self, x: Slot, after: StreamId, read: &[u32]) -> Result<(), Mismatch> {
-        let rest = &self.log(x)[self.index_after(x, after)..];
-        if !rest.starts_with(read) || read.is_empty() != rest.is_empty() {
-            return Err((describe(rest), format!("the entries {read:?}")));
+    /// Checks that `xread` returned the first `entries` after the ID, and at least one if there is
+    /// one.
+    fn check_read(&self, stream: Slot, after: StreamId, entries: &[u32]) -> Result<(), Mismatch> {
+        let unread = &self.log(stream)[self.index_after(stream, after)..];
+
+        let misses_everything = entries.is_empty() && !unread.is_empty();
+        if misses_everything || !unread.starts_with(entries) {
+            return Err(wrong_entries(unread, entries));
         }
         Ok(())
-    }
-
-    fn deliver(&mut self, x: Slot, g: Slot, read: &[u32], is_all: bool) -> Result<(), Mismatch> {
-        let (Some(log), Some(group)) = (self.streams.get(&x), self.groups.get_mut(&(x, g))) else {
-            return Ok(());
-        };
-        // A group that starts too early loses and repeats nothing.
-        let early = log[..group.next]
-            .iter()
-            .position(|entry| !group.has_read && Some(entry) == read.first());
-        let start = early.unwrap_or(group.next);
-        if !log[start..].starts_with(read) || (is_all && start + read.len() < log.len()) {
-            return Err((describe(&log[group.next..]), format!("the entries {read:?}")));
-        }
-        group.next = start + read.len();
-        group.has_read |= !read.is_empty();
-        group.pending.extend(read);
-        Ok(())
-    }
-
-    fn claim(&self, x: Slot, g: Slot, claimed: &[u32], is_all: bool) -> Result<(), Mismatch> {
-        let Some(group) = self.groups.get(&(x, g)) else {
-            return Ok(());
-        };
-        let is_known = |entry| group.pending.contains(entry) || group.doubtful.contains(entry);
-        let distinct = BTreeSet::from_iter(claimed.iter().copied());
-        let expected = if !claimed.iter().all(is_known) {
-            "only pending entries"
-        } else if is_all && !group.pending.is_subset(&distinct) {
-            "all pending entries"
-        } else {
-            return Ok(());
-        };
-        Err((
-            format!("{expected}, which are {:?}", Vec::from_iter(&group.pending)),
-            format!("the entries {claimed:?}"),
-        ))
     }
 }
 
-/// Describes the entries that a reader has not received.
-fn describe(rest: &[u32]) -> String {
-    match rest {
+impl Group {
+    /// Applies a call on this group. `log` has the entry numbers of the group's stream.
+    fn apply(&mut self, call: &Call, log: &[u32]) -> Result<(), Mismatch> {
+        match (&call.step, &call.response) {
+            (_, Response::group_read(Some(entries))) => self.deliver(log, entries)?,
+            (_, Response::group_read_all(entries)) => {
+                let unread = &log[self.next..];
+                self.deliver(log, entries)?;
+                if self.next < log.len() {
+                    return Err(wrong_entries(unread, entries));
+                }
+            }
+            (Step::group_ack { entries, .. }, Response::group_ack(count)) => {
+                for entry in entries.iter().copied().map(u32::from) {
+                    let was_pending = self.pending.remove(&entry);
+                    if was_pending && count.is_none() {
+                        self.doubtful.insert(entry);
+                    }
+                }
+            }
+            (_, Response::group_claim(Some(claimed))) => self.check_only_pending(claimed)?,
+            (_, Response::group_claim_all(claimed)) => {
+                self.check_only_pending(claimed)?;
+                self.check_all_pending(claimed)?;
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Records that the group received `entries`. Fails unless they are the next entries of `log`.
+    fn deliver(&mut self, log: &[u32], entries: &[u32]) -> Result<(), Mismatch> {
+        let Some(first_entry) = entries.first() else {
+            return Ok(());
+        };
+
+        // A group that starts too early loses and repeats nothing.
+        let mut start = self.next;
+        if !self.has_read {
+            let early_start = log[..self.next].iter().position(|entry| entry == first_entry);
+            start = early_start.unwrap_or(self.next);
+        }
+        if !log[start..].starts_with(entries) {
+            return Err(wrong_entries(&log[self.next..], entries));
+        }
+
+        self.next = start + entries.len();
+        self.has_read = true;
+        self.pending.extend(entries);
+        Ok(())
+    }
+
+    /// Checks that each of the `claimed` entries is, or may be, pending.
+    fn check_only_pending(&self, claimed: &[u32]) -> Result<(), Mismatch> {
+        for entry in claimed {
+            if !self.pending.contains(entry) && !self.doubtful.contains(entry) {
+                return Err(self.wrong_claim("only pending entries", claimed));
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that every pending entry is among the `claimed` entries.
+    fn check_all_pending(&self, claimed: &[u32]) -> Result<(), Mismatch> {
+        let distinct_claimed: BTreeSet<u32> = claimed.iter().copied().collect();
+        if !self.pending.is_subset(&distinct_claimed) {
+            return Err(self.wrong_claim("all pending entries", claimed));
+        }
+        Ok(())
+    }
+
+    /// Returns the mismatch between the pending entries and the `claimed` entries.
+    fn wrong_claim(&self, expected: &str, claimed: &[u32]) -> Mismatch {
+        let pending = Vec::from_iter(&self.pending);
+        Mismatch::new(
+            format!("{expected}, which are {pending:?}"),
+            format!("the entries {claimed:?}"),
+        )
+    }
+}
+
+/// Returns the entries of `stream` in the `result` of an `xread` on several streams.
+fn entries_of(stream: Slot, result: &[(String, Vec<u32>)]) -> &[u32] {
+    for (stream_name, entries) in result {
+        if *stream_name == name('x', stream) {
+            return entries;
+        }
+    }
+    &[]
+}
+
+/// Returns the mismatch that a reader got the entries `received` when the entries `unread` were
+/// due.
+fn wrong_entries(unread: &[u32], received: &[u32]) -> Mismatch {
+    let expected = match unread {
         [] => "no entry, because the reader or its group is past the last one".to_owned(),
         [only] => format!("the entry {only}"),
         [first, .., last] => format!("the entries from {first} to {last}, in order and with none skipped"),
-    }
+    };
+    Mismatch::new(expected, format!("the entries {received:?}"))
 }

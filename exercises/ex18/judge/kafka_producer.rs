@@ -1,0 +1,155 @@
+//! Checks of Kafka's producer: topics, partitions and offsets.
+
+use std::collections::BTreeMap;
+
+use ex18_protocol::{Envelope, Response, Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use proptest::{collection::vec, prelude::*};
+
+use crate::judge::Case;
+use crate::judge::offsets::respects_offsets;
+use crate::judge::scripts::*;
+
+/// R3: `send` creates a topic with one partition and returns the offsets 0, 1, 2 and so on.
+pub fn offsets_count_from_zero_without_gaps(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut equal_messages_are_merged = vec![repeat_payloads()];
+    equal_messages_are_merged.extend(two_sends_to_each_related_topic());
+
+    property
+        .cases(64)
+        .forall(vec(sending(3), 1..16), respects_offsets)
+        .and_then(|| property.every(shrink::by_steps([equal_messages_are_merged]), respects_offsets))
+}
+
+/// Sends two messages with the same key to each of several topics with similar names.
+pub fn two_sends_to_each_related_topic() -> Vec<Step> {
+    let send_with_key = |topic| send(topic, Some(1));
+    for_related(&[send_with_key, send_with_key])
+}
+
+/// R4: offsets count from 0 in each partition of a topic that has several.
+pub fn each_partition_has_its_own_offsets(property: &mut PropertyRunner<Script>) -> Verdict {
+    let beginning = vec![create(TOPIC, 3), create(OTHER, 2)];
+    property
+        .cases(64)
+        .forall(after(beginning, sending(2), 24), respects_offsets)
+}
+
+/// R4: a topic is created once, by `create_topic` or by `send`, and has at least one partition.
+pub fn topics_are_created_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    // Unlike `send`, this step does not return the partition, which the statement leaves open.
+    let send_anything = |topic| {
+        send_payload(
+            topic,
+            Envelope {
+                key: None,
+                payload: vec![1],
+            },
+        )
+    };
+    let step = prop_oneof![
+        3 => (one_of_three(), 0..4_u16).prop_map(|(topic, partitions)| create(topic, partitions)),
+        1 => one_of_three().prop_map(send_anything),
+    ];
+
+    let poll_or_refusal_changes_the_topic = vec![
+        lone_consumer(0, &[TOPIC]),
+        poll(0),
+        create(TOPIC, 0),
+        create(TOPIC, 1),
+        send(TOPIC, None),
+        create(TOPIC, 1),
+        create(TOPIC, 9),
+        send(TOPIC, Some(1)),
+        send(TOPIC, None),
+        drain(0),
+    ];
+
+    property
+        .cases(72)
+        .forall(vec(step, 1..10), matches_reference)
+        .and_then(|| property.every(shrink::by_steps([poll_or_refusal_changes_the_topic]), matches_reference))
+}
+
+/// R4: equal keys of a topic go to the same partition.
+pub fn a_key_stays_in_its_partition(property: &mut PropertyRunner<Script>) -> Verdict {
+    let step = prop_oneof![
+        3 => (0..6_u8).prop_map(|key| send(TOPIC, Some(key))),
+        1 => Just(send(TOPIC, None)),
+    ];
+
+    let repeated_keys = [0, 0, 1, 1, 2, 3];
+    let mut early_keys_are_forgotten = vec![create(TOPIC, 7), create(OTHER, 3)];
+    for key in (0..=u8::MAX).chain(repeated_keys) {
+        early_keys_are_forgotten.extend([send(TOPIC, Some(key)), send(OTHER, Some(key))]);
+    }
+
+    property
+        .cases(48)
+        .forall(after(vec![create(TOPIC, 4)], step, 24), keeps_keys_in_place)
+        .and_then(|| property.every(shrink::by_steps([early_keys_are_forgotten]), keeps_keys_in_place))
+}
+
+/// Like [`respects_offsets`], but also requires that each key of a topic has one partition.
+fn keeps_keys_in_place(case: &Case<'_>) -> Result<(), Violation> {
+    respects_offsets(case)?;
+
+    let mut partition_of_key = BTreeMap::new();
+    for (at, step, response) in case.steps() {
+        let (Step::send { topic, key: Some(key) }, Response::send(Some(record))) = (step, response) else {
+            continue;
+        };
+
+        let first_partition = *partition_of_key.entry((topic, key)).or_insert(record.partition);
+        if record.partition != first_partition {
+            let expected = format!("partition {first_partition}, as before for this key");
+            return Err(Violation::new(at, expected, format!("partition {}", record.partition)));
+        }
+    }
+    Ok(())
+}
+
+/// R4: many different keys use all partitions.
+pub fn keys_spread_over_all_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
+    const KEYS: u16 = 400;
+    const PARTITIONS_PAST_U8: u16 = 260;
+    const KEYS_FOR_MANY_PARTITIONS: u16 = 6000;
+
+    // In a pattern, `{}` stands for the part in which the keys differ.
+    let script = |partitions, keys, pattern: &str| [create(TOPIC, partitions), spread(TOPIC, keys, pattern.to_owned())];
+    let padding = "https://example.org/a/long/path/".repeat(3);
+
+    let hash_is_always_even = script(2, KEYS, "user-{}");
+    let hash_is_masked = script(3, KEYS, "user-{}");
+    let only_a_prefix_is_hashed = script(6, KEYS, &(padding.clone() + "{}"));
+    let only_a_suffix_is_hashed = script(5, KEYS, &("{}".to_owned() + &padding));
+    let hash_is_one_byte = script(PARTITIONS_PAST_U8, KEYS_FOR_MANY_PARTITIONS, "{}");
+
+    let scripts = [
+        hash_is_always_even,
+        hash_is_masked,
+        only_a_prefix_is_hashed,
+        only_a_suffix_is_hashed,
+        hash_is_one_byte,
+    ];
+    property.every(shrink::never(scripts), reaches_all_partitions)
+}
+
+/// The property that the keys of a `spread` step reach exactly the partitions of the created topic.
+fn reaches_all_partitions(case: &Case<'_>) -> Result<(), Violation> {
+    let mut all_partitions = Vec::new();
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::create { partitions, .. }, Response::create(true)) => {
+                all_partitions = (0..i64::from(*partitions)).collect();
+            }
+            (_, Response::spread(reached)) if !all_partitions.is_empty() && *reached != all_partitions => {
+                let expected = format!("all of the partitions 0..{}", all_partitions.len());
+                let actual = format!("{} partitions: {reached:?}", reached.len());
+                return Err(Violation::new(at, expected, actual));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,217 @@
+//! The critical checks of Redis Streams on sequential histories.
+
+use ex18_protocol::{Script, Slot, Step, StreamId, steps::*};
+use judge::{PropertyRunner, Verdict};
+use proptest::sample::select;
+use proptest::{collection::vec, option, prelude::*};
+
+use crate::judge::bursts::{BURST, loses_no_message};
+use crate::judge::model::delivers_once;
+use crate::judge::safety::{Scripts, check_delivery};
+use crate::judge::scripts::*;
+
+/// A group of a stream.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Target {
+    stream: Slot,
+    group: Slot,
+}
+
+/// The groups that exist from the beginning of a history.
+const EARLY_GROUPS: [Target; 3] = [
+    Target {
+        stream: STREAM,
+        group: GROUP,
+    },
+    Target {
+        stream: STREAM,
+        group: OTHER,
+    },
+    Target {
+        stream: OTHER,
+        group: GROUP,
+    },
+];
+
+/// The group that a history creates later, so that it can start anywhere.
+const LATE_GROUP: Target = Target {
+    stream: OTHER,
+    group: OTHER,
+};
+
+fn all_groups() -> Vec<Target> {
+    [&EARLY_GROUPS[..], &[LATE_GROUP]].concat()
+}
+
+/// Returns the `step` for each group of a history.
+fn for_each_group(step: fn(Slot, Slot) -> Step) -> Vec<Step> {
+    all_groups()
+        .into_iter()
+        .map(|target| step(target.stream, target.group))
+        .collect()
+}
+
+/// Returns a script that creates a group again, and acknowledges nothing, an entry that is not
+/// pending and an unknown ID.
+fn refused_calls() -> Vec<Step> {
+    vec![
+        add(STREAM, 1),
+        create_stream_group(),
+        create_stream_group(),
+        group_ack(STREAM, GROUP, vec![]),
+        group_ack(STREAM, GROUP, vec![0, 1]),
+    ]
+}
+
+/// Generates the `count` argument. A huge count, which may overflow, is left to other checks.
+fn count() -> impl Strategy<Value = Option<usize>> {
+    option::of(1..5_usize)
+}
+
+/// Generates the ID of one of the first entries.
+fn entry_id() -> impl Strategy<Value = StreamId> {
+    (0..12_u8).prop_map(StreamId::Entry)
+}
+
+/// Generates an `xread` on one stream or on both.
+fn reading() -> impl Strategy<Value = Step> {
+    let id = prop_oneof![4 => entry_id(), 1 => select(vec![START, START_UNLESS_TEXT])];
+    let one_stream = (one_of_two(), id, count()).prop_map(|(stream, id, count)| read(stream, id, count));
+    let both_streams = (entry_id(), entry_id(), count())
+        .prop_map(|(first_id, second_id, count)| read_several(vec![(STREAM, first_id), (OTHER, second_id)], count));
+    prop_oneof![2 => one_stream, 1 => both_streams]
+}
+
+/// Generates any call but `xclaim`, or lets time pass.
+fn step_without_claim() -> impl Strategy<Value = Step> {
+    let start = prop_oneof![select(vec![START, START_UNLESS_TEXT]), Just(StreamId::Last), entry_id()];
+    let creating = (select(all_groups()), start).prop_map(|(target, start)| group(target.stream, target.group, start));
+    let reading_in_group = (select(all_groups()), one_of_three(), count())
+        .prop_map(|(target, consumer, count)| group_read(target.stream, target.group, consumer, count));
+    let acknowledging = (select(all_groups()), vec(0..8_u8, 0..4))
+        .prop_map(|(target, entries)| group_ack(target.stream, target.group, entries));
+
+    prop_oneof![
+        6 => adding(2),
+        6 => reading(),
+        4 => creating,
+        10 => reading_in_group,
+        6 => acknowledging,
+        1 => Just(next_millisecond()),
+        1 => Just(idle()),
+    ]
+}
+
+/// Generates histories that begin with two streams and the [`EARLY_GROUPS`].
+fn histories(step: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    let mut beginning = vec![add(STREAM, 3), add(OTHER, 2)];
+    beginning.extend(EARLY_GROUPS.map(|target| group(target.stream, target.group, START)));
+    after(beginning, step, 24).prop_map(avoid_unknown_group)
+}
+
+/// Removes the calls on [`LATE_GROUP`] that precede its creation, and creates the group at the end
+/// if `history` does not. A panic at an unknown group does no harm, and so must not cap the mark.
+fn avoid_unknown_group(history: Vec<Step>) -> Vec<Step> {
+    let mut script = Vec::new();
+    let mut is_created = false;
+    for step in history {
+        let is_on_late_group = target_of(&step) == Some(LATE_GROUP);
+        if is_on_late_group && matches!(step, Step::group { .. }) {
+            is_created = true;
+        }
+        if is_created || !is_on_late_group {
+            script.push(step);
+        }
+    }
+
+    if !is_created {
+        script.push(group(LATE_GROUP.stream, LATE_GROUP.group, START));
+    }
+    script
+}
+
+/// Returns the group that a generated step names, if it names one.
+fn target_of(step: &Step) -> Option<Target> {
+    match *step {
+        Step::group { stream, group, .. }
+        | Step::group_read { stream, group, .. }
+        | Step::group_ack { stream, group, .. }
+        | Step::group_claim { stream, group, .. } => Some(Target { stream, group }),
+        _ => None,
+    }
+}
+
+/// R17, R14, R15, R16: `xread` and each group receive a stream's entries once each, in order.
+pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut similar_groups_are_confused = vec![add(STREAM, 1)];
+    similar_groups_are_confused.extend(for_related(&[
+        |slot| group(STREAM, slot, START),
+        |slot| group_read_all(STREAM, slot),
+    ]));
+
+    let scripts = Scripts {
+        ending: for_each_group(group_read_all),
+        progress: vec![add(STREAM, 1), create_stream_group(), group_read_all(STREAM, GROUP)],
+        fixed: vec![
+            sequence_numbers_compare_as_text(),
+            similar_streams_are_confused(),
+            similar_groups_are_confused,
+        ],
+        refused: vec![refused_calls()],
+    };
+    check_delivery(property, histories(step_without_claim()), scripts)
+        .and_then(|| property.burst(&[add_burst(BURST)], loses_no_message))
+}
+
+/// Returns a script that reads across the places where a sequence number gains a digit.
+fn sequence_numbers_compare_as_text() -> Vec<Step> {
+    const ONE_DIGIT_NUMBERS: usize = 10;
+    const PAST_TWO_DIGITS: u8 = 120;
+
+    let mut script = vec![
+        add(STREAM, BACKLOG),
+        create_stream_group(),
+        group_read(STREAM, GROUP, 0, Some(ONE_DIGIT_NUMBERS)),
+        group_read_all(STREAM, GROUP),
+    ];
+    for entry in 0..PAST_TWO_DIGITS {
+        script.push(read(STREAM, StreamId::Entry(entry), Some(2)));
+    }
+    script
+}
+
+/// Returns a script that delivers `entries` entries to consumer 0, takes the `steps`, and then
+/// claims every entry.
+fn with_pending_entries(entries: u16, steps: &[Step]) -> Vec<Step> {
+    let mut script = vec![
+        add(STREAM, entries),
+        create_stream_group(),
+        group_read_all(STREAM, GROUP),
+    ];
+    script.extend_from_slice(steps);
+    script.push(group_claim_all(STREAM, GROUP));
+    script
+}
+
+/// R19, R18: an entry can be claimed from its delivery until its acknowledgement, and only then.
+pub fn entries_are_pending_until_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict {
+    let claiming = (select(all_groups()), one_of_three(), vec(0..6_u8, 1..4))
+        .prop_map(|(target, consumer, entries)| group_claim(target.stream, target.group, consumer, entries));
+    let step = prop_oneof![3 => step_without_claim(), 1 => claiming];
+
+    let claim_own_entry = group_claim(STREAM, GROUP, 0, vec![0]);
+    let claim_foreign_entry = group_claim(STREAM, GROUP, 1, vec![1]);
+    let ack_claimed_entry = group_ack(STREAM, GROUP, vec![1]);
+    let ack_assumes_sorted_ids = with_pending_entries(PAST_U8, &[group_ack(STREAM, GROUP, vec![200, 7])]);
+    let pending_set_is_bounded = with_pending_entries(judge::BURST, &[]);
+
+    // The reads at the end show whether a claim has moved a group's position.
+    let scripts = Scripts {
+        ending: [for_each_group(group_claim_all), for_each_group(group_read_all)].concat(),
+        progress: with_pending_entries(3, &[claim_own_entry, claim_foreign_entry, ack_claimed_entry]),
+        fixed: vec![ack_assumes_sorted_ids],
+        refused: vec![refused_calls()],
+    };
+    check_delivery(property, histories(step), scripts)
+        .and_then(|| property.burst(&pending_set_is_bounded, delivers_once))
+}

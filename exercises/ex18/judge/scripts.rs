@@ -1,0 +1,197 @@
+//! Sizes, generators and parts of scripts that several checks use.
+
+use ex18_protocol::{
+    Reset::{Earliest, Latest},
+    Slot, Step, StreamId,
+    steps::*,
+};
+use proptest::{collection::vec, option, prelude::*};
+
+/// The topic of a script that needs only one. Races use the same objects.
+pub const TOPIC: Slot = 0;
+/// The subject of a script that needs only one.
+pub const SUBJECT: Slot = 0;
+/// The queue of a script that needs only one.
+pub const QUEUE: Slot = 0;
+/// The stream of a script that needs only one.
+pub const STREAM: Slot = 0;
+/// The Kafka or Redis group of a script that needs only one.
+pub const GROUP: Slot = 0;
+/// A second topic, subject, queue, stream or group.
+pub const OTHER: Slot = 1;
+/// The number of a name with an upper-case letter.
+pub const UPPER_CASE: Slot = 200;
+
+/// The ID `0`, which is before every entry.
+pub const START: StreamId = StreamId::Number(0);
+/// The ID `9`, which is before every entry as a number, but after every entry as text.
+pub const START_UNLESS_TEXT: StreamId = StreamId::Number(9);
+
+/// More messages than a buffer of 1,024 holds.
+pub const BACKLOG: u16 = 1100;
+/// More messages than a `u8` counts.
+pub const PAST_U8: u16 = 300;
+/// More subscribers or partitions than a mask of 64 bits holds.
+pub const PAST_64: u8 = 70;
+
+/// Numbers whose names differ only by a prefix, a suffix, case or a separator.
+pub const RELATED: [Slot; 10] = [1, 10, 200, 201, 202, 203, 204, 205, 206, 207];
+
+/// Generates `beginning`, followed by at least one and fewer than `limit` of `steps`.
+pub fn after(
+    beginning: Vec<Step>,
+    steps: impl Strategy<Value = Step>,
+    limit: usize,
+) -> impl Strategy<Value = Vec<Step>> {
+    vec(steps, 1..limit).prop_map(move |steps| [beginning.clone(), steps].concat())
+}
+
+/// Generates one of the slots 0, 1 and 2.
+pub fn one_of_three() -> std::ops::Range<Slot> {
+    0..3
+}
+
+/// Generates slot 0 or 1.
+pub fn one_of_two() -> std::ops::Range<Slot> {
+    0..2
+}
+
+/// Returns the first of `phases` for each [`RELATED`] name, then the second phase, and so on.
+pub fn for_related(phases: &[fn(Slot) -> Step]) -> Vec<Step> {
+    phases.iter().flat_map(|phase| RELATED.map(phase)).collect()
+}
+
+/// Returns payloads that are empty, repeated, not text, and longer than 64 KiB.
+pub fn unusual_payloads() -> [Vec<u8>; 5] {
+    [vec![], vec![1], vec![1], b" \xff\0\r\n".to_vec(), vec![7; 66_000]]
+}
+
+/// Generates a few arbitrary bytes.
+pub fn short_payload() -> impl Strategy<Value = Vec<u8>> {
+    vec(any::<u8>(), 0..6)
+}
+
+/// Creates a Kafka consumer in [`GROUP`] that reads [`TOPIC`] from the beginning.
+pub fn member(consumer: Slot) -> Step {
+    join(consumer, Some(GROUP), Earliest, vec![TOPIC])
+}
+
+/// Creates a Kafka consumer without a group that reads `topics` from the beginning.
+pub fn lone_consumer(consumer: Slot, topics: &[Slot]) -> Step {
+    join(consumer, None, Earliest, topics.to_vec())
+}
+
+/// Polls a Kafka consumer until it gets `None`.
+pub fn drain(consumer: Slot) -> Step {
+    /// More messages than any script sends to a consumer.
+    const LIMIT: u16 = 2000;
+    poll_all(consumer, LIMIT)
+}
+
+/// Drains the Kafka consumers 0, 1 and 2.
+pub fn drain_all() -> Vec<Step> {
+    one_of_three().map(drain).collect()
+}
+
+/// Generates a send to one of the first `topics` topics, with one of a few keys or without a key.
+pub fn sending(topics: u8) -> impl Strategy<Value = Step> {
+    let key = option::weighted(0.7, 0..6_u8);
+    (0..topics, key).prop_map(|(topic, key)| send(topic, key))
+}
+
+/// Sends a message to `topic` for each of the first `keys` keys.
+pub fn send_keys(topic: Slot, keys: u8) -> Vec<Step> {
+    (0..keys).map(|key| send(topic, Some(key))).collect()
+}
+
+/// Returns a script in which a `latest` member joins a group that has read one message. The member
+/// must skip nothing in the partitions that the group has not reached. The caller adds the drain.
+pub fn latest_member_skips_unread_partitions() -> Vec<Step> {
+    let mut script = vec![create(TOPIC, 4), member(0)];
+    script.extend(send_keys(TOPIC, 12));
+    script.push(poll(0));
+    script.push(join(1, Some(GROUP), Latest, vec![TOPIC]));
+    script
+}
+
+/// Returns a script that catches positions keyed by the topic's name followed by the partition:
+/// partition 10 of `t1` is not partition 0 of `t11`. The topics appear after the subscription.
+pub fn topic_and_partition_are_concatenated() -> Vec<Step> {
+    const KEYS: u8 = 100;
+
+    let mut script = vec![
+        lone_consumer(0, &[1, 11]),
+        poll(0),
+        create(1, PAST_64.into()),
+        create(11, 3),
+    ];
+    script.extend(send_keys(1, KEYS));
+    script.extend(send_keys(11, KEYS));
+    script.push(drain(0));
+    script
+}
+
+/// Returns a script that catches a confusion of similar subjects.
+pub fn similar_subjects_are_confused() -> Vec<Step> {
+    for_related(&[|slot| listen(slot, slot), |subject| publish(subject, 1), receive_all])
+}
+
+/// Returns a script in which more than 64 subscribers of one subject must each get two messages.
+pub fn subscribers_are_limited() -> Vec<Step> {
+    let mut script: Vec<Step> = (0..PAST_64).map(|subscriber| listen(subscriber, SUBJECT)).collect();
+    script.push(publish(SUBJECT, 2));
+    script.extend((0..PAST_64).map(receive_all));
+    script
+}
+
+/// Returns a script that catches a confusion of queues with similar names.
+pub fn similar_queues_are_confused() -> Vec<Step> {
+    let mut script = for_related(&[declare, put]);
+    for slot in RELATED {
+        script.extend([another_channel(), consume(slot, slot), take_all(slot)]);
+    }
+    script
+}
+
+/// Returns a script that catches a queue of limited length.
+pub fn queue_is_bounded() -> Vec<Step> {
+    let mut script = vec![declare(QUEUE), consume(0, QUEUE)];
+    script.extend(vec![put(QUEUE); BACKLOG.into()]);
+    script.push(take_all(0));
+    script
+}
+
+/// Returns scripts that catch a limit on the redeliveries of a message, or on the messages that a
+/// consumer holds.
+pub fn redelivery_is_limited() -> Vec<Vec<Step>> {
+    const MANY_CONSUMERS: usize = 30;
+
+    let many_redeliveries = pass_from_consumer_to_consumer(2, MANY_CONSUMERS);
+    let many_held_messages = pass_from_consumer_to_consumer(PAST_U8.into(), 2);
+    vec![many_redeliveries, many_held_messages]
+}
+
+/// Returns a script in which each consumer replaces the previous one, and takes all its messages.
+fn pass_from_consumer_to_consumer(messages: usize, consumers: usize) -> Vec<Step> {
+    let mut script = vec![declare(QUEUE)];
+    script.extend(vec![put(QUEUE); messages]);
+    for _ in 0..consumers {
+        script.extend([consume(0, QUEUE), take_all(0)]);
+    }
+    script
+}
+
+/// Generates an addition of a few entries to one of the first `streams` streams.
+pub fn adding(streams: u8) -> impl Strategy<Value = Step> {
+    (0..streams, 1..4_u16).prop_map(|(stream, entries)| add(stream, entries))
+}
+
+/// Creates [`GROUP`] before the first entry of [`STREAM`].
+pub fn create_stream_group() -> Step {
+    group(STREAM, GROUP, START)
+}
+
+/// Returns a script that catches a confusion of streams with similar names.
+pub fn similar_streams_are_confused() -> Vec<Step> {
+    for_related(&[|stream| add(stream, 1), |stream| read(stream, START, None)])
+}
