@@ -1,25 +1,34 @@
 //! Executes protocol steps on the submission.
 
+mod histories;
 mod order;
 
 use ex26::{
     LamportClock, LamportTimestamp, NTPClient, NTPError, NTPSample, PhysicalClock, VectorClock, VectorComparison,
 };
-use ex26_protocol::{Entries, Event, Happening, Moment, PROCESSES, Relation, Resync, Sample, Stamp, Times, happenings};
+use ex26_protocol::{
+    Entries, Event, Happening, Moment, Nanos, Order, Relation, Resync, SECOND, Sample, Stamp, Times, happenings,
+};
 use runner::collections::{VecMap, to_btree_map};
 use runner::sorting::sort;
 use runner::trace;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant, SystemTime};
 
-/// The logical clocks that single-call steps have created, by node.
+/// The NTP client and the logical clocks, by node, that steps have created.
 #[derive(Default)]
 pub struct Driver {
+    client: Option<NTPClient>,
     lamports: VecMap<u32, LamportClock>,
     vectors: VecMap<u32, VectorClock>,
 }
 
 impl Driver {
+    fn client(&mut self) -> &mut NTPClient {
+        self.client
+            .get_or_insert_with(|| NTPClient::new(vec!["server".to_owned()]))
+    }
+
     fn lamport_clock(&mut self, node: u32) -> &mut LamportClock {
         self.lamports.entry(node).or_insert_with(|| LamportClock::new(node))
     }
@@ -29,7 +38,7 @@ impl Driver {
     }
 }
 
-fn moment(moment: Moment) -> SystemTime {
+fn system_time(moment: Moment) -> SystemTime {
     let distance = Duration::from_nanos_u128(moment.unsigned_abs());
     if moment < 0 {
         SystemTime::UNIX_EPOCH - distance
@@ -38,25 +47,39 @@ fn moment(moment: Moment) -> SystemTime {
     }
 }
 
-/// How far a time is after another, in ns.
-fn after(earlier: SystemTime, later: SystemTime) -> i128 {
-    match later.duration_since(earlier) {
+/// Returns `end - start` in nanoseconds, which is negative if `end` is earlier.
+fn nanos_between(start: SystemTime, end: SystemTime) -> i128 {
+    match end.duration_since(start) {
         Ok(after) => after.as_nanos() as i128,
         Err(before) => -(before.duration().as_nanos() as i128),
     }
 }
 
-fn sample(sample: Sample) -> NTPSample {
+fn ntp_sample(sample: Sample) -> NTPSample {
     NTPSample {
-        t1: moment(sample.t1),
-        t2: moment(sample.t2),
-        t3: moment(sample.t3),
-        t4: moment(sample.t4),
+        t1: system_time(sample.t1),
+        t2: system_time(sample.t2),
+        t3: system_time(sample.t3),
+        t4: system_time(sample.t4),
+    }
+}
+
+fn to_timestamp(stamp: Stamp) -> LamportTimestamp {
+    LamportTimestamp {
+        time: stamp.time,
+        node_id: stamp.node_id,
+    }
+}
+
+fn to_stamp(timestamp: &LamportTimestamp) -> Stamp {
+    Stamp {
+        time: timestamp.time,
+        node_id: timestamp.node_id,
     }
 }
 
 /// Returns a clock whose drift rate was set to each of `rates` in turn.
-fn drifting(rates: Vec<f64>) -> PhysicalClock {
+fn drifting_clock(rates: Vec<f64>) -> PhysicalClock {
     let mut clock = PhysicalClock::new();
     for ppm in rates {
         clock.set_drift_rate(ppm);
@@ -64,59 +87,29 @@ fn drifting(rates: Vec<f64>) -> PhysicalClock {
     clock
 }
 
-/// The vector clocks of the processes after each event. `VectorClock` need not be `Clone`, so each
-/// prefix of the history is replayed.
-fn clocks(history: &[Happening]) -> Vec<VectorClock> {
-    let after = |(at, last): (usize, &Happening)| replay(&history[..=at]).swap_remove(last.process as usize);
-    let clocks: Vec<VectorClock> = history.iter().enumerate().map(after).collect();
-    if trace::is_on() {
-        trace_history(history, clocks.iter().map(|clock| format!("{:?}", entries(clock))));
-    }
-    clocks
-}
-
-fn entries(clock: &VectorClock) -> Vec<u64> {
-    (0..PROCESSES).map(|node| clock.get(node)).collect()
-}
-
-/// Traces `history`, given the clock of the acting process after each event.
-fn trace_history(history: &[Happening], clocks: impl Iterator<Item = String>) {
+/// Records `history` for a space-time diagram. `states` describes the clock of the acting process
+/// after each event.
+fn trace_history(history: &[Happening], states: &[String]) {
     let name = |happening: &Happening| format!("p{}", happening.process);
+
+    // For each reception, the message that arrives.
     let mut arriving = vec![trace::MessageId::default(); history.len()];
-    for (at, (happening, clock)) in history.iter().zip(clocks).enumerate() {
+
+    for (at, happening) in history.iter().enumerate() {
         match happening.event {
             Event::Local(_) => trace::local(name(happening), "tick"),
             Event::Send(_) => trace::local(name(happening), format_args!("send m{at}")),
             Event::Receive(..) => trace::deliver(arriving[at]),
         }
-        trace::state(name(happening), clock);
-        for (later, id) in history.iter().zip(&mut arriving) {
-            if later.sent_at == Some(at) {
-                *id = trace::send(name(happening), name(later), format_args!("m{at}"));
-            }
-        }
-    }
-}
+        trace::state(name(happening), &states[at]);
 
-/// Returns the vector clock of each process at the end of `history`.
-fn replay(history: &[Happening]) -> Vec<VectorClock> {
-    let mut clocks: Vec<VectorClock> = (0..PROCESSES).map(VectorClock::new).collect();
-    let mut sent: HashMap<usize, HashMap<u32, u64>> = HashMap::new();
-    for (at, happening) in history.iter().enumerate() {
-        let clock = &mut clocks[happening.process as usize];
-        match happening.event {
-            Event::Local(_) => clock.tick(),
-            Event::Send(_) => {
-                sent.insert(at, clock.send());
-            }
-            Event::Receive(..) => {
-                if let Some(message) = happening.sent_at.and_then(|sent_at| sent.get(&sent_at)) {
-                    clock.receive(message);
-                }
+        // A message gets one arrow for each of its receptions.
+        for (received_at, reception) in history.iter().enumerate() {
+            if reception.sent_at == Some(at) {
+                arriving[received_at] = trace::send(name(happening), name(reception), format_args!("m{at}"));
             }
         }
     }
-    clocks
 }
 
 fn relation(comparison: VectorComparison) -> Relation {
@@ -129,166 +122,155 @@ fn relation(comparison: VectorComparison) -> Relation {
 }
 
 impl Times for Driver {
-    fn skew(&mut self, local: Moment, remote: Moment) -> i128 {
-        PhysicalClock::signed_skew(moment(local), moment(remote))
+    fn skew(&mut self, local: Moment, remote: Moment) -> Nanos {
+        Nanos(PhysicalClock::signed_skew(system_time(local), system_time(remote)))
     }
 
-    fn drift(&mut self, rates: Vec<f64>, nanos: u64) -> i128 {
-        let drift = drifting(rates).estimate_drift(Duration::from_nanos(nanos));
-        drift.as_nanos() as i128
+    fn drift(&mut self, rates: Vec<f64>, elapsed_ns: u64) -> Nanos {
+        let drift = drifting_clock(rates).estimate_drift(Duration::from_nanos(elapsed_ns));
+        Nanos(drift.as_nanos() as i128)
     }
 
-    fn signed_drift(&mut self, rates: Vec<f64>, nanos: u64) -> i128 {
-        drifting(rates).signed_drift(Duration::from_nanos(nanos))
+    fn signed_drift(&mut self, rates: Vec<f64>, elapsed_ns: u64) -> Nanos {
+        Nanos(drifting_clock(rates).signed_drift(Duration::from_nanos(elapsed_ns)))
     }
 
-    fn offset(&mut self, sample: Sample) -> i128 {
-        self::sample(sample).offset()
+    fn offset(&mut self, sample: Sample) -> Nanos {
+        Nanos(ntp_sample(sample).offset())
     }
 
-    fn delay(&mut self, sample: Sample) -> i128 {
-        self::sample(sample).delay().as_nanos() as i128
+    fn delay(&mut self, sample: Sample) -> Nanos {
+        Nanos(ntp_sample(sample).delay().as_nanos() as i128)
     }
 
-    fn apply(&mut self, samples: Vec<Sample>, local: Moment) -> (i128, i128) {
-        let mut client = NTPClient::new(vec!["server".to_owned()]);
-        for one in samples {
-            // Exposes clients that cache a result or refuse to go back in time.
-            let _ = client.synchronized_at(moment(local));
-            client.apply(&sample(one));
-        }
-        let local = moment(local);
-        (client.offset(), after(local, client.synchronized_at(local)))
+    fn apply(&mut self, sample: Sample) {
+        self.client().apply(&ntp_sample(sample));
     }
 
-    fn correction(&mut self, samples: Vec<Sample>, local: Moment) -> i128 {
-        let mut client = NTPClient::new(vec!["server".to_owned()]);
-        for one in samples {
-            client.apply(&sample(one));
-            // Exposes clients that cache a result or refuse to go back in time.
-            let _ = client.synchronized_at(moment(local));
-        }
-        after(moment(local), client.synchronized_at(moment(local)))
+    fn client_offset(&mut self) -> Nanos {
+        Nanos(self.client().offset())
     }
 
-    fn current_correction(&mut self, samples: Vec<Sample>) -> Option<i128> {
-        const SECOND: i128 = 1_000_000_000;
+    fn synchronized_at(&mut self, local: Moment) -> Nanos {
+        let time = self.client().synchronized_at(system_time(local));
+        Nanos(nanos_between(SystemTime::UNIX_EPOCH, time))
+    }
 
-        let mut client = NTPClient::new(vec!["server".to_owned()]);
-        for one in samples {
-            client.apply(&sample(one));
-        }
+    fn current_correction(&mut self) -> Option<Nanos> {
+        // The process may be suspended, or the system clock set, between two readings.
+        const ATTEMPTS: usize = 10;
+        const SLOWEST_READING: i128 = SECOND / 4;
 
-        // Retried, because the process may be suspended, or the clock set, between two readings.
-        for _ in 0..10 {
+        let client = self.client();
+        for _ in 0..ATTEMPTS {
             let start = SystemTime::now();
             let time = client.synchronized_time();
-            let elapsed = after(start, SystemTime::now());
-            if (0..SECOND / 4).contains(&elapsed) {
-                return Some((after(start, time) + SECOND / 2).div_euclid(SECOND));
+            let elapsed = nanos_between(start, SystemTime::now());
+
+            if (0..SLOWEST_READING).contains(&elapsed) {
+                let correction = nanos_between(start, time);
+                let rounded_seconds = (correction + SECOND / 2).div_euclid(SECOND);
+                return Some(Nanos(rounded_seconds * SECOND));
             }
         }
         None
     }
 
-    fn sync(&mut self, servers: u16, calls: u8) -> Vec<bool> {
-        let servers = (0..servers).map(|number| format!("server-{number}"));
-        let mut client = NTPClient::new(servers.collect());
-        (0..calls)
-            .map(|_| !matches!(runner::block_on(client.sync()), Err(NTPError::NoServers)))
-            .collect()
-    }
+    fn synchronized_time(&mut self) -> bool {
+        // The system clock may be set back between two readings.
+        const ATTEMPTS: usize = 3;
 
-    fn synchronized_time(&mut self, samples: Vec<Sample>) -> Vec<bool> {
-        let mut client = NTPClient::new(vec!["server".to_owned()]);
-        let agrees = |one| {
-            client.apply(&sample(one));
-            // Retried, because the system clock may be set back between two readings.
-            (0..3).any(|_| {
-                let (start, time, end) = (SystemTime::now(), client.synchronized_time(), SystemTime::now());
-                (client.synchronized_at(start)..=client.synchronized_at(end)).contains(&time)
-            })
-        };
-        samples.into_iter().map(agrees).collect()
-    }
+        let client = self.client();
+        for _ in 0..ATTEMPTS {
+            let start = SystemTime::now();
+            let time = client.synchronized_time();
+            let end = SystemTime::now();
 
-    fn resync(&mut self, samples: Vec<Sample>) -> Vec<Resync> {
-        let mut client = NTPClient::new(vec!["server".to_owned()]);
-        let mut rounds = Vec::new();
-        for one in samples {
-            client.apply(&sample(one));
-            let (old, start) = (client.offset(), Instant::now());
-            let returned = runner::block_on(client.sync());
-            let (new, margin) = (client.offset(), start.elapsed() + Duration::from_secs(1));
-            rounds.push(Resync {
-                had_offset: old != 0,
-                adopts_server_time: new != old && new.unsigned_abs() < margin.as_nanos(),
-                returns_offset: returned
-                    .is_ok_and(|offset| offset.as_nanos().abs_diff(new.unsigned_abs()) <= 1_000_000),
-            });
+            if client.synchronized_at(start) <= time && time <= client.synchronized_at(end) {
+                return true;
+            }
         }
-        rounds
+        false
+    }
+
+    fn resync(&mut self) -> Resync {
+        const MILLISECOND: u128 = 1_000_000;
+
+        let client = self.client();
+        let old_offset = client.offset();
+
+        let start = Instant::now();
+        let result = runner::block_on(client.sync());
+        let new_offset = client.offset();
+        let margin = start.elapsed() + Duration::from_secs(1);
+
+        let magnitude = new_offset.unsigned_abs();
+        Resync {
+            had_offset: old_offset != 0,
+            adopts_server_time: new_offset != old_offset && magnitude < margin.as_nanos(),
+            returns_offset: result.is_ok_and(|returned| returned.as_nanos().abs_diff(magnitude) <= MILLISECOND),
+        }
+    }
+
+    fn sync(&mut self, servers: u16, calls: u8) -> Vec<bool> {
+        let names = (0..servers).map(|number| format!("server-{number}"));
+        let mut client = NTPClient::new(names.collect());
+
+        let mut successes = Vec::new();
+        for _ in 0..calls {
+            let result = runner::block_on(client.sync());
+            successes.push(!matches!(result, Err(NTPError::NoServers)));
+        }
+        successes
     }
 
     fn lamport(&mut self, events: Vec<Event>) -> Vec<Stamp> {
-        let mut clocks: Vec<LamportClock> = (0..PROCESSES).map(LamportClock::new).collect();
-        let mut sent: HashMap<usize, LamportTimestamp> = HashMap::new();
-        let mut stamps = Vec::new();
-        for (at, happening) in happenings(&events).iter().enumerate() {
-            let clock = &mut clocks[happening.process as usize];
-            match happening.event {
-                Event::Local(_) => stamps.push((clock.tick(), happening.process)),
-                Event::Send(_) => {
-                    let stamp = clock.send();
-                    sent.insert(at, stamp);
-                    stamps.push((stamp.time, stamp.node_id));
-                }
-                Event::Receive(..) => {
-                    if let Some(stamp) = happening.sent_at.and_then(|sent_at| sent.get(&sent_at)) {
-                        clock.receive(stamp);
-                    }
-                    stamps.push((clock.time(), happening.process));
-                }
-            }
-        }
+        let history = happenings(&events);
+        let stamps = histories::stamp_of_each_event(&history);
+
         if trace::is_on() {
-            trace_history(
-                &happenings(&events),
-                stamps.iter().map(|(time, _)| format!("time {time}")),
-            );
+            let states: Vec<String> = stamps.iter().map(|stamp| format!("time {}", stamp.time)).collect();
+            trace_history(&history, &states);
         }
         stamps
     }
 
-    fn sorted(&mut self, stamps: Vec<Stamp>) -> Vec<Stamp> {
-        let stamp = |(time, node_id): Stamp| LamportTimestamp { time, node_id };
-        let mut stamps: Vec<LamportTimestamp> = stamps.into_iter().map(stamp).collect();
-        sort(&mut stamps);
-        stamps.iter().map(|stamp| (stamp.time, stamp.node_id)).collect()
-    }
-
     fn vectors(&mut self, events: Vec<Event>) -> Vec<Vec<u64>> {
-        clocks(&happenings(&events)).iter().map(entries).collect()
+        let clocks = histories::vector_clock_of_each_event(&happenings(&events));
+        clocks.iter().map(histories::counts).collect()
     }
 
-    fn relations(&mut self, events: Vec<Event>) -> Vec<(u32, u32, Relation)> {
-        let clocks = clocks(&happenings(&events));
-        let mut relations = Vec::new();
-        for (a, first) in clocks.iter().enumerate() {
-            for (b, second) in clocks.iter().enumerate() {
-                relations.push((a as u32, b as u32, relation(first.compare(second))));
-            }
+    fn relations(&mut self, events: Vec<Event>) -> Vec<Vec<Relation>> {
+        let clocks = histories::vector_clock_of_each_event(&happenings(&events));
+
+        let mut rows = Vec::new();
+        for first in &clocks {
+            let row = clocks.iter().map(|second| relation(first.compare(second)));
+            rows.push(row.collect());
         }
-        relations
+        rows
     }
 
-    fn compare_stamps(&mut self, a: Stamp, b: Stamp) -> (i8, bool) {
-        let [a, b] = [a, b].map(|(time, node_id)| LamportTimestamp { time, node_id });
-        (a.cmp(&b) as i8, a == b)
+    fn sorted(&mut self, stamps: Vec<Stamp>) -> Vec<Stamp> {
+        let mut timestamps: Vec<LamportTimestamp> = stamps.into_iter().map(to_timestamp).collect();
+        sort(&mut timestamps);
+        timestamps.iter().map(to_stamp).collect()
     }
 
-    fn order_stamps(&mut self, a: Stamp, b: Stamp) -> Option<i8> {
-        order::compare(a, b)
+    fn stamps_are_equal(&mut self, first: Stamp, second: Stamp) -> bool {
+        to_timestamp(first) == to_timestamp(second)
+    }
+
+    fn compare_stamps(&mut self, first: Stamp, second: Stamp) -> Order {
+        to_timestamp(first).cmp(&to_timestamp(second)).into()
+    }
+
+    fn order_stamps(&mut self, first: Stamp, second: Stamp) -> Option<Order> {
+        order::by_cmp(to_timestamp(first), to_timestamp(second))
+    }
+
+    fn partially_order_stamps(&mut self, first: Stamp, second: Stamp) -> Option<Order> {
+        order::by_partial_cmp(to_timestamp(first), to_timestamp(second))
     }
 
     fn lamport_time(&mut self, node: u32) -> u64 {
@@ -300,8 +282,7 @@ impl Times for Driver {
     }
 
     fn lamport_send(&mut self, node: u32) -> Stamp {
-        let stamp = self.lamport_clock(node).send();
-        (stamp.time, stamp.node_id)
+        to_stamp(&self.lamport_clock(node).send())
     }
 
     fn lamport_receive(&mut self, node: u32, time: u64, from: u32) {
@@ -311,6 +292,10 @@ impl Times for Driver {
 
     fn vector_get(&mut self, node: u32, of: u32) -> u64 {
         self.vector_clock(node).get(of)
+    }
+
+    fn vector_tick(&mut self, node: u32) {
+        self.vector_clock(node).tick();
     }
 
     fn vector_send(&mut self, node: u32) -> BTreeMap<u32, u64> {
@@ -323,6 +308,8 @@ impl Times for Driver {
     }
 
     fn vector_compare(&mut self, node: u32, other: u32) -> Option<Relation> {
-        Some(relation(self.vectors.get(&node)?.compare(self.vectors.get(&other)?)))
+        let clock = self.vectors.get(&node)?;
+        let other_clock = self.vectors.get(&other)?;
+        Some(relation(clock.compare(other_clock)))
     }
 }

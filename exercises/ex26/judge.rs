@@ -2,8 +2,16 @@
 //! histories. `notes.md` lists the designs that must pass.
 
 mod causality;
+mod extremes;
+mod formulas;
+mod lamport;
+mod ntp;
 mod physical_clocks;
-mod scenarios;
+mod readings;
+mod server_time;
+mod timestamps;
+mod vector_comparison;
+mod vector_counts;
 
 use ex26_protocol::Script;
 

@@ -4,14 +4,47 @@
 //! Every list of events is a valid history; [`happenings`] resolves its receptions.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
 /// A time in nanoseconds since the Unix epoch, negative before it.
 pub type Moment = i128;
 
-/// The processes of a history.
+/// A second, in nanoseconds.
+pub const SECOND: i128 = 1_000_000_000;
+
+/// The number of processes in a history.
 pub const PROCESSES: u32 = 4;
+
+/// A time or a signed duration in nanoseconds, which is printed with a unit: `7 ns`, `-1_000.25 s`.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Nanos(pub i128);
+
+impl fmt::Debug for Nanos {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        const MILLISECOND: u128 = 1_000_000;
+
+        let sign = if self.0 < 0 { "-" } else { "" };
+        let magnitude = self.0.unsigned_abs();
+        if magnitude != 0 && magnitude < MILLISECOND {
+            return write!(formatter, "{sign}{} ns", group_digits(magnitude));
+        }
+
+        let seconds = group_digits(magnitude / SECOND.unsigned_abs());
+        let fraction = format!(".{:09}", magnitude % SECOND.unsigned_abs());
+        let fraction = fraction.trim_end_matches('0').trim_end_matches('.');
+        write!(formatter, "{sign}{seconds}{fraction} s")
+    }
+}
+
+/// Writes `number` with an underscore between groups of three digits.
+fn group_digits(number: u128) -> String {
+    if number < 1000 {
+        return number.to_string();
+    }
+    format!("{}_{:03}", group_digits(number / 1000), number % 1000)
+}
 
 /// An exchange with a server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,6 +57,16 @@ pub struct Sample {
     pub t3: Moment,
     /// The answer arrives, by the client's clock.
     pub t4: Moment,
+}
+
+impl fmt::Display for Sample {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let [t1, t2, t3, t4] = [self.t1, self.t2, self.t3, self.t4].map(Nanos);
+        write!(
+            formatter,
+            "NTPSample {{ t1: {t1:?}, t2: {t2:?}, t3: {t3:?}, t4: {t4:?} }}"
+        )
+    }
 }
 
 /// An action of the given process.
@@ -51,45 +94,53 @@ pub struct Happening {
 
 /// Matches each reception with a sent message, and drops those that have none.
 pub fn happenings(events: &[Event]) -> Vec<Happening> {
-    let mut all: Vec<Happening> = Vec::new();
-    for event in events {
-        let (Event::Local(process) | Event::Send(process) | Event::Receive(process, _)) = *event;
+    let mut history = Vec::new();
+    for &event in events {
+        let (Event::Local(process) | Event::Send(process) | Event::Receive(process, _)) = event;
         let process = u32::from(process) % PROCESSES;
-        let sent_at = match event {
-            Event::Receive(_, which) => {
-                let sends = all
-                    .iter()
-                    .enumerate()
-                    .filter(|(_, happening)| matches!(happening.event, Event::Send(_)) && happening.process != process);
-                let sends: Vec<usize> = sends.map(|(at, _)| at).collect();
-                if sends.is_empty() {
-                    continue;
-                }
-                Some(sends[usize::from(*which) % sends.len()])
+
+        let mut sent_at = None;
+        if let Event::Receive(_, choice) = event {
+            let sends = sends_of_others(&history, process);
+            if sends.is_empty() {
+                continue;
             }
-            _ => None,
-        };
-        all.push(Happening {
+            sent_at = Some(sends[usize::from(choice) % sends.len()]);
+        }
+        history.push(Happening {
             process,
-            event: *event,
+            event,
             sent_at,
         });
     }
-    all
+    history
 }
 
-/// Renders a history as Rust code. Events and their messages are numbered from 0.
-fn program(events: &[Event]) -> String {
-    let happenings = happenings(events);
-    let lines = happenings.iter().enumerate().map(|(at, happening)| {
+/// Returns the indices of the events in which a process other than `process` sends a message.
+fn sends_of_others(history: &[Happening], process: u32) -> Vec<usize> {
+    let mut sends = Vec::new();
+    for (at, happening) in history.iter().enumerate() {
+        if matches!(happening.event, Event::Send(_)) && happening.process != process {
+            sends.push(at);
+        }
+    }
+    sends
+}
+
+/// Renders a history as Rust statements. The events are labelled `e0`, `e1` and so on, and a
+/// message has the number of the event that sends it.
+fn render_history(events: &[Event]) -> String {
+    let mut statements = Vec::new();
+    for (at, happening) in happenings(events).iter().enumerate() {
         let process = happening.process;
-        match (happening.event, happening.sent_at) {
+        let statement = match (happening.event, happening.sent_at) {
             (Event::Send(_), _) => format!("let m{at} = p{process}.send();"),
             (_, Some(sent_at)) => format!("p{process}.receive(&m{sent_at});"),
             _ => format!("p{process}.tick();"),
-        }
-    });
-    lines.collect::<Vec<_>>().join(" ")
+        };
+        statements.push(format!("/* e{at} */ {statement}"));
+    }
+    statements.join(" ")
 }
 
 /// How two events are related.
@@ -105,8 +156,44 @@ pub enum Relation {
     Equal,
 }
 
-/// A Lamport timestamp: time and node.
-pub type Stamp = (u64, u32);
+/// A Lamport timestamp.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Stamp {
+    /// The logical time.
+    pub time: u64,
+    /// The node of the event.
+    pub node_id: u32,
+}
+
+impl fmt::Display for Stamp {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { time, node_id } = self;
+        write!(formatter, "LamportTimestamp {{ time: {time}, node_id: {node_id} }}")
+    }
+}
+
+/// The result of ordering two timestamps.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Order {
+    /// The first timestamp is smaller.
+    Less,
+    /// The timestamps are equal.
+    Equal,
+    /// The first timestamp is greater.
+    Greater,
+    /// `partial_cmp` returned `None`.
+    Incomparable,
+}
+
+impl From<std::cmp::Ordering> for Order {
+    fn from(ordering: std::cmp::Ordering) -> Self {
+        match ordering {
+            std::cmp::Ordering::Less => Self::Less,
+            std::cmp::Ordering::Equal => Self::Equal,
+            std::cmp::Ordering::Greater => Self::Greater,
+        }
+    }
+}
 
 /// The entries of a vector clock: node and count.
 pub type Entries = Vec<(u32, u64)>;
@@ -122,68 +209,70 @@ pub struct Resync {
     pub returns_offset: bool,
 }
 
-/// Renders a call of `method` after setting each of the drift rates.
-fn drift_call(rates: &[f64], method: &str, nanos: u64) -> String {
-    let setup: Vec<_> = rates
-        .iter()
-        .map(|ppm| format!("clock.set_drift_rate({ppm:?}); "))
-        .collect();
-    format!("{}clock.{method}(Duration::from_nanos({nanos}))", setup.concat())
+/// Renders a call of `method` on a new clock, after setting each of the drift rates.
+fn render_drift(rates: &[f64], method: &str, elapsed_ns: u64) -> String {
+    let mut code = "let mut clock = PhysicalClock::new(); ".to_owned();
+    for ppm in rates {
+        code += &format!("clock.set_drift_rate({ppm:?}); ");
+    }
+    format!("{code}clock.{method}({:?})", Nanos(elapsed_ns.into()))
 }
 
 runner::protocol! {
-    /// Clocks of all kinds.
+    /// Clocks of all kinds. The NTP client and the clock of each node are created on first use.
     pub trait Times {
-        /// The signed skew, in ns.
-        fn skew(local: Moment, remote: Moment) -> i128 =>
-            "PhysicalClock::signed_skew({local}, {remote}) // ns since the epoch";
-        /// The magnitude of the drift in ns, after setting each rate in ppm.
-        fn drift(rates: Vec<f64>, nanos: u64) -> i128 => { drift_call(rates, "estimate_drift", *nanos) + ".as_nanos()" };
+        /// Returns the signed skew.
+        fn skew(local: Moment, remote: Moment) -> Nanos =>
+            { format!("PhysicalClock::signed_skew({:?}, {:?})", Nanos(*local), Nanos(*remote)) };
+        /// Returns the magnitude of the drift, after setting each rate in ppm.
+        fn drift(rates: Vec<f64>, elapsed_ns: u64) -> Nanos => { render_drift(rates, "estimate_drift", *elapsed_ns) };
         /// Like `drift`, with a sign.
-        fn signed_drift(rates: Vec<f64>, nanos: u64) -> i128 => { drift_call(rates, "signed_drift", *nanos) };
+        fn signed_drift(rates: Vec<f64>, elapsed_ns: u64) -> Nanos =>
+            { render_drift(rates, "signed_drift", *elapsed_ns) };
 
-        /// The offset of an exchange, in ns.
-        fn offset(sample: Sample) -> i128 => "NTP{sample:?}.offset()";
-        /// The delay of an exchange, in ns.
-        fn delay(sample: Sample) -> i128 => "NTP{sample:?}.delay().as_nanos()";
-        /// Applies samples to a new client. Returns its offset and its correction of `local`, in
-        /// ns.
-        fn apply(samples: Vec<Sample>, local: Moment) -> (i128, i128) =>
-            "for s in {samples:?} {{ client.apply(&s) }} (client.offset(), client.synchronized_at(t) - t) // t = {local}";
-        /// Like `apply`, but returns only the correction, which it also reads after each sample.
-        fn correction(samples: Vec<Sample>, local: Moment) -> i128 =>
-            "for s in {samples:?} {{ client.apply(&s); client.synchronized_at(t); }} client.synchronized_at(t) - t // t = {local}";
-        /// Applies samples to a new client. Returns how far `synchronized_time` is ahead of the
-        /// system clock, rounded to seconds, or `None` if the host is too busy to tell.
-        fn current_correction(samples: Vec<Sample>) -> Option<i128> =>
-            "for s in {samples:?} {{ client.apply(&s) }} client.synchronized_time() - SystemTime::now() // in seconds";
-        /// After each sample, whether `synchronized_time` agrees with `synchronized_at`.
-        fn synchronized_time(samples: Vec<Sample>) -> Vec<bool> =>
-            "client.synchronized_time() == client.synchronized_at(now) // after applying each of {samples:?}";
-        /// Whether each of several calls of `sync` succeeds.
+        /// Returns the offset of an exchange.
+        fn offset(sample: Sample) -> Nanos => "{sample}.offset()";
+        /// Returns the delay of an exchange.
+        fn delay(sample: Sample) -> Nanos => "{sample}.delay()";
+
+        /// Applies an exchange to the client.
+        fn apply(sample: Sample) => "client.apply(&{sample});";
+        /// Returns the client's offset.
+        fn client_offset() -> Nanos => "client.offset()";
+        /// Returns the client's corrected time for the time `local`.
+        fn synchronized_at(local: Moment) -> Nanos => { format!("client.synchronized_at({:?})", Nanos(*local)) };
+        /// Returns how far `synchronized_time` is ahead of the system clock, rounded to seconds, or
+        /// `None` if the host is too busy to tell.
+        fn current_correction() -> Option<Nanos> => "client.synchronized_time() - SystemTime::now()";
+        /// Returns whether `synchronized_time` agrees with `synchronized_at`.
+        fn synchronized_time() -> bool => "client.synchronized_time() == client.synchronized_at(SystemTime::now())";
+        /// Calls `sync` on the client.
+        fn resync() -> Resync => "client.sync().await";
+        /// Returns whether each of several calls of `sync` on a new client succeeds.
         fn sync(servers: u16, calls: u8) -> Vec<bool> =>
             "client.sync().await.is_ok() // {calls} times, with {servers} servers";
-        /// Applies each sample and then calls `sync`, on one client.
-        fn resync(samples: Vec<Sample>) -> Vec<Resync> =>
-            "for s in {samples:?} {{ client.apply(&s); client.sync().await; }}";
 
-        /// The time of each event of a history, by Lamport's clocks.
-        fn lamport(events: Vec<Event>) -> Vec<Stamp> => { format!("/* Lamport clocks */ {}", program(events)) };
-        /// Stamps in their order.
-        fn sorted(stamps: Vec<Stamp>) -> Vec<Stamp> => "/* {stamps:?} */ stamps.sort()";
+        /// Returns the Lamport timestamp of each event of a history.
+        fn lamport(events: Vec<Event>) -> Vec<Stamp> => { render_history(events) };
+        /// Returns the vector clock after each event of a history.
+        fn vectors(events: Vec<Event>) -> Vec<Vec<u64>> => { render_history(events) };
+        /// Compares the vector clocks of all events of a history. The relation of the events `a`
+        /// and `b` is at `[a][b]`.
+        fn relations(events: Vec<Event>) -> Vec<Vec<Relation>> =>
+            { format!("{} compare_the_clocks_of_all_events()", render_history(events)) };
 
-        /// The vector clock after each event of a history.
-        fn vectors(events: Vec<Event>) -> Vec<Vec<u64>> => { format!("/* vector clocks */ {}", program(events)) };
-        /// How each two events of a history are related, either one first.
-        fn relations(events: Vec<Event>) -> Vec<(u32, u32, Relation)> => { format!("/* vector clocks, compared after each event */ {}", program(events)) };
+        /// Sorts timestamps.
+        fn sorted(stamps: Vec<Stamp>) -> Vec<Stamp> => "let mut stamps = {stamps:?}; stamps.sort()";
+        /// Compares two timestamps with `==`.
+        fn stamps_are_equal(first: Stamp, second: Stamp) -> bool => "{first} == {second}";
+        /// Compares two timestamps with `cmp`.
+        fn compare_stamps(first: Stamp, second: Stamp) -> Order => "{first}.cmp(&{second})";
+        /// Like `compare_stamps`, but returns `None` if `Ord` is not implemented.
+        fn order_stamps(first: Stamp, second: Stamp) -> Option<Order> => "{first}.cmp(&{second})";
+        /// Like `order_stamps`, with `partial_cmp`, which `<` and `sort` use.
+        fn partially_order_stamps(first: Stamp, second: Stamp) -> Option<Order> => "{first}.partial_cmp(&{second})";
 
-        /// Compares two timestamps with `cmp` and `==`.
-        fn compare_stamps(a: Stamp, b: Stamp) -> (i8, bool) =>
-            "(a.cmp(&b) as i8, a == b) // (time, node_id): a = {a:?}, b = {b:?}";
-        /// Compares two timestamps with `cmp`. Returns `None` if that is not implemented.
-        fn order_stamps(a: Stamp, b: Stamp) -> Option<i8> =>
-            "Some(a.cmp(&b) as i8) // (time, node_id): a = {a:?}, b = {b:?}";
-        /// Reads the Lamport clock of `node`, which is created on first use.
+        /// Reads the Lamport clock of `node`.
         fn lamport_time(node: u32) -> u64 => "lamport{node}.time()";
         /// Records a local event.
         fn lamport_tick(node: u32) -> u64 => "lamport{node}.tick()";
@@ -192,8 +281,11 @@ runner::protocol! {
         /// Receives a timestamp.
         fn lamport_receive(node: u32, time: u64, from: u32) =>
             "lamport{node}.receive(&LamportTimestamp {{ time: {time}, node_id: {from} }});";
-        /// Reads an entry of the vector clock of `node`, which is created on first use.
+
+        /// Reads an entry of the vector clock of `node`.
         fn vector_get(node: u32, of: u32) -> u64 => "vector{node}.get({of})";
+        /// Records a local event.
+        fn vector_tick(node: u32) => "vector{node}.tick();";
         /// Sends a message, and returns its non-zero entries.
         fn vector_send(node: u32) -> BTreeMap<u32, u64> => "vector{node}.send()";
         /// Receives a vector.
@@ -201,25 +293,39 @@ runner::protocol! {
         /// Compares two vector clocks. Returns `None` unless both have been used.
         fn vector_compare(node: u32, other: u32) -> Option<Relation> => "Some(vector{node}.compare(&vector{other}))";
     }
-    setup = created_clocks;
+    setup = declarations;
 }
 
-/// Returns the declarations of the logical clocks that single calls in `script` use.
-fn created_clocks(script: &[Step]) -> Vec<String> {
-    let declaration = |step: &Step| match step {
-        Step::lamport_time { node }
-        | Step::lamport_tick { node }
-        | Step::lamport_send { node }
-        | Step::lamport_receive { node, .. } => Some(format!("let mut lamport{node} = LamportClock::new({node});")),
-        Step::vector_get { node, .. } | Step::vector_send { node } | Step::vector_receive { node, .. } => {
-            Some(format!("let mut vector{node} = VectorClock::new({node});"))
+/// Returns the lines that introduce the clocks and the notation of `script`, without repetitions.
+fn declarations(script: &[Step]) -> Vec<String> {
+    /// Returns the lines that a reader of `step` needs before the first call.
+    fn declarations_of(step: &Step) -> Vec<String> {
+        const NOTATION: &str = "// Times are counted from the Unix epoch.";
+        const CLIENT: &str = "let mut client = NTPClient::new(vec![\"server\".to_owned()]);";
+
+        match step {
+            Step::skew { .. } | Step::offset { .. } | Step::delay { .. } => vec![NOTATION.to_owned()],
+            Step::apply { .. } | Step::synchronized_at { .. } => vec![NOTATION.to_owned(), CLIENT.to_owned()],
+            Step::client_offset { .. }
+            | Step::current_correction { .. }
+            | Step::synchronized_time { .. }
+            | Step::resync { .. } => vec![CLIENT.to_owned()],
+            Step::lamport_time { node }
+            | Step::lamport_tick { node }
+            | Step::lamport_send { node }
+            | Step::lamport_receive { node, .. } => vec![format!("let mut lamport{node} = LamportClock::new({node});")],
+            Step::vector_get { node, .. }
+            | Step::vector_tick { node }
+            | Step::vector_send { node }
+            | Step::vector_receive { node, .. } => vec![format!("let mut vector{node} = VectorClock::new({node});")],
+            Step::lamport { .. } => vec!["// p0 to p3 are new Lamport clocks with the node IDs 0 to 3.".to_owned()],
+            Step::vectors { .. } | Step::relations { .. } => {
+                vec!["// p0 to p3 are new vector clocks with the node IDs 0 to 3.".to_owned()]
+            }
+            _ => Vec::new(),
         }
-        Step::lamport { .. } | Step::vectors { .. } | Step::relations { .. } => {
-            Some("// p0 to p3 are new clocks with the node IDs 0 to 3".to_owned())
-        }
-        _ => None,
-    };
-    BTreeSet::from_iter(script.iter().filter_map(declaration))
-        .into_iter()
-        .collect()
+    }
+
+    let lines: BTreeSet<String> = script.iter().flat_map(declarations_of).collect();
+    lines.into_iter().collect()
 }

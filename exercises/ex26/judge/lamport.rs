@@ -1,0 +1,177 @@
+//! Checks of Lamport clocks.
+
+use std::collections::BTreeMap;
+
+use ex26_protocol::{PROCESSES, Response, Script, Stamp, Step, happenings, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use proptest::{collection::vec, prelude::*};
+
+use crate::judge::causality::{HISTORIES, History, histories};
+use crate::judge::extremes::{times, times_and_nodes};
+
+/// R7: `tick` and `send` add 1, and `receive` sets the time to the larger of both times plus 1.
+pub fn lamport_clock_advances_on_tick_send_and_receive(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(HISTORIES)
+        .forall(histories(lamport), follows_lamports_rules)
+        .and_then(|| property.every(unusual_message_is_mishandled(), matches_reference))
+}
+
+/// The property that each event of a history has exactly the timestamp that Lamport's rules give.
+fn follows_lamports_rules(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (Step::lamport { events }, Response::lamport(actual)) = (step, response) else {
+            continue;
+        };
+
+        let mut clocks = [0_u64; PROCESSES as usize];
+        let mut expected: Vec<Stamp> = Vec::new();
+        for event in happenings(events) {
+            let received = event.sent_at.map_or(0, |sent_at| expected[sent_at].time);
+            let clock = &mut clocks[event.process as usize];
+            *clock = received.max(*clock) + 1;
+            expected.push(Stamp {
+                time: *clock,
+                node_id: event.process,
+            });
+        }
+
+        ensure!(
+            actual.len() == expected.len(),
+            Violation::wrong_value(at, expected, actual)
+        );
+        for (event, (right, found)) in expected.iter().zip(actual).enumerate() {
+            ensure!(
+                found == right,
+                Violation::new(at, format!("e{event} has {right}"), found)
+            );
+        }
+    }
+    Ok(())
+}
+
+/// R8: if one event happened before another, its Lamport time is smaller.
+pub fn lamport_times_respect_happened_before(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property
+        .cases(HISTORIES)
+        .forall(histories(lamport), causes_have_smaller_times);
+
+    // No `send` returns the time 0, and only a restart puts a clock behind its own message.
+    let may_panic = [[lamport_receive(0, 0, 1)], [lamport_receive(0, 1, 0)]];
+    verdict.and_then(|| {
+        property.tolerating_panics(&may_panic, |property| {
+            property
+                .every(unusual_message_is_mishandled(), clock_advances)
+                .and_then(|| property.cases(48).forall(calls_on_one_clock(), clock_advances))
+        })
+    })
+}
+
+/// The property that each event of a history has a greater time than each of its causes.
+fn causes_have_smaller_times(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (Step::lamport { events }, Response::lamport(stamps)) = (step, response) else {
+            continue;
+        };
+        let history = History::new(events);
+        let count = history.events.len();
+        ensure!(
+            stamps.len() == count,
+            Violation::new(at, format!("{count} timestamps"), stamps.len())
+        );
+
+        for (event, causes) in history.causes.iter().enumerate() {
+            let time = stamps[event].time;
+            for &cause in causes {
+                let cause_time = stamps[cause].time;
+                if time <= cause_time {
+                    let expected = format!("e{event} has a time above {cause_time}, the time of its cause e{cause}");
+                    return Err(Violation::new(at, expected, format!("time {time}")));
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Generates calls on the clock of node 0. Its messages have any time, and may be its own.
+fn calls_on_one_clock() -> impl Strategy<Value = Vec<Step>> {
+    let call = prop_oneof![
+        1 => Just(lamport_time(0)),
+        1 => Just(lamport_tick(0)),
+        1 => Just(lamport_send(0)),
+        2 => (times(), 0..PROCESSES).prop_map(|(time, sender)| lamport_receive(0, time, sender)),
+    ];
+    vec(call, 2..20)
+}
+
+/// Returns scripts in which a clock receives extreme, repeated, old and its own timestamps.
+fn unusual_message_is_mishandled() -> Vec<Vec<Step>> {
+    let mut scripts = Vec::new();
+    for (time, node) in times_and_nodes() {
+        let extreme = lamport_receive(node, time, 1);
+        let repeated = extreme.clone();
+        let old = lamport_receive(node, 0, 3);
+        // These two are ahead of the clock, because each round of the loop below adds only 3.
+        let just_ahead = lamport_receive(node, time + 9, 3);
+        let own = lamport_receive(node, time + 50, node);
+
+        let mut script = vec![lamport_time(node)];
+        for reception in [extreme, repeated, old, just_ahead, own] {
+            script.extend([reception, lamport_time(node), lamport_tick(node), lamport_send(node)]);
+        }
+        scripts.push(script);
+    }
+    scripts
+}
+
+/// The times that a clock has shown or received so far.
+#[derive(Default)]
+struct Past {
+    /// The greatest of the times.
+    latest: Option<u64>,
+    /// Whether the clock has had an event since it last showed its time.
+    has_new_event: bool,
+}
+
+/// The property that each event of one Lamport clock is later than its earlier events, and than the
+/// timestamps that it has received.
+fn clock_advances(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut pasts = BTreeMap::<u32, Past>::new();
+
+    for (at, step, response) in case.steps() {
+        let (Step::lamport_time { node }
+        | Step::lamport_tick { node }
+        | Step::lamport_send { node }
+        | Step::lamport_receive { node, .. }) = step
+        else {
+            continue;
+        };
+        let past = pasts.entry(*node).or_default();
+
+        let is_event = !matches!(step, Step::lamport_time { .. });
+        past.has_new_event |= is_event;
+        if let Step::lamport_receive { time, .. } = step {
+            past.latest = past.latest.max(Some(*time));
+        }
+
+        let shown = match response {
+            Response::lamport_time(time) | Response::lamport_tick(time) => *time,
+            Response::lamport_send(stamp) => stamp.time,
+            _ => continue,
+        };
+        if let Some(cause) = past.latest
+            && past.has_new_event
+        {
+            let expected = format!("a time above {cause}, the time of a cause");
+            ensure!(shown > cause, Violation::new(at, expected, shown));
+        }
+
+        // `time` may show the time of the next event, so only a new event counts as a cause.
+        if past.has_new_event {
+            past.latest = Some(shown);
+        }
+        past.has_new_event = false;
+    }
+    Ok(())
+}

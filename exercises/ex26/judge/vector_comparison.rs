@@ -1,0 +1,218 @@
+//! Checks of the comparison of vector clocks.
+
+use ex26_protocol::{Entries, Relation, Response, Script, Step, steps::*};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use proptest::{collection::btree_map, prelude::*};
+
+use crate::judge::causality::{HISTORIES, History, histories};
+use crate::judge::extremes::{LAST_OF_MANY, NODES, boundary_times, many_nodes, nodes, times};
+use crate::judge::vector_counts::own_entry_is_not_merged;
+
+/// The nodes of the two clocks that a script compares. Neither is in [`NODES`].
+const FIRST: u32 = 1;
+const SECOND: u32 = 3;
+
+/// The pairs of events or clocks that a check is about.
+#[derive(Clone, Copy, PartialEq)]
+enum Pairs {
+    Ordered,
+    Concurrent,
+}
+
+/// R11: a vector clock is before another exactly if no entry is greater and at least one is
+/// smaller.
+pub fn vector_compare_follows_happened_before(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_comparisons(property, Pairs::Ordered)
+}
+
+/// R11: two vector clocks are concurrent if each has an entry greater than the other's.
+pub fn vector_compare_detects_concurrent_events(property: &mut PropertyRunner<Script>) -> Verdict {
+    let last = u32::from(BURST);
+    let common = (SECOND + 1..last).map(|node| (node, 1)).collect();
+    let difference = Difference {
+        common,
+        node: last,
+        low: 1,
+        high: 2,
+    };
+    let last_entry_is_not_compared = compare_with_any_increment(&difference, Pairs::Concurrent);
+
+    check_comparisons(property, Pairs::Concurrent)
+        .and_then(|| property.burst(&last_entry_is_not_compared, matches_reference))
+}
+
+/// Checks the `pairs` among the events of histories, and among clocks that differ in one entry.
+fn check_comparisons(property: &mut PropertyRunner<Script>, pairs: Pairs) -> Verdict {
+    let script = move |difference: Difference| compare_with_any_increment(&difference, pairs);
+    let fixed: Vec<_> = easily_missed_differences().into_iter().map(script).collect();
+
+    property
+        .cases(HISTORIES)
+        .forall(histories(relations), |case| follows_causality(case, pairs))
+        .and_then(|| property.every(fixed, matches_reference))
+        .and_then(|| {
+            property
+                .cases(24)
+                .forall(differences().prop_map(script), matches_reference)
+        })
+}
+
+/// The property that `compare` gives the causal relation of the `pairs` of events in a history.
+fn follows_causality(case: &Case<'_, Script>, pairs: Pairs) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (Step::relations { events }, Response::relations(rows)) = (step, response) else {
+            continue;
+        };
+        let history = History::new(events);
+        let count = history.events.len();
+        let is_square = rows.len() == count && rows.iter().all(|row| row.len() == count);
+        ensure!(
+            is_square,
+            Violation::new(at, "one clock per event", "another number of clocks")
+        );
+
+        for (first, row) in rows.iter().enumerate() {
+            for (second, &actual) in row.iter().enumerate() {
+                let expected = history.relation(first, second);
+                let is_checked = (expected == Relation::Concurrent) == (pairs == Pairs::Concurrent);
+                // Calling an event concurrent with itself orders nothing wrongly.
+                let is_harmless = expected == Relation::Equal && actual == Relation::Concurrent;
+
+                if is_checked && actual != expected && !is_harmless {
+                    let expected = format!("e{first}.compare(&e{second}) is {expected:?}");
+                    return Err(Violation::new(at, expected, format!("{actual:?}")));
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Two vectors that have the entries of `common`, except that one has the count `low` for `node`
+/// and the other the count `high`.
+#[derive(Debug)]
+struct Difference {
+    common: Entries,
+    node: u32,
+    low: u64,
+    high: u64,
+}
+
+impl Difference {
+    /// Returns the common entries with `count` for the differing node. A count of 0 is left out.
+    fn vector_with(&self, count: u64) -> Entries {
+        let mut entries = self.common.clone();
+        entries.retain(|(node, _)| *node != self.node);
+        if count > 0 {
+            entries.push((self.node, count));
+        }
+        entries
+    }
+}
+
+/// Generates differences in any entry of vectors with any counts.
+fn differences() -> impl Strategy<Value = Difference> {
+    let common = btree_map(nodes(), times(), 2..7).prop_map(Entries::from_iter);
+    (common, nodes(), times(), 1..4_u64).prop_map(|(common, node, high, gap)| Difference {
+        common,
+        node,
+        low: high.saturating_sub(gap),
+        high,
+    })
+}
+
+/// Returns differences that are lost if node IDs or counts are narrowed, or a vector is truncated.
+fn easily_missed_differences() -> Vec<Difference> {
+    let common = vec![(0, 5)];
+
+    let mut differences = Vec::new();
+    for node in NODES {
+        differences.push(Difference {
+            common: common.clone(),
+            node,
+            low: 1,
+            high: 2,
+        });
+    }
+    for count in boundary_times() {
+        for low in [count, 0] {
+            differences.push(Difference {
+                common: common.clone(),
+                node: 2,
+                low,
+                high: count + 1,
+            });
+        }
+    }
+    differences.push(Difference {
+        common: many_nodes(),
+        node: LAST_OF_MANY,
+        low: 1,
+        high: 2,
+    });
+    differences
+}
+
+/// Returns a script in which two clocks receive one vector each, and are compared both ways.
+fn receive_and_compare(first: Entries, second: Entries) -> Vec<Step> {
+    vec![
+        vector_receive(FIRST, first),
+        vector_receive(SECOND, second),
+        vector_compare(FIRST, SECOND),
+        vector_compare(SECOND, FIRST),
+    ]
+}
+
+/// Returns a comparison whose result does not depend on how much an event adds. The second clock
+/// knows of every event of the first, so `difference` alone decides whether they are concurrent.
+fn compare_with_any_increment(difference: &Difference, pairs: Pairs) -> Vec<Step> {
+    const MORE_THAN_AN_EVENT_ADDS: u64 = 1000;
+
+    let mut first = difference.vector_with(difference.low);
+    let mut second = difference.vector_with(difference.high);
+    if pairs == Pairs::Concurrent {
+        std::mem::swap(&mut first, &mut second);
+    }
+
+    second.push((FIRST, MORE_THAN_AN_EVENT_ADDS));
+    receive_and_compare(first, second)
+}
+
+/// Returns a comparison of clocks whose own entries cancel out if a reception adds exactly 1. The
+/// second clock is ahead by `difference`. For concurrent clocks, the first is ahead in another
+/// entry.
+fn compare_with_exact_increment(difference: &Difference, pairs: Pairs) -> Vec<Step> {
+    const UNRELATED_NODE: u32 = 5;
+
+    let mut first = difference.vector_with(difference.low);
+    first.push((SECOND, 1));
+    if pairs == Pairs::Concurrent {
+        first.push((UNRELATED_NODE, 1));
+    }
+
+    let mut second = difference.vector_with(difference.high);
+    second.push((FIRST, 1));
+    receive_and_compare(first, second)
+}
+
+/// Returns comparisons of clocks that have received entries of 0.
+fn zero_differs_from_a_missing_entry() -> Vec<Vec<Step>> {
+    let mut scripts = Vec::new();
+    for (node, count) in [(5, 0), (5, 1), (2, 0), (2, 1), (6, 1)] {
+        let first = vec![(SECOND, 1), (5, 0)];
+        let second = vec![(FIRST, 1), (node, count)];
+        scripts.push(receive_and_compare(first, second));
+    }
+    scripts
+}
+
+/// R10, R11: `receive` takes the maximum of the node's own entry too before it adds 1, and
+/// `compare` sees a difference of 1 in any entry, and none between 0 and a missing entry.
+pub fn vector_clock_handles_own_and_zero_entries(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut scripts = [own_entry_is_not_merged(), zero_differs_from_a_missing_entry()].concat();
+    for difference in easily_missed_differences() {
+        scripts.push(compare_with_exact_increment(&difference, Pairs::Ordered));
+        scripts.push(compare_with_exact_increment(&difference, Pairs::Concurrent));
+    }
+    property.every(scripts, matches_reference)
+}

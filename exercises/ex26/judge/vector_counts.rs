@@ -1,0 +1,165 @@
+//! Checks of the counts in vector clocks.
+
+use std::collections::BTreeMap;
+
+use ex26_protocol::{Entries, Response, Script, Step, steps::*};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use proptest::collection::{btree_map, vec};
+use proptest::prelude::*;
+
+use crate::judge::causality::{HISTORIES, History, histories};
+use crate::judge::extremes::{NODES, many_nodes, nodes, times, times_and_nodes};
+
+/// R10: every event adds 1 to the node's own entry, and `receive` first takes the entry-wise
+/// maximum.
+pub fn vector_clock_counts_causally_earlier_events(property: &mut PropertyRunner<Script>) -> Verdict {
+    property
+        .cases(HISTORIES)
+        .forall(histories(vectors), counts_the_causes)
+        .and_then(|| property.every(unusual_vector_is_mishandled(), matches_reference))
+}
+
+/// The property that the clock of each event of a history counts the event and its causes.
+fn counts_the_causes(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (Step::vectors { events }, Response::vectors(clocks)) = (step, response) else {
+            continue;
+        };
+        let history = History::new(events);
+        let count = history.events.len();
+        ensure!(
+            clocks.len() == count,
+            Violation::new(at, format!("{count} clocks"), clocks.len())
+        );
+
+        for (event, actual) in clocks.iter().enumerate() {
+            let expected = history.vector_time(event);
+            ensure!(
+                *actual == expected,
+                Violation::new(at, format!("{expected:?} after e{event}"), format!("{actual:?}"))
+            );
+        }
+    }
+    Ok(())
+}
+
+/// R10: `send` returns at least every count that the clock has received, and a higher count of its
+/// own than before.
+pub fn vector_send_includes_all_received_counts(property: &mut PropertyRunner<Script>) -> Verdict {
+    // `get` is not a core operation.
+    let mut fixed = [unusual_vector_is_mishandled(), own_entry_is_not_merged()].concat();
+    for script in &mut fixed {
+        script.retain(|step| !matches!(step, Step::vector_get { .. }));
+    }
+
+    // No `send` returns an empty vector, and only a restart puts a clock behind in its own entry.
+    let may_panic = [vec![], vec![(1, 0)], vec![(0, 1)]].map(|entries| [vector_receive(0, entries)]);
+
+    let huge_vector = (1..BURST.into()).map(|node| (node, 1)).collect();
+    let huge_vector_is_truncated = [vector_receive(0, huge_vector), vector_send(0)];
+
+    // The clock hears of node 2 once, and then only of node 1.
+    let mut silent_node_is_dropped = vec![vector_receive(0, vec![(2, 1)])];
+    silent_node_is_dropped.extend((1..BURST.into()).map(|count| vector_receive(0, vec![(1, count)])));
+    silent_node_is_dropped.push(vector_send(0));
+
+    let verdict = property.tolerating_panics(&may_panic, |property| {
+        property
+            .every(fixed, forgets_no_count)
+            .and_then(|| property.cases(48).forall(calls_on_one_clock(), forgets_no_count))
+    });
+    verdict
+        .and_then(|| property.burst(&huge_vector_is_truncated, forgets_no_count))
+        .and_then(|| property.burst(&silent_node_is_dropped, forgets_no_count))
+}
+
+/// Generates calls on the clock of node 0. Its messages have any counts, also for node 0.
+fn calls_on_one_clock() -> impl Strategy<Value = Vec<Step>> {
+    let messages = btree_map(nodes(), times(), 1..5).prop_map(Entries::from_iter);
+    let call = prop_oneof![
+        1 => Just(vector_tick(0)),
+        2 => Just(vector_send(0)),
+        3 => messages.prop_map(|entries| vector_receive(0, entries)),
+    ];
+    vec(call, 2..20)
+}
+
+/// Returns a script in which `node` receives `messages`, and shows its counts after each message.
+fn receive_and_read(node: u32, messages: Vec<Entries>) -> Vec<Step> {
+    let mut script = vec![vector_get(node, node)];
+    for entries in messages {
+        script.extend([
+            vector_receive(node, entries),
+            vector_get(node, 1),
+            vector_get(node, node),
+            vector_send(node),
+        ]);
+    }
+    script
+}
+
+/// Returns scripts in which a clock receives extreme, repeated, old, empty and wide vectors.
+fn unusual_vector_is_mishandled() -> Vec<Vec<Step>> {
+    const RECEIVER_OF_WIDE_VECTORS: u32 = 7;
+
+    let mut scripts = Vec::new();
+    for (count, node) in times_and_nodes() {
+        let extreme = vec![(1, count)];
+        let repeated = extreme.clone();
+        let newer = vec![(1, count + 1), (3, 1)];
+        let old = vec![(1, 0)];
+        let empty = vec![];
+        scripts.push(receive_and_read(node, vec![extreme, repeated, newer, old, empty]));
+    }
+
+    let colliding_nodes = NODES.into_iter().zip(1..).collect();
+    for wide_vector in [colliding_nodes, many_nodes()] {
+        scripts.push(receive_and_read(RECEIVER_OF_WIDE_VECTORS, vec![wide_vector]));
+    }
+    scripts
+}
+
+/// Returns scripts in which a clock receives a vector that is ahead in the clock's own entry, as
+/// after a restart.
+pub fn own_entry_is_not_merged() -> Vec<Vec<Step>> {
+    let mut scripts = Vec::new();
+    for (count, node) in times_and_nodes() {
+        let ahead = vec![(node, count + 2)];
+        scripts.push(vec![vector_send(node), vector_receive(node, ahead), vector_send(node)]);
+    }
+    scripts
+}
+
+/// The property that a clock sends at least the counts that it has received, and a higher count of
+/// its own than it has sent before.
+fn forgets_no_count(case: &Case<'_, Script>) -> Result<(), Violation> {
+    // For each clock, the least count that the clock may send for each node.
+    let mut minimums_by_clock = BTreeMap::<u32, BTreeMap<u32, u64>>::new();
+
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::vector_receive { node, entries }, _) => {
+                let minimums = minimums_by_clock.entry(*node).or_default();
+                for &(other, count) in entries {
+                    let minimum = minimums.entry(other).or_default();
+                    *minimum = count.max(*minimum);
+                }
+            }
+            (Step::vector_send { node }, Response::vector_send(sent)) => {
+                let sent_count = |other: u32| sent.get(&other).copied().unwrap_or(0);
+
+                let minimums = minimums_by_clock.entry(*node).or_default();
+                for (&other, &minimum) in &*minimums {
+                    let count = sent_count(other);
+                    ensure!(
+                        count >= minimum,
+                        Violation::new(at, format!("at least {minimum} for node {other}"), count)
+                    );
+                }
+                minimums.insert(*node, sent_count(*node).saturating_add(1));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
