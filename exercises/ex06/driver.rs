@@ -6,74 +6,85 @@
 mod acks;
 mod bursts;
 mod groups;
-mod offsets;
+mod polling;
 mod publishing;
-mod timeouts;
+mod seeking;
 mod topics;
 
 use ex06::{BrokerConfig, BrokerError, Message, MessageBroker};
 use ex06_protocol::{
-    AfterCleanup, Broker, Contents, Drained, Record, Refusal, Semantics, Slot, TopicSettings, consumer, group,
-    offset_entries, topic,
+    Backlog, Broker, Client, Commit, Contents, Drained, GiveBack, Place, Record, Refusal, Semantics, Share, Slot,
+    TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
 };
 use runner::collections::{VecMap, VecSet};
 use runner::sorting::sort;
 use runner::trace;
 use std::collections::HashMap;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
-/// Topic and partition.
-type Place = (String, u32);
+/// The arguments with which a member has joined its group.
+#[derive(Clone)]
+struct Subscription {
+    topics: Vec<Slot>,
+    semantics: Semantics,
+}
 
-/// A group and one of its consumers.
-type Who = (Slot, Slot);
+/// The location of a message.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Position {
+    place: Place,
+    offset: u64,
+}
 
 /// The broker and client-side state of one script.
 pub struct Driver {
     broker: MessageBroker,
-    /// How many messages were made.
-    messages: u32,
+    /// The number of messages made so far.
+    message_count: usize,
     /// The topics that the broker has.
-    created: VecSet<Slot>,
-    /// How many messages were published to each partition.
+    topics: VecSet<Slot>,
+    /// The number of messages that were published to each partition.
     published: VecMap<Place, u64>,
-    /// The members of the groups, and how they joined.
-    members: VecMap<Who, (Vec<Slot>, Semantics)>,
-    /// The offsets that each consumer holds.
-    held: VecMap<Who, VecMap<Place, VecSet<u64>>>,
-    /// The topics that have a dead letter topic, and whether the driver has subscribed to it.
-    letters: VecMap<Slot, bool>,
+    members: VecMap<Client, Subscription>,
+    /// The messages that each consumer holds.
+    held: VecMap<Client, VecSet<Position>>,
+    /// The topics that have a dead letter topic to which the driver has not subscribed yet.
+    unread_dead_letters: VecSet<Slot>,
+    stopwatch: Option<Instant>,
 }
 
 impl Default for Driver {
     fn default() -> Self {
         Self {
             broker: MessageBroker::new(BrokerConfig::default()),
-            messages: 0,
-            created: VecSet::new(),
+            message_count: 0,
+            topics: VecSet::new(),
             published: VecMap::new(),
             members: VecMap::new(),
             held: VecMap::new(),
-            letters: VecMap::new(),
+            unread_dead_letters: VecSet::new(),
+            stopwatch: None,
         }
     }
 }
 
 impl Driver {
-    /// Replaces the broker and resets the driver.
-    fn restart(&mut self, set: impl FnOnce(&mut BrokerConfig)) {
+    /// Resets the driver, and replaces the broker. `configure` changes the default configuration.
+    fn restart(&mut self, configure: impl FnOnce(&mut BrokerConfig)) {
         let mut config = BrokerConfig::default();
-        set(&mut config);
+        configure(&mut config);
+
         *self = Self {
             broker: MessageBroker::new(config),
             ..Self::default()
         };
     }
 
-    /// Creates the next message, whose payload is its ID.
-    fn message(&mut self, key: Option<Vec<u8>>) -> Message {
-        self.messages += 1;
-        let id = format!("m{}", self.messages);
+    /// Makes the next message, whose payload is its ID.
+    fn next_message(&mut self, key: Option<Vec<u8>>) -> Message {
+        self.message_count += 1;
+        let id = message_id(self.message_count);
+
         Message {
             payload: id.clone().into_bytes(),
             id,
@@ -84,7 +95,7 @@ impl Driver {
     }
 }
 
-/// The kind of an error about a topic.
+/// Converts the error of a call that names a topic.
 fn topic_refusal(error: BrokerError) -> Refusal {
     match error {
         BrokerError::TopicNotFound(topic) => Refusal::TopicNotFound(topic),
@@ -92,7 +103,7 @@ fn topic_refusal(error: BrokerError) -> Refusal {
     }
 }
 
-/// The kind of an error about a group or one of its consumers.
+/// Converts the error of a call that names a group or a consumer.
 fn group_refusal(error: BrokerError) -> Refusal {
     match error {
         BrokerError::GroupNotFound(group) => Refusal::GroupNotFound(group),
@@ -102,14 +113,14 @@ fn group_refusal(error: BrokerError) -> Refusal {
 }
 
 /// Returns the name of a consumer in diagrams.
-fn lane((g, c): Who) -> String {
-    format!("{}/{}", group(g), consumer(c))
+fn node_name(client: Client) -> String {
+    format!("{}/{}", client.group_id(), client.consumer_id())
 }
 
 /// Draws a consumer's request to the broker.
-fn trace_request(who: Who, label: std::fmt::Arguments<'_>) {
+fn trace_request(client: Client, label: std::fmt::Arguments<'_>) {
     if trace::is_on() {
-        trace::message(lane(who), "broker", label);
+        trace::message(node_name(client), "broker", label);
     }
 }
 
@@ -126,51 +137,58 @@ impl Broker for Driver {
         self.restart(|config| config.max_unacked_messages = usize::from(messages.max(1)));
     }
 
-    fn short_retention(&mut self) {
-        self.restart(|config| config.retention_ms = 1);
+    fn retention(&mut self, millis: u64) {
+        self.restart(|config| config.retention_ms = millis);
     }
 
     fn ack_timeout(&mut self, millis: u64) {
         self.restart(|config| config.ack_timeout_ms = millis);
     }
 
-    fn tight_limits(&mut self) {
+    fn ack_timeout_and_limit(&mut self, millis: u64, messages: u8) {
         self.restart(|config| {
-            config.max_unacked_messages = 2;
-            config.ack_timeout_ms = 1;
+            config.ack_timeout_ms = millis;
+            config.max_unacked_messages = usize::from(messages.max(1));
         });
     }
 
-    fn create(&mut self, t: Slot, partitions: u16) -> Result<(), Refusal> {
-        topics::create(self, t, partitions.max(1), None, None)
+    fn create(&mut self, topic: Slot, partitions: u16) -> Result<(), Refusal> {
+        topics::create(self, topic, partitions.max(1))
     }
 
-    fn create_default(&mut self, t: Slot) -> Result<(), Refusal> {
-        topics::create(self, t, 0, None, None)
+    fn create_default(&mut self, topic: Slot) -> Result<(), Refusal> {
+        topics::create(self, topic, 0)
     }
 
     fn create_with(
         &mut self,
-        t: Slot,
+        topic: Slot,
         partitions: u16,
         retention_ms: Option<u64>,
         max_size: Option<usize>,
     ) -> Result<(), Refusal> {
-        topics::create(self, t, partitions.max(1), retention_ms, max_size)
+        let mut config = topics::default_config(ex06_protocol::topic_name(topic), partitions.max(1));
+        config.retention_ms = retention_ms;
+        config.max_message_size = max_size;
+        topics::create_from(self, topic, config)
     }
 
-    fn delete(&mut self, t: Slot) -> Result<(), Refusal> {
-        topics::delete(self, t)
+    fn create_dead_letters(&mut self, topic: Slot) -> bool {
+        topics::create_dead_letters(self, topic)
     }
 
-    fn topics(&mut self) -> Vec<String> {
-        let mut topics = self.broker.list_topics();
-        sort(&mut topics);
-        topics
+    fn delete(&mut self, topic: Slot) -> Result<(), Refusal> {
+        topics::delete(self, topic)
     }
 
-    fn topic_settings(&mut self, t: Slot) -> Option<TopicSettings> {
-        topics::topic_settings(self, t)
+    fn list_topics(&mut self) -> Vec<String> {
+        let mut names = self.broker.list_topics();
+        sort(&mut names);
+        names
+    }
+
+    fn topic_settings(&mut self, topic: Slot) -> Option<TopicSettings> {
+        topics::settings(self, topic)
     }
 
     fn total_messages(&mut self) -> u64 {
@@ -194,81 +212,176 @@ impl Broker for Driver {
         counts.into_iter().filter(|(_, count)| *count > 0).collect()
     }
 
-    fn publish(&mut self, t: Slot, key: Option<u8>) -> Result<Record, Refusal> {
-        publishing::publish(self, t, key)
+    fn publish(&mut self, topic: Slot, key: Option<u8>) -> Result<Record, Refusal> {
+        publishing::publish(self, topic, key)
     }
 
-    fn publish_old(&mut self, t: Slot, key: Option<u8>) -> Result<Record, Refusal> {
-        publishing::publish_old(self, t, key)
+    fn publish_old(&mut self, topic: Slot, key: Option<u8>) -> Result<Record, Refusal> {
+        publishing::publish_old(self, topic, key)
     }
 
-    fn publish_batch(&mut self, t: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> {
-        publishing::publish_batch(self, t, keys)
+    fn publish_batch(&mut self, topic: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> {
+        publishing::publish_batch(self, topic, keys)
     }
 
-    fn publish_sized(&mut self, t: Slot, bytes: usize) -> Result<(), Refusal> {
-        publishing::publish_sized(self, t, bytes)
+    fn publish_sized(&mut self, topic: Slot, bytes: usize) -> Result<(), Refusal> {
+        publishing::publish_sized(self, topic, bytes)
     }
 
-    fn publish_batch_sized(&mut self, t: Slot, bytes: Vec<usize>) -> Result<(), Refusal> {
-        publishing::publish_batch_sized(self, t, bytes)
+    fn publish_batch_sized(&mut self, topic: Slot, sizes: Vec<usize>) -> Result<(), Refusal> {
+        publishing::publish_batch_sized(self, topic, sizes)
     }
 
-    fn publish_contents(&mut self, t: Slot, letter: Contents) -> bool {
-        publishing::publish_contents(self, t, letter)
+    fn publish_contents(&mut self, topic: Slot, contents: Contents) -> bool {
+        publishing::publish_contents(self, topic, contents)
     }
 
-    fn spread(&mut self, t: Slot, keys: u16, pattern: String) -> Vec<u32> {
-        publishing::spread(self, t, keys, &pattern)
+    fn spread(&mut self, topic: Slot, keys: u16, pattern: String) -> Vec<u32> {
+        publishing::spread(self, topic, keys, &pattern)
     }
 
-    fn join(&mut self, g: Slot, c: Slot, topics: Vec<Slot>, semantics: Semantics) -> Result<(), Refusal> {
-        groups::join(self, (g, c), &topics, semantics)
+    fn join(&mut self, client: Client, topics: Vec<Slot>, semantics: Semantics) -> Result<(), Refusal> {
+        groups::join(self, client, Subscription { topics, semantics })
     }
 
-    fn leave(&mut self, g: Slot, c: Slot) -> Result<(), Refusal> {
-        groups::leave(self, (g, c))
+    fn leave(&mut self, client: Client) -> Result<(), Refusal> {
+        groups::leave(self, client)
     }
 
-    fn rejoin(&mut self, g: Slot, c: Slot) -> Result<(), Refusal> {
-        groups::rejoin(self, (g, c), |_| Ok(()))
+    fn rejoin(&mut self, client: Client) -> Result<(), Refusal> {
+        groups::rejoin(self, client)
     }
 
-    fn recreate_topic(&mut self, g: Slot, c: Slot, t: Slot) -> Result<(), Refusal> {
-        groups::rejoin(self, (g, c), |driver| {
-            topics::delete(driver, t)?;
-            topics::create(driver, t, 1, None, None)
-        })
+    fn recreate_topic(&mut self, client: Client, topic: Slot) -> Result<(), Refusal> {
+        groups::recreate_topic(self, client, topic)
     }
 
-    fn rebalance(&mut self, g: Slot) -> Result<(), Refusal> {
-        self.broker.rebalance_group(&group(g)).map_err(group_refusal)
+    fn rebalance(&mut self, group: Slot) -> Result<(), Refusal> {
+        self.broker.rebalance_group(&group_name(group)).map_err(group_refusal)
     }
 
-    fn poll(&mut self, g: Slot, c: Slot, max: usize) -> Result<Vec<Record>, Refusal> {
-        groups::poll(self, (g, c), max)
+    fn poll(&mut self, client: Client, max: usize) -> Result<Vec<Record>, Refusal> {
+        polling::poll(self, client, max)
     }
 
-    fn consume(&mut self, g: Slot, c: Slot, max: usize) -> Result<Vec<Record>, Refusal> {
-        let records = groups::poll(self, (g, c), max)?;
-        acks::acknowledge(self, (g, c))?;
+    fn consume(&mut self, client: Client, max: usize) -> Result<Vec<Record>, Refusal> {
+        let records = polling::poll(self, client, max)?;
+        acks::acknowledge_all(self, client)?;
         Ok(records)
     }
 
-    fn drain(&mut self, g: Slot) -> Drained {
-        groups::drain(self, g)
+    fn poll_contents(&mut self, client: Client, max: usize) -> Vec<Contents> {
+        polling::poll_contents(self, client, max)
     }
 
-    fn poll_contents(&mut self, g: Slot, c: Slot, max: usize) -> Vec<Contents> {
-        groups::poll_contents(self, (g, c), max)
+    fn drain(&mut self, group: Slot) -> Drained {
+        polling::drain(self, group)
     }
 
-    fn read_backlog(&mut self, messages: u32) -> (u32, u32) {
+    fn dead_letters(&mut self, topic: Slot) -> Vec<String> {
+        polling::read_dead_letters(self, topic)
+    }
+
+    fn owners(&mut self, group: Slot, topic: Slot) -> Vec<Share> {
+        groups::discover_shares(self, group, topic)
+    }
+
+    fn acknowledge(&mut self, client: Client) -> Result<(), Refusal> {
+        acks::acknowledge_all(self, client)
+    }
+
+    fn acknowledge_up_to(&mut self, client: Client, nth: u8) -> Result<(), Refusal> {
+        acks::acknowledge_up_to(self, client, nth)
+    }
+
+    fn acknowledge_offsets(&mut self, client: Client, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> {
+        acks::call_acknowledge(self, client, offset_entries(&offsets))
+    }
+
+    fn nack(&mut self, client: Client) -> Result<(), Refusal> {
+        acks::nack_only_message(self, client)
+    }
+
+    fn nack_nth(&mut self, client: Client, nth: u8) -> Result<(), Refusal> {
+        acks::nack_nth(self, client, nth)
+    }
+
+    fn nack_in_each_partition(&mut self, client: Client) -> Result<(), Refusal> {
+        acks::nack_in_each_partition(self, client)
+    }
+
+    fn nack_offsets(&mut self, client: Client, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> {
+        acks::call_nack(self, client, offset_entries(&offsets))
+    }
+
+    fn poll_and_nack(&mut self, client: Client, times: u8) -> Vec<String> {
+        polling::poll_and_nack(self, client, times)
+    }
+
+    fn commit(&mut self, client: Client, nth: u8) -> Option<u64> {
+        acks::commit_nth(self, client, nth)
+    }
+
+    fn commit_offsets(&mut self, client: Client, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> {
+        acks::call_commit(self, client, offset_entries(&offsets))
+    }
+
+    fn committed(&mut self, group: Slot) -> Vec<Commit> {
+        acks::committed(self, group)
+    }
+
+    fn seek_back(&mut self, client: Client, topic: Slot, partition: u8, back: u8) -> Result<(), Refusal> {
+        let place = seeking::place(topic, partition);
+        let last_offset = seeking::end_offset(self, &place).saturating_sub(1);
+        seeking::seek(self, client, &place, last_offset.saturating_sub(u64::from(back)))
+    }
+
+    fn seek_beyond(&mut self, client: Client, topic: Slot, partition: u8, beyond: u32) -> Result<(), Refusal> {
+        let place = seeking::place(topic, partition);
+        let first_invalid_offset = seeking::end_offset(self, &place) + 1;
+        seeking::seek(self, client, &place, first_invalid_offset + u64::from(beyond))
+    }
+
+    fn seek_to_beginning(&mut self, client: Client, topic: Slot, partition: u8) -> Result<(), Refusal> {
+        seeking::seek_to_beginning(self, client, &seeking::place(topic, partition))
+    }
+
+    fn seek_to_end(&mut self, client: Client, topic: Slot, partition: u8) -> Result<(), Refusal> {
+        seeking::seek_to_end(self, client, &seeking::place(topic, partition))
+    }
+
+    fn wait(&mut self) {
+        sleep(WAIT_MS);
+    }
+
+    fn sleep(&mut self, millis: u64) {
+        sleep(millis);
+    }
+
+    fn cleanup(&mut self) -> usize {
+        sleep(WAIT_MS);
+        self.broker.cleanup_expired()
+    }
+
+    fn cleanup_at_once(&mut self) -> usize {
+        self.broker.cleanup_expired()
+    }
+
+    fn start_stopwatch(&mut self) {
+        self.stopwatch = Some(Instant::now());
+    }
+
+    fn is_within(&mut self, millis: u64) -> bool {
+        let limit = Duration::from_millis(millis.saturating_sub(WAIT_MS));
+        self.stopwatch.is_some_and(|start| start.elapsed() < limit)
+    }
+
+    fn read_backlog(&mut self, messages: u32) -> Backlog {
         bursts::read_backlog(self, messages)
     }
 
-    fn return_backlog(&mut self, messages: u16, by_nack: bool) -> usize {
-        bursts::return_backlog(self, messages, by_nack)
+    fn return_backlog(&mut self, messages: u16, way: GiveBack) -> usize {
+        bursts::return_backlog(self, messages, way)
     }
 
     fn publish_keys_twice(&mut self, keys: u16) -> usize {
@@ -278,124 +391,10 @@ impl Broker for Driver {
     fn resume_groups(&mut self, groups: u16) -> usize {
         bursts::resume_groups(self, groups)
     }
+}
 
-    fn owners(&mut self, g: Slot, t: Slot) -> Vec<(String, Vec<u32>)> {
-        groups::owners(self, g, t)
-    }
-
-    fn acknowledge(&mut self, g: Slot, c: Slot) -> Result<(), Refusal> {
-        acks::acknowledge(self, (g, c))
-    }
-
-    fn acknowledge_up_to(&mut self, g: Slot, c: Slot, nth: u8) -> Result<(), Refusal> {
-        acks::acknowledge_up_to(self, (g, c), nth)
-    }
-
-    fn nack(&mut self, g: Slot, c: Slot) -> Result<(), Refusal> {
-        acks::nack(self, (g, c))
-    }
-
-    fn nack_nth(&mut self, g: Slot, c: Slot, nth: u8) -> Result<(), Refusal> {
-        acks::nack_nth(self, (g, c), nth)
-    }
-
-    fn refuse(&mut self, g: Slot, c: Slot, times: u8) -> Vec<String> {
-        groups::refuse(self, (g, c), times)
-    }
-
-    fn create_dead_letters(&mut self, t: Slot) -> bool {
-        topics::create_dead_letters(self, t)
-    }
-
-    fn dead_letters(&mut self, t: Slot) -> Vec<String> {
-        groups::dead_letters(self, t)
-    }
-
-    fn commit(&mut self, g: Slot, c: Slot, nth: u8) -> Option<u64> {
-        offsets::commit(self, (g, c), nth)
-    }
-
-    fn committed(&mut self, g: Slot) -> Vec<(String, u32, u64)> {
-        offsets::committed(self, g)
-    }
-
-    fn seek_back(&mut self, g: Slot, c: Slot, t: Slot, partition: u8, back: u8) -> Result<(), Refusal> {
-        let last = offsets::end(self, t, partition).saturating_sub(1);
-        offsets::seek(self, (g, c), t, partition, last.saturating_sub(u64::from(back)))
-    }
-
-    fn seek_beyond(&mut self, g: Slot, c: Slot, t: Slot, partition: u8, beyond: u32) -> Result<(), Refusal> {
-        let end = offsets::end(self, t, partition);
-        offsets::seek(self, (g, c), t, partition, end + 1 + u64::from(beyond))
-    }
-
-    fn seek_to_beginning(&mut self, g: Slot, c: Slot, t: Slot, partition: u8) -> Result<(), Refusal> {
-        offsets::seek_to_beginning(self, (g, c), t, partition)
-    }
-
-    fn seek_to_end(&mut self, g: Slot, c: Slot, t: Slot, partition: u8) -> Result<(), Refusal> {
-        offsets::seek_to_end(self, (g, c), t, partition)
-    }
-
-    fn acknowledge_first(&mut self, g: Slot, c: Slot, t: Slot) -> Result<(), Refusal> {
-        acks::acknowledge_at(self, (g, c), (topic(t), 0), 0)
-    }
-
-    fn nack_first(&mut self, g: Slot, c: Slot, t: Slot) -> Result<(), Refusal> {
-        acks::nack_at(self, (g, c), (topic(t), 0), 0)
-    }
-
-    fn commit_first(&mut self, g: Slot, c: Slot, t: Slot) -> Result<(), Refusal> {
-        offsets::commit_at(self, (g, c), (topic(t), 0), 0)
-    }
-
-    fn nack_offsets(&mut self, g: Slot, c: Slot, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> {
-        let entries = offset_entries(&offsets);
-        trace_request((g, c), format_args!("nack {entries:?}"));
-        self.broker
-            .nack(&group(g), &consumer(c), entries.into_iter().collect())
-            .map_err(group_refusal)
-    }
-
-    fn commit_offsets(&mut self, g: Slot, c: Slot, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> {
-        let entries = offset_entries(&offsets);
-        trace_request((g, c), format_args!("commit {entries:?}"));
-        self.broker
-            .commit_offsets(&group(g), &consumer(c), entries.into_iter().collect())
-            .map_err(group_refusal)
-    }
-
-    fn acknowledge_redelivery(&mut self) -> Option<Vec<u64>> {
-        timeouts::acknowledge_redelivery(self)
-    }
-
-    fn poll_around_timeouts(&mut self) -> Option<Vec<[Vec<u64>; 2]>> {
-        timeouts::poll_around_timeouts(self)
-    }
-
-    fn nack_around_timeout(&mut self) -> Option<Vec<String>> {
-        timeouts::nack_around_timeout(self)
-    }
-
-    fn wait(&mut self) {
-        trace::note("3 ms pass");
-        timeouts::wait();
-    }
-
-    fn cleanup(&mut self) -> usize {
-        timeouts::wait();
-        self.broker.cleanup_expired()
-    }
-
-    fn age(&mut self, old: u8, young: u8) -> Option<AfterCleanup> {
-        timeouts::age(self, old, young)
-    }
-
-    fn poll_after_cleanup(&mut self, old: u8, young: u8) -> Option<[Vec<String>; 2]> {
-        timeouts::poll_after_cleanup(self, old, young)
-    }
-
-    fn time_out(&mut self, messages: u8, acknowledged: u8) -> Option<Vec<u64>> {
-        timeouts::time_out(self, messages, acknowledged)
-    }
+/// Lets `millis` pass, and notes that in the diagram.
+fn sleep(millis: u64) {
+    trace::note(format_args!("{millis} ms pass"));
+    std::thread::sleep(Duration::from_millis(millis));
 }

@@ -4,43 +4,96 @@
 //! such as `t1`, `t10` and `T1`. Messages are named `m1`, `m2`, ... in order of publication.
 
 use std::collections::BTreeMap;
+use std::fmt::{self, Debug, Formatter};
 
 use serde::{Deserialize, Serialize};
+
+// This file is a crate root; the inline module places its parts in `protocol/`.
+mod protocol {
+    pub mod text;
+}
+use protocol::text::*;
 
 /// The number of a topic, a group or a consumer.
 pub type Slot = u8;
 
+/// A partition: the name of its topic, and its number.
+pub type Place = (String, u32);
+
 /// The dead letter topic of topic 0.
 pub const DEAD_LETTERS: Slot = 255;
+
+/// The time that `wait` and `cleanup` let pass, in milliseconds.
+pub const WAIT_MS: u64 = 3;
+
+/// The number of the key that has no bytes.
+const EMPTY_KEY: u8 = 4;
+/// The number of the key that is not UTF-8.
+const BINARY_KEY: u8 = 5;
+
+/// A consumer, and the group in whose name it calls the broker. It need not be a member.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Client {
+    /// The group.
+    pub group: Slot,
+    /// The consumer.
+    pub consumer: Slot,
+}
+
+impl Client {
+    /// Returns the ID of the group.
+    #[must_use]
+    pub fn group_id(self) -> String {
+        group_name(self.group)
+    }
+
+    /// Returns the ID of the consumer.
+    #[must_use]
+    pub fn consumer_id(self) -> String {
+        similar_name('c', self.consumer)
+    }
+}
 
 /// Mirrors `DeliverySemantics`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Semantics {
-    /// It may be lost, and never comes twice.
+    /// A message may be lost, and never comes twice.
     AtMostOnce,
-    /// It may come twice, and is never lost.
+    /// A message may come twice, and is never lost.
     AtLeastOnce,
-    /// Neither, as long as nothing fails.
+    /// A message comes once, as long as nothing fails.
     ExactlyOnce,
 }
 
 /// Mirrors `BrokerError`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
-    /// No such topic.
+    /// No topic has this name.
     TopicNotFound(String),
-    /// Such a topic is there already.
+    /// A topic has this name already.
     TopicAlreadyExists(String),
-    /// No such partition.
+    /// The topic has no partition with this number.
     PartitionNotFound(String, u32),
-    /// No such group.
+    /// No group has this ID.
     GroupNotFound(String),
-    /// No such consumer in the group.
+    /// The group has no member with this ID.
     ConsumerNotRegistered(String),
-    /// The size, and the largest that is allowed.
-    MessageTooLarge(usize, usize),
-    /// The requested offset, the first retained one, and the one after the last message.
-    InvalidOffset(u64, u64, u64),
+    /// A payload exceeds the limit.
+    MessageTooLarge {
+        /// The size of the payload, in bytes.
+        size: usize,
+        /// The limit, in bytes.
+        max: usize,
+    },
+    /// The partition has no such offset.
+    InvalidOffset {
+        /// The requested offset.
+        requested: u64,
+        /// The first retained offset.
+        min: u64,
+        /// The offset after that of the last message.
+        max: u64,
+    },
     /// Any other error.
     Other,
 }
@@ -54,183 +107,231 @@ pub struct Record {
     pub partition: u32,
     /// The offset.
     pub offset: u64,
-    /// The message's id.
-    pub message: String,
+    /// The message's ID.
+    pub id: String,
 }
 
-impl std::fmt::Debug for Record {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(
-            f,
-            "{} at {}:{} offset {}",
-            self.message, self.topic, self.partition, self.offset
-        )
+impl Record {
+    /// Returns the partition that has the message.
+    #[must_use]
+    pub fn place(&self) -> Place {
+        (self.topic.clone(), self.partition)
     }
 }
 
-/// A topic's configuration.
+impl Debug for Record {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        let Self {
+            topic,
+            partition,
+            offset,
+            id,
+        } = self;
+        write!(formatter, "{id} at {topic}:{partition} offset {offset}")
+    }
+}
+
+/// Mirrors `TopicConfig`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TopicSettings {
-    /// Its name.
+    /// The topic's name.
     pub name: String,
-    /// How many partitions it has.
+    /// The number of partitions.
     pub partitions: u32,
-    /// Its own retention.
+    /// The topic's own retention.
     pub retention_ms: Option<u64>,
-    /// Its own largest message.
+    /// The topic's own limit on a payload, in bytes.
     pub max_message_size: Option<usize>,
 }
 
 /// The contents of a message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Contents {
-    /// Its key.
+    /// The key.
     pub key: Option<Vec<u8>>,
-    /// Its payload.
+    /// The payload.
     pub payload: Vec<u8>,
-    /// Its headers.
+    /// The headers.
     pub headers: BTreeMap<String, String>,
-}
-
-/// Observations of a partition after its oldest messages expired.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AfterCleanup {
-    /// How many messages were removed.
-    pub removed: usize,
-    /// The offsets that a consumer gets from the beginning.
-    pub after_seek_to_beginning: Vec<u64>,
-    /// The offsets delivered next to a consumer that held an expired message.
-    pub next_poll: Vec<u64>,
-    /// The offsets delivered to a new group.
-    pub new_group: Vec<u64>,
-    /// The offsets delivered after seeking to the last message.
-    pub after_seek_to_last: Vec<u64>,
-    /// The offsets delivered after seeking to the end and publishing one message.
-    pub after_seek_to_end: Vec<u64>,
-    /// The result of seeking to offset 0.
-    pub seek_to_zero: Result<(), Refusal>,
 }
 
 /// The deliveries to a group that polls until nothing more comes.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drained {
-    /// The consumer and the messages of each non-empty poll, and whether `acknowledge` succeeded.
-    pub polls: Vec<(Slot, Vec<Record>, bool)>,
+    /// The polls that returned messages, in order.
+    pub batches: Vec<Batch>,
     /// False if messages kept coming.
     pub is_complete: bool,
 }
 
-impl std::fmt::Debug for Drained {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_list()
-            .entries(self.polls.iter().flat_map(|(_, records, _)| records))
-            .finish()
+/// The result of one poll, which the consumer then tried to acknowledge.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Batch {
+    /// The consumer.
+    pub consumer: Slot,
+    /// The delivered messages.
+    pub records: Vec<Record>,
+    /// Whether `acknowledge` succeeded.
+    pub is_acknowledged: bool,
+}
+
+impl Drained {
+    /// Returns the messages of all batches, in order.
+    pub fn records(&self) -> impl Iterator<Item = &Record> {
+        self.batches.iter().flat_map(|batch| &batch.records)
     }
 }
 
-/// The name of a topic.
+impl Debug for Drained {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        formatter.debug_list().entries(self.records()).finish()
+    }
+}
+
+/// The result of publishing many messages before any is read.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Backlog {
+    /// The number of messages that `publish` accepted.
+    pub accepted: usize,
+    /// The number of messages that were delivered before the first gap.
+    pub delivered_in_order: usize,
+}
+
+/// A way to give back messages without acknowledging them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum GiveBack {
+    /// The consumer rejects each message, newest first.
+    Nack,
+    /// The consumer leaves the group, and joins again.
+    Leave,
+}
+
+/// The partitions of one topic that a consumer reads.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Share {
+    /// The consumer's ID.
+    pub consumer: String,
+    /// The partitions, sorted.
+    pub partitions: Vec<u32>,
+}
+
+/// A committed offset.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Commit {
+    /// The topic.
+    pub topic: String,
+    /// The partition.
+    pub partition: u32,
+    /// The offset.
+    pub offset: u64,
+}
+
+/// Returns the name of a topic.
 #[must_use]
-pub fn topic(t: Slot) -> String {
-    if t == DEAD_LETTERS {
-        format!("{}.dlq", topic(0))
+pub fn topic_name(topic: Slot) -> String {
+    if topic == DEAD_LETTERS {
+        dead_letter_name(0)
     } else {
-        name('t', t)
+        similar_name('t', topic)
     }
 }
 
-/// The name of a group.
+/// Returns the name of the dead letter topic of `topic`.
 #[must_use]
-pub fn group(g: Slot) -> String {
-    name('g', g)
+pub fn dead_letter_name(topic: Slot) -> String {
+    format!("{}.dlq", topic_name(topic))
 }
 
-/// The name of a consumer.
+/// Returns the ID of a group.
 #[must_use]
-pub fn consumer(c: Slot) -> String {
-    name('c', c)
+pub fn group_name(group: Slot) -> String {
+    similar_name('g', group)
 }
 
-fn name(prefix: char, slot: Slot) -> String {
+/// Returns a name that resembles those of the other slots, so that a comparison by prefix or
+/// without case confuses them. With the letter `t`, the names are `t1`, `t10`, `T1`, `t1-3`, ...
+fn similar_name(letter: char, slot: Slot) -> String {
     match slot {
-        0 => format!("{prefix}1"),
-        1 => format!("{prefix}10"),
-        2 => format!("{}1", prefix.to_ascii_uppercase()),
-        _ => format!("{prefix}1-{slot}"),
+        0 => format!("{letter}1"),
+        1 => format!("{letter}10"),
+        2 => format!("{}1", letter.to_ascii_uppercase()),
+        _ => format!("{letter}1-{slot}"),
     }
 }
 
-/// Returns the bytes of a key. Key 4 is empty, and key 5 is not UTF-8.
+/// Returns the ID of a message. The first message of a broker has the number 1.
+#[must_use]
+pub fn message_id(number: usize) -> String {
+    format!("m{number}")
+}
+
+/// Returns the bytes of the key with this number.
 #[must_use]
 pub fn key_bytes(key: u8) -> Vec<u8> {
     match key {
-        4 => Vec::new(),
-        5 => vec![255, 0],
+        EMPTY_KEY => Vec::new(),
+        BINARY_KEY => vec![255, 0],
         _ => format!("key{key}").into_bytes(),
     }
 }
 
-/// Converts `(topic, offset)` pairs to entries for partition 0 of each topic.
+/// Converts pairs of a topic and an offset to the entries for partition 0 of each topic.
 #[must_use]
-pub fn offset_entries(offsets: &[(Slot, u64)]) -> Vec<((String, u32), u64)> {
-    offsets.iter().map(|(t, offset)| ((topic(*t), 0), *offset)).collect()
-}
-
-/// A key as the script text shows it.
-fn key_text(key: Option<u8>) -> String {
-    key.map_or_else(
-        || "None".to_owned(),
-        |key| format!("Some(b\"{}\".to_vec())", key_bytes(key).escape_ascii()),
-    )
-}
-
-/// Formats a run of messages that have the same key.
-fn messages_text(keys: &[Option<u8>]) -> String {
-    let message = format!("Message {{ key: {}, .. }}", key_text(keys[0]));
-    match keys.len() {
-        1 => message,
-        count => format!("{message} /* {count} times */"),
+pub fn offset_entries(offsets: &[(Slot, u64)]) -> Vec<(Place, u64)> {
+    let mut entries = Vec::new();
+    for &(topic, offset) in offsets {
+        let first_partition = (topic_name(topic), 0);
+        entries.push((first_partition, offset));
     }
+    entries
 }
 
 runner::protocol! {
     /// Operations on one broker. A consumer *holds* the messages that it has received and neither
-    /// acknowledged nor rejected. Joining twice or without an existing topic is skipped.
+    /// acknowledged nor rejected. They are ordered by topic, partition and offset, and the `nth`
+    /// of them is counted from 0, wrapping around. A call about held messages is skipped if there
+    /// are none.
     pub trait Broker {
-        /// Replaces the broker, setting `default_partitions`.
-        fn default_partitions(partitions: u16) => { format!("let mut broker = MessageBroker::new(BrokerConfig {{ default_partitions: {}, ..Default::default() }});", partitions.max(&1)) };
+        /// Replaces the broker, setting `default_partitions` to at least 1.
+        fn default_partitions(partitions: u16) => {
+            new_broker_text(&format!("default_partitions: {}", partitions.max(&1)))
+        };
         /// Replaces the broker, setting `max_message_size`.
-        fn limit_size(bytes: usize) => "let mut broker = MessageBroker::new(BrokerConfig {{ max_message_size: {bytes}, ..Default::default() }});";
+        fn limit_size(bytes: usize) => { new_broker_text(&format!("max_message_size: {bytes}")) };
         /// Replaces the broker, setting `max_unacked_messages` to at least 1.
-        fn limit_unacked(messages: u8) => { format!("let mut broker = MessageBroker::new(BrokerConfig {{ max_unacked_messages: {}, ..Default::default() }});", messages.max(&1)) };
-        /// Replaces the broker, setting `retention_ms` to 1.
-        fn short_retention() => "let mut broker = MessageBroker::new(BrokerConfig {{ retention_ms: 1, ..Default::default() }});";
+        fn limit_unacked(messages: u8) => { new_broker_text(&format!("max_unacked_messages: {}", messages.max(&1))) };
+        /// Replaces the broker, setting `retention_ms`.
+        fn retention(millis: u64) => { new_broker_text(&format!("retention_ms: {millis}")) };
         /// Replaces the broker, setting `ack_timeout_ms`.
-        fn ack_timeout(millis: u64) => "let mut broker = MessageBroker::new(BrokerConfig {{ ack_timeout_ms: {millis}, ..Default::default() }});";
-        /// Replaces the broker, setting `max_unacked_messages` to 2 and `ack_timeout_ms` to 1.
-        fn tight_limits() => "let mut broker = MessageBroker::new(BrokerConfig {{ max_unacked_messages: 2, ack_timeout_ms: 1, ..Default::default() }});";
+        fn ack_timeout(millis: u64) => { new_broker_text(&format!("ack_timeout_ms: {millis}")) };
+        /// Replaces the broker, setting `ack_timeout_ms`, and `max_unacked_messages` to at least 1.
+        fn ack_timeout_and_limit(millis: u64, messages: u8) => {
+            new_broker_text(&format!("ack_timeout_ms: {millis}, max_unacked_messages: {}", messages.max(&1)))
+        };
 
         /// Creates a topic with at least one partition.
-        fn create(t: Slot, partitions: u16) -> Result<(), Refusal> => {
-            format!("broker.create_topic(TopicConfig {{ name: \"{t}\".into(), partitions: {}, retention_ms: None, max_message_size: None }})", partitions.max(&1), t = topic(*t))
+        fn create(topic: Slot, partitions: u16) -> Result<(), Refusal> => {
+            create_text(*topic, *partitions.max(&1), None, None)
         };
         /// Creates a topic that asks for no partitions.
-        fn create_default(t: Slot) -> Result<(), Refusal> => {
-            format!("broker.create_topic(TopicConfig {{ name: \"{t}\".into(), partitions: 0, retention_ms: None, max_message_size: None }})", t = topic(*t))
-        };
-        /// Creates a topic with settings of its own.
-        fn create_with(t: Slot, partitions: u16, retention_ms: Option<u64>, max_size: Option<usize>) -> Result<(), Refusal> => {
-            format!("broker.create_topic(TopicConfig {{ name: \"{t}\".into(), partitions: {}, retention_ms: {retention_ms:?}, max_message_size: {max_size:?} }})", partitions.max(&1), t = topic(*t))
+        fn create_default(topic: Slot) -> Result<(), Refusal> => { create_text(*topic, 0, None, None) };
+        /// Creates a topic with at least one partition, and with settings of its own.
+        fn create_with(topic: Slot, partitions: u16, retention_ms: Option<u64>, max_size: Option<usize>)
+            -> Result<(), Refusal> => { create_text(*topic, *partitions.max(&1), *retention_ms, *max_size) };
+        /// Creates the dead letter topic of a topic. Returns whether that succeeded.
+        fn create_dead_letters(topic: Slot) -> bool => {
+            let name = dead_letter_name(*topic);
+            format!("broker.create_topic(TopicConfig {{ name: {name:?}.into(), partitions: 1, .. }})")
         };
         /// Deletes a topic.
-        fn delete(t: Slot) -> Result<(), Refusal> => {
-            format!("broker.delete_topic(&\"{t}\".into())", t = topic(*t))
-        };
-        /// The names of all topics. Sorted.
-        fn topics() -> Vec<String> => "broker.list_topics()";
+        fn delete(topic: Slot) -> Result<(), Refusal> => { format!("broker.delete_topic({})", topic_text(*topic)) };
+        /// Returns the names of all topics, sorted.
+        fn list_topics() -> Vec<String> => "broker.list_topics()";
         /// Returns a topic's configuration.
-        fn topic_settings(t: Slot) -> Option<TopicSettings> => {
-            format!("broker.get_topic_config(&\"{t}\".into())", t = topic(*t))
+        fn topic_settings(topic: Slot) -> Option<TopicSettings> => {
+            format!("broker.get_topic_config({})", topic_text(*topic))
         };
+
         /// Counts the retained messages.
         fn total_messages() -> u64 => "broker.stats().total_messages";
         /// Counts the topics.
@@ -243,195 +344,189 @@ runner::protocol! {
         fn messages_per_topic() -> Vec<(String, u64)> => "broker.stats().messages_per_topic";
 
         /// Publishes a message.
-        fn publish(t: Slot, key: Option<u8>) -> Result<Record, Refusal> => {
-            format!("broker.publish(&\"{t}\".into(), Message {{ key: {}, .. }})", key_text(*key), t = topic(*t))
+        fn publish(topic: Slot, key: Option<u8>) -> Result<Record, Refusal> => {
+            format!("broker.publish({}, Message {{ key: {}, .. }})", topic_text(*topic), key_text(*key))
         };
-        /// Publishes a message whose timestamp is two days old, which exceeds the default retention.
-        fn publish_old(t: Slot, key: Option<u8>) -> Result<Record, Refusal> => {
-            format!("broker.publish(&\"{t}\".into(), Message {{ key: {}, timestamp: /* two days ago */, .. }})", key_text(*key), t = topic(*t))
+        /// Publishes a message whose timestamp is two days old, which exceeds the default
+        /// retention.
+        fn publish_old(topic: Slot, key: Option<u8>) -> Result<Record, Refusal> => {
+            let message = format!("Message {{ key: {}, timestamp: /* two days ago */, .. }}", key_text(*key));
+            format!("broker.publish({}, {message})", topic_text(*topic))
         };
-        /// Publishes a batch.
-        fn publish_batch(t: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> => {
-            let messages: Vec<_> = keys.chunk_by(|a, b| a == b).map(messages_text).collect();
-            format!("broker.publish_batch(&\"{t}\".into(), vec![{}])", messages.join(", "), t = topic(*t))
+        /// Publishes a batch with one message for each of the `keys`.
+        fn publish_batch(topic: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> => {
+            format!("broker.publish_batch({}, vec![{}])", topic_text(*topic), batch_text(keys))
         };
         /// Publishes a payload of the given size, with a key and a header.
-        fn publish_sized(t: Slot, bytes: usize) -> Result<(), Refusal> => {
-            format!("broker.publish(&\"{t}\".into(), Message {{ payload: vec![0; {bytes}], /* a key and a header */ .. }})", t = topic(*t))
+        fn publish_sized(topic: Slot, bytes: usize) -> Result<(), Refusal> => {
+            let message = format!("Message {{ payload: vec![0; {bytes}], /* a key and a header */ .. }}");
+            format!("broker.publish({}, {message})", topic_text(*topic))
         };
-        /// Publishes a batch of such messages.
-        fn publish_batch_sized(t: Slot, bytes: Vec<usize>) -> Result<(), Refusal> => {
-            format!("broker.publish_batch(&\"{t}\".into(), /* payloads of {bytes:?} bytes */)", t = topic(*t))
+        /// Publishes a batch of payloads of the given sizes, each with a key and a header.
+        fn publish_batch_sized(topic: Slot, sizes: Vec<usize>) -> Result<(), Refusal> => {
+            format!("broker.publish_batch({}, /* payloads of {sizes:?} bytes */)", topic_text(*topic))
         };
-        /// Publishes a message with the given contents.
-        fn publish_contents(t: Slot, letter: Contents) -> bool => {
-            format!("broker.publish(&\"{t}\".into(), /* {letter:?} */)", t = topic(*t))
+        /// Publishes a message with the given contents. Returns whether that succeeded.
+        fn publish_contents(topic: Slot, contents: Contents) -> bool => {
+            format!("broker.publish({}, /* {contents:?} */)", topic_text(*topic))
         };
         /// Publishes keys made by replacing `#` in `pattern` with a number. Returns the partitions
-        /// used.
-        fn spread(t: Slot, keys: u16, pattern: String) -> Vec<u32> => {
-            format!("for i in 0..{keys} {{ broker.publish(&\"{t}\".into(), Message {{ key: Some({pattern:?}.replace('#', &i.to_string()).into_bytes()), .. }}); }} // the partitions", t = topic(*t))
+        /// used, sorted.
+        fn spread(topic: Slot, keys: u16, pattern: String) -> Vec<u32> => {
+            let message = format!("Message {{ key: Some({pattern:?}.replace('#', &i.to_string()).into_bytes()), .. }}");
+            format!("for i in 0..{keys} {{ broker.publish({}, {message}); }} // the partitions", topic_text(*topic))
         };
 
-        /// Joins a group.
-        fn join(g: Slot, c: Slot, topics: Vec<Slot>, semantics: Semantics) -> Result<(), Refusal> => {
-            let topics: Vec<_> = topics.iter().map(|t| format!("{:?}.into()", topic(*t))).collect();
-            format!("broker.join_group(\"{g}\".into(), \"{c}\".into(), vec![{}], DeliverySemantics::{semantics:?})", topics.join(", "), g = group(*g), c = consumer(*c))
+        /// Joins a group, and subscribes to those `topics` that exist. The call is skipped if none
+        /// exists, or if the consumer is a member already.
+        fn join(client: Client, topics: Vec<Slot>, semantics: Semantics) -> Result<(), Refusal> => {
+            let names: Vec<_> = topics.iter().map(|topic| format!("{:?}.into()", topic_name(*topic))).collect();
+            join_text(*client, &format!("vec![{}], DeliverySemantics::{semantics:?}", names.join(", ")))
         };
         /// Leaves a group.
-        fn leave(g: Slot, c: Slot) -> Result<(), Refusal> => {
-            format!("broker.leave_group(&\"{g}\".into(), &\"{c}\".into())", g = group(*g), c = consumer(*c))
-        };
+        fn leave(client: Client) -> Result<(), Refusal> => { leave_text(*client) };
         /// If the consumer is a member, leaves the group and joins it again.
-        fn rejoin(g: Slot, c: Slot) -> Result<(), Refusal> => {
-            format!("broker.leave_group(&\"{g}\".into(), &\"{c}\".into()); broker.join_group(\"{g}\".into(), \"{c}\".into(), /* as before */)", g = group(*g), c = consumer(*c))
+        fn rejoin(client: Client) -> Result<(), Refusal> => {
+            format!("{}; {}", leave_text(*client), join_text(*client, "/* as before */"))
         };
         /// Rejoins like `rejoin`, recreating the topic with one partition in between.
-        fn recreate_topic(g: Slot, c: Slot, t: Slot) -> Result<(), Refusal> => {
-            format!("broker.leave_group(&\"{g}\".into(), &\"{c}\".into()); broker.delete_topic(&\"{t}\".into()); broker.create_topic(/* {t}, 1 partition */); broker.join_group(\"{g}\".into(), \"{c}\".into(), /* as before */)", g = group(*g), c = consumer(*c), t = topic(*t))
+        fn recreate_topic(client: Client, topic: Slot) -> Result<(), Refusal> => {
+            let calls = [
+                leave_text(*client),
+                format!("broker.delete_topic({})", topic_text(*topic)),
+                create_text(*topic, 1, None, None),
+                join_text(*client, "/* as before */"),
+            ];
+            calls.join("; ")
         };
         /// Rebalances a group.
-        fn rebalance(g: Slot) -> Result<(), Refusal> => {
-            format!("broker.rebalance_group(&\"{g}\".into())", g = group(*g))
-        };
-        /// Polls, and sorts the result stably by partition. `TooManyUnacked` gives an empty list.
-        fn poll(g: Slot, c: Slot, max: usize) -> Result<Vec<Record>, Refusal> => {
-            format!("broker.poll(&\"{g}\".into(), &\"{c}\".into(), {max}, Duration::ZERO)", g = group(*g), c = consumer(*c))
-        };
-        /// Polls, then acknowledges all held messages.
-        fn consume(g: Slot, c: Slot, max: usize) -> Result<Vec<Record>, Refusal> => {
-            format!("broker.poll(&\"{g}\".into(), &\"{c}\".into(), {max}, Duration::ZERO) // and acknowledge all", g = group(*g), c = consumer(*c))
-        };
-        /// Lets each member poll and acknowledge until several rounds deliver nothing.
-        fn drain(g: Slot) -> Drained => {
-            format!("loop {{ /* each member of \"{g}\" polls 2 messages and acknowledges them, until none come */ }}", g = group(*g))
-        };
-        /// Polls and returns the contents of the messages.
-        fn poll_contents(g: Slot, c: Slot, max: usize) -> Vec<Contents> => {
-            format!("broker.poll(&\"{g}\".into(), &\"{c}\".into(), {max}, Duration::ZERO) // the contents", g = group(*g), c = consumer(*c))
-        };
-        /// Publishes to one partition of a new broker before anything is read. Returns how many
-        /// messages were accepted, and how many were then delivered before the first gap.
-        fn read_backlog(messages: u32) -> (u32, u32) =>
-            "/* one partition, one AtMostOnce consumer; publish {messages} messages, then poll them all */ // (accepted, delivered in order)";
-        /// Lets a consumer of a new broker hold all messages, then reject them or leave. Returns how
-        /// many of them are not delivered again.
-        fn return_backlog(messages: u16, by_nack: bool) -> usize => {
-            let call = if *by_nack { "nack each, newest first" } else { "leave and join again" };
-            format!("/* max_unacked_messages: {messages}, AtLeastOnce; publish and poll {messages} messages, {call}, poll them all */ // how many are missing")
-        };
-        /// Publishes two messages with each key to a new broker. Returns how many keys changed partition.
-        fn publish_keys_twice(keys: u16) -> usize =>
-            "/* publish {keys} different keys, then the same keys in reverse order */ // how many changed partition";
-        /// Lets each group of a new broker consume one message and leave. Returns how many groups
-        /// receive it again when they come back.
-        fn resume_groups(groups: u16) -> usize =>
-            "/* publish m1; {groups} groups join, poll, acknowledge and leave; each joins and polls again */ // how many receive m1 twice";
-        /// Publishes to every partition, and returns the partitions that each subscriber reads.
-        fn owners(g: Slot, t: Slot) -> Vec<(String, Vec<u32>)> => {
-            format!("/* publish to every partition of \"{t}\"; list the partitions that each subscriber in \"{g}\" receives */", g = group(*g), t = topic(*t))
+        fn rebalance(group: Slot) -> Result<(), Refusal> => {
+            format!("broker.rebalance_group(&{:?}.into())", group_name(*group))
         };
 
-        /// Acknowledges all that a consumer holds.
-        fn acknowledge(g: Slot, c: Slot) -> Result<(), Refusal> => {
-            format!("broker.acknowledge(&\"{g}\".into(), &\"{c}\".into(), /* the last offset of each partition that {c} got */)", g = group(*g), c = consumer(*c))
+        /// Polls, and sorts the result stably by partition. `TooManyUnacked` gives an empty list.
+        fn poll(client: Client, max: usize) -> Result<Vec<Record>, Refusal> => { poll_text(*client, *max) };
+        /// Polls, then acknowledges all held messages.
+        fn consume(client: Client, max: usize) -> Result<Vec<Record>, Refusal> => {
+            format!("{} // and acknowledge all", poll_text(*client, *max))
         };
-        /// Acknowledges the `nth` held message, wrapping around.
-        fn acknowledge_up_to(g: Slot, c: Slot, nth: u8) -> Result<(), Refusal> => {
-            format!("broker.acknowledge(&\"{g}\".into(), &\"{c}\".into(), /* offset number {nth} of those that {c} holds */)", g = group(*g), c = consumer(*c))
+        /// Polls and returns the contents of the messages, which do not count as held.
+        fn poll_contents(client: Client, max: usize) -> Vec<Contents> => {
+            format!("{} // the contents", poll_text(*client, *max))
         };
+        /// Lets each member poll and acknowledge until several rounds deliver nothing.
+        fn drain(group: Slot) -> Drained => {
+            let members = format!("each member of {:?}", group_name(*group));
+            format!("loop {{ /* {members} polls 2 messages and acknowledges them, until none come */ }}")
+        };
+        /// Returns the IDs of the new dead letters of a topic. A group of its own reads them.
+        fn dead_letters(topic: Slot) -> Vec<String> => { format!("/* poll {:?} */", dead_letter_name(*topic)) };
+        /// Publishes to every partition, and returns the partitions that each subscriber reads.
+        fn owners(group: Slot, topic: Slot) -> Vec<Share> => {
+            let publishing = format!("publish to every partition of {:?}", topic_name(*topic));
+            let listing = format!("list the partitions that each subscriber in {:?} receives", group_name(*group));
+            format!("/* {publishing}; {listing} */")
+        };
+
+        /// Acknowledges all held messages.
+        fn acknowledge(client: Client) -> Result<(), Refusal> => {
+            let offsets = format!("the last offset of each partition that {} got", client.consumer_id());
+            format!("broker.acknowledge({}, /* {offsets} */)", client_text(*client))
+        };
+        /// Acknowledges the `nth` held message.
+        fn acknowledge_up_to(client: Client, nth: u8) -> Result<(), Refusal> => {
+            nth_held_text("acknowledge", *client, *nth)
+        };
+        /// Acknowledges an offset in partition 0 of each listed topic.
+        fn acknowledge_offsets(client: Client, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> => {
+            offsets_text("acknowledge", *client, offsets)
+        };
+
         /// Rejects the held message. Skipped unless the consumer holds exactly one.
-        fn nack(g: Slot, c: Slot) -> Result<(), Refusal> => {
-            format!("broker.nack(&\"{g}\".into(), &\"{c}\".into(), /* the offset that {c} holds */)", g = group(*g), c = consumer(*c))
+        fn nack(client: Client) -> Result<(), Refusal> => {
+            format!("broker.nack({}, /* the offset that {} holds */)", client_text(*client), client.consumer_id())
         };
-        /// Rejects the `nth` held message, wrapping around. The consumer still holds the others.
-        fn nack_nth(g: Slot, c: Slot, nth: u8) -> Result<(), Refusal> => {
-            format!("broker.nack(&\"{g}\".into(), &\"{c}\".into(), /* offset number {nth} of those that {c} holds */)", g = group(*g), c = consumer(*c))
+        /// Rejects the `nth` held message. The consumer still holds the others.
+        fn nack_nth(client: Client, nth: u8) -> Result<(), Refusal> => { nth_held_text("nack", *client, *nth) };
+        /// Rejects the first held message of each partition, in one call.
+        fn nack_in_each_partition(client: Client) -> Result<(), Refusal> => {
+            let offsets = format!("the first offset that {} holds in each partition", client.consumer_id());
+            format!("broker.nack({}, /* {offsets} */)", client_text(*client))
         };
-        /// Repeatedly polls and rejects one message. Returns the IDs received.
-        fn refuse(g: Slot, c: Slot, times: u8) -> Vec<String> => {
-            format!("for _ in 0..{times} {{ /* {c} of {g} polls one message and nacks it */ }}", g = group(*g), c = consumer(*c))
+        /// Rejects an offset in partition 0 of each listed topic.
+        fn nack_offsets(client: Client, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> => {
+            offsets_text("nack", *client, offsets)
         };
-        /// Creates the dead letter topic of a topic.
-        fn create_dead_letters(t: Slot) -> bool => {
-            format!("broker.create_topic(TopicConfig {{ name: \"{t}.dlq\".into(), partitions: 1, .. }})", t = topic(*t))
+        /// Repeatedly polls one message and rejects it. Returns the IDs received.
+        fn poll_and_nack(client: Client, times: u8) -> Vec<String> => {
+            let caller = format!("{} of {}", client.consumer_id(), client.group_id());
+            format!("for _ in 0..{times} {{ /* {caller} polls one message and nacks it */ }}")
         };
-        /// The dead letters of a topic, read by a group of its own.
-        fn dead_letters(t: Slot) -> Vec<String> => {
-            format!("/* poll \"{t}.dlq\" */", t = topic(*t))
+
+        /// Commits the offset of the `nth` held message. Returns that offset if the call succeeds.
+        fn commit(client: Client, nth: u8) -> Option<u64> => { nth_held_text("commit_offsets", *client, *nth) };
+        /// Commits an offset in partition 0 of each listed topic.
+        fn commit_offsets(client: Client, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> => {
+            offsets_text("commit_offsets", *client, offsets)
         };
-        /// Commits the offset of the `nth` held message and returns it.
-        fn commit(g: Slot, c: Slot, nth: u8) -> Option<u64> => {
-            format!("broker.commit_offsets(&\"{g}\".into(), &\"{c}\".into(), /* offset number {nth} of those that {c} holds */)", g = group(*g), c = consumer(*c))
-        };
-        /// The committed offsets of a group. Sorted; those that are 0 are left out.
-        fn committed(g: Slot) -> Vec<(String, u32, u64)> => {
-            format!("broker.get_committed_offsets(&\"{g}\".into())", g = group(*g))
+        /// Returns the committed offsets of a group, sorted by partition. Offset 0 is left out.
+        fn committed(group: Slot) -> Vec<Commit> => {
+            format!("broker.get_committed_offsets(&{:?}.into())", group_name(*group))
         };
 
         /// Seeks to `back` messages before the last one, or to offset 0.
-        fn seek_back(g: Slot, c: Slot, t: Slot, partition: u8, back: u8) -> Result<(), Refusal> => {
-            format!("broker.seek(&\"{g}\".into(), &\"{c}\".into(), &\"{t}\".into(), {partition}, /* the last offset - {back} */)", g = group(*g), c = consumer(*c), t = topic(*t))
+        fn seek_back(client: Client, topic: Slot, partition: u8, back: u8) -> Result<(), Refusal> => {
+            format!("broker.seek({}, /* the last offset - {back} */)", seek_text(*client, *topic, *partition))
         };
         /// Seeks past the end of the partition.
-        fn seek_beyond(g: Slot, c: Slot, t: Slot, partition: u8, beyond: u32) -> Result<(), Refusal> => {
-            format!("broker.seek(&\"{g}\".into(), &\"{c}\".into(), &\"{t}\".into(), {partition}, /* the last offset + 2 + {beyond} */)", g = group(*g), c = consumer(*c), t = topic(*t))
+        fn seek_beyond(client: Client, topic: Slot, partition: u8, beyond: u32) -> Result<(), Refusal> => {
+            format!("broker.seek({}, /* the last offset + 2 + {beyond} */)", seek_text(*client, *topic, *partition))
         };
         /// Seeks to the first retained message.
-        fn seek_to_beginning(g: Slot, c: Slot, t: Slot, partition: u8) -> Result<(), Refusal> => {
-            format!("broker.seek_to_beginning(&\"{g}\".into(), &\"{c}\".into(), &\"{t}\".into(), {partition})", g = group(*g), c = consumer(*c), t = topic(*t))
+        fn seek_to_beginning(client: Client, topic: Slot, partition: u8) -> Result<(), Refusal> => {
+            format!("broker.seek_to_beginning({})", seek_text(*client, *topic, *partition))
         };
         /// Seeks to the next message to be published.
-        fn seek_to_end(g: Slot, c: Slot, t: Slot, partition: u8) -> Result<(), Refusal> => {
-            format!("broker.seek_to_end(&\"{g}\".into(), &\"{c}\".into(), &\"{t}\".into(), {partition})", g = group(*g), c = consumer(*c), t = topic(*t))
+        fn seek_to_end(client: Client, topic: Slot, partition: u8) -> Result<(), Refusal> => {
+            format!("broker.seek_to_end({})", seek_text(*client, *topic, *partition))
         };
 
-        /// Acknowledges offset 0 of partition 0.
-        fn acknowledge_first(g: Slot, c: Slot, t: Slot) -> Result<(), Refusal> => {
-            format!("broker.acknowledge(&\"{g}\".into(), &\"{c}\".into(), HashMap::from([((\"{t}\".into(), 0), 0)]))", g = group(*g), c = consumer(*c), t = topic(*t))
-        };
-        /// Refuses offset 0 of partition 0.
-        fn nack_first(g: Slot, c: Slot, t: Slot) -> Result<(), Refusal> => {
-            format!("broker.nack(&\"{g}\".into(), &\"{c}\".into(), HashMap::from([((\"{t}\".into(), 0), 0)]))", g = group(*g), c = consumer(*c), t = topic(*t))
-        };
-        /// Commits offset 0 of partition 0.
-        fn commit_first(g: Slot, c: Slot, t: Slot) -> Result<(), Refusal> => {
-            format!("broker.commit_offsets(&\"{g}\".into(), &\"{c}\".into(), HashMap::from([((\"{t}\".into(), 0), 0)]))", g = group(*g), c = consumer(*c), t = topic(*t))
-        };
-
-        /// Rejects an offset in partition 0 of each listed topic.
-        fn nack_offsets(g: Slot, c: Slot, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> => {
-            format!("broker.nack(&\"{g}\".into(), &\"{c}\".into(), HashMap::from({:?}))", offset_entries(offsets), g = group(*g), c = consumer(*c))
-        };
-        /// Commits an offset in partition 0 of each listed topic.
-        fn commit_offsets(g: Slot, c: Slot, offsets: Vec<(Slot, u64)>) -> Result<(), Refusal> => {
-            format!("broker.commit_offsets(&\"{g}\".into(), &\"{c}\".into(), HashMap::from({:?}))", offset_entries(offsets), g = group(*g), c = consumer(*c))
-        };
-
-        /// Lets 3 ms pass.
+        /// Lets [`WAIT_MS`] pass.
         fn wait() => "std::thread::sleep(Duration::from_millis(3));";
-        /// Lets 3 ms pass, then removes what has expired.
+        /// Lets `millis` pass.
+        fn sleep(millis: u64) => "std::thread::sleep(Duration::from_millis({millis}));";
+        /// Lets [`WAIT_MS`] pass, then removes the expired messages.
         fn cleanup() -> usize => "std::thread::sleep(Duration::from_millis(3)); broker.cleanup_expired()";
-        /// Cleans up `old` expired messages before `young` fresh ones, on a new broker. Returns
-        /// `None` if the host was too slow.
-        fn age(old: u8, young: u8) -> Option<AfterCleanup> => "/* retention_ms: 60; publish {old}, poll 1, wait 70 ms, publish {young}, broker.cleanup_expired(), then poll and seek */";
-        /// Like `age`, without seeking. Returns the IDs that an old and a new group then receive.
-        fn poll_after_cleanup(old: u8, young: u8) -> Option<[Vec<String>; 2]> =>
-            "/* retention_ms: 60, one partition; publish {old}, poll 1, wait 70 ms, publish {young}, broker.cleanup_expired(), then this group and a new one poll */";
-        /// Acknowledges some messages and lets the others time out, on a new broker. Returns the
-        /// redelivered offsets, or `None` if the host was too slow.
-        fn time_out(messages: u8, acknowledged: u8) -> Option<Vec<u64>> => "/* ack_timeout_ms: 30; publish and poll {messages}, acknowledge the first {acknowledged}, wait 40 ms, poll */";
-        /// Acknowledges a message that has timed out and been rejected before, on a new broker. Returns
-        /// the offsets delivered after another timeout, or `None` if the host was too slow.
-        fn acknowledge_redelivery() -> Option<Vec<u64>>
-            => "/* ack_timeout_ms: 30; publish and poll m1, wait 40 ms, poll and nack it, poll and acknowledge it, wait 40 ms, poll */";
-        /// Returns the offsets of two polls in each of three timeout periods, on a new broker, or
-        /// `None` if the host was too slow.
-        fn poll_around_timeouts() -> Option<Vec<[Vec<u64>; 2]>> => "/* ack_timeout_ms: 30, max_unacked_messages: 3; three times: publish 1, wait 20 ms, poll 3, wait 15 ms, poll 1 */";
-        /// Rejects a message five times, with a timeout in between, on a new broker. Returns the
-        /// dead letters, or `None` if the host was too slow.
-        fn nack_around_timeout() -> Option<Vec<String>>
-            => "/* ack_timeout_ms: 30; publish m1, poll and nack it 4 times, poll, wait 40 ms, poll and nack it, read the dead letters */";
+        /// Removes the expired messages without waiting.
+        fn cleanup_at_once() -> usize => "broker.cleanup_expired()";
+        /// Starts the stopwatch.
+        fn start_stopwatch() => "let stopwatch = Instant::now();";
+        /// Returns whether the stopwatch shows less than `millis`, with [`WAIT_MS`] to spare.
+        fn is_within(millis: u64) -> bool => "stopwatch.elapsed() < Duration::from_millis({millis})";
+
+        /// Publishes to one partition of a new broker, and only then reads the messages.
+        fn read_backlog(messages: u32) -> Backlog =>
+            "/* one partition, one AtMostOnce consumer; publish {messages} messages, then poll them all */";
+        /// Lets a consumer of a new broker hold all messages, and then give them back. Returns how
+        /// many of them are not delivered again.
+        fn return_backlog(messages: u16, way: GiveBack) -> usize => {
+            let holding = format!("max_unacked_messages: {messages}, AtLeastOnce; publish and poll {messages} messages");
+            let giving_back = match way {
+                GiveBack::Nack => "nack each, newest first",
+                GiveBack::Leave => "leave and join again",
+            };
+            format!("/* {holding}, {giving_back}, poll them all */ // how many are missing")
+        };
+        /// Publishes two messages with each key to a new broker. Returns how many keys changed
+        /// partition.
+        fn publish_keys_twice(keys: u16) -> usize =>
+            "/* publish {keys} different keys, then the same keys in reverse order */ // how many changed partition";
+        /// Lets each group of a new broker consume one message and leave. Returns how many groups
+        /// receive the message again when they come back.
+        fn resume_groups(groups: u16) -> usize => {
+            let calls = format!("publish m1; {groups} groups join, poll, acknowledge and leave");
+            format!("/* {calls}; each joins and polls again */ // how many receive m1 twice")
+        };
     }
     setup = |script| runner::default_setup(script, &[
         "let mut broker = MessageBroker::new(BrokerConfig::default());",

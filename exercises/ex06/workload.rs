@@ -53,19 +53,30 @@ fn message(number: usize, now: Instant) -> Message {
     }
 }
 
-/// Reads and acknowledges up to `max` messages. Returns their number and the sum of their payloads.
-fn consume(broker: &mut MessageBroker, max: usize) -> (usize, u64) {
-    let (group, consumer) = (GROUP.to_owned(), CONSUMER.to_owned());
+/// The messages of one poll.
+struct Batch {
+    count: usize,
+    /// The sum of the first byte of each payload.
+    checksum: u64,
+}
+
+/// Reads and acknowledges up to `max` messages.
+fn consume(broker: &mut MessageBroker, max: usize) -> Batch {
+    let group = GROUP.to_owned();
+    let consumer = CONSUMER.to_owned();
     let messages = broker.poll(&group, &consumer, max, Duration::ZERO).unwrap_or_default();
-    let mut offsets = HashMap::new();
-    let (count, mut sum) = (messages.len(), 0);
+
+    let count = messages.len();
+    let mut checksum = 0;
+    let mut last_offsets = HashMap::new();
     for consumed in messages {
-        sum += u64::from(consumed.message.payload[0]);
-        let last = offsets.entry((consumed.topic, consumed.partition)).or_default();
+        checksum += u64::from(consumed.message.payload[0]);
+        let last = last_offsets.entry((consumed.topic, consumed.partition)).or_default();
         *last = consumed.offset.max(*last);
     }
-    let _ = broker.acknowledge(&group, &consumer, offsets);
-    (count, sum)
+
+    let _ = broker.acknowledge(&group, &consumer, last_offsets);
+    Batch { count, checksum }
 }
 
 /// Publishes `size` messages to a new broker of four partitions, then reads and acknowledges them
@@ -73,17 +84,19 @@ fn consume(broker: &mut MessageBroker, max: usize) -> (usize, u64) {
 fn stream(size: usize) -> Work {
     let topic = TOPIC.to_owned();
     runner::work(move || {
-        let (mut broker, now) = (broker(4), Instant::now());
+        let mut broker = broker(4);
+        let now = Instant::now();
         for number in 0..size {
             let _ = broker.publish(&topic, message(number, now));
         }
+
         let mut total = 0;
         loop {
-            let (count, sum) = consume(&mut broker, BATCH);
-            if count == 0 {
+            let batch = consume(&mut broker, BATCH);
+            if batch.count == 0 {
                 return total;
             }
-            total += sum + count as u64;
+            total += batch.checksum + batch.count as u64;
         }
     })
 }
@@ -91,7 +104,8 @@ fn stream(size: usize) -> Work {
 /// Rejoins and polls in a partition with `size` read and `size` unread messages. Nothing is
 /// acknowledged, so every iteration sees the same state.
 fn backlog(size: usize) -> Work {
-    let (mut broker, now) = (broker(1), Instant::now());
+    let mut broker = broker(1);
+    let now = Instant::now();
     for number in 0..2 * size {
         let _ = broker.publish(&TOPIC.to_owned(), message(number, now));
     }

@@ -1,88 +1,137 @@
-//! Acknowledgement and rejection.
+//! Acknowledging, rejecting and committing.
 
-use super::{Driver, Place, Who, group_refusal, trace_request};
-use ex06_protocol::{Refusal, consumer, group};
-use runner::collections::VecSet;
-use std::collections::HashMap;
+use super::{Driver, Position, group_refusal, trace_request};
+use ex06_protocol::{Client, Commit, Place, Refusal, Slot, group_name};
+use runner::collections::VecMap;
 
-/// The messages that a consumer holds, in order.
-pub(super) fn holding(driver: &Driver, who: Who) -> Vec<(Place, u64)> {
-    let held = driver.held.get(&who).into_iter().flatten();
-    held.flat_map(|(place, offsets)| offsets.iter().map(move |offset| (place.clone(), *offset)))
-        .collect()
+/// An offset for each of some partitions.
+type Offsets = Vec<(Place, u64)>;
+
+/// Calls `acknowledge`, without changing the record of held messages.
+pub(super) fn call_acknowledge(driver: &mut Driver, client: Client, offsets: Offsets) -> Result<(), Refusal> {
+    trace_request(client, format_args!("ack {offsets:?}"));
+    let offsets = offsets.into_iter().collect();
+    let result = driver
+        .broker
+        .acknowledge(&client.group_id(), &client.consumer_id(), offsets);
+    result.map_err(group_refusal)
 }
 
-/// Returns the `nth` held message, wrapping around.
-pub(super) fn nth(driver: &Driver, who: Who, nth: u8) -> Option<(Place, u64)> {
-    let holding = holding(driver, who);
-    let at = usize::from(nth) % holding.len().max(1);
-    holding.into_iter().nth(at)
+/// Calls `nack`, without changing the record of held messages.
+pub(super) fn call_nack(driver: &mut Driver, client: Client, offsets: Offsets) -> Result<(), Refusal> {
+    trace_request(client, format_args!("nack {offsets:?}"));
+    let offsets = offsets.into_iter().collect();
+    let result = driver.broker.nack(&client.group_id(), &client.consumer_id(), offsets);
+    result.map_err(group_refusal)
 }
 
-/// Forgets the held messages up to and including `offset`.
-pub(super) fn release(driver: &mut Driver, who: Who, place: &Place, offset: u64) {
-    let held = driver.held.entry(who).or_default();
-    if let Some(offsets) = held.get_mut(place) {
-        *offsets = std::mem::take(offsets)
-            .into_iter()
-            .filter(|held| *held > offset)
-            .collect();
-    }
-    held.retain(|_, offsets| !offsets.is_empty());
+/// Calls `commit_offsets`, without changing the record of held messages.
+pub(super) fn call_commit(driver: &mut Driver, client: Client, offsets: Offsets) -> Result<(), Refusal> {
+    trace_request(client, format_args!("commit {offsets:?}"));
+    let offsets = offsets.into_iter().collect();
+    let result = driver
+        .broker
+        .commit_offsets(&client.group_id(), &client.consumer_id(), offsets);
+    result.map_err(group_refusal)
 }
 
-pub(super) fn acknowledge_at(driver: &mut Driver, who: Who, place: Place, offset: u64) -> Result<(), Refusal> {
-    let (g, c) = (group(who.0), consumer(who.1));
-    let offsets = HashMap::from([(place, offset)]);
-    trace_request(who, format_args!("ack offset {offset}"));
-    driver.broker.acknowledge(&g, &c, offsets).map_err(group_refusal)
+/// Returns the `nth` message that `client` holds, wrapping around, or `None` if it holds none.
+fn nth_held(driver: &Driver, client: Client, nth: u8) -> Option<Position> {
+    let held = driver.held.get(&client)?;
+    let index = usize::from(nth).checked_rem(held.len())?;
+    held.iter().nth(index).cloned()
 }
 
-pub(super) fn nack_at(driver: &mut Driver, who: Who, place: Place, offset: u64) -> Result<(), Refusal> {
-    let (g, c) = (group(who.0), consumer(who.1));
-    let offsets = HashMap::from([(place, offset)]);
-    trace_request(who, format_args!("nack offset {offset}"));
-    driver.broker.nack(&g, &c, offsets).map_err(group_refusal)
+/// Records that `client` no longer holds the message `last`, nor the earlier messages of its
+/// partition.
+fn release_up_to(driver: &mut Driver, client: Client, last: &Position) {
+    let held = driver.held.entry(client).or_default();
+    held.retain(|position| position.place != last.place || position.offset > last.offset);
 }
 
-pub(super) fn acknowledge(driver: &mut Driver, who: Who) -> Result<(), Refusal> {
-    let held = driver.held.remove(&who).unwrap_or_default();
-    let last = |offsets: &VecSet<u64>| offsets.last().copied();
-    let offsets: HashMap<Place, u64> = held
-        .into_iter()
-        .filter_map(|(place, offsets)| Some((place, last(&offsets)?)))
-        .collect();
-    if offsets.is_empty() {
+/// Acknowledges the last message that `client` holds in each partition, in one call.
+pub(super) fn acknowledge_all(driver: &mut Driver, client: Client) -> Result<(), Refusal> {
+    let held = driver.held.remove(&client).unwrap_or_default();
+    if held.is_empty() {
         return Ok(());
     }
-    let (g, c) = (group(who.0), consumer(who.1));
-    trace_request(who, format_args!("ack all held"));
-    driver.broker.acknowledge(&g, &c, offsets).map_err(group_refusal)
-}
 
-pub(super) fn acknowledge_up_to(driver: &mut Driver, who: Who, number: u8) -> Result<(), Refusal> {
-    let Some((place, offset)) = nth(driver, who, number) else {
-        return Ok(());
-    };
-    release(driver, who, &place, offset);
-    acknowledge_at(driver, who, place, offset)
-}
-
-pub(super) fn nack(driver: &mut Driver, who: Who) -> Result<(), Refusal> {
-    let holding = holding(driver, who);
-    let [(place, offset)] = holding.as_slice() else {
-        return Ok(());
-    };
-    release(driver, who, place, *offset);
-    nack_at(driver, who, place.clone(), *offset)
-}
-
-pub(super) fn nack_nth(driver: &mut Driver, who: Who, number: u8) -> Result<(), Refusal> {
-    let Some((place, offset)) = nth(driver, who, number) else {
-        return Ok(());
-    };
-    if let Some(offsets) = driver.held.entry(who).or_default().get_mut(&place) {
-        offsets.remove(&offset);
+    // Held messages are sorted, so the last offset of a partition replaces the others.
+    let mut last_offsets = VecMap::new();
+    for position in held {
+        last_offsets.insert(position.place, position.offset);
     }
-    nack_at(driver, who, place, offset)
+    call_acknowledge(driver, client, last_offsets.into_iter().collect())
+}
+
+/// Acknowledges the `nth` message that `client` holds, and with it the earlier messages of its
+/// partition.
+pub(super) fn acknowledge_up_to(driver: &mut Driver, client: Client, nth: u8) -> Result<(), Refusal> {
+    let Some(last) = nth_held(driver, client, nth) else {
+        return Ok(());
+    };
+
+    release_up_to(driver, client, &last);
+    call_acknowledge(driver, client, vec![(last.place, last.offset)])
+}
+
+/// Rejects the message that `client` holds. Does nothing if it holds none or several.
+pub(super) fn nack_only_message(driver: &mut Driver, client: Client) -> Result<(), Refusal> {
+    let holds_one = driver.held.get(&client).is_some_and(|held| held.len() == 1);
+    if holds_one { nack_nth(driver, client, 0) } else { Ok(()) }
+}
+
+/// Rejects the `nth` message that `client` holds.
+pub(super) fn nack_nth(driver: &mut Driver, client: Client, nth: u8) -> Result<(), Refusal> {
+    let Some(rejected) = nth_held(driver, client, nth) else {
+        return Ok(());
+    };
+
+    driver.held.entry(client).or_default().remove(&rejected);
+    call_nack(driver, client, vec![(rejected.place, rejected.offset)])
+}
+
+/// Rejects the first message that `client` holds in each partition, in one call.
+pub(super) fn nack_in_each_partition(driver: &mut Driver, client: Client) -> Result<(), Refusal> {
+    let held = driver.held.entry(client).or_default();
+    if held.is_empty() {
+        return Ok(());
+    }
+
+    let mut first_offsets = VecMap::new();
+    for position in held.iter() {
+        first_offsets.entry(position.place.clone()).or_insert(position.offset);
+    }
+
+    held.retain(|position| first_offsets.get(&position.place) != Some(&position.offset));
+    call_nack(driver, client, first_offsets.into_iter().collect())
+}
+
+/// Commits the offset of the `nth` message that `client` holds. Returns that offset, or `None` if
+/// the client holds nothing or the call fails.
+pub(super) fn commit_nth(driver: &mut Driver, client: Client, nth: u8) -> Option<u64> {
+    let last = nth_held(driver, client, nth)?;
+    release_up_to(driver, client, &last);
+
+    call_commit(driver, client, vec![(last.place, last.offset)]).ok()?;
+    Some(last.offset)
+}
+
+/// Returns the committed offsets of `group`, sorted by partition. Offset 0 is left out, because a
+/// broker may or may not list a partition without progress.
+pub(super) fn committed(driver: &Driver, group: Slot) -> Vec<Commit> {
+    let offsets = driver.broker.get_committed_offsets(&group_name(group));
+    let sorted: VecMap<Place, u64> = offsets.into_iter().collect();
+
+    let mut commits = Vec::new();
+    for ((topic, partition), offset) in sorted {
+        if offset > 0 {
+            commits.push(Commit {
+                topic,
+                partition,
+                offset,
+            });
+        }
+    }
+    commits
 }

@@ -1,14 +1,16 @@
-//! Group membership and polling.
+//! Group membership, and the discovery of the partitions that each member owns.
 
-use super::{Driver, Who, acks, group_refusal, lane, trace_request};
-use ex06::{BrokerError, ConsumedMessage, DeliverySemantics, TopicConfig};
-use ex06_protocol::{Contents, Drained, Record, Refusal, Semantics, Slot, consumer, group, topic};
-use runner::collections::{VecMap, VecSet, to_btree_map};
-use runner::sorting::sort_by;
-use runner::trace;
-use std::time::Duration;
+use super::{Driver, Subscription, acks, group_refusal, polling, topics, trace_request};
+use ex06::{DeliverySemantics, TopicConfig};
+use ex06_protocol::{Client, Refusal, Semantics, Share, Slot, topic_name};
+use runner::collections::VecSet;
 
-fn semantics_of(semantics: Semantics) -> DeliverySemantics {
+/// The most keys that are tried to reach every partition of a topic.
+const MAX_KEYS: u32 = 512;
+/// The most polls with which one member reads all its messages.
+const MAX_POLLS: usize = 8;
+
+fn delivery_semantics(semantics: Semantics) -> DeliverySemantics {
     match semantics {
         Semantics::AtMostOnce => DeliverySemantics::AtMostOnce,
         Semantics::AtLeastOnce => DeliverySemantics::AtLeastOnce,
@@ -16,192 +18,122 @@ fn semantics_of(semantics: Semantics) -> DeliverySemantics {
     }
 }
 
-pub(super) fn join(driver: &mut Driver, who: Who, topics: &[Slot], semantics: Semantics) -> Result<(), Refusal> {
-    let topics: Vec<Slot> = topics.iter().copied().filter(|t| driver.created.contains(t)).collect();
-    if topics.is_empty() || driver.members.contains_key(&who) {
+/// Joins the group with those topics of `subscription` that exist. Does nothing if none exists or
+/// if `client` is a member already, because the statement leaves these cases open.
+pub(super) fn join(driver: &mut Driver, client: Client, mut subscription: Subscription) -> Result<(), Refusal> {
+    subscription.topics.retain(|topic| driver.topics.contains(topic));
+    if subscription.topics.is_empty() || driver.members.contains_key(&client) {
         return Ok(());
     }
-    let names = topics.iter().map(|t| topic(*t)).collect();
-    let (g, c) = (group(who.0), consumer(who.1));
-    let joined = driver.broker.join_group(g, c, names, semantics_of(semantics));
-    joined.map_err(group_refusal)?;
-    driver.members.insert(who, (topics, semantics));
-    trace_request(who, format_args!("join"));
+
+    let names = subscription.topics.iter().copied().map(topic_name).collect();
+    let semantics = delivery_semantics(subscription.semantics);
+    let result = driver
+        .broker
+        .join_group(client.group_id(), client.consumer_id(), names, semantics);
+    result.map_err(group_refusal)?;
+
+    driver.members.insert(client, subscription);
+    trace_request(client, format_args!("join"));
     Ok(())
 }
 
-pub(super) fn leave(driver: &mut Driver, who: Who) -> Result<(), Refusal> {
-    let (g, c) = (group(who.0), consumer(who.1));
-    trace_request(who, format_args!("leave"));
-    let left = driver.broker.leave_group(&g, &c);
-    driver.members.remove(&who);
-    driver.held.remove(&who);
-    left.map_err(group_refusal)
+/// Leaves the group. Even if the call fails, the driver forgets the member and its messages.
+pub(super) fn leave(driver: &mut Driver, client: Client) -> Result<(), Refusal> {
+    driver.members.remove(&client);
+    driver.held.remove(&client);
+
+    trace_request(client, format_args!("leave"));
+    let result = driver.broker.leave_group(&client.group_id(), &client.consumer_id());
+    result.map_err(group_refusal)
 }
 
-/// Leaves the group, runs `meanwhile`, and rejoins with the same subscription.
-pub(super) fn rejoin(
-    driver: &mut Driver,
-    who: Who,
-    meanwhile: impl FnOnce(&mut Driver) -> Result<(), Refusal>,
-) -> Result<(), Refusal> {
-    let Some((topics, semantics)) = driver.members.get(&who).cloned() else {
+/// Leaves the group, and joins it again with the same subscription. Does nothing for a non-member.
+pub(super) fn rejoin(driver: &mut Driver, client: Client) -> Result<(), Refusal> {
+    let Some(subscription) = driver.members.get(&client).cloned() else {
         return Ok(());
     };
-    leave(driver, who)?;
-    meanwhile(driver)?;
-    join(driver, who, &topics, semantics)
+
+    leave(driver, client)?;
+    join(driver, client, subscription)
 }
 
-/// Polls once, without waiting.
-pub(super) fn get(driver: &mut Driver, (g, c): (&str, &str), max: usize) -> Result<Vec<ConsumedMessage>, BrokerError> {
-    driver.broker.poll(&g.to_owned(), &c.to_owned(), max, Duration::ZERO)
-}
-
-pub(super) fn poll(driver: &mut Driver, who: Who, max: usize) -> Result<Vec<Record>, Refusal> {
-    let (g, c) = (group(who.0), consumer(who.1));
-    let messages = match get(driver, (&g, &c), max) {
-        Ok(messages) => messages,
-        Err(BrokerError::TooManyUnacked) => Vec::new(),
-        Err(error) => return Err(group_refusal(error)),
+/// Leaves the group, replaces `topic` with an empty topic of one partition, and joins again with
+/// the same subscription. Does nothing for a non-member.
+pub(super) fn recreate_topic(driver: &mut Driver, client: Client, topic: Slot) -> Result<(), Refusal> {
+    let Some(subscription) = driver.members.get(&client).cloned() else {
+        return Ok(());
     };
-    let held = driver.held.entry(who).or_default();
-    let mut records = Vec::new();
-    for message in messages {
-        let place = (message.topic.clone(), message.partition);
-        held.entry(place).or_default().insert(message.offset);
-        records.push(Record {
-            topic: message.topic,
-            partition: message.partition,
-            offset: message.offset,
-            message: message.message.id,
+
+    leave(driver, client)?;
+    topics::delete(driver, topic)?;
+    topics::create(driver, topic, 1)?;
+    join(driver, client, subscription)
+}
+
+/// Returns the partitions of `topic` that each subscriber in `group` owns. The API does not show
+/// owners, so this publishes to every partition and observes who receives the messages.
+pub(super) fn discover_shares(driver: &mut Driver, group: Slot, topic: Slot) -> Vec<Share> {
+    let mut subscribers = Vec::new();
+    for (client, subscription) in driver.members.iter() {
+        if client.group == group && subscription.topics.contains(&topic) {
+            subscribers.push(*client);
+        }
+    }
+
+    // Older messages may still come from partitions that a member no longer owns.
+    let name = topic_name(topic);
+    for client in &subscribers {
+        consume_everything(driver, *client, &name);
+    }
+
+    publish_to_every_partition(driver, &name);
+
+    let mut shares = Vec::new();
+    for client in subscribers {
+        shares.push(Share {
+            consumer: client.consumer_id(),
+            partitions: consume_everything(driver, client, &name),
         });
     }
-    // The stable sort keeps the delivery order within each partition.
-    sort_by(&mut records, |one, other| {
-        (&one.topic, one.partition).cmp(&(&other.topic, other.partition))
-    });
-    if trace::is_on() {
-        let ids: Vec<&str> = records.iter().map(|record| record.message.as_str()).collect();
-        trace::message("broker", lane(who), format_args!("deliver [{}]", ids.join(", ")));
-    }
-    Ok(records)
+    shares
 }
 
-/// The empty rounds that end a drain. A poll may look at only one partition.
-const IDLE_ROUNDS: usize = 6;
+/// Lets `client` poll and acknowledge until nothing comes. Returns the partitions of `topic` from
+/// which it has received messages, sorted.
+fn consume_everything(driver: &mut Driver, client: Client, topic: &str) -> Vec<u32> {
+    let mut partitions = VecSet::new();
+    for _ in 0..MAX_POLLS {
+        let records = polling::poll(driver, client, polling::LARGE_POLL).unwrap_or_default();
+        let _ = acks::acknowledge_all(driver, client);
+        if records.is_empty() {
+            break;
+        }
 
-pub(super) fn drain(driver: &mut Driver, g: Slot) -> Drained {
-    let members: Vec<Who> = driver.members.keys().copied().filter(|who| who.0 == g).collect();
-    let (mut polls, mut idle) = (Vec::new(), 0);
-    while idle < IDLE_ROUNDS && polls.len() <= 2 * driver.messages as usize {
-        idle += 1;
-        for who in &members {
-            let records = poll(driver, *who, 2).unwrap_or_default();
-            if !records.is_empty() {
-                idle = 0;
-                polls.push((who.1, records, acks::acknowledge(driver, *who).is_ok()));
+        for record in records {
+            if record.topic == topic {
+                partitions.insert(record.partition);
             }
         }
     }
-    let is_complete = idle == IDLE_ROUNDS;
-    Drained { polls, is_complete }
+    partitions.into_iter().collect()
 }
 
-pub(super) fn poll_contents(driver: &mut Driver, who: Who, max: usize) -> Vec<Contents> {
-    let (g, c) = (group(who.0), consumer(who.1));
-    let messages = get(driver, (&g, &c), max).unwrap_or_default();
-    let letter = |message: ConsumedMessage| Contents {
-        key: message.message.key,
-        payload: message.message.payload,
-        headers: to_btree_map(message.message.headers),
-    };
-    messages.into_iter().map(letter).collect()
-}
+/// Publishes messages with different keys until each partition of `topic` has received one, or
+/// until [`MAX_KEYS`] keys were tried.
+fn publish_to_every_partition(driver: &mut Driver, topic: &String) {
+    let config: Option<TopicConfig> = driver.broker.get_topic_config(topic);
+    let partitions = config.map_or(0, |config| config.partitions);
+    let mut unreached: VecSet<u32> = (0..partitions).collect();
 
-pub(super) fn dead_letters(driver: &mut Driver, t: Slot) -> Vec<String> {
-    let (g, c) = (format!("dlq-readers-{t}"), "dlq-reader".to_owned());
-    // Join on first use.
-    if driver.letters.get(&t) == Some(&false) {
-        let letters = vec![format!("{}.dlq", topic(t))];
-        let joined = driver
-            .broker
-            .join_group(g.clone(), c.clone(), letters, DeliverySemantics::AtMostOnce);
-        driver.letters.insert(t, joined.is_ok());
-    }
-
-    // A poll may return fewer messages than there are.
-    let mut ids = Vec::new();
-    for _ in 0..=driver.messages {
-        let messages = get(driver, (&g, &c), 255).unwrap_or_default();
-        if messages.is_empty() {
+    for number in 0..MAX_KEYS {
+        if unreached.is_empty() {
             break;
         }
-        ids.extend(messages.into_iter().map(|message| message.message.id));
-    }
-    ids
-}
 
-/// Limits on the keys published and the polls made to discover partition owners.
-const KEYS: u32 = 512;
-const SWEEPS: usize = 8;
-
-/// Lets each member consume everything. Returns the partitions of `topic` that each one read.
-fn sweep(driver: &mut Driver, members: &[Who], topic: &str) -> Vec<(String, Vec<u32>)> {
-    let mut read = VecMap::<Slot, VecSet<u32>>::new();
-    for who in members {
-        let partitions = read.entry(who.1).or_default();
-        for _ in 0..SWEEPS {
-            let records = poll(driver, *who, 255).unwrap_or_default();
-            let _ = acks::acknowledge(driver, *who);
-            if records.is_empty() {
-                break;
-            }
-            let of_topic = records.iter().filter(|record| record.topic == topic);
-            partitions.extend(of_topic.map(|record| record.partition));
+        let message = driver.next_message(Some(format!("user-{number}").into_bytes()));
+        if let Ok(receipt) = driver.broker.publish(topic, message) {
+            unreached.remove(&receipt.partition);
         }
     }
-    read.into_iter()
-        .map(|(c, partitions)| (consumer(c), partitions.into_iter().collect()))
-        .collect()
-}
-
-/// How many partitions a topic has.
-fn partitions(driver: &Driver, name: &String) -> u32 {
-    let config: Option<TopicConfig> = driver.broker.get_topic_config(name);
-    config.map_or(0, |config| config.partitions)
-}
-
-pub(super) fn owners(driver: &mut Driver, g: Slot, t: Slot) -> Vec<(String, Vec<u32>)> {
-    let name = topic(t);
-    let members: Vec<Who> = driver
-        .members
-        .keys()
-        .copied()
-        .filter(|who| who.0 == g && driver.members[who].0.contains(&t))
-        .collect();
-    sweep(driver, &members, &name);
-    let mut missing: VecSet<u32> = (0..partitions(driver, &name)).collect();
-    for number in 0..KEYS {
-        if missing.is_empty() {
-            break;
-        }
-        let message = driver.message(Some(format!("user-{number}").into_bytes()));
-        if let Ok(result) = driver.broker.publish(&name, message) {
-            missing.remove(&result.partition);
-        }
-    }
-    sweep(driver, &members, &name)
-}
-
-pub(super) fn refuse(driver: &mut Driver, who: Who, times: u8) -> Vec<String> {
-    let mut came = Vec::new();
-    for _ in 0..times {
-        let records = poll(driver, who, 1).unwrap_or_default();
-        came.extend(records.into_iter().map(|record| record.message));
-        if acks::nack(driver, who).is_err() {
-            break;
-        }
-    }
-    came
 }

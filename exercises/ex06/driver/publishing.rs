@@ -2,7 +2,7 @@
 
 use super::{Driver, topic_refusal};
 use ex06::{BrokerError, Message, PublishResult};
-use ex06_protocol::{Contents, Record, Refusal, Slot, key_bytes, topic};
+use ex06_protocol::{Contents, Record, Refusal, Slot, key_bytes, topic_name};
 use runner::collections::VecSet;
 use runner::trace;
 use std::time::Duration;
@@ -10,87 +10,118 @@ use std::time::Duration;
 /// Twice the default retention.
 const TWO_DAYS: Duration = Duration::from_secs(2 * 24 * 3600);
 
+/// Converts the error of publishing a payload that may be too large.
 fn size_refusal(error: BrokerError) -> Refusal {
     match error {
-        BrokerError::MessageTooLarge { size, max } => Refusal::MessageTooLarge(size, max),
+        BrokerError::MessageTooLarge { size, max } => Refusal::MessageTooLarge { size, max },
         _ => Refusal::Other,
     }
 }
 
-/// Counts a published message and returns its location.
-fn record(driver: &mut Driver, result: PublishResult) -> Record {
+/// Counts a published message, and returns its ID and location.
+fn record_receipt(driver: &mut Driver, receipt: PublishResult) -> Record {
+    let record = Record {
+        topic: receipt.topic,
+        partition: receipt.partition,
+        offset: receipt.offset,
+        id: receipt.message_id,
+    };
+
     trace::local(
         "broker",
-        format_args!("publish {} to {}:{}", result.message_id, result.topic, result.partition),
+        format_args!("publish {} to {}:{}", record.id, record.topic, record.partition),
     );
-    let place = (result.topic.clone(), result.partition);
-    *driver.published.entry(place).or_default() += 1;
-    Record {
-        topic: result.topic,
-        partition: result.partition,
-        offset: result.offset,
-        message: result.message_id,
+    *driver.published.entry(record.place()).or_default() += 1;
+    record
+}
+
+/// Publishes `message`, and returns its ID and location.
+fn publish_message(driver: &mut Driver, topic: Slot, message: Message) -> Result<Record, Refusal> {
+    let receipt = driver.broker.publish(&topic_name(topic), message);
+    let receipt = receipt.map_err(topic_refusal)?;
+    Ok(record_receipt(driver, receipt))
+}
+
+/// Publishes the next message with the key of this number.
+pub(super) fn publish(driver: &mut Driver, topic: Slot, key: Option<u8>) -> Result<Record, Refusal> {
+    let message = driver.next_message(key.map(key_bytes));
+    publish_message(driver, topic, message)
+}
+
+/// Publishes the next message with a timestamp of two days ago, if the clock goes back that far.
+pub(super) fn publish_old(driver: &mut Driver, topic: Slot, key: Option<u8>) -> Result<Record, Refusal> {
+    let mut message = driver.next_message(key.map(key_bytes));
+    if let Some(two_days_ago) = message.timestamp.checked_sub(TWO_DAYS) {
+        message.timestamp = two_days_ago;
     }
+    publish_message(driver, topic, message)
 }
 
-pub(super) fn publish(driver: &mut Driver, t: Slot, number: Option<u8>) -> Result<Record, Refusal> {
-    let message = driver.message(number.map(key_bytes));
-    let result = driver.broker.publish(&topic(t), message).map_err(topic_refusal)?;
-    Ok(record(driver, result))
+/// Publishes a batch with one message for each of the `keys`.
+pub(super) fn publish_batch(driver: &mut Driver, topic: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> {
+    let mut messages = Vec::new();
+    for key in keys {
+        messages.push(driver.next_message(key.map(key_bytes)));
+    }
+
+    let receipts = driver.broker.publish_batch(&topic_name(topic), messages);
+
+    let mut records = Vec::new();
+    for receipt in receipts.map_err(topic_refusal)? {
+        records.push(record_receipt(driver, receipt));
+    }
+    Ok(records)
 }
 
-pub(super) fn publish_old(driver: &mut Driver, t: Slot, number: Option<u8>) -> Result<Record, Refusal> {
-    let mut message = driver.message(number.map(key_bytes));
-    message.timestamp = message.timestamp.checked_sub(TWO_DAYS).unwrap_or(message.timestamp);
-    let result = driver.broker.publish(&topic(t), message).map_err(topic_refusal)?;
-    Ok(record(driver, result))
-}
-
-pub(super) fn publish_batch(driver: &mut Driver, t: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> {
-    let messages = keys.into_iter().map(|number| driver.message(number.map(key_bytes)));
-    let messages: Vec<Message> = messages.collect();
-    let results = driver
-        .broker
-        .publish_batch(&topic(t), messages)
-        .map_err(topic_refusal)?;
-    Ok(results.into_iter().map(|result| record(driver, result)).collect())
-}
-
-fn sized(driver: &mut Driver, bytes: usize) -> Message {
+/// Makes the next message with a payload of `bytes` zeros. It has a key and a header, which must
+/// not count towards its size.
+fn sized_message(driver: &mut Driver, bytes: usize) -> Message {
     Message {
         payload: vec![0; bytes],
         headers: [("kind".to_owned(), "test".to_owned())].into(),
-        ..driver.message(Some(key_bytes(0)))
+        ..driver.next_message(Some(key_bytes(0)))
     }
 }
 
-pub(super) fn publish_sized(driver: &mut Driver, t: Slot, bytes: usize) -> Result<(), Refusal> {
-    let message = sized(driver, bytes);
-    let result = driver.broker.publish(&topic(t), message);
-    result.map(drop).map_err(size_refusal)
+/// Publishes a payload of `bytes` zeros.
+pub(super) fn publish_sized(driver: &mut Driver, topic: Slot, bytes: usize) -> Result<(), Refusal> {
+    let message = sized_message(driver, bytes);
+    let receipt = driver.broker.publish(&topic_name(topic), message);
+    receipt.map_err(size_refusal)?;
+    Ok(())
 }
 
-pub(super) fn publish_batch_sized(driver: &mut Driver, t: Slot, bytes: Vec<usize>) -> Result<(), Refusal> {
-    let messages: Vec<Message> = bytes.into_iter().map(|bytes| sized(driver, bytes)).collect();
-    let results = driver.broker.publish_batch(&topic(t), messages);
-    results.map(drop).map_err(size_refusal)
+/// Publishes a batch with one payload of each of the `sizes`, in bytes.
+pub(super) fn publish_batch_sized(driver: &mut Driver, topic: Slot, sizes: Vec<usize>) -> Result<(), Refusal> {
+    let mut messages = Vec::new();
+    for bytes in sizes {
+        messages.push(sized_message(driver, bytes));
+    }
+
+    let receipts = driver.broker.publish_batch(&topic_name(topic), messages);
+    receipts.map_err(size_refusal)?;
+    Ok(())
 }
 
-pub(super) fn publish_contents(driver: &mut Driver, t: Slot, letter: Contents) -> bool {
+/// Publishes the next message with these `contents`. Returns whether the broker accepts it.
+pub(super) fn publish_contents(driver: &mut Driver, topic: Slot, contents: Contents) -> bool {
     let message = Message {
-        payload: letter.payload,
-        headers: letter.headers.into_iter().collect(),
-        ..driver.message(letter.key)
+        payload: contents.payload,
+        headers: contents.headers.into_iter().collect(),
+        ..driver.next_message(contents.key)
     };
-    driver.broker.publish(&topic(t), message).is_ok()
+    driver.broker.publish(&topic_name(topic), message).is_ok()
 }
 
-pub(super) fn spread(driver: &mut Driver, t: Slot, keys: u16, pattern: &str) -> Vec<u32> {
+/// Publishes `keys` messages, whose keys are `pattern` with a number in place of `#`. Returns the
+/// partitions that they reach, sorted.
+pub(super) fn spread(driver: &mut Driver, topic: Slot, keys: u16, pattern: &str) -> Vec<u32> {
     let mut reached = VecSet::new();
     for number in 0..keys {
-        let message = driver.message(Some(pattern.replace('#', &number.to_string()).into_bytes()));
-        if let Ok(result) = driver.broker.publish(&topic(t), message) {
-            reached.insert(record(driver, result).partition);
+        let key = pattern.replace('#', &number.to_string());
+        let message = driver.next_message(Some(key.into_bytes()));
+        if let Ok(record) = publish_message(driver, topic, message) {
+            reached.insert(record.partition);
         }
     }
     reached.into_iter().collect()

@@ -1,67 +1,70 @@
 //! Creating, describing and deleting topics.
 
-use super::Driver;
+use super::{Driver, topic_refusal};
 use ex06::{BrokerError, TopicConfig};
-use ex06_protocol::{DEAD_LETTERS, Refusal, Slot, TopicSettings, topic};
+use ex06_protocol::{DEAD_LETTERS, Refusal, Slot, TopicSettings, dead_letter_name, topic_name};
 
-fn config(name: String, partitions: u32) -> TopicConfig {
+/// Returns the configuration of a topic that has the broker's retention and size limit.
+pub(super) fn default_config(name: String, partitions: u16) -> TopicConfig {
     TopicConfig {
         name,
-        partitions,
+        partitions: u32::from(partitions),
         retention_ms: None,
         max_message_size: None,
     }
 }
 
-pub(super) fn create(
-    driver: &mut Driver,
-    t: Slot,
-    partitions: u16,
-    retention_ms: Option<u64>,
-    max_size: Option<usize>,
-) -> Result<(), Refusal> {
-    let created = driver.broker.create_topic(TopicConfig {
-        retention_ms,
-        max_message_size: max_size,
-        ..config(topic(t), u32::from(partitions))
-    });
-    if created.is_ok() {
-        driver.created.insert(t);
-        if t == DEAD_LETTERS {
-            driver.letters.insert(0, false);
-        }
-    }
-    created.map_err(|error| match error {
-        BrokerError::TopicAlreadyExists(topic) => Refusal::TopicAlreadyExists(topic),
-        _ => Refusal::Other,
-    })
+/// Creates a topic that has the broker's retention and size limit.
+pub(super) fn create(driver: &mut Driver, topic: Slot, partitions: u16) -> Result<(), Refusal> {
+    create_from(driver, topic, default_config(topic_name(topic), partitions))
 }
 
-pub(super) fn create_dead_letters(driver: &mut Driver, t: Slot) -> bool {
-    let letters = format!("{}.dlq", topic(t));
-    let created = driver.broker.create_topic(config(letters, 1)).is_ok();
-    if created {
-        driver.letters.insert(t, false);
+/// Creates a topic from `config`, and records that `topic` exists.
+pub(super) fn create_from(driver: &mut Driver, topic: Slot, config: TopicConfig) -> Result<(), Refusal> {
+    match driver.broker.create_topic(config) {
+        Ok(()) => {}
+        Err(BrokerError::TopicAlreadyExists(name)) => return Err(Refusal::TopicAlreadyExists(name)),
+        Err(_) => return Err(Refusal::Other),
     }
-    created
+
+    driver.topics.insert(topic);
+    if topic == DEAD_LETTERS {
+        // This slot names the dead letter topic of topic 0.
+        driver.unread_dead_letters.insert(0);
+    }
+    Ok(())
 }
 
-pub(super) fn delete(driver: &mut Driver, t: Slot) -> Result<(), Refusal> {
-    let name = topic(t);
-    let deleted = driver.broker.delete_topic(&name);
-    if deleted.is_ok() {
-        runner::trace::local("broker", format_args!("delete {name}"));
-        driver.created.remove(&t);
-        driver.published.retain(|(topic, _), _| *topic != name);
-        driver.held.iter_mut().for_each(|(_, held)| {
-            held.retain(|(topic, _), _| *topic != name);
+/// Creates the dead letter topic of `topic`, with one partition. Returns whether that succeeded.
+pub(super) fn create_dead_letters(driver: &mut Driver, topic: Slot) -> bool {
+    let config = default_config(dead_letter_name(topic), 1);
+    let is_created = driver.broker.create_topic(config).is_ok();
+    if is_created {
+        driver.unread_dead_letters.insert(topic);
+    }
+    is_created
+}
+
+/// Deletes a topic, and forgets the messages that were published to it or are held from it.
+pub(super) fn delete(driver: &mut Driver, topic: Slot) -> Result<(), Refusal> {
+    let name = topic_name(topic);
+    driver.broker.delete_topic(&name).map_err(topic_refusal)?;
+    runner::trace::local("broker", format_args!("delete {name}"));
+
+    driver.topics.remove(&topic);
+    driver.published.retain(|(of_topic, _), _| *of_topic != name);
+    for held in driver.held.values_mut() {
+        held.retain(|position| {
+            let (of_topic, _) = &position.place;
+            *of_topic != name
         });
     }
-    deleted.map_err(super::topic_refusal)
+    Ok(())
 }
 
-pub(super) fn topic_settings(driver: &Driver, t: Slot) -> Option<TopicSettings> {
-    let config = driver.broker.get_topic_config(&topic(t))?;
+/// Returns the configuration that the broker reports for `topic`.
+pub(super) fn settings(driver: &Driver, topic: Slot) -> Option<TopicSettings> {
+    let config = driver.broker.get_topic_config(&topic_name(topic))?;
     Some(TopicSettings {
         name: config.name,
         partitions: config.partitions,

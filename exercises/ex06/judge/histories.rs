@@ -1,227 +1,225 @@
-//! Generates the scripts of the critical checks.
+//! Generates the histories of the critical checks.
 //!
-//! A panic on a call that must be refused does no harm to any message, so it must not cap the mark.
-//! Such calls are tried once, and the scripts contain them only if they return.
+//! A history opens with two topics and a member in each group, and goes on with random moves. Most
+//! histories end with a *handover*: all members leave, and a new member of each group must receive
+//! every message that was not acknowledged.
 
-use std::collections::BTreeSet;
+use ex06_protocol::{Client, DEAD_LETTERS, Slot, Step, WAIT_MS, steps::*};
+use judge::Epilogue;
+use proptest::{bool::weighted, prelude::*, sample::select};
 
-use ex06_protocol::{DEAD_LETTERS, Script, Semantics, Slot, Step, steps::*};
-use judge::PropertyRunner;
-use proptest::{collection::vec, prelude::*, sample::select, strategy::Union};
+use crate::judge::generators::{CONSUMERS, any_consumer, key, one_of_two_topics, publishing_to};
+use crate::judge::moves::{Moves, Part, join_with_group_semantics, nth_held, ordinary_moves, reading_moves};
+use crate::judge::scenarios::{create_with_retention, repeated, subscribe};
+use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, MAX_REJECTIONS, TOPIC, TOPIC_B, TOPIC_C};
 
-use crate::judge::scenarios::fill;
-use crate::judge::{
-    ALICE, BOB, GROUP, GROUP_B, PARTITION, TOPIC, TOPIC_B, consumer, joining, key, poll_size, publishing_to,
+/// A timeout or a retention that many calls can beat, but that a script can afford to outlast.
+const DEADLINE_MS: u64 = 20;
+
+/// A `max_unacked_messages` that polls often reach.
+pub const LOW_LIMIT: u8 = 2;
+
+/// After each history, a short acknowledgement timeout passes and a cleanup runs. Then each group
+/// is drained again.
+pub const TIME_GOES_ON: Epilogue<Step> = Epilogue {
+    pass_time: outlast_timeout_and_clean_up,
+    is_query: |step| matches!(step, Step::drain { .. }),
 };
 
-pub const SEMANTICS: [Semantics; 3] = [Semantics::AtLeastOnce, Semantics::AtMostOnce, Semantics::ExactlyOnce];
-
-/// Generates short runs of steps, with a weight.
-pub type Moves = Vec<(u32, BoxedStrategy<Vec<Step>>)>;
-
-pub fn single(weight: u32, step: impl Strategy<Value = Step> + 'static) -> (u32, BoxedStrategy<Vec<Step>>) {
-    (weight, step.prop_map(|step| vec![step]).boxed())
-}
-
-/// Generates a consumer of one of the first `groups` groups.
-fn member(groups: Slot) -> impl Strategy<Value = (Slot, Slot)> {
-    (0..groups, prop_oneof![2 => Just(0), 3 => consumer()])
-}
-
-/// Joins with the guarantee of the group: that of `SEMANTICS` at its number.
-pub fn joining_group(g: Slot, c: Slot, topics: &[Slot]) -> Step {
-    join(g, c, topics.to_vec(), SEMANTICS[usize::from(g)])
-}
-
-/// Returns the calls of consumers in ordinary operation, on two topics.
-pub fn consuming(groups: Slot) -> Moves {
-    let topics = select(vec![vec![0], vec![0, 1], vec![0, 1, 2], vec![1]]);
-    vec![
-        single(10, publishing_to(prop_oneof![3 => Just(0), 1 => Just(1)])),
-        single(
-            10,
-            (member(groups), poll_size()).prop_map(|((g, c), max)| poll(g, c, max)),
-        ),
-        single(3, member(groups).prop_map(|(g, c)| acknowledge(g, c))),
-        single(
-            2,
-            (member(groups), 0..3_u8).prop_map(|((g, c), nth)| acknowledge_up_to(g, c, nth)),
-        ),
-        (
-            2,
-            member(groups)
-                .prop_map(|(g, c)| vec![poll(g, c, 1), nack(g, c)])
-                .boxed(),
-        ),
-        single(
-            2,
-            (member(groups), 0..3_u8).prop_map(|((g, c), nth)| nack_nth(g, c, nth)),
-        ),
-        single(
-            3,
-            (member(groups), topics).prop_map(|((g, c), topics)| joining_group(g, c, &topics)),
-        ),
-        single(2, member(groups).prop_map(|(g, c)| leave(g, c))),
-    ]
-}
-
-/// Generates `start`, two topics, a member of each group and `moves`. In the end all members leave,
-/// and a new one must receive every message that was not acknowledged.
-pub fn histories(start: Vec<Step>, groups: Slot, moves: Moves) -> impl Strategy<Value = Vec<Step>> {
-    let idle = prop::option::weighted(0.15, Just(cleanup()));
-    (1..4_u16, vec(Union::new_weighted(moves), 8..32), idle).prop_map(move |(partitions, moves, idle)| {
-        let mut script = [&start[..], &[create(TOPIC, partitions), create(TOPIC_B, 1)]].concat();
-        script.extend((0..groups).map(|g| joining_group(g, ALICE, &[TOPIC, TOPIC_B])));
-        script.extend(moves.concat());
-        for g in 0..groups {
-            script.push(drain(g));
-            script.extend((0..3).map(|c| leave(g, c)));
+/// Returns a sleep past the timeout that `history` configures, if any, and a cleanup.
+fn outlast_timeout_and_clean_up(history: &[Step]) -> Vec<Step> {
+    match history.first() {
+        Some(Step::ack_timeout { millis } | Step::ack_timeout_and_limit { millis, .. }) => {
+            vec![sleep(millis + WAIT_MS), cleanup_at_once()]
         }
-        script.extend(idle);
-        script.extend((0..groups).flat_map(|g| [joining_group(g, BOB, &[TOPIC, TOPIC_B]), drain(g)]));
-        script
-    })
-}
-
-/// Generates histories of a group whose polls often exceed `max_unacked_messages`.
-pub fn histories_with_limit() -> impl Strategy<Value = Vec<Step>> {
-    histories(vec![limit_unacked(2)], 1, consuming(1)).prop_map(|mut script| {
-        // Members at their limit receive nothing, so only the last member must receive everything.
-        if let Some(first_drain) = script.iter().position(|step| matches!(step, Step::drain { .. })) {
-            script.remove(first_drain);
-        }
-        script
-    })
-}
-
-/// Generates histories in which cleanups find old and fresh messages in one partition, in any order.
-pub fn histories_with_old_messages() -> impl Strategy<Value = Vec<Step>> {
-    let mut moves = consuming(2);
-    moves.push(single(8, key().prop_map(|key| publish_old(TOPIC, key))));
-    moves.push(single(4, Just(cleanup())));
-    histories(Vec::new(), 2, moves)
-}
-
-/// Generates histories in which a group rejects messages often enough to make dead letters. Only the
-/// first topic has a dead letter topic, whose size limit is `max_size`.
-pub fn histories_with_dead_letters(max_size: Option<usize>) -> impl Strategy<Value = Vec<Step>> {
-    let rejections = (0..2_u8, 5..12_usize)
-        .prop_map(|(nth, rounds)| vec![[poll(GROUP, ALICE, 1), nack_nth(GROUP, ALICE, nth)]; rounds].concat());
-    let recreate = vec![
-        leave(GROUP, ALICE),
-        delete(TOPIC),
-        create(TOPIC, 1),
-        joining(GROUP, ALICE, &[TOPIC, TOPIC_B]),
-    ];
-
-    let mut moves = consuming(1);
-    moves.push(single(8, publishing_to(0..2_u8)));
-    moves.push((6, rejections.boxed()));
-    moves.push((1, Just(recreate).boxed()));
-    histories(vec![create_with(DEAD_LETTERS, 1, None, max_size)], 1, moves)
-}
-
-/// Returns the calls that need not return, if they do: those of methods outside the core API, and
-/// the creation of a topic that exists.
-pub fn optional_moves(property: &mut PropertyRunner<Script>) -> Moves {
-    let place = || (0..3_u8, 0..2_u8, 0..2_u8);
-    let batch = (0..2_u8, vec(key(), 1..5)).prop_map(|(t, keys)| publish_batch(t, keys));
-    let rebalances = vec![
-        rebalance(GROUP),
-        rebalance(GROUP_B),
-        leave(GROUP, ALICE),
-        rebalance(GROUP),
-    ];
-    let back = (place(), 0..3_u8).prop_map(|((g, t, p), back)| seek_back(g, ALICE, t, p, back));
-    let candidates = [
-        (vec![fill(TOPIC, 1)], single(3, batch)),
-        (vec![create(TOPIC, 2)], single(1, (0..2_u8).prop_map(|t| create(t, 2)))),
-        (rebalances, single(1, (0..3_u8).prop_map(rebalance))),
-        (seeks(|g, c, t, p| seek_back(g, c, t, p, 0)), single(1, back)),
-        (
-            seeks(|g, c, t, p| seek_beyond(g, c, t, p, 0)),
-            single(1, place().prop_map(|(g, t, p)| seek_beyond(g, ALICE, t, p, 0))),
-        ),
-        (
-            seeks(seek_to_beginning),
-            single(1, place().prop_map(|(g, t, p)| seek_to_beginning(g, ALICE, t, p))),
-        ),
-        (
-            seeks(seek_to_end),
-            single(1, place().prop_map(|(g, t, p)| seek_to_end(g, ALICE, t, p))),
-        ),
-    ];
-    let implemented = candidates.into_iter().filter(|(calls, _)| all_return(property, calls));
-    implemented.map(|(_, moves)| moves).collect()
-}
-
-/// Returns a valid seek, and one for each reason to refuse it.
-fn seeks(seek: fn(Slot, Slot, Slot, u8) -> Step) -> Vec<Step> {
-    let missing_partition = PARTITION + 1;
-    vec![
-        seek(GROUP, ALICE, TOPIC, PARTITION),
-        seek(GROUP, ALICE, TOPIC, missing_partition),
-        seek(GROUP, BOB, TOPIC, PARTITION),
-        seek(GROUP_B, ALICE, TOPIC, PARTITION),
-        // The second topic is empty, and only the second group subscribes to it.
-        create(TOPIC_B, 1),
-        joining(GROUP_B, ALICE, &[TOPIC_B]),
-        seek(GROUP, ALICE, TOPIC_B, PARTITION),
-        seek(GROUP_B, ALICE, TOPIC_B, PARTITION),
-    ]
-}
-
-/// Returns whether `calls` compile and return, after one message was published.
-fn all_return(property: &mut PropertyRunner<Script>, calls: &[Step]) -> bool {
-    let script = [&published(1), calls].concat();
-    property.returns(&script)
-}
-
-/// Returns a function that removes the calls of non-members from a script, unless they all return.
-pub fn caller_filter(property: &mut PropertyRunner<Script>) -> fn(Vec<Step>) -> Vec<Step> {
-    let calls = |(g, c): (Slot, Slot)| {
-        [
-            poll(g, c, 1),
-            acknowledge_first(g, c, TOPIC),
-            commit_first(g, c, TOPIC),
-            leave(g, c),
-        ]
-    };
-    let by_non_members = [
-        &calls((GROUP, BOB))[..],
-        &calls((GROUP_B, ALICE)),
-        &[leave(GROUP, ALICE)],
-        &calls((GROUP, ALICE)),
-    ];
-    if all_return(property, &by_non_members.concat()) {
-        std::convert::identity
-    } else {
-        without_non_members
+        _ => vec![cleanup_at_once()],
     }
 }
 
-fn without_non_members(mut script: Vec<Step>) -> Vec<Step> {
-    let mut members = BTreeSet::new();
-    script.retain(|step| match step {
-        Step::join { g, c, .. } => {
-            members.insert((*g, *c));
-            true
-        }
-        Step::leave { g, c } => members.remove(&(*g, *c)),
-        Step::poll { g, c, .. } | Step::acknowledge_first { g, c, .. } | Step::commit_first { g, c, .. } => {
-            members.contains(&(*g, *c))
-        }
-        // The driver skips the other core calls of a consumer that holds nothing.
-        _ => true,
-    });
-    script
+/// Generates a script that consists of the `parts`, in order.
+fn concatenate(parts: Vec<Part>) -> Part {
+    parts.prop_map(|parts| parts.concat()).boxed()
 }
 
-/// Creates topic 0 with one partition, a subscriber and `count` messages.
-pub fn published(count: usize) -> Vec<Step> {
-    [
-        vec![create(TOPIC, 1), joining(GROUP, ALICE, &[TOPIC])],
-        vec![publish(TOPIC, None); count],
-    ]
-    .concat()
+/// Returns a part that always consists of `steps`.
+fn always(steps: &[Step]) -> Part {
+    Just(steps.to_vec()).boxed()
+}
+
+/// Generates the steps that create two topics. The first has up to three partitions.
+fn two_new_topics() -> Part {
+    let partitions = 1..=3_u16;
+    partitions
+        .prop_map(|partitions| vec![create(TOPIC, partitions), create(TOPIC_B, 1)])
+        .boxed()
+}
+
+/// Generates two topics, and a subscriber of both in each of the first `group_count` groups.
+fn opening(group_count: Slot) -> Part {
+    let mut joins = Vec::new();
+    for group in 0..group_count {
+        joins.push(join_with_group_semantics(Client { group, ..ALICE }, &[TOPIC, TOPIC_B]));
+    }
+    concatenate(vec![two_new_topics(), always(&joins)])
+}
+
+/// Returns the part that drains each of the first `group_count` groups.
+fn drains(group_count: Slot) -> Part {
+    always(&Vec::from_iter((0..group_count).map(drain)))
+}
+
+/// Generates a handover in the first `group_count` groups. Sometimes a cleanup runs while the
+/// groups have no members.
+fn handover(group_count: Slot) -> Part {
+    let mut departures = Vec::new();
+    let mut arrivals = Vec::new();
+    for group in 0..group_count {
+        departures.extend(CONSUMERS.map(|namesake| leave(Client { group, ..namesake })));
+        arrivals.push(join_with_group_semantics(Client { group, ..BOB }, &[TOPIC, TOPIC_B]));
+        arrivals.push(drain(group));
+    }
+
+    let idle_cleanup = weighted(0.25).prop_map(|has_cleanup| Vec::from_iter(has_cleanup.then(cleanup_at_once)));
+    concatenate(vec![always(&departures), idle_cleanup.boxed(), always(&arrivals)])
+}
+
+/// Generates `setup`, an opening, some `moves`, drains and a handover, in `group_count` groups.
+pub fn histories(setup: &[Step], group_count: Slot, moves: &Moves) -> Part {
+    concatenate(vec![
+        always(setup),
+        opening(group_count),
+        moves.sequence(),
+        drains(group_count),
+        handover(group_count),
+    ])
+}
+
+/// Generates histories of one group that also commits, and whose former members acknowledge or
+/// commit too late.
+pub fn histories_with_commits() -> Part {
+    let late_acknowledgement = |client| vec![leave(client), acknowledge_offsets(client, vec![(TOPIC, 0)])];
+    let late_commit = |client| vec![leave(client), commit_offsets(client, vec![(TOPIC, 0)])];
+    let late_calls = prop_oneof![
+        any_consumer().prop_map(late_acknowledgement),
+        any_consumer().prop_map(late_commit)
+    ];
+
+    let mut moves = ordinary_moves(1);
+    moves.add(
+        2,
+        (any_consumer(), nth_held()).prop_map(|(client, nth)| commit(client, nth)),
+    );
+    moves.add(2, any_consumer().prop_map(|client| subscribe(client, &[TOPIC])));
+    moves.add_runs(1, late_calls);
+    histories(&[], 1, &moves)
+}
+
+/// Generates histories of one group whose polls often exceed `max_unacked_messages`.
+///
+/// A member at its limit receives nothing, so the group is drained only after the handover.
+pub fn histories_with_limit() -> Part {
+    concatenate(vec![
+        always(&[limit_unacked(LOW_LIMIT)]),
+        opening(1),
+        ordinary_moves(1).sequence(),
+        handover(1),
+    ])
+}
+
+/// Generates histories in which cleanups empty a third topic, whose retention is brief.
+pub fn histories_with_brief_retention() -> Part {
+    let mut moves = ordinary_moves(2);
+    moves.add(6, publishing_to(Just(TOPIC_C)));
+    moves.add(3, Just(cleanup()));
+    histories(&[create_with_retention(TOPIC_C, BRIEF_MS)], 2, &moves)
+}
+
+/// Generates histories in which cleanups find old and fresh timestamps in one partition, in any
+/// order.
+pub fn histories_with_old_messages() -> Part {
+    let mut moves = ordinary_moves(2);
+    moves.add(8, key().prop_map(|key| publish_old(TOPIC, key)));
+    moves.add(4, Just(cleanup_at_once()));
+    histories(&[], 2, &moves)
+}
+
+/// Generates histories in whose middle all messages so far expire in real time. The second half is
+/// timed, so its messages must survive its cleanups.
+pub fn histories_with_expiry() -> Part {
+    let mut moves = ordinary_moves(2);
+    moves.add(4, Just(cleanup_at_once()));
+
+    concatenate(vec![
+        always(&[retention(DEADLINE_MS)]),
+        opening(2),
+        moves.sequence(),
+        always(&[sleep(DEADLINE_MS + WAIT_MS), start_stopwatch()]),
+        moves.sequence(),
+        drains(2),
+        handover(2),
+        always(&[is_within(DEADLINE_MS)]),
+    ])
+}
+
+/// Generates histories in which held messages time out at each `wait`. Half of them have a low
+/// limit on unacknowledged messages.
+pub fn histories_with_timeouts() -> Part {
+    let configurations = select(vec![
+        vec![ack_timeout(BRIEF_MS)],
+        vec![ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT)],
+    ]);
+    let mut moves = ordinary_moves(2);
+    moves.add(3, Just(wait()));
+
+    concatenate(vec![
+        configurations.boxed(),
+        opening(2),
+        moves.sequence(),
+        // All held messages time out, so no member stays at its limit.
+        always(&[wait()]),
+        drains(2),
+        handover(2),
+    ])
+}
+
+/// Generates histories of two `AtLeastOnce` groups with one member each. They have two timed
+/// rounds, whose acknowledgements therefore beat the timeout. The timeout passes between the
+/// rounds, and again in the epilogue.
+pub fn histories_with_timely_acknowledgements() -> Part {
+    const READERS: [Client; 2] = [ALICE, ALICE_IN_B];
+
+    let joins = READERS.map(|reader| subscribe(reader, &[TOPIC, TOPIC_B]));
+    let moves = reading_moves(&select(&READERS).boxed());
+
+    concatenate(vec![
+        always(&[ack_timeout(DEADLINE_MS)]),
+        two_new_topics(),
+        always(&joins),
+        always(&[start_stopwatch()]),
+        moves.sequence(),
+        always(&[is_within(DEADLINE_MS), sleep(DEADLINE_MS + WAIT_MS), start_stopwatch()]),
+        moves.sequence(),
+        drains(2),
+        always(&[is_within(DEADLINE_MS)]),
+    ])
+}
+
+/// Generates histories in which a group rejects messages often enough to make dead letters. Only
+/// the first topic has a dead letter topic, whose size limit is `max_size`.
+pub fn histories_with_dead_letters(max_size: Option<usize>) -> Part {
+    let nth = 0..2_u8;
+    let rounds = usize::from(MAX_REJECTIONS)..12;
+    let rejections = (nth, rounds).prop_map(|(nth, rounds)| repeated(&[poll(ALICE, 1), nack_nth(ALICE, nth)], rounds));
+    let recreation = vec![
+        leave(ALICE),
+        delete(TOPIC),
+        create(TOPIC, 1),
+        subscribe(ALICE, &[TOPIC, TOPIC_B]),
+    ];
+
+    let mut moves = ordinary_moves(1);
+    moves.add(8, publishing_to(one_of_two_topics()));
+    moves.add_runs(6, rejections);
+    moves.add_runs(1, Just(recreation));
+    histories(&[create_with(DEAD_LETTERS, 1, None, max_size)], 1, &moves)
 }

@@ -1,45 +1,64 @@
 //! Guards against vacuous passes by brokers that store and deliver nothing.
 
-use ex06_protocol::{Response, Script, Semantics, Step, steps::*, topic};
+use ex06_protocol::{Response, Script, Semantics, steps::*, topic_name};
 use judge::{Progress, PropertyRunner, Verdict};
 
-use crate::judge::{ALICE, GROUP, TOPIC};
+use crate::judge::generators::KEYS;
+use crate::judge::scenarios::{create_with_retention, published};
+use crate::judge::{ALICE, BRIEF_MS, TOPIC};
 
-/// Fails a vacuous pass: some message must be delivered.
+/// Turns a passing `verdict` into a failure unless a published message is delivered to a consumer
+/// with these `semantics`.
 pub fn require_delivery(property: &mut PropertyRunner<Script>, semantics: Semantics, verdict: Verdict) -> Verdict {
     let script = [
         create(TOPIC, 1),
-        join(GROUP, ALICE, vec![TOPIC], semantics),
+        join(ALICE, vec![TOPIC], semantics),
         publish(TOPIC, None),
-        poll(GROUP, ALICE, 1),
+        poll(ALICE, 1),
     ];
-    let text = "the published message is not delivered";
-    let progress = Progress::new(&script, text, is_progress);
+    let progress = Progress::new(&script, "the published message is not delivered", is_delivery);
     property.require_progress(verdict, progress)
 }
 
-/// Fails a vacuous pass: `publish` must not return the same position for every message.
+fn is_delivery(response: &Response) -> bool {
+    let Response::poll(Ok(records)) = response else {
+        return false;
+    };
+    records.iter().any(|record| record.topic == topic_name(TOPIC))
+}
+
+/// Turns a passing `verdict` into a failure unless a member can acknowledge a message and leave.
+pub fn require_acknowledge_and_leave(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let script = published(1, &[poll(ALICE, 1), acknowledge(ALICE), leave(ALICE)]);
+
+    let is_acknowledged = |response: &Response| *response == Response::acknowledge(Ok(()));
+    let acknowledgement = Progress::new(&script, "the acknowledgement is refused", is_acknowledged);
+    let verdict = property.require_progress(verdict, acknowledgement);
+
+    let has_left = |response: &Response| *response == Response::leave(Ok(()));
+    let departure = Progress::new(&script, "the member cannot leave", has_left);
+    property.require_progress(verdict, departure)
+}
+
+/// Turns a passing `verdict` into a failure if `publish` puts every message at offset 0 of
+/// partition 0.
 pub fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let messages = (0..8).map(|number| publish(TOPIC, Some(number % 6)));
-    let script: Vec<Step> = [create(TOPIC, 4)].into_iter().chain(messages).collect();
-    let text = "all messages are at offset 0 of partition 0";
-    let progress = Progress::new(&script, text, is_progress);
-    property.require_progress(verdict, progress)
-}
+    let mut script = vec![create(TOPIC, 4)];
+    script.extend((0..KEYS).map(|key| publish(TOPIC, Some(key))));
 
-/// Fails a vacuous pass: some message must expire.
-pub fn require_expiry(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let script = [create_with(TOPIC, 1, Some(1), None), publish(TOPIC, None), cleanup()];
-    let text = "the expired message is not removed";
-    let progress = Progress::new(&script, text, is_progress);
-    property.require_progress(verdict, progress)
-}
-
-fn is_progress(seen: &Response) -> bool {
-    match seen {
-        Response::poll(Ok(records)) => records.iter().any(|record| record.topic == topic(TOPIC)),
-        Response::cleanup(removed) => *removed > 0,
-        Response::publish(Ok(record)) => (record.partition, record.offset) != (0, 0),
+    let is_elsewhere = |response: &Response| match response {
+        Response::publish(Ok(receipt)) => receipt.partition != 0 || receipt.offset != 0,
         _ => false,
-    }
+    };
+    let progress = Progress::new(&script, "all messages are at offset 0 of partition 0", is_elsewhere);
+    property.require_progress(verdict, progress)
+}
+
+/// Turns a passing `verdict` into a failure unless a cleanup removes an expired message.
+pub fn require_expiry(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let script = [create_with_retention(TOPIC, BRIEF_MS), publish(TOPIC, None), cleanup()];
+
+    let is_removal = |response: &Response| matches!(response, Response::cleanup(1..));
+    let progress = Progress::new(&script, "the expired message is not removed", is_removal);
+    property.require_progress(verdict, progress)
 }

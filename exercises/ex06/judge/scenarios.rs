@@ -1,9 +1,9 @@
 //! Building blocks of fixed scripts. Their topics have one partition, so results are determined.
 
-use ex06_protocol::{Contents, Script, Slot, Step, steps::*};
+use ex06_protocol::{Client, Contents, Script, Semantics, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 
-use crate::judge::{ALICE, GROUP, TOPIC, TOPIC_B, joining};
+use crate::judge::{ALICE, TOPIC, TOPIC_B};
 
 /// Compares each script with the reference. Scripts are not shrunk, because removing a step could
 /// make the results unspecified.
@@ -11,38 +11,77 @@ pub fn compare(property: &mut PropertyRunner<Script>, scripts: &[Vec<Step>]) -> 
     property.every(shrink::never(scripts), matches_reference)
 }
 
-/// Publishes `count` messages without keys.
-pub fn fill(t: Slot, count: usize) -> Step {
-    publish_batch(t, vec![None; count])
+/// Returns the step that joins a group with `AtLeastOnce`.
+pub fn subscribe(client: Client, topics: &[Slot]) -> Step {
+    join(client, topics.to_vec(), Semantics::AtLeastOnce)
 }
 
-/// Creates topic 0 with `count` messages and a subscriber, then appends `rest`.
+/// Returns the step that publishes a batch of `count` messages without keys.
+pub fn fill(topic: Slot, count: usize) -> Step {
+    publish_batch(topic, vec![None; count])
+}
+
+/// Returns the step that creates a topic with one partition and its own retention.
+pub fn create_with_retention(topic: Slot, retention_ms: u64) -> Step {
+    create_with(topic, 1, Some(retention_ms), None)
+}
+
+/// Returns the step that creates a topic with one partition and its own size limit.
+pub fn create_with_size_limit(topic: Slot, max_size: usize) -> Step {
+    create_with(topic, 1, None, Some(max_size))
+}
+
+/// Returns the steps that create the first topic with one partition, and subscribe Alice to it.
+pub fn empty_topic() -> Vec<Step> {
+    vec![create(TOPIC, 1), subscribe(ALICE, &[TOPIC])]
+}
+
+/// Returns [`empty_topic`], a batch of `count` messages, and then `rest`.
 pub fn one_topic(count: usize, rest: &[Step]) -> Vec<Step> {
-    [
-        &[create(TOPIC, 1), joining(GROUP, ALICE, &[TOPIC]), fill(TOPIC, count)],
-        rest,
-    ]
-    .concat()
+    let mut script = empty_topic();
+    script.push(fill(TOPIC, count));
+    script.extend_from_slice(rest);
+    script
 }
 
-/// Creates topics 0 and 1 with `count` messages each and one subscriber, then appends `rest`.
+/// Like [`one_topic`], but publishes the messages one by one, which needs only core operations.
+pub fn published(count: usize, rest: &[Step]) -> Vec<Step> {
+    let mut script = empty_topic();
+    script.extend(vec![publish(TOPIC, None); count]);
+    script.extend_from_slice(rest);
+    script
+}
+
+/// Returns the steps that give Alice two topics with `count` messages each, and then `rest`.
 pub fn two_topics(count: usize, rest: &[Step]) -> Vec<Step> {
-    [
-        &[
-            create(TOPIC, 1),
-            create(TOPIC_B, 1),
-            joining(GROUP, ALICE, &[TOPIC, TOPIC_B]),
-            fill(TOPIC, count),
-            fill(TOPIC_B, count),
-        ],
-        rest,
-    ]
-    .concat()
+    let mut script = vec![
+        create(TOPIC, 1),
+        create(TOPIC_B, 1),
+        subscribe(ALICE, &[TOPIC, TOPIC_B]),
+        fill(TOPIC, count),
+        fill(TOPIC_B, count),
+    ];
+    script.extend_from_slice(rest);
+    script
 }
 
-/// Prepends a step that configures the broker.
-pub fn with(config: Step, script: Vec<Step>) -> Vec<Step> {
-    [vec![config], script].concat()
+/// Returns `script`, preceded by a step that configures the broker.
+pub fn configured(configuration: Step, mut script: Vec<Step>) -> Vec<Step> {
+    script.insert(0, configuration);
+    script
+}
+
+/// Returns `steps`, repeated `times` times.
+pub fn repeated(steps: &[Step], times: usize) -> Vec<Step> {
+    vec![steps; times].concat()
+}
+
+/// Returns steps in which Alice lets a message time out more often than a group may reject it. The
+/// broker's timeout must be brief.
+pub fn many_timeouts() -> Vec<Step> {
+    const TIMEOUTS: usize = 7;
+
+    repeated(&[poll(ALICE, 1), wait()], TIMEOUTS)
 }
 
 /// Returns message contents that do not survive trimming, case folding or UTF-8 conversion.
@@ -52,5 +91,16 @@ pub fn unusual_contents() -> Contents {
         key: Some(vec![255, 0]),
         payload: vec![0, 200, b' ', 0],
         headers: headers.map(|(name, value)| (name.into(), value.into())).into(),
+    }
+}
+
+/// Returns message contents with a key and a payload of these sizes in bytes, and this many
+/// headers.
+pub fn large_contents(key_size: usize, payload_size: usize, header_count: usize) -> Contents {
+    let headers = (0..header_count).map(|number| (number.to_string(), String::new()));
+    Contents {
+        key: Some(vec![1; key_size]),
+        payload: vec![2; payload_size],
+        headers: headers.collect(),
     }
 }

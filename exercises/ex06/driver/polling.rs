@@ -1,0 +1,150 @@
+//! Polling, once or in a loop.
+
+use super::{Driver, Position, acks, group_refusal, node_name};
+use ex06::{BrokerError, ConsumedMessage, DeliverySemantics};
+use ex06_protocol::{Batch, Client, Contents, Drained, Record, Refusal, Slot, dead_letter_name};
+use runner::collections::to_btree_map;
+use runner::sorting::sort_by_key;
+use runner::trace;
+use std::time::Duration;
+
+/// The `max_messages` of a poll that is to return all the messages of a short script.
+pub(super) const LARGE_POLL: usize = 255;
+/// The `max_messages` of each poll in a drain.
+const DRAINING_POLL: usize = 2;
+/// The number of empty rounds that ends a drain. A poll may look at only one partition.
+const IDLE_ROUNDS: usize = 6;
+
+/// Calls `poll` without a timeout, and without changing the record of held messages.
+pub(super) fn call_poll(driver: &mut Driver, client: Client, max: usize) -> Result<Vec<ConsumedMessage>, BrokerError> {
+    driver
+        .broker
+        .poll(&client.group_id(), &client.consumer_id(), max, Duration::ZERO)
+}
+
+/// Polls, and records that `client` holds the messages. Returns them sorted by partition.
+pub(super) fn poll(driver: &mut Driver, client: Client, max: usize) -> Result<Vec<Record>, Refusal> {
+    let deliveries = match call_poll(driver, client, max) {
+        Ok(deliveries) => deliveries,
+        // A consumer at its limit may get this error or no message.
+        Err(BrokerError::TooManyUnacked) => Vec::new(),
+        Err(error) => return Err(group_refusal(error)),
+    };
+
+    let held = driver.held.entry(client).or_default();
+    let mut records = Vec::new();
+    for delivery in deliveries {
+        let record = Record {
+            topic: delivery.topic,
+            partition: delivery.partition,
+            offset: delivery.offset,
+            id: delivery.message.id,
+        };
+        held.insert(Position {
+            place: record.place(),
+            offset: record.offset,
+        });
+        records.push(record);
+    }
+
+    // The stable sort keeps the order of delivery within each partition.
+    sort_by_key(&mut records, Record::place);
+
+    if trace::is_on() {
+        let ids: Vec<&str> = records.iter().map(|record| record.id.as_str()).collect();
+        trace::message(
+            "broker",
+            node_name(client),
+            format_args!("deliver [{}]", ids.join(", ")),
+        );
+    }
+    Ok(records)
+}
+
+/// Polls, and returns the contents of the messages. An error gives an empty list.
+pub(super) fn poll_contents(driver: &mut Driver, client: Client, max: usize) -> Vec<Contents> {
+    let mut contents = Vec::new();
+    for delivery in call_poll(driver, client, max).unwrap_or_default() {
+        contents.push(Contents {
+            key: delivery.message.key,
+            payload: delivery.message.payload,
+            headers: to_btree_map(delivery.message.headers),
+        });
+    }
+    contents
+}
+
+/// Polls one message and rejects it, `times` times or until `nack` fails. Returns the IDs received.
+pub(super) fn poll_and_nack(driver: &mut Driver, client: Client, times: u8) -> Vec<String> {
+    let mut ids = Vec::new();
+    for _ in 0..times {
+        let records = poll(driver, client, 1).unwrap_or_default();
+        ids.extend(records.into_iter().map(|record| record.id));
+
+        if acks::nack_only_message(driver, client).is_err() {
+            break;
+        }
+    }
+    ids
+}
+
+/// Lets the members of `group` poll and acknowledge in turn, until [`IDLE_ROUNDS`] rounds in a row
+/// deliver nothing. Gives up if the broker delivers far more messages than there are.
+pub(super) fn drain(driver: &mut Driver, group: Slot) -> Drained {
+    let mut members: Vec<Client> = driver.members.keys().copied().collect();
+    members.retain(|client| client.group == group);
+    let max_batches = 2 * driver.message_count;
+
+    let mut batches = Vec::new();
+    let mut idle_rounds = 0;
+    while idle_rounds < IDLE_ROUNDS && batches.len() <= max_batches {
+        idle_rounds += 1;
+        for client in &members {
+            let records = poll(driver, *client, DRAINING_POLL).unwrap_or_default();
+            if records.is_empty() {
+                continue;
+            }
+
+            idle_rounds = 0;
+            let is_acknowledged = acks::acknowledge_all(driver, *client).is_ok();
+            batches.push(Batch {
+                consumer: client.consumer,
+                records,
+                is_acknowledged,
+            });
+        }
+    }
+
+    let is_complete = idle_rounds == IDLE_ROUNDS;
+    Drained { batches, is_complete }
+}
+
+/// Returns the IDs of the dead letters of `topic` that no earlier call has returned. They are read
+/// by a group that scripts cannot name, which joins at the first call.
+pub(super) fn read_dead_letters(driver: &mut Driver, topic: Slot) -> Vec<String> {
+    let group = format!("dlq-readers-{topic}");
+    let consumer = "dlq-reader".to_owned();
+
+    if driver.unread_dead_letters.contains(&topic) {
+        let topics = vec![dead_letter_name(topic)];
+        let semantics = DeliverySemantics::AtMostOnce;
+        let result = driver
+            .broker
+            .join_group(group.clone(), consumer.clone(), topics, semantics);
+        if result.is_ok() {
+            driver.unread_dead_letters.remove(&topic);
+        }
+    }
+
+    // A poll may return fewer messages than there are.
+    let mut ids = Vec::new();
+    for _ in 0..=driver.message_count {
+        let result = driver.broker.poll(&group, &consumer, LARGE_POLL, Duration::ZERO);
+        let deliveries: Vec<ConsumedMessage> = result.unwrap_or_default();
+        if deliveries.is_empty() {
+            break;
+        }
+        ids.extend(deliveries.into_iter().map(|delivery| delivery.message.id));
+    }
+    ids
+}

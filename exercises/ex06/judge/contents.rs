@@ -1,0 +1,150 @@
+//! The critical check of the contents of messages.
+
+use ex06_protocol::{Contents, Response, Script, Semantics, Step, steps::*};
+use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
+use proptest::prelude::*;
+
+use crate::judge::generators::{after, any_contents};
+use crate::judge::moves::join_with_group_semantics;
+use crate::judge::progress::require_delivery;
+use crate::judge::scenarios::{configured, empty_topic, large_contents, subscribe, unusual_contents};
+use crate::judge::{ALICE, ALICE_IN_B, ALICE_IN_C, BOB, BRIEF_MS, Case, GROUP, PAST_A_BATCH, SLEEPING_CASES, TOPIC};
+
+/// A payload size that becomes 1 in 16 bits.
+const PAST_U16_BYTES: usize = (1 << 16) + 1;
+
+/// R4: every delivery of a message has the key, payload and headers that were published.
+pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    let plain = Contents {
+        key: Some(b"key".to_vec()),
+        payload: b"payload".to_vec(),
+        headers: [("name".to_owned(), "value".to_owned())].into(),
+    };
+    let large = large_contents(PAST_A_BATCH, PAST_U16_BYTES, PAST_A_BATCH);
+    let contents_are_changed = [plain, unusual_contents(), large].map(read_two_copies);
+
+    let verdict = property
+        .every(shrink::never(contents_are_changed), each_poll_delivers_the_contents)
+        .and_then(|| {
+            property.every(
+                shrink::never([equal_contents_make_a_duplicate()]),
+                delivers_two_messages,
+            )
+        })
+        .and_then(|| {
+            property
+                .cases(SLEEPING_CASES)
+                .forall(histories_with_contents(), delivers_only_published_contents)
+        });
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
+}
+
+/// Returns a script that publishes `contents` twice. Each of its polls must deliver a message: to
+/// Alice, to her successor, and to a group with `ExactlyOnce`.
+fn read_two_copies(contents: Contents) -> Vec<Step> {
+    let mut script = empty_topic();
+    script.extend([
+        publish_contents(TOPIC, contents.clone()),
+        publish_contents(TOPIC, contents),
+        poll_contents(ALICE, 1),
+        leave(ALICE),
+        subscribe(BOB, &[TOPIC]),
+        poll_contents(BOB, 1),
+        join_with_group_semantics(ALICE_IN_C, &[TOPIC]),
+        poll_contents(ALICE_IN_C, 1),
+        poll_contents(ALICE_IN_C, 1),
+    ]);
+    script
+}
+
+/// Requires that the first message of each poll has exactly the contents that were published last.
+fn each_poll_delivers_the_contents(case: &Case<'_>) -> Result<(), Violation> {
+    let mut published = None;
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            // Refusing a message does no harm.
+            (_, Response::publish_contents(false)) => break,
+            (Step::publish_contents { contents, .. }, _) => published = Some(contents),
+            (_, Response::poll_contents(delivered)) if delivered.first() != published => {
+                return Err(Violation::new(at, "the published contents", format!("{delivered:?}")));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Returns a script in which a group with `ExactlyOnce` reads two messages with equal contents.
+fn equal_contents_make_a_duplicate() -> Vec<Step> {
+    vec![
+        create(TOPIC, 1),
+        join(ALICE, vec![TOPIC], Semantics::ExactlyOnce),
+        publish_contents(TOPIC, unusual_contents()),
+        publish_contents(TOPIC, unusual_contents()),
+        drain(GROUP),
+    ]
+}
+
+/// Requires that each drain delivers at least two messages, unless the broker has refused one.
+fn delivers_two_messages(case: &Case<'_>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::publish_contents(false) => break,
+            Response::drain(drained) => {
+                let has_both = drained.records().count() >= 2;
+                let expected = "m1 and m2, which have different IDs";
+                ensure!(has_both, Violation::new(at, expected, format!("{drained:?}")));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Generates histories in which two groups read messages with various contents, and receive them
+/// again after timeouts and departures.
+fn histories_with_contents() -> impl Strategy<Value = Vec<Step>> {
+    let mut setup = configured(ack_timeout(BRIEF_MS), empty_topic());
+    setup.push(join_with_group_semantics(ALICE_IN_B, &[TOPIC]));
+
+    let steps = prop_oneof![
+        4 => any_contents().prop_map(|contents| publish_contents(TOPIC, contents)),
+        4 => (1..4_usize).prop_map(|max| poll_contents(ALICE, max)),
+        1 => Just(poll_contents(ALICE_IN_B, 2)),
+        1 => Just(wait()),
+        1 => Just(rejoin(ALICE)),
+    ];
+    after(setup, steps, 32)
+}
+
+/// Requires that each delivered message has the key, the payload and the headers of a published
+/// message. It may have more headers, because a broker may annotate a redelivery.
+pub fn delivers_only_published_contents(case: &Case<'_>) -> Result<(), Violation> {
+    let mut published = Vec::new();
+    for (at, step, response) in case.steps() {
+        if let Step::publish_contents { contents, .. } = step {
+            published.push(contents);
+        }
+        let Response::poll_contents(deliveries) = response else {
+            continue;
+        };
+
+        for delivered in deliveries {
+            let is_intact = published.iter().any(|original| preserves(delivered, original));
+            ensure!(
+                is_intact,
+                Violation::new(at, "the published contents", format!("{delivered:?}"))
+            );
+        }
+    }
+    Ok(())
+}
+
+/// Returns whether `delivered` has the key, the payload and at least the headers of `original`.
+fn preserves(delivered: &Contents, original: &Contents) -> bool {
+    let has_headers = original
+        .headers
+        .iter()
+        .all(|(name, value)| delivered.headers.get(name) == Some(value));
+    has_headers && delivered.key == original.key && delivered.payload == original.payload
+}

@@ -1,0 +1,108 @@
+//! The rules that a check can enforce, and the first violation of these rules.
+
+use std::fmt::Display;
+
+use ex06_protocol::Refusal;
+use judge::Violation;
+
+/// A rule that a check can enforce.
+///
+/// The first three are the invariants. They accept any batch size, any error and gaps in offsets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Rule {
+    /// No group loses a message, receives one out of order, or receives one again without cause.
+    Delivery,
+    /// A key keeps its partition.
+    Key,
+    /// The offsets of a partition increase.
+    OffsetOrder,
+
+    /// At the end of the script, each message of a subscribed topic is held or acknowledged.
+    Completion,
+    /// A partition is delivered exactly from the group's position, with the right offsets. This
+    /// needs a group with one member at a time, and a script without `nack`.
+    Position,
+    /// A poll returns a message if one is pending.
+    Progress,
+    /// A poll returns all pending messages, up to `max_messages`.
+    BatchSize,
+    /// A consumer can hold `max_unacked_messages` messages, and no more.
+    Limit,
+
+    /// The offsets of a partition are 0, 1, 2 and so on.
+    Numbering,
+    /// Publishing returns the ID and the location of each message, or `TopicNotFound`.
+    Receipt,
+    /// A cleanup removes exactly the expired messages, and the statistics count the others.
+    Retention,
+
+    /// `get_committed_offsets` returns the last commit in each partition.
+    Commit,
+    /// The first delivery to a new member starts at the last commit.
+    Resume,
+
+    /// A new topic can be created, and accepts each message.
+    Storage,
+    /// A join succeeds, and so do a member's polls and acknowledgements.
+    Acceptance,
+    /// The calls of a non-member fail with the specified error.
+    Caller,
+    /// A seek succeeds if its position exists, and otherwise fails with the specified error.
+    Seek,
+}
+
+/// The rules of the critical checks.
+pub const SAFE: &[Rule] = &[Rule::Delivery, Rule::Key, Rule::OffsetOrder];
+
+/// The rules for groups with several members, in a script that ends with a poll by each member.
+pub const NOTHING_LOST: &[Rule] = &[Rule::Delivery, Rule::Completion];
+
+/// The rules for groups with one member at a time, whose polls may return short batches.
+pub const IN_ORDER: &[Rule] = &[Rule::Position, Rule::Progress, Rule::Acceptance];
+
+/// The rules for groups with one member at a time, whose polls must return full batches.
+pub const EXACT: &[Rule] = &[Rule::Position, Rule::BatchSize, Rule::Acceptance, Rule::Seek];
+
+/// A rule, and how a case breaks it.
+pub struct BrokenRule {
+    pub rule: Rule,
+    pub violation: Violation,
+}
+
+/// Collects the first violation of the rules that a check enforces.
+#[derive(Default)]
+pub(super) struct Report {
+    rules: Vec<Rule>,
+    /// The index of the current step.
+    pub at: usize,
+    pub first_broken: Option<BrokenRule>,
+}
+
+impl Report {
+    pub fn new(rules: &[Rule]) -> Self {
+        Self {
+            rules: rules.to_vec(),
+            ..Self::default()
+        }
+    }
+
+    /// Records that the current step breaks `rule`, if the check enforces that rule.
+    pub fn fail(&mut self, rule: Rule, expected: impl Display, actual: impl Display) {
+        if self.rules.contains(&rule) && self.first_broken.is_none() {
+            let violation = Violation::new(self.at, expected, actual);
+            self.first_broken = Some(BrokenRule { rule, violation });
+        }
+    }
+
+    /// Records that a call which must succeed has returned `refusal`.
+    pub fn fail_acceptance(&mut self, refusal: &Refusal) {
+        self.fail(Rule::Acceptance, "Ok", format!("Err({refusal:?})"));
+    }
+
+    /// Records a call whose effect on messages is unspecified. From now on, only the rules that do
+    /// not depend on the states of messages are enforced.
+    pub fn give_up(&mut self) {
+        self.rules
+            .retain(|rule| matches!(rule, Rule::Caller | Rule::Commit | Rule::Receipt));
+    }
+}

@@ -1,0 +1,128 @@
+//! Checks of the acknowledgement timeout.
+
+use ex06_protocol::{Script, Step, steps::*};
+use judge::{PropertyRunner, Verdict, shrink};
+
+use crate::judge::model::{Rule, obeys};
+use crate::judge::scenarios::{
+    compare, configured, empty_topic, many_timeouts, one_topic, published, repeated, two_topics,
+};
+use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, outlast, timed};
+use crate::judge::{ALICE, ALL, BRIEF_MS, PAST_U32_MS, TOPIC};
+
+/// A duration that becomes 1 ms in 16 bits.
+const PAST_U16_MS: u64 = (1 << 16) + 1;
+
+/// The rules that make each poll return exactly the messages that are new or have timed out.
+const REDELIVERIES: &[Rule] = &[Rule::Position, Rule::BatchSize];
+
+/// The number of messages that Alice holds, and how many of them she acknowledges in time.
+#[derive(Clone, Copy)]
+struct Holding {
+    messages: usize,
+    acknowledged: u8,
+}
+
+/// R8: with `AtLeastOnce`, exactly the unacknowledged messages are redelivered after the timeout.
+pub fn unacknowledged_messages_are_redelivered_after_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
+    let nothing_times_out = Holding {
+        messages: 1,
+        acknowledged: 0,
+    };
+    let acknowledgement_stops_all_timers = Holding {
+        messages: 3,
+        acknowledged: 1,
+    };
+    let acknowledgement_stops_too_few_timers = Holding {
+        messages: 2,
+        acknowledged: 2,
+    };
+    let long_redelivery_is_cut_or_shuffled = Holding {
+        messages: 130,
+        acknowledged: 1,
+    };
+
+    let mut verdict = Verdict::Passed;
+    for holding in [
+        nothing_times_out,
+        acknowledgement_stops_all_timers,
+        acknowledgement_stops_too_few_timers,
+        long_redelivery_is_cut_or_shuffled,
+    ] {
+        let make_script = |timeout_ms| poll_after_timeout(timeout_ms, holding);
+        verdict = verdict.and_then(|| check_in_time(property, FIRST_TIMEOUT_MS, &make_script, &obeys(REDELIVERIES)));
+    }
+
+    let redeliveries_end = configured(ack_timeout(BRIEF_MS), one_topic(1, &many_timeouts()));
+    verdict.and_then(|| compare(property, &[redeliveries_end]))
+}
+
+/// Returns a script in which Alice polls and acknowledges as `holding` says, and polls again after
+/// the timeout.
+fn poll_after_timeout(timeout_ms: u64, holding: Holding) -> Vec<Step> {
+    let mut calls = vec![poll(ALICE, ALL)];
+    if holding.acknowledged > 0 {
+        calls.push(acknowledge_up_to(ALICE, holding.acknowledged - 1));
+    }
+
+    let mut script = configured(ack_timeout(timeout_ms), published(holding.messages, &[]));
+    script.extend(timed(timeout_ms, &calls));
+    script.extend([outlast(timeout_ms), poll(ALICE, ALL)]);
+    script
+}
+
+/// R8: a message is redelivered `ack_timeout_ms` after its latest delivery, and no sooner.
+pub fn each_delivery_has_its_own_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
+    let poll_twice = two_topics(1, &[poll(ALICE, 2), wait(), poll(ALICE, 2)]);
+    let long_timeout_is_truncated =
+        [PAST_U16_MS, PAST_U32_MS].map(|millis| configured(ack_timeout(millis), poll_twice.clone()));
+
+    let redelivery_has_no_timeout = configured(
+        ack_timeout(BRIEF_MS),
+        two_topics(
+            1,
+            &[poll(ALICE, 2), rejoin(ALICE), poll(ALICE, 2), wait(), poll(ALICE, 2)],
+        ),
+    );
+    let timer_is_postponed = shrink::never([new_deliveries_postpone_the_timeout()]);
+
+    compare(property, &long_timeout_is_truncated)
+        .and_then(|| {
+            check_in_time(
+                property,
+                FIRST_TIMEOUT_MS,
+                &timer_starts_before_the_delivery,
+                &obeys(REDELIVERIES),
+            )
+        })
+        .and_then(|| compare(property, &[redelivery_has_no_timeout]))
+        .and_then(|| property.every(timer_is_postponed, obeys(&[Rule::Delivery])))
+}
+
+/// Returns a script of three rounds, each a little longer than the timeout. A round publishes a
+/// message, and two thirds of a timeout later polls all messages so far. Half a timeout later, a
+/// second poll must return nothing.
+fn timer_starts_before_the_delivery(timeout_ms: u64) -> Vec<Step> {
+    const ROUNDS: u8 = 3;
+
+    let mut round = vec![publish(TOPIC, None), sleep(timeout_ms * 2 / 3)];
+    round.extend(timed(
+        timeout_ms,
+        &[poll(ALICE, ROUNDS.into()), sleep(timeout_ms / 2), poll(ALICE, 1)],
+    ));
+
+    // The limit leaves no room for messages that still count after their timeout.
+    let mut script = configured(ack_timeout_and_limit(timeout_ms, ROUNDS), empty_topic());
+    script.extend(repeated(&round, ROUNDS.into()));
+    script
+}
+
+/// Returns a script that polls one message at a time, at short intervals, for longer than the
+/// timeout of the first message.
+fn new_deliveries_postpone_the_timeout() -> Vec<Step> {
+    const TIMEOUT_MS: u64 = 20;
+    const POLLS: usize = 12;
+
+    let polls = repeated(&[wait(), poll(ALICE, 1)], POLLS);
+    configured(ack_timeout(TIMEOUT_MS), one_topic(POLLS, &polls))
+}
