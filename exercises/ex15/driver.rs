@@ -3,45 +3,69 @@
 mod cluster;
 mod manager;
 mod messages;
+mod probes;
 mod server;
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::time::{Duration, Instant};
 
 use cluster::Cluster;
 use ex15::{LeaderElection, NodeId, PhiAccrualDetector, ShardId, ShardManager};
 use ex15_protocol::{
-    Algorithm, Answer, Clusters, Health, Message, Move, Notification, Op, Outcome, Outgoing, Slot, State,
+    Algorithm, Answer, Clusters, Crash, Health, Message, Move, Notification, Op, Outcome, Outgoing, Probe, Slot, State,
 };
-use manager::{Member, THRESHOLD};
-use messages::{ids, outgoing};
+use manager::Manager;
+use messages::{new_node, to_node_ids, to_outgoing};
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort_by_key;
 use runner::trace;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::time::{Duration, Instant};
 
-/// A detector, and when it heard its last heartbeat.
-struct Watcher {
+// The settings of the objects that a script uses without creating them.
+const DEFAULT_THRESHOLD: f64 = 8.0;
+const DEFAULT_SAMPLES: usize = 10;
+const DEFAULT_NODE: u64 = 3;
+const DEFAULT_PEERS: [u64; 4] = [1, 2, 4, 5];
+const DEFAULT_CLUSTER: [u64; 5] = [1, 2, 3, 4, 5];
+const DEFAULT_SHARDS: u16 = 16;
+const DEFAULT_MANAGER: u64 = 5;
+
+/// A detector, and the time of its last heartbeat.
+struct Monitor {
     detector: PhiAccrualDetector,
-    last: Instant,
-    is_fresh: bool,
+    last_heartbeat: Instant,
+    has_heartbeat: bool,
+}
+
+/// A `ShardManager`, and the number of its shards.
+struct Shards {
+    manager: ShardManager,
+    count: u32,
 }
 
 /// The objects of one script.
 #[derive(Default)]
 pub struct Driver {
-    watchers: VecMap<Slot, Watcher>,
-    nodes: VecMap<Slot, LeaderElection>,
-    names: VecMap<Slot, u64>,
+    monitors: VecMap<Slot, Monitor>,
+    node: Option<LeaderElection>,
+    node_id: Option<u64>,
     cluster: Option<Cluster>,
-    shards: VecMap<Slot, (ShardManager, u16)>,
-    member: Option<Member>,
+    shards: Option<Shards>,
+    manager: Option<Manager>,
 }
 
-fn watcher(threshold: f64, samples: usize) -> Watcher {
-    Watcher {
+fn new_monitor(threshold: f64, samples: usize) -> Monitor {
+    Monitor {
         detector: PhiAccrualDetector::new(threshold, samples),
-        last: Instant::now(),
-        is_fresh: true,
+        last_heartbeat: Instant::now(),
+        has_heartbeat: false,
+    }
+}
+
+fn new_shards(count: u16) -> Shards {
+    Shards {
+        manager: ShardManager::new(count.into()),
+        count: count.into(),
     }
 }
 
@@ -49,307 +73,322 @@ fn millis(millis: u32) -> Duration {
     Duration::from_millis(u64::from(millis))
 }
 
-fn number(phi: f64) -> Option<f64> {
+fn unless_nan(phi: f64) -> Option<f64> {
     (!phi.is_nan()).then_some(phi)
 }
 
 impl Driver {
-    fn watcher(&mut self, d: Slot) -> &mut Watcher {
-        self.watchers.entry(d).or_insert_with(|| watcher(8.0, 10))
+    fn monitor(&mut self, slot: Slot) -> &mut Monitor {
+        self.monitors
+            .entry(slot)
+            .or_insert_with(|| new_monitor(DEFAULT_THRESHOLD, DEFAULT_SAMPLES))
     }
 
-    fn elector(&mut self, e: Slot) -> &mut LeaderElection {
-        self.nodes
-            .entry(e)
-            .or_insert_with(|| messages::elector(3, Algorithm::Bully, &[1, 2, 4, 5]))
+    fn current_node(&mut self) -> &mut LeaderElection {
+        self.node
+            .get_or_insert_with(|| new_node(DEFAULT_NODE, Algorithm::Bully, &DEFAULT_PEERS))
     }
 
-    fn name(&self, e: Slot) -> u64 {
-        self.names.get(&e).copied().unwrap_or(3)
-    }
-
-    /// Traces the messages that node `e` returned, and passes them on.
-    fn trace_sent(&mut self, e: Slot, sent: Vec<Outgoing>) -> Vec<Outgoing> {
-        if trace::is_on() {
-            for Outgoing { to, message } in &sent {
-                trace::message(
-                    format_args!("n{}", self.name(e)),
-                    format_args!("n{to}"),
-                    format_args!("{message:?}"),
-                );
-            }
-            self.trace_leader(e);
-        }
-        sent
-    }
-
-    fn trace_leader(&mut self, e: Slot) {
-        let text = self
-            .elector(e)
-            .leader()
-            .map_or("no leader".to_owned(), |leader| format!("leader n{}", leader.0));
-        trace::state(format_args!("n{}", self.name(e)), text);
-    }
-
-    fn running_cluster(&mut self) -> &mut Cluster {
+    fn current_cluster(&mut self) -> &mut Cluster {
         self.cluster
-            .get_or_insert_with(|| Cluster::new(Algorithm::Bully, vec![1, 2, 3, 4, 5]))
+            .get_or_insert_with(|| Cluster::new(Algorithm::Bully, &DEFAULT_CLUSTER))
     }
 
-    fn spread_of(&mut self, s: Slot) -> &mut (ShardManager, u16) {
-        self.shards.entry(s).or_insert_with(|| (ShardManager::new(16), 16))
+    fn current_shards(&mut self) -> &mut Shards {
+        self.shards.get_or_insert_with(|| new_shards(DEFAULT_SHARDS))
     }
 
-    fn member(&mut self) -> &mut Member {
-        self.member
-            .get_or_insert_with(|| Member::new(5, 16, Algorithm::Bully, THRESHOLD))
+    fn current_manager(&mut self) -> &mut Manager {
+        self.manager
+            .get_or_insert_with(|| Manager::new(DEFAULT_MANAGER, DEFAULT_SHARDS, Algorithm::Bully, DEFAULT_THRESHOLD))
+    }
+
+    /// Returns the name of the single node in diagrams.
+    fn node_name(&self) -> String {
+        format!("n{}", self.node_id.unwrap_or(DEFAULT_NODE))
+    }
+
+    /// Records the messages that the single node has `sent`, and its leader, for the diagram.
+    fn trace_sent(&mut self, sent: &[Outgoing]) {
+        if !trace::is_on() {
+            return;
+        }
+
+        for Outgoing { to, message } in sent {
+            trace::message(self.node_name(), format_args!("n{to}"), format_args!("{message:?}"));
+        }
+        self.trace_leader();
+    }
+
+    fn trace_leader(&mut self) {
+        let state = messages::describe_leader(self.current_node());
+        trace::state(self.node_name(), state);
+    }
+
+    /// Returns the owner of each shard below `end`.
+    fn owners_below(&mut self, end: u32) -> Vec<Option<u64>> {
+        let shards = &self.current_shards().manager;
+
+        let mut owners = Vec::new();
+        for shard in 0..end {
+            let owner = shards.get_owner(ShardId(shard));
+            owners.push(owner.map(|owner| owner.0));
+        }
+        owners
     }
 }
 
 impl Clusters for Driver {
-    fn detector(&mut self, d: Slot, tenths: u16, samples: u16) {
-        let made = watcher(f64::from(tenths) / 10.0, usize::from(samples.max(1)));
-        self.watchers.insert(d, made);
+    fn detector(&mut self, slot: Slot, tenths: u16, samples: u16) {
+        let threshold = f64::from(tenths) / 10.0;
+        let monitor = new_monitor(threshold, samples.max(1).into());
+        self.monitors.insert(slot, monitor);
     }
 
-    fn beats(&mut self, d: Slot, each: Vec<u32>) {
-        let watcher = self.watcher(d);
-        if watcher.is_fresh {
-            watcher.is_fresh = false;
-            watcher.detector.heartbeat_at(watcher.last);
+    fn beats(&mut self, slot: Slot, intervals_ms: Vec<u32>) {
+        let monitor = self.monitor(slot);
+
+        // The first interval needs a heartbeat at its beginning.
+        if !monitor.has_heartbeat {
+            monitor.has_heartbeat = true;
+            monitor.detector.heartbeat_at(monitor.last_heartbeat);
         }
-        for interval in each {
-            watcher.last += millis(interval);
-            watcher.detector.heartbeat_at(watcher.last);
+
+        for interval_ms in intervals_ms {
+            monitor.last_heartbeat += millis(interval_ms);
+            monitor.detector.heartbeat_at(monitor.last_heartbeat);
         }
     }
 
-    fn phi(&mut self, d: Slot, silence: u32) -> Option<f64> {
-        let watcher = self.watcher(d);
-        number(watcher.detector.phi(watcher.last + millis(silence), watcher.last))
+    fn phi(&mut self, slot: Slot, silence_ms: u32) -> Option<f64> {
+        let monitor = self.monitor(slot);
+        let now = monitor.last_heartbeat + millis(silence_ms);
+        unless_nan(monitor.detector.phi(now, monitor.last_heartbeat))
     }
 
-    fn phi_before(&mut self, d: Slot, early: u32) -> Option<f64> {
-        let watcher = self.watcher(d);
-        number(watcher.detector.phi(watcher.last, watcher.last + millis(early)))
+    fn phi_before(&mut self, slot: Slot, lead_ms: u32) -> Option<f64> {
+        let monitor = self.monitor(slot);
+        let now = monitor.last_heartbeat;
+        let future_heartbeat = now + millis(lead_ms);
+        unless_nan(monitor.detector.phi(now, future_heartbeat))
     }
 
-    fn suspects(&mut self, d: Slot, silence: u32) -> bool {
-        let watcher = self.watcher(d);
-        watcher
-            .detector
-            .is_suspected(watcher.last + millis(silence), watcher.last)
+    fn suspects(&mut self, slot: Slot, silence_ms: u32) -> bool {
+        let monitor = self.monitor(slot);
+        let now = monitor.last_heartbeat + millis(silence_ms);
+        monitor.detector.is_suspected(now, monitor.last_heartbeat)
     }
 
-    fn node(&mut self, e: Slot, id: u64, algorithm: Algorithm, peers: Vec<u64>) {
-        self.names.insert(e, id);
-        self.nodes.insert(e, messages::elector(id, algorithm, &peers));
+    fn node(&mut self, id: u64, algorithm: Algorithm, peers: Vec<u64>) {
+        self.node_id = Some(id);
+        self.node = Some(new_node(id, algorithm, &peers));
     }
 
-    fn set_peers(&mut self, e: Slot, peers: Vec<u64>) {
-        self.elector(e).set_peers(&ids(&peers));
+    fn set_peers(&mut self, peers: Vec<u64>) {
+        self.current_node().set_peers(&to_node_ids(&peers));
     }
 
-    fn start(&mut self, e: Slot) -> Vec<Outgoing> {
-        trace::local(format_args!("n{}", self.name(e)), "start");
-        let sent = outgoing(self.elector(e).start_election());
-        self.trace_sent(e, sent)
+    fn start(&mut self) -> Vec<Outgoing> {
+        trace::local(self.node_name(), "start");
+
+        let sent = to_outgoing(self.current_node().start_election());
+        self.trace_sent(&sent);
+        sent
     }
 
-    fn receive(&mut self, e: Slot, from: u64, message: Message) -> Vec<Outgoing> {
-        trace::message(
-            format_args!("n{from}"),
-            format_args!("n{}", self.name(e)),
-            format_args!("{message:?}"),
-        );
-        let sent = self
-            .elector(e)
-            .handle_message(NodeId(from), messages::to_message(&message));
-        self.trace_sent(e, outgoing(sent.unwrap_or_default()))
+    fn receive(&mut self, from: u64, message: Message) -> Vec<Outgoing> {
+        trace::message(format_args!("n{from}"), self.node_name(), format_args!("{message:?}"));
+
+        let message = messages::to_message(&message);
+        let replies = self.current_node().handle_message(NodeId(from), message);
+
+        let sent = to_outgoing(replies.unwrap_or_default());
+        self.trace_sent(&sent);
+        sent
     }
 
-    fn timeout(&mut self, e: Slot) -> Vec<Outgoing> {
-        trace::local(format_args!("n{}", self.name(e)), "timeout");
-        let sent = outgoing(self.elector(e).on_timeout());
-        self.trace_sent(e, sent)
+    fn timeout(&mut self) -> Vec<Outgoing> {
+        trace::local(self.node_name(), "timeout");
+
+        let sent = to_outgoing(self.current_node().on_timeout());
+        self.trace_sent(&sent);
+        sent
     }
 
-    fn leader(&mut self, e: Slot) -> Option<u64> {
-        let leader: Option<NodeId> = self.elector(e).leader();
+    fn leader(&mut self) -> Option<u64> {
+        let leader: Option<NodeId> = self.current_node().leader();
         leader.map(|leader| leader.0)
     }
 
-    fn is_leader(&mut self, e: Slot) -> bool {
-        self.elector(e).is_leader()
+    fn is_leader(&mut self) -> bool {
+        self.current_node().is_leader()
     }
 
     fn cluster(&mut self, algorithm: Algorithm, ids: Vec<u64>) {
-        self.cluster = Some(Cluster::new(algorithm, ids));
+        self.cluster = Some(Cluster::new(algorithm, &ids));
     }
 
-    fn crash(&mut self, id: u64, is_noticed: bool) {
-        self.running_cluster().crash(id, is_noticed);
+    fn crash(&mut self, id: u64, kind: Crash) {
+        self.current_cluster().crash(id, kind);
     }
 
     fn revive(&mut self, id: u64) {
-        self.running_cluster().revive(id);
+        self.current_cluster().revive(id);
     }
 
     fn elect(&mut self, starters: Vec<u64>, order: u16) -> Outcome {
-        self.running_cluster().elect(&starters, order)
+        self.current_cluster().elect(&starters, order)
     }
 
     fn elect_with_crash(&mut self, starters: Vec<u64>, order: u16, victim: u64, messages: u8) -> Outcome {
-        self.running_cluster()
+        self.current_cluster()
             .elect_with_crash(&starters, order, victim, messages)
     }
 
-    fn expire(&mut self, order: u16) -> Outcome {
-        self.running_cluster().expire(order)
+    fn time_out_all(&mut self, order: u16) -> Outcome {
+        self.current_cluster().time_out_all(order)
     }
 
-    fn shards(&mut self, s: Slot, count: u16) {
-        self.shards.insert(s, (ShardManager::new(u32::from(count)), count));
+    fn shards(&mut self, count: u16) {
+        self.shards = Some(new_shards(count));
     }
 
-    fn assign(&mut self, s: Slot, nodes: Vec<u64>) {
-        self.spread_of(s).0.assign(&ids(&nodes));
+    fn assign(&mut self, nodes: Vec<u64>) {
+        self.current_shards().manager.assign(&to_node_ids(&nodes));
     }
 
-    fn rebalance(&mut self, s: Slot, nodes: Vec<u64>) -> Vec<Move> {
-        let moves = self.spread_of(s).0.rebalance(&ids(&nodes)).into_iter();
-        let mut moves: Vec<Move> = moves
-            .map(|moved| Move {
+    fn rebalance(&mut self, nodes: Vec<u64>) -> Vec<Move> {
+        let mut moves = Vec::new();
+        for moved in self.current_shards().manager.rebalance(&to_node_ids(&nodes)) {
+            moves.push(Move {
                 shard: moved.shard.0,
                 from: moved.from.0,
                 to: moved.to.0,
-            })
-            .collect();
+            });
+        }
+
         sort_by_key(&mut moves, |moved| moved.shard);
         moves
     }
 
-    fn owners(&mut self, s: Slot) -> Vec<Option<u64>> {
-        let (shards, count) = self.spread_of(s);
-        let all = (0..=u32::from(*count)).map(ShardId);
-        all.map(|shard| shards.get_owner(shard).map(|owner| owner.0)).collect()
+    fn owners(&mut self) -> Vec<Option<u64>> {
+        let count = self.current_shards().count;
+        self.owners_below(count + 1)
     }
 
-    fn existing_owners(&mut self, s: Slot) -> Vec<Option<u64>> {
-        let (shards, count) = self.spread_of(s);
-        let all = (0..u32::from(*count)).map(ShardId);
-        all.map(|shard| shards.get_owner(shard).map(|owner| owner.0)).collect()
+    fn existing_owners(&mut self) -> Vec<Option<u64>> {
+        let count = self.current_shards().count;
+        self.owners_below(count)
     }
 
-    fn owners_without_nodes(&mut self, s: Slot) -> Vec<u64> {
-        if catch_unwind(AssertUnwindSafe(|| self.assign(s, Vec::new()))).is_err() {
+    fn owners_without_nodes(&mut self) -> Vec<u64> {
+        let has_panicked = catch_unwind(AssertUnwindSafe(|| self.assign(Vec::new()))).is_err();
+        if has_panicked {
             return Vec::new();
         }
-        self.existing_owners(s).into_iter().flatten().collect()
+        self.existing_owners().into_iter().flatten().collect()
     }
 
     fn manager(&mut self, id: u64, shards: u16, algorithm: Algorithm) {
-        self.member = Some(Member::new(id, shards, algorithm, THRESHOLD));
+        self.manager = Some(Manager::new(id, shards, algorithm, DEFAULT_THRESHOLD));
     }
 
     fn detection_delay(&mut self, tenths: u16) -> Option<u32> {
-        Member::new(5, 16, Algorithm::Bully, f64::from(tenths) / 10.0).detection_delay()
+        let threshold = f64::from(tenths) / 10.0;
+        Manager::new(DEFAULT_MANAGER, DEFAULT_SHARDS, Algorithm::Bully, threshold).detection_delay()
     }
 
-    fn pass(&mut self, time: u32) {
-        self.member().now += millis(time);
+    fn pass(&mut self, time_ms: u32) {
+        self.current_manager().now += millis(time_ms);
     }
 
     fn join(&mut self) -> bool {
-        self.member().join()
+        self.current_manager().join()
     }
 
     fn leave(&mut self) -> bool {
-        self.member().leave()
+        self.current_manager().leave()
     }
 
     fn beat(&mut self, from: u64) {
-        self.member().beat(from);
+        self.current_manager().beat(from);
     }
 
     fn beat_regularly(&mut self, nodes: Vec<u64>, times: u8) {
+        let manager = self.current_manager();
         for _ in 0..times {
-            self.member().now += Duration::from_secs(1);
-            for node in &nodes {
-                self.member().beat(*node);
+            manager.now += Duration::from_secs(1);
+            for &node in &nodes {
+                manager.beat(node);
             }
         }
     }
 
-    fn race(&mut self, a: Op, b: Op, schedule: Schedule) -> Raced<()> {
-        self.member().race(a, b, schedule)
+    fn race(&mut self, first: Op, second: Op, schedule: Schedule) -> Raced<()> {
+        self.current_manager().race(first, second, schedule)
     }
 
     fn check(&mut self) -> Vec<u64> {
-        self.member().check()
+        self.current_manager().check()
     }
 
     fn check_now(&mut self) -> Vec<u64> {
-        self.member().check_now()
+        self.current_manager().check_now()
     }
 
     fn members(&mut self) -> Vec<(u64, State)> {
-        self.member().members()
+        self.current_manager().members()
     }
 
-    fn heard(&mut self, id: u64) -> Option<u32> {
-        self.member().heard(id)
+    fn last_heartbeat(&mut self, id: u64) -> Option<u32> {
+        self.current_manager().last_heartbeat(id)
     }
 
-    fn spread(&mut self) -> Vec<(u64, Vec<u32>)> {
-        self.member().spread()
+    fn member_shards(&mut self) -> Vec<(u64, Vec<u32>)> {
+        self.current_manager().member_shards()
     }
 
     fn my_shards(&mut self) -> Vec<u32> {
-        self.member().my_shards()
+        self.current_manager().my_shards()
     }
 
-    fn subscribe(&mut self, w: Slot) {
-        self.member().subscribe(w);
+    fn subscribe(&mut self, slot: Slot) {
+        self.current_manager().subscribe(slot);
     }
 
-    fn look(&mut self, w: Slot) -> Notification {
-        self.member().look(w)
+    fn read_receiver(&mut self, slot: Slot) -> Notification {
+        self.current_manager().read_receiver(slot)
     }
 
-    fn trigger(&mut self) {
-        self.member().trigger();
+    fn trigger_election(&mut self) {
+        self.current_manager().trigger_election();
     }
 
     fn manager_leader(&mut self) -> Option<u64> {
-        self.member().manager_leader()
+        self.current_manager().manager_leader()
     }
 
     fn probe(&mut self, live: Answer, ready: Answer) -> Health {
-        server::probe(live, ready)
+        probes::probe(live, ready)
     }
 
-    fn probe_mute(&mut self, is_live_mute: bool) -> Health {
-        server::probe_mute(is_live_mute)
-    }
-
-    fn other_probe_passes(&mut self, is_live_mute: bool) -> bool {
-        server::other_probe_passes(is_live_mute)
+    fn probe_unanswered(&mut self, unanswered: Probe, interval_ms: u32) -> Health {
+        probes::probe_unanswered(unanswered, millis(interval_ms))
     }
 
     fn probe_again(&mut self, path: String, statuses: Vec<u16>) -> Vec<Health> {
-        server::probe_again(&path, &statuses)
+        probes::probe_again(&path, &statuses)
     }
 
     fn probe_in_turn(&mut self, answers: Vec<Answer>) -> Vec<Health> {
-        server::probe_in_turn(&answers)
+        probes::probe_in_turn(&answers)
     }
 
-    fn probe_nobody(&mut self) -> Health {
-        server::probe_nobody()
+    fn probe_closed_port(&mut self) -> Health {
+        probes::probe_closed_port()
     }
 
-    fn is_dated(&mut self) -> bool {
-        server::is_dated()
+    fn is_last_check_current(&mut self) -> bool {
+        probes::is_last_check_current()
     }
 }

@@ -8,7 +8,7 @@ use std::fmt;
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
-/// The number of a detector, a node, a set of shards or a subscriber.
+/// The number of a detector or a subscriber.
 pub type Slot = u8;
 
 /// How a leader is elected.
@@ -44,13 +44,14 @@ impl Message {
             Self::Election(from) => format!("Election {{ from: NodeId({from}) }}"),
             Self::Ok(from) => format!("Ok {{ from: NodeId({from}) }}"),
             Self::Coordinator(leader) => format!("Coordinator {{ leader: NodeId({leader}) }}"),
-            Self::Token(candidates) => format!("Token {{ candidates: {} }}", nodes(candidates)),
+            Self::Token(candidates) => format!("Token {{ candidates: {} }}", nodes_text(candidates)),
             Self::Elected(leader) => format!("Elected {{ leader: NodeId({leader}) }}"),
         }
     }
 }
 
-fn nodes(ids: &[u64]) -> String {
+/// Returns a list of nodes as a Rust expression.
+fn nodes_text(ids: &[u64]) -> String {
     let names: Vec<String> = ids.iter().map(|id| format!("NodeId({id})")).collect();
     format!("vec![{}]", names.join(", "))
 }
@@ -63,6 +64,18 @@ pub struct Outgoing {
     /// The message.
     pub message: Message,
 }
+
+/// The way in which a node of the simulated cluster crashes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Crash {
+    /// The other nodes learn of the crash through `set_peers`.
+    Announced,
+    /// The other nodes keep their peers.
+    Silent,
+}
+
+/// The number of deliveries after which an election counts as endless.
+pub const MAX_DELIVERIES: usize = 2000;
 
 /// The result of an election in the simulated cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -140,7 +153,7 @@ pub enum Answer {
     Status(u16),
     /// With something that is not HTTP.
     NotHttp,
-    /// It closes the connection without a response.
+    /// By closing the connection without a response.
     Closes,
     /// With an HTTP/1.0 200 whose status line arrives in two parts.
     Split200,
@@ -157,141 +170,154 @@ pub enum Answer {
 /// A `HealthProbes` without its time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Health {
-    /// Alive.
+    /// Whether the liveness probe has passed.
     pub liveness: bool,
-    /// Ready.
+    /// Whether the readiness probe has passed.
     pub readiness: bool,
 }
 
-fn algorithm_text(algorithm: Algorithm) -> String {
-    format!("LeaderElectionAlgorithm::{algorithm:?}")
+/// One of the two probes of a health check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Probe {
+    /// The probe of `/live`.
+    Liveness,
+    /// The probe of `/ready`.
+    Readiness,
 }
 
 runner::protocol! {
     /// The steps. Objects that a script does not create have defaults: a detector with threshold 8
     /// and 10 samples, bully node 3 of 1 to 5, a cluster of 5, 16 shards, and manager 5.
     pub trait Clusters {
-        /// A new detector; its threshold in tenths.
-        fn detector(d: Slot, tenths: u16, samples: u16) =>
-            "let mut d{d} = PhiAccrualDetector::new({tenths} as f64 / 10.0, {samples});";
+        /// Creates a detector whose threshold is given in `tenths`.
+        fn detector(slot: Slot, tenths: u16, samples: u16) =>
+            "let mut d{slot} = PhiAccrualDetector::new({tenths} as f64 / 10.0, {samples});";
         /// Records heartbeats at these intervals. A detector's first heartbeat is at time zero.
-        fn beats(d: Slot, millis: Vec<u32>) => "for ms in {millis:?} {{ t{d} += millis(ms); d{d}.heartbeat_at(t{d}); }}";
+        fn beats(slot: Slot, millis: Vec<u32>) =>
+            "for ms in {millis:?} {{ t{slot} += millis(ms); d{slot}.heartbeat_at(t{slot}); }}";
         /// Returns phi after a silence, or `None` for NaN.
-        fn phi(d: Slot, millis: u32) -> Option<f64> => "d{d}.phi(t{d} + millis({millis}), t{d})";
-        /// The level of suspicion at a moment before the last heartbeat.
-        fn phi_before(d: Slot, millis: u32) -> Option<f64> => "d{d}.phi(t{d} - millis({millis}), t{d})";
-        /// Whether such a silence is suspicious.
-        fn suspects(d: Slot, millis: u32) -> bool => "d{d}.is_suspected(t{d} + millis({millis}), t{d})";
+        fn phi(slot: Slot, millis: u32) -> Option<f64> => "d{slot}.phi(t{slot} + millis({millis}), t{slot})";
+        /// Returns phi at a moment before the last heartbeat, or `None` for NaN.
+        fn phi_before(slot: Slot, millis: u32) -> Option<f64> => "d{slot}.phi(t{slot} - millis({millis}), t{slot})";
+        /// Returns whether a silence is suspicious.
+        fn suspects(slot: Slot, millis: u32) -> bool => "d{slot}.is_suspected(t{slot} + millis({millis}), t{slot})";
 
-        /// A new node that knows its peers.
-        fn node(e: Slot, id: u64, algorithm: Algorithm, peers: Vec<u64>) => {
-            let text = format!("let mut e{e} = LeaderElection::new(NodeId({id}), {});", algorithm_text(*algorithm));
-            format!("{text} e{e}.set_peers(&{});", nodes(peers))
+        /// Creates a single node that knows its peers.
+        fn node(id: u64, algorithm: Algorithm, peers: Vec<u64>) => {
+            let arguments = format!("NodeId({id}), LeaderElectionAlgorithm::{algorithm:?}");
+            format!("let mut node = LeaderElection::new({arguments}); node.set_peers(&{});", nodes_text(peers))
         };
         /// Calls `set_peers`.
-        fn set_peers(e: Slot, peers: Vec<u64>) => { format!("e{e}.set_peers(&{});", nodes(peers)) };
+        fn set_peers(peers: Vec<u64>) => { format!("node.set_peers(&{});", nodes_text(peers)) };
         /// Starts an election. Returns the messages, sorted by receiver.
-        fn start(e: Slot) -> Vec<Outgoing> => "e{e}.start_election()";
+        fn start() -> Vec<Outgoing> => "node.start_election()";
         /// Delivers a message. Returns the messages, sorted by receiver.
-        fn receive(e: Slot, from: u64, message: Message) -> Vec<Outgoing> => {
-            format!("e{e}.handle_message(NodeId({from}), ElectionMessage::{})", message.text())
+        fn receive(from: u64, message: Message) -> Vec<Outgoing> => {
+            format!("node.handle_message(NodeId({from}), ElectionMessage::{})", message.text())
         };
         /// Calls `on_timeout`. Returns the messages, sorted by receiver.
-        fn timeout(e: Slot) -> Vec<Outgoing> => "e{e}.on_timeout()";
-        /// Its leader.
-        fn leader(e: Slot) -> Option<u64> => "e{e}.leader()";
-        /// Whether it leads.
-        fn is_leader(e: Slot) -> bool => "e{e}.is_leader()";
+        fn timeout() -> Vec<Outgoing> => "node.on_timeout()";
+        /// Returns the node's leader.
+        fn leader() -> Option<u64> => "node.leader()";
+        /// Returns whether the node leads.
+        fn is_leader() -> bool => "node.is_leader()";
 
-        /// A new cluster, of these nodes.
-        fn cluster(algorithm: Algorithm, ids: Vec<u64>) => {
-            format!("// a cluster of {ids:?}, all of which know each other: {}", algorithm_text(*algorithm))
+        /// Creates a cluster of these nodes.
+        fn cluster(algorithm: Algorithm, ids: Vec<u64>) =>
+            "// a cluster of {ids:?}, all of which know each other: LeaderElectionAlgorithm::{algorithm:?}";
+        /// Stops a node.
+        fn crash(id: u64, kind: Crash) => {
+            match kind {
+                Crash::Announced => format!("// node {id} stops; set_peers on the others"),
+                Crash::Silent => format!("// node {id} stops; nobody notices"),
+            }
         };
-        /// Stops a node. If `is_noticed`, calls `set_peers` on the others.
-        fn crash(id: u64, is_noticed: bool) => {
-            format!("// node {id} stops; {}", if *is_noticed { "set_peers on the others" } else { "nobody notices" })
-        };
-        /// Restarts a node with no state, and calls `set_peers` on all.
-        fn revive(id: u64) => "// node {id} comes back, as a new LeaderElection; set_peers on all";
+        /// Starts or restarts a node with no state, and calls `set_peers` on all nodes.
+        fn revive(id: u64) => "// node {id} comes up, as a new LeaderElection; set_peers on all";
         /// Starts elections, then delivers all messages in an order seeded by `order`.
         fn elect(starters: Vec<u64>, order: u16) -> Outcome =>
             "// start_election on {starters:?}; deliver all messages (order {order})";
         /// Like `elect`, but `victim` stops unnoticed once it has sent or received this many
         /// `messages`, or else after the last message.
         fn elect_with_crash(starters: Vec<u64>, order: u16, victim: u64, messages: u8) -> Outcome =>
-            "// start_election on {starters:?}; deliver all messages (order {order}); node {victim} stops unnoticed after it has sent or received {messages} of them";
-        /// Calls `on_timeout` from the highest node down, delivering all messages after each.
-        fn expire(order: u16) -> Outcome => "// on_timeout on each, from the highest; deliver all messages each time (order {order})";
+            "// start_election on {starters:?}; deliver all messages (order {order}); \
+            node {victim} stops unnoticed after it has sent or received {messages} of them";
+        /// Calls `on_timeout` from the highest node down, and delivers all messages after each
+        /// call.
+        fn time_out_all(order: u16) -> Outcome =>
+            "// on_timeout on each, from the highest; deliver all messages each time (order {order})";
 
         /// Creates a `ShardManager`.
-        fn shards(s: Slot, count: u16) => "let s{s} = ShardManager::new({count});";
+        fn shards(count: u16) => "let count = {count}; let shards = ShardManager::new(count);";
         /// Calls `assign`.
-        fn assign(s: Slot, ids: Vec<u64>) => { format!("s{s}.assign(&{});", nodes(ids)) };
+        fn assign(ids: Vec<u64>) => { format!("shards.assign(&{});", nodes_text(ids)) };
         /// Calls `rebalance`. Returns the moves, sorted by shard.
-        fn rebalance(s: Slot, ids: Vec<u64>) -> Vec<Move> => { format!("s{s}.rebalance(&{})", nodes(ids)) };
-        /// Returns the owner of each shard, and of one past the last.
-        fn owners(s: Slot) -> Vec<Option<u64>> => "(0..=count{s}).map(|shard| s{s}.get_owner(ShardId(shard)))";
-
+        fn rebalance(ids: Vec<u64>) -> Vec<Move> => { format!("shards.rebalance(&{})", nodes_text(ids)) };
+        /// Returns the owner of each shard, and of the first shard that does not exist.
+        fn owners() -> Vec<Option<u64>> => "(0..=count).map(|shard| shards.get_owner(ShardId(shard)))";
         /// Returns the owner of each shard that exists.
-        fn existing_owners(s: Slot) -> Vec<Option<u64>> => "(0..count{s}).map(|shard| s{s}.get_owner(ShardId(shard)))";
+        fn existing_owners() -> Vec<Option<u64>> => "(0..count).map(|shard| shards.get_owner(ShardId(shard)))";
         /// Calls `assign` without nodes. Returns the owners that remain, or none after a panic.
-        fn owners_without_nodes(s: Slot) -> Vec<u64> => "s{s}.assign(&[]); /* may panic */ (0..count{s}).filter_map(|shard| s{s}.get_owner(ShardId(shard)))";
-        /// A new manager.
-        fn manager(id: u64, shards: u16, algorithm: Algorithm) => {
-            format!("let manager = ClusterManager::new(NodeId({id}), config(/* shards */ {shards}, {}, /* phi_threshold */ 8.0));", algorithm_text(*algorithm))
-        };
+        fn owners_without_nodes() -> Vec<u64> =>
+            "shards.assign(&[]); /* may panic */ (0..count).filter_map(|shard| shards.get_owner(ShardId(shard)))";
+
+        /// Creates a `ClusterManager`.
+        fn manager(id: u64, shards: u16, algorithm: Algorithm) =>
+            "let manager = ClusterManager::new(NodeId({id}), \
+            config(/* shards */ {shards}, LeaderElectionAlgorithm::{algorithm:?}, /* phi_threshold */ 8.0));";
         /// Returns the silence in milliseconds after which a manager with this threshold, in
         /// tenths, suspects an irregular node.
         fn detection_delay(tenths: u16) -> Option<u32> => {
             let threshold = f64::from(*tenths) / 10.0;
-            format!("// phi_threshold: {threshold:.1}; a node is heard after 500 ms and 1500 ms in turn, then no more: silence in ms at the first check that finds it")
+            format!(
+                "// phi_threshold: {threshold:.1}; a node is heard after 500 ms and 1500 ms in turn, then no more: \
+                silence in ms at the first check that finds it"
+            )
         };
-        /// Time passes for the manager.
+        /// Advances the manager's clock.
         fn pass(millis: u32) => "now += millis({millis});";
         /// Joins through a seed that accepts connections.
         fn join() -> bool => "manager.join(seed).await.is_ok()";
         /// Calls `leave`.
         fn leave() -> bool => "manager.leave().await.is_ok()";
-        /// A heartbeat.
+        /// Delivers a heartbeat.
         fn beat(from: u64) => "manager.on_heartbeat_at(NodeId({from}), now);";
-        /// Heartbeats of these nodes, so many each, one second apart.
+        /// Delivers a heartbeat of each node every second, this many `times`.
         fn beat_regularly(ids: Vec<u64>, times: u8) =>
             "for _ in 0..{times} {{ now += secs(1); for id in {ids:?} {{ manager.on_heartbeat_at(NodeId(id), now); }} }}";
         /// Runs two calls on two threads.
-        fn race(a: Op, b: Op, schedule: Schedule) -> Raced<()> => "race(|| {a}, || {b});";
+        fn race(first: Op, second: Op, schedule: Schedule) -> Raced<()> => "race(|| {first}, || {second});";
         /// Returns the suspected members, sorted.
         fn check() -> Vec<u64> => "manager.check_members_at(now)";
         /// Like `check`, at the real time.
         fn check_now() -> Vec<u64> => "manager.check_members().await";
-        /// The members, sorted.
+        /// Returns the ID and the state of each member, sorted.
         fn members() -> Vec<(u64, State)> => "manager.members() // id, state";
-        /// When a member was last heard of, in milliseconds since the clock began.
-        fn heard(id: u64) -> Option<u32> => "manager.members() // last_heartbeat of {id}";
-        /// The shards of each member, sorted.
-        fn spread() -> Vec<(u64, Vec<u32>)> => "manager.members() // id, shards";
-        /// The shards of the manager's node, sorted.
+        /// Returns the time of a member's last heartbeat, in milliseconds since the clock began.
+        fn last_heartbeat(id: u64) -> Option<u32> => "manager.members() // last_heartbeat of {id}";
+        /// Returns the ID and the shards of each member, sorted.
+        fn member_shards() -> Vec<(u64, Vec<u32>)> => "manager.members() // id, shards";
+        /// Returns the shards of the local node, sorted.
         fn my_shards() -> Vec<u32> => "manager.my_shards()";
-        /// Subscribes.
-        fn subscribe(w: Slot) => "let mut w{w} = manager.subscribe(); w{w}.borrow_and_update();";
+        /// Subscribes, and marks the current value as read.
+        fn subscribe(slot: Slot) => "let mut w{slot} = manager.subscribe(); w{slot}.borrow_and_update();";
         /// Reads a receiver, subscribing first if necessary.
-        fn look(w: Slot) -> Notification => "(w{w}.has_changed(), w{w}.borrow_and_update())";
+        fn read_receiver(slot: Slot) -> Notification => "(w{slot}.has_changed(), w{slot}.borrow_and_update())";
         /// Calls `trigger_election`.
-        fn trigger() => "manager.trigger_election().await;";
-        /// The manager's leader.
+        fn trigger_election() => "manager.trigger_election().await;";
+        /// Returns the manager's leader.
         fn manager_leader() -> Option<u64> => "manager.leader()";
 
         /// Probes a server with these responses. Other paths give 404.
         fn probe(live: Answer, ready: Answer) -> Health =>
             "check(server).await // /live: {live:?}, /ready: {ready:?}, other paths: 404";
-        /// Probes a server that never responds on one path, and gives 200 on the other.
-        fn probe_mute(is_live_mute: bool) -> Health => {
-            let (mute, other) = if *is_live_mute { ("/live", "/ready") } else { ("/ready", "/live") };
-            format!("check(server).await // {mute} is never answered, {other} with 200")
-        };
-        /// Returns whether the path that responds passes while the other never responds.
-        fn other_probe_passes(is_live_mute: bool) -> bool => {
-            let (mute, other) = if *is_live_mute { ("/live", "readiness") } else { ("/ready", "liveness") };
-            format!("check(server).await.{other} // only {mute} is never answered")
+        /// Probes a server that never answers one probe, and gives 200 to the other.
+        fn probe_unanswered(unanswered: Probe, interval_ms: u32) -> Health => {
+            let answers = match unanswered {
+                Probe::Liveness => "/live is never answered, /ready with 200",
+                Probe::Readiness => "/ready is never answered, /live with 200",
+            };
+            format!("check(server).await // interval: {interval_ms} ms; {answers}")
         };
         /// Uses one checker on successive servers that give these statuses on `path`.
         fn probe_again(path: String, statuses: Vec<u16>) -> Vec<Health> =>
@@ -300,8 +326,8 @@ runner::protocol! {
         fn probe_in_turn(answers: Vec<Answer>) -> Vec<Health> =>
             "checker.check(server).await // once for each answer of {answers:?}, and again after the server has stopped";
         /// Probes a port that refuses connections.
-        fn probe_nobody() -> Health => "check(server).await // connections are refused";
+        fn probe_closed_port() -> Health => "check(server).await // connections are refused";
         /// Returns whether `last_check` is within the call.
-        fn is_dated() -> bool => "check(server).await.last_check // whether it is within the call";
+        fn is_last_check_current() -> bool => "check(server).await.last_check // whether it is within the call";
     }
 }

@@ -1,107 +1,115 @@
 //! A simulated cluster. Links are FIFO and take turns at random. Messages to stopped nodes are
 //! lost.
 
-use super::messages::{elector, ids};
+use super::messages::{describe_leader, new_node, to_node_ids};
 use ex15::{ElectionMessage, LeaderElection, NodeId};
-use ex15_protocol::{Algorithm, Outcome};
+use ex15_protocol::{Algorithm, Crash, MAX_DELIVERIES, Outcome};
 use runner::collections::VecMap;
 use runner::network::{Envelope, Network, RandomOrder};
 
-/// The number of deliveries after which an election counts as endless.
-const MAX_DELIVERIES: usize = 2000;
-
+/// The messages that a node sends, each with its receiver.
 type Outgoing = Vec<(NodeId, ElectionMessage)>;
 
-/// The cluster.
+/// The running nodes, and the network between them.
 pub struct Cluster {
     algorithm: Algorithm,
     nodes: VecMap<u64, LeaderElection>,
     network: Network<u64, ElectionMessage>,
+    /// The nodes that have become leader during the current step.
     winners: Vec<u64>,
 }
 
 impl Cluster {
     /// Creates a cluster in which each node has all others as peers.
-    pub fn new(algorithm: Algorithm, nodes: Vec<u64>) -> Self {
+    pub fn new(algorithm: Algorithm, ids: &[u64]) -> Self {
+        let mut nodes = VecMap::new();
+        for &id in ids {
+            nodes.insert(id, new_node(id, algorithm, &peers_of(id, ids)));
+        }
+
         Self {
             algorithm,
-            nodes: nodes
-                .iter()
-                .map(|id| (*id, elector(*id, algorithm, &nodes_but(&nodes, *id))))
-                .collect(),
+            nodes,
             network: Network::new(|id| format!("n{id}"), label),
             winners: Vec::new(),
         }
     }
 
-    /// Stops a node. If `is_noticed`, the others get new lists of peers.
-    pub fn crash(&mut self, id: u64, is_noticed: bool) {
+    /// Stops a node. If the crash is announced, the other nodes get new lists of peers.
+    pub fn crash(&mut self, id: u64, kind: Crash) {
         self.nodes.remove(&id);
         self.network.crash(id);
-        if is_noticed {
-            self.introduce();
+
+        if kind == Crash::Announced {
+            self.announce_peers();
         }
     }
 
-    /// Restarts a node with no state.
+    /// Starts or restarts a node with no state. All nodes get new lists of peers.
     pub fn revive(&mut self, id: u64) {
-        self.nodes.insert(id, elector(id, self.algorithm, &[]));
+        self.nodes.insert(id, new_node(id, self.algorithm, &[]));
         self.network.restart(id);
-        self.introduce();
+        self.announce_peers();
     }
 
     /// Gives each node the list of running peers.
-    fn introduce(&mut self) {
-        let all: Vec<u64> = self.nodes.keys().copied().collect();
+    fn announce_peers(&mut self) {
+        let running: Vec<u64> = self.nodes.keys().copied().collect();
         for (id, node) in &mut self.nodes {
-            node.set_peers(&ids(&nodes_but(&all, *id)));
+            node.set_peers(&to_node_ids(&peers_of(*id, &running)));
         }
     }
 
-    /// Starts elections and delivers all messages.
-    pub fn elect(&mut self, starters: &[u64], order: u16) -> Outcome {
+    /// Starts an election on each of the `starters`, and delivers all messages in the order that
+    /// `seed` chooses.
+    pub fn elect(&mut self, starters: &[u64], seed: u16) -> Outcome {
         self.winners.clear();
-        let mut order = RandomOrder::new(order.into());
-        for id in starters {
-            self.act(*id, LeaderElection::start_election);
+        for &id in starters {
+            self.call_node(id, LeaderElection::start_election);
         }
+
+        let mut order = RandomOrder::new(seed.into());
         let is_quiet = self.deliver_all(&mut order);
-        self.outcome(is_quiet)
+        self.finish_step(is_quiet)
     }
 
     /// Like [`Self::elect`], but `victim` stops once it has sent or received this many `messages`.
-    pub fn elect_with_crash(&mut self, starters: &[u64], order: u16, victim: u64, messages: u8) -> Outcome {
+    pub fn elect_with_crash(&mut self, starters: &[u64], seed: u16, victim: u64, messages: u8) -> Outcome {
         self.network.crash_after(victim, messages.into());
-        let is_quiet = self.elect(starters, order).is_quiet;
+        let is_quiet = self.elect(starters, seed).is_quiet;
 
         // The election may have ended before the victim had that many messages.
-        self.crash(victim, false);
-        self.outcome(is_quiet)
+        self.crash(victim, Crash::Silent);
+        self.finish_step(is_quiet)
     }
 
-    /// Times out each node, from the highest down.
-    pub fn expire(&mut self, order: u16) -> Outcome {
+    /// Times out each node, from the highest down, and delivers all messages after each timeout.
+    pub fn time_out_all(&mut self, seed: u16) -> Outcome {
         self.winners.clear();
-        let mut order = RandomOrder::new(order.into());
+        let running: Vec<u64> = self.nodes.keys().copied().collect();
+
+        let mut order = RandomOrder::new(seed.into());
         let mut is_quiet = true;
-        let all: Vec<u64> = self.nodes.keys().copied().collect();
-        for id in all.into_iter().rev() {
+        for id in running.into_iter().rev() {
             self.network.local(id, "timeout");
-            self.act(id, LeaderElection::on_timeout);
+            self.call_node(id, LeaderElection::on_timeout);
             is_quiet &= self.deliver_all(&mut order);
         }
-        self.outcome(is_quiet)
+        self.finish_step(is_quiet)
     }
 
     /// Drops any remaining messages and reports the leaders.
-    fn outcome(&mut self, is_quiet: bool) -> Outcome {
+    fn finish_step(&mut self, is_quiet: bool) -> Outcome {
         self.network.lose_all();
-        let leaders = self
-            .nodes
-            .iter()
-            .map(|(id, node)| (*id, node.leader().map(|leader| leader.0)));
+
+        let mut leaders = Vec::new();
+        for (id, node) in self.nodes.iter() {
+            let leader = node.leader().map(|leader| leader.0);
+            leaders.push((*id, leader));
+        }
+
         Outcome {
-            leaders: leaders.collect(),
+            leaders,
             winners: self.winners.clone(),
             is_quiet,
         }
@@ -113,34 +121,37 @@ impl Cluster {
             let Some(Envelope { from, to, message, .. }) = order.deliver(&mut self.network) else {
                 return true;
             };
-            self.act(to, |node| {
+            self.call_node(to, |node| {
                 node.handle_message(NodeId(from), message).unwrap_or_default()
             });
         }
         self.network.peek().is_none()
     }
 
-    /// Calls a running node and sends the messages that it returns.
-    fn act(&mut self, id: u64, what: impl FnOnce(&mut LeaderElection) -> Outgoing) {
+    /// Makes `call` on the node `id` if that node runs, and sends the messages that the call
+    /// returns.
+    fn call_node(&mut self, id: u64, call: impl FnOnce(&mut LeaderElection) -> Outgoing) {
         let Some(node) = self.nodes.get_mut(&id) else { return };
+
         let was_leader = node.leader() == Some(NodeId(id));
-        let post = what(node);
-        if !was_leader && node.leader() == Some(NodeId(id)) {
+        let outgoing = call(node);
+        let is_leader = node.leader() == Some(NodeId(id));
+
+        if is_leader && !was_leader {
             self.winners.push(id);
         }
-        self.network.state(id, || match node.leader() {
-            Some(leader) => format!("leader n{}", leader.0),
-            None => "no leader".to_owned(),
-        });
-        for (to, message) in post {
-            let sent = self.network.send(id, to.0, message);
+        self.network.state(id, || describe_leader(node));
+
+        for (to, message) in outgoing {
+            let message_id = self.network.send(id, to.0, message);
             if !self.nodes.contains_key(&to.0) {
-                self.network.lose(sent);
+                self.network.lose(message_id);
             }
         }
     }
 }
 
+/// Returns the text of a message in diagrams.
 #[allow(unreachable_patterns, reason = "a submission may have more variants")]
 fn label(message: &ElectionMessage) -> String {
     match message {
@@ -155,6 +166,6 @@ fn label(message: &ElectionMessage) -> String {
     }
 }
 
-fn nodes_but(all: &[u64], one: u64) -> Vec<u64> {
-    all.iter().copied().filter(|id| *id != one).collect()
+fn peers_of(id: u64, nodes: &[u64]) -> Vec<u64> {
+    nodes.iter().copied().filter(|other| *other != id).collect()
 }

@@ -1,7 +1,7 @@
 //! A `ClusterManager` with a scripted clock and a listening seed.
 
 use super::messages::to_algorithm;
-use ex15::{ClusterConfig, ClusterManager, NodeId, NodeState};
+use ex15::{ClusterConfig, ClusterManager, NodeId, NodeState, ShardId};
 use ex15_protocol::{Algorithm, Notification, Op, Slot, State};
 use runner::aio::{Flavor, Runtime};
 use runner::collections::VecMap;
@@ -12,31 +12,36 @@ use std::net::TcpListener;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
-/// How long ago a script's clock began.
-const PAST: Duration = Duration::from_secs(300);
-
-/// The default `phi_threshold`.
-pub const THRESHOLD: f64 = 8.0;
+/// The time by which a script's clock starts behind the real clock.
+const CLOCK_LAG: Duration = Duration::from_secs(300);
 
 /// The manager of a script.
-pub struct Member {
+pub struct Manager {
     runtime: Runtime,
     manager: ClusterManager,
+    /// The time at which the script's clock began.
     began: Instant,
     /// The script's current time.
     pub now: Instant,
     /// The seed's socket, bound on first use.
     seed: Option<TcpListener>,
     /// The receivers, type-erased in case the submission lacks `subscribe`.
-    watches: VecMap<Slot, Box<dyn Any>>,
+    receivers: VecMap<Slot, Box<dyn Any>>,
 }
 
-fn plain(mut nodes: Vec<NodeId>) -> Vec<u64> {
-    sort_by_key(&mut nodes, |node| node.0);
-    nodes.into_iter().map(|node| node.0).collect()
+fn sorted_ids(nodes: &[NodeId]) -> Vec<u64> {
+    let mut ids: Vec<u64> = nodes.iter().map(|node| node.0).collect();
+    sort(&mut ids);
+    ids
 }
 
-impl Member {
+fn sorted_shards(shards: &[ShardId]) -> Vec<u32> {
+    let mut numbers: Vec<u32> = shards.iter().map(|shard| shard.0).collect();
+    sort(&mut numbers);
+    numbers
+}
+
+impl Manager {
     /// Creates a manager that has not joined.
     pub fn new(id: u64, shards: u16, algorithm: Algorithm, phi_threshold: f64) -> Self {
         let config = ClusterConfig {
@@ -47,36 +52,50 @@ impl Member {
         };
         let runtime = Runtime::new(Flavor::CurrentThread);
         let manager = runtime.block_on(async { ClusterManager::new(NodeId(id), config) });
-        let now = Instant::now();
-        let began = now.checked_sub(PAST).unwrap_or(now);
+
+        let real_time = Instant::now();
+        let began = real_time.checked_sub(CLOCK_LAG).unwrap_or(real_time);
         Self {
             runtime,
             manager,
             began,
             now: began,
             seed: None,
-            watches: VecMap::new(),
+            receivers: VecMap::new(),
         }
     }
 
-    /// Sends irregular heartbeats, then returns the milliseconds until the sender is suspected.
+    /// Delivers irregular heartbeats of one node, and returns the milliseconds of silence after
+    /// which a check first suspects the node. Returns `None` if no check does within 20 s.
     pub fn detection_delay(mut self) -> Option<u32> {
-        for millis in [500, 1500].repeat(100) {
-            self.now += Duration::from_millis(millis);
-            self.beat(1);
+        const SENDER: u64 = 1;
+        const INTERVALS_MS: [u64; 2] = [500, 1500];
+        const REPETITIONS: usize = 100;
+        const CHECK_PERIOD_MS: u32 = 50;
+        const MAX_CHECKS: u32 = 400;
+
+        for interval_ms in INTERVALS_MS.repeat(REPETITIONS) {
+            self.now += Duration::from_millis(interval_ms);
+            self.beat(SENDER);
         }
-        let last = self.now;
-        (1..=400).map(|step| step * 50).find(|millis| {
-            self.now = last + Duration::from_millis(u64::from(*millis));
-            !self.check().is_empty()
-        })
+
+        for checks in 1..=MAX_CHECKS {
+            self.now += Duration::from_millis(CHECK_PERIOD_MS.into());
+            if !self.check().is_empty() {
+                return Some(checks * CHECK_PERIOD_MS);
+            }
+        }
+        None
     }
 
     /// Joins through the seed that this driver listens on.
     pub fn join(&mut self) -> bool {
-        let bind = || TcpListener::bind("127.0.0.1:0").expect("a loopback has free ports");
-        let seed = self.seed.get_or_insert_with(bind).local_addr().expect("it is bound");
-        self.runtime.block_on(self.manager.join(&seed.to_string())).is_ok()
+        let seed = self
+            .seed
+            .get_or_insert_with(|| TcpListener::bind("127.0.0.1:0").expect("a loopback has free ports"));
+        let address = seed.local_addr().expect("the seed is bound").to_string();
+
+        self.runtime.block_on(self.manager.join(&address)).is_ok()
     }
 
     pub fn leave(&mut self) -> bool {
@@ -87,73 +106,83 @@ impl Member {
         self.manager.on_heartbeat_at(NodeId(from), self.now);
     }
 
-    pub fn race(&mut self, a: Op, b: Op, schedule: Schedule) -> Raced<()> {
-        let (manager, now) = (&self.manager, self.now);
-        self.runtime
-            .race(schedule, || perform(manager, now, a), || perform(manager, now, b))
+    /// Makes two calls on two threads, which take turns as `schedule` says.
+    pub fn race(&mut self, first: Op, second: Op, schedule: Schedule) -> Raced<()> {
+        let manager = &self.manager;
+        let now = self.now;
+        self.runtime.race(
+            schedule,
+            || perform(manager, now, first),
+            || perform(manager, now, second),
+        )
     }
 
     pub fn check(&mut self) -> Vec<u64> {
-        plain(self.manager.check_members_at(self.now))
+        sorted_ids(&self.manager.check_members_at(self.now))
     }
 
     pub fn check_now(&mut self) -> Vec<u64> {
-        plain(self.runtime.block_on(self.manager.check_members()))
+        sorted_ids(&self.runtime.block_on(self.manager.check_members()))
     }
 
+    /// Returns the ID and the state of each member, sorted by ID.
     pub fn members(&mut self) -> Vec<(u64, State)> {
-        let members = self.manager.members().into_iter();
-        let mut members: Vec<(u64, State)> = members.map(|member| (member.id.0, state(&member.state))).collect();
+        let mut members = Vec::new();
+        for member in self.manager.members() {
+            members.push((member.id.0, to_state(&member.state)));
+        }
+
         sort_by_key(&mut members, |(id, _)| *id);
         members
     }
 
-    pub fn heard(&mut self, id: u64) -> Option<u32> {
+    /// Returns the time of a member's last heartbeat, in milliseconds on the script's clock.
+    pub fn last_heartbeat(&mut self, id: u64) -> Option<u32> {
         let members = self.manager.members();
         let member = members.iter().find(|member| member.id == NodeId(id))?;
-        let since = member.last_heartbeat.saturating_duration_since(self.began);
-        u32::try_from(since.as_millis()).ok()
+
+        let since_beginning = member.last_heartbeat.saturating_duration_since(self.began);
+        u32::try_from(since_beginning.as_millis()).ok()
     }
 
-    pub fn spread(&mut self) -> Vec<(u64, Vec<u32>)> {
-        let members = self.manager.members().into_iter();
-        let mut spread: Vec<(u64, Vec<u32>)> = members
-            .map(|member| {
-                let mut shards: Vec<u32> = member.shards.iter().map(|shard| shard.0).collect();
-                sort(&mut shards);
-                (member.id.0, shards)
-            })
-            .collect();
-        sort(&mut spread);
-        spread
+    /// Returns the ID and the shards of each member, sorted by ID.
+    pub fn member_shards(&mut self) -> Vec<(u64, Vec<u32>)> {
+        let mut members = Vec::new();
+        for member in self.manager.members() {
+            members.push((member.id.0, sorted_shards(&member.shards)));
+        }
+
+        sort(&mut members);
+        members
     }
 
     pub fn my_shards(&mut self) -> Vec<u32> {
-        let mut shards: Vec<u32> = self.manager.my_shards().iter().map(|shard| shard.0).collect();
-        sort(&mut shards);
-        shards
+        sorted_shards(&self.manager.my_shards())
     }
 
-    pub fn subscribe(&mut self, w: Slot) {
-        let mut watch: watch::Receiver<Vec<NodeId>> = self.manager.subscribe();
-        watch.borrow_and_update();
-        self.watches.insert(w, Box::new(watch));
+    /// Puts a new receiver into `slot`, with its current value marked as read.
+    pub fn subscribe(&mut self, slot: Slot) {
+        let mut receiver: watch::Receiver<Vec<NodeId>> = self.manager.subscribe();
+        receiver.borrow_and_update();
+        self.receivers.insert(slot, Box::new(receiver));
     }
 
-    pub fn look(&mut self, w: Slot) -> Notification {
-        if !self.watches.contains_key(&w) {
-            self.subscribe(w);
+    /// Reads the receiver in `slot`. Subscribes first if the slot is empty.
+    pub fn read_receiver(&mut self, slot: Slot) -> Notification {
+        if !self.receivers.contains_key(&slot) {
+            self.subscribe(slot);
         }
-        let watch = self.watches.get_mut(&w);
-        let watch = watch.and_then(|watch| watch.downcast_mut::<watch::Receiver<Vec<NodeId>>>());
-        let watch = watch.expect("nothing else is put there");
+
+        let erased = self.receivers.get_mut(&slot).expect("the slot is filled");
+        let receiver: &mut watch::Receiver<Vec<NodeId>> = erased.downcast_mut().expect("a slot holds a receiver");
+
         Notification {
-            has_changed: watch.has_changed().unwrap_or(false),
-            members: plain(watch.borrow_and_update().clone()),
+            has_changed: receiver.has_changed().unwrap_or(false),
+            members: sorted_ids(&receiver.borrow_and_update()),
         }
     }
 
-    pub fn trigger(&mut self) {
+    pub fn trigger_election(&mut self) {
         self.runtime.block_on(self.manager.trigger_election());
     }
 
@@ -163,6 +192,7 @@ impl Member {
     }
 }
 
+/// Makes one of the two calls of a race, at the time `now`.
 async fn perform(manager: &ClusterManager, now: Instant, op: Op) {
     match op {
         Op::Beat(from) => manager.on_heartbeat_at(NodeId(from), now),
@@ -175,7 +205,7 @@ async fn perform(manager: &ClusterManager, now: Instant, op: Op) {
     }
 }
 
-fn state(state: &NodeState) -> State {
+fn to_state(state: &NodeState) -> State {
     match state {
         NodeState::Joining => State::Joining,
         NodeState::Healthy => State::Healthy,

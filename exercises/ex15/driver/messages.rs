@@ -4,7 +4,7 @@ use ex15::{ElectionMessage, LeaderElection, LeaderElectionAlgorithm, NodeId};
 use ex15_protocol::{Algorithm, Message, Outgoing};
 use runner::sorting::sort_by_key;
 
-pub(super) fn ids(nodes: &[u64]) -> Vec<NodeId> {
+pub(super) fn to_node_ids(nodes: &[u64]) -> Vec<NodeId> {
     nodes.iter().copied().map(NodeId).collect()
 }
 
@@ -16,11 +16,19 @@ pub(super) fn to_algorithm(algorithm: Algorithm) -> LeaderElectionAlgorithm {
     }
 }
 
-/// A node that knows its peers.
-pub(super) fn elector(id: u64, algorithm: Algorithm, peers: &[u64]) -> LeaderElection {
-    let mut made = LeaderElection::new(NodeId(id), to_algorithm(algorithm));
-    made.set_peers(&ids(peers));
-    made
+/// Creates a node that knows its peers.
+pub(super) fn new_node(id: u64, algorithm: Algorithm, peers: &[u64]) -> LeaderElection {
+    let mut node = LeaderElection::new(NodeId(id), to_algorithm(algorithm));
+    node.set_peers(&to_node_ids(peers));
+    node
+}
+
+/// Returns the state of `node` as diagrams show it.
+pub(super) fn describe_leader(node: &LeaderElection) -> String {
+    match node.leader() {
+        Some(leader) => format!("leader n{}", leader.0),
+        None => "no leader".to_owned(),
+    }
 }
 
 pub(super) fn to_message(message: &Message) -> ElectionMessage {
@@ -31,7 +39,7 @@ pub(super) fn to_message(message: &Message) -> ElectionMessage {
             leader: NodeId(*leader),
         },
         Message::Token(candidates) => ElectionMessage::Token {
-            candidates: ids(candidates),
+            candidates: to_node_ids(candidates),
         },
         Message::Elected(leader) => ElectionMessage::Elected {
             leader: NodeId(*leader),
@@ -49,20 +57,22 @@ pub(super) fn from_message(message: ElectionMessage) -> Message {
     }
 }
 
-/// Sorted by target, then by kind.
-pub(super) fn outgoing(sent: Vec<(NodeId, ElectionMessage)>) -> Vec<Outgoing> {
-    let mut outgoing: Vec<Outgoing> = sent
-        .into_iter()
-        .map(|(to, message)| Outgoing {
+/// Converts the messages that a node has `sent`, and sorts them by receiver and then by kind.
+pub(super) fn to_outgoing(sent: Vec<(NodeId, ElectionMessage)>) -> Vec<Outgoing> {
+    let mut messages = Vec::new();
+    for (to, message) in sent {
+        messages.push(Outgoing {
             to: to.0,
             message: from_message(message),
-        })
-        .collect();
-    sort_by_key(&mut outgoing, |post| (post.to, kind(&post.message)));
-    outgoing
+        });
+    }
+
+    sort_by_key(&mut messages, |outgoing| (outgoing.to, rank_of_kind(&outgoing.message)));
+    messages
 }
 
-fn kind(message: &Message) -> u8 {
+/// Returns the place of a message among the messages to one receiver.
+fn rank_of_kind(message: &Message) -> u8 {
     match message {
         Message::Election(_) => 0,
         Message::Ok(_) => 1,

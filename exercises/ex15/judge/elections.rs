@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use ex15_protocol::{Outcome, Response, Script, Step};
-use judge::Case;
+use ex15_protocol::{Crash, MAX_DELIVERIES, Outcome, Response, Script, Step};
+use judge::{Case, Violation, ensure};
 
 /// A step that delivers messages: the start of an election, or a round of timeouts.
 pub struct Election {
@@ -23,6 +23,33 @@ pub struct Election {
     pub outcome: Outcome,
 }
 
+impl Election {
+    /// Requires that the nodes have stopped sending messages.
+    pub fn require_quiet(&self) -> Result<(), Violation> {
+        let actual = format!("messages are still in flight after {MAX_DELIVERIES} deliveries");
+        ensure!(
+            self.outcome.is_quiet,
+            Violation::new(self.at, "the nodes stop sending", actual)
+        );
+        Ok(())
+    }
+
+    /// Requires that `leader()` is `expected_leader` on every running node.
+    pub fn require_leader_everywhere(&self, expected_leader: Option<u64>) -> Result<(), Violation> {
+        for &(id, leader) in &self.outcome.leaders {
+            if leader != expected_leader {
+                let expected = format!("leader() is {expected_leader:?} on every running node");
+                return Err(Violation::new(
+                    self.at,
+                    expected,
+                    format!("it is {leader:?} on node {id}"),
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
 /// The cluster of a script, as far as the steps determine it.
 #[derive(Default)]
 struct Cluster {
@@ -35,43 +62,52 @@ struct Cluster {
 }
 
 impl Cluster {
+    /// Updates the running nodes and the current election with the effect of `step`.
     fn apply(&mut self, step: &Step) {
         match step {
             Step::cluster { ids, .. } => {
                 *self = Self::default();
                 self.live.extend(ids);
             }
-            Step::crash { id, is_noticed } => {
-                self.stop(*id, *is_noticed);
-                self.start_election(&[], None);
+            Step::crash { id, kind } => {
+                self.stop(*id, *kind);
+                self.forget_election();
             }
             Step::revive { id } => {
                 self.live.insert(*id);
                 self.has_unnoticed_crash = false;
-                self.start_election(&[], None);
+                self.forget_election();
             }
-            Step::elect { starters, .. } => self.start_election(starters, None),
+            Step::elect { starters, .. } => self.start_election(starters),
             Step::elect_with_crash { starters, victim, .. } => {
-                self.stop(*victim, false);
-                self.start_election(starters, Some(*victim));
+                self.stop(*victim, Crash::Silent);
+                self.start_election(starters);
+                self.victim = Some(*victim);
             }
-            Step::expire { .. } => self.timeout_rounds += 1,
+            Step::time_out_all { .. } => self.timeout_rounds += 1,
             _ => {}
         }
     }
 
-    fn stop(&mut self, id: u64, is_noticed: bool) {
+    /// Stops a node. An announcement also reveals all earlier crashes.
+    fn stop(&mut self, id: u64, kind: Crash) {
         let was_running = self.live.remove(&id);
-        if is_noticed {
+        if kind == Crash::Announced {
             self.has_unnoticed_crash = false;
         } else if was_running {
             self.has_unnoticed_crash = true;
         }
     }
 
-    fn start_election(&mut self, starters: &[u64], victim: Option<u64>) {
+    /// Begins a new election, which the running nodes among `starters` start.
+    fn start_election(&mut self, starters: &[u64]) {
+        self.forget_election();
         self.starters = starters.iter().copied().filter(|id| self.live.contains(id)).collect();
-        self.victim = victim;
+    }
+
+    fn forget_election(&mut self) {
+        self.starters.clear();
+        self.victim = None;
         self.timeout_rounds = 0;
     }
 }
@@ -91,7 +127,9 @@ pub fn elections(case: &Case<'_, Script>) -> Vec<Election> {
     for (at, step, response) in case.steps() {
         cluster.apply(step);
 
-        if let Response::elect(outcome) | Response::elect_with_crash(outcome) | Response::expire(outcome) = response {
+        if let Response::elect(outcome) | Response::elect_with_crash(outcome) | Response::time_out_all(outcome) =
+            response
+        {
             elections.push(Election {
                 at,
                 live: cluster.live.clone(),

@@ -1,163 +1,237 @@
-//! A model of the manager's members.
-//!
-//! A member is alive after a silence no longer than any of its intervals, and suspected after forty
-//! times the longest, where even an exponential distribution gives phi 17. In between, the outcome
-//! is undetermined.
+//! A model of the manager. [`calls`] pairs each step of a script with the state that the manager
+//! must have after that step, so that a property is a plain loop over the calls.
+
+mod member;
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
-use ex15_protocol::{Algorithm, Slot, State, Step};
+use ex15_protocol::{Algorithm, Op, Response, Script, State, Step};
+use judge::{Case, Violation};
+use member::Member;
+use runner::Protocol;
 
-/// The intervals needed to outweigh a detector's initial estimate.
-const ENOUGH: usize = 4;
 /// A lower bound of the real time, in milliseconds on the script's clock.
-const PRESENT: u64 = 300_000;
+const REAL_TIME_MS: u64 = 300_000;
+/// The time between two heartbeats of `beat_regularly`, in milliseconds.
+const HEARTBEAT_INTERVAL_MS: u64 = 1000;
 
-/// A member other than the local node.
-pub struct Member {
-    /// Its state.
-    pub state: State,
-    /// The time of its last heartbeat.
-    pub last: u64,
-    count: usize,
-    shortest: u64,
-    longest: u64,
+/// A step of a script, with its response and the state of the model after the step.
+pub struct Call<'a> {
+    /// The index of the step.
+    pub at: usize,
+    pub step: &'a Step,
+    pub response: &'a Response,
+    pub model: Model,
 }
 
-impl Member {
-    /// Returns whether the member must be suspected at `now`, or `None` if that is undetermined.
-    fn is_silent(&self, now: u64) -> Option<bool> {
-        let silence = now.saturating_sub(self.last);
-        if silence == 0 {
-            return Some(false);
-        }
-        if self.count < ENOUGH || (silence > self.shortest && silence < 40 * self.longest) {
-            return None;
-        }
-        Some(silence > self.shortest)
+impl Call<'_> {
+    /// Returns the violation that the response is not the `expected` one.
+    pub fn violation(&self, expected: impl Display) -> Violation {
+        Violation::new(self.at, expected, Script::show(self.response))
     }
+}
+
+/// Runs the model on a script, and returns each call with the state of the model after that call.
+///
+/// Shrinking can make a script invalid. There are no calls if the script does not begin by creating
+/// the manager, and the calls end before a heartbeat from the local node.
+pub fn calls<'a>(case: &Case<'a, Script>) -> Vec<Call<'a>> {
+    let Some((_, Step::manager { id, shards, algorithm }, _)) = case.steps().next() else {
+        return Vec::new();
+    };
+    let mut model = Model::new(*id, *shards, *algorithm);
+
+    let mut calls = Vec::new();
+    for (at, step, response) in case.steps() {
+        model.apply(step, response);
+        if model.others.contains_key(&model.local_id) {
+            break;
+        }
+
+        calls.push(Call {
+            at,
+            step,
+            response,
+            model: model.clone(),
+        });
+    }
+    calls
+}
+
+/// Returns the [`calls`] before the first check whose result depends on the formula for phi. Up to
+/// that check, the statement determines the state of every member.
+pub fn determined_calls<'a>(case: &Case<'a, Script>) -> Vec<Call<'a>> {
+    let mut calls = calls(case);
+    calls.retain(|call| call.model.is_determined);
+    calls
+}
+
+/// Returns whether a member in this `state` is present, as R11 defines it.
+pub fn is_present(state: State) -> bool {
+    matches!(state, State::Joining | State::Healthy | State::Suspected)
+}
+
+/// Returns the IDs of the present members in a response of `members`.
+pub fn present_ids(members: &[(u64, State)]) -> Vec<u64> {
+    let mut ids = Vec::new();
+    for &(id, state) in members {
+        if is_present(state) {
+            ids.push(id);
+        }
+    }
+    ids
 }
 
 /// The expected state of a manager.
+#[derive(Clone)]
 pub struct Model {
-    /// The ID of the local node.
-    pub id: u64,
-    /// The election algorithm.
+    pub local_id: u64,
     pub algorithm: Algorithm,
     /// The number of shards.
     pub shards: u16,
-    /// The current time, in milliseconds.
-    pub now: u64,
-    /// Whether the local node is present. Unspecified before `join`.
+    /// Whether the local node is present. `None` before the first `join`, when that is unspecified.
     pub has_joined: Option<bool>,
+    /// Whether the last `join` has returned an error.
+    pub has_join_failed: bool,
     /// The other members, by ID.
     pub others: BTreeMap<u64, Member>,
-    /// The values of `has_joined` and `present()` at each subscriber's last read.
-    pub seen: BTreeMap<Slot, (Option<bool>, Vec<u64>)>,
-    /// The number of permitted notifications, now and at each subscriber's last read.
+    /// The number of events so far that may notify subscribers.
     pub changes: u32,
-    pub observed_changes: BTreeMap<Slot, u32>,
-    /// Whether a step had an undetermined outcome, which invalidates the model.
-    pub is_undetermined: bool,
+    now_ms: u64,
+    /// Whether the statement has determined the result of every check so far.
+    is_determined: bool,
 }
 
 impl Model {
-    /// Creates the model of a new manager.
-    pub fn new(id: u64, shards: u16, algorithm: Algorithm) -> Self {
+    fn new(local_id: u64, shards: u16, algorithm: Algorithm) -> Self {
         Self {
-            id,
+            local_id,
             algorithm,
             shards,
-            now: 0,
             has_joined: None,
+            has_join_failed: false,
             others: BTreeMap::new(),
-            seen: BTreeMap::new(),
             changes: 0,
-            observed_changes: BTreeMap::new(),
-            is_undetermined: false,
+            now_ms: 0,
+            is_determined: true,
         }
     }
 
-    /// Returns the other present members.
-    pub fn present(&self) -> Vec<u64> {
-        let members = self
-            .others
-            .iter()
-            .filter(|(_, heard)| heard.state != State::Unreachable);
-        members.map(|(id, _)| *id).collect()
+    /// Returns the ID and the state of each member but the local node, sorted by ID.
+    pub fn other_states(&self) -> Vec<(u64, State)> {
+        self.others.iter().map(|(id, member)| (*id, member.state())).collect()
     }
 
-    /// Applies a step. For a check, returns the expected suspects.
-    pub fn follow(&mut self, step: &Step) -> Option<Vec<u64>> {
+    /// Returns the IDs of the present members but the local node, sorted.
+    pub fn present_others(&self) -> Vec<u64> {
+        present_ids(&self.other_states())
+    }
+
+    /// Returns the IDs of the members that are suspected or unreachable, sorted.
+    pub fn suspects(&self) -> Vec<u64> {
+        let mut ids = Vec::new();
+        for (id, state) in self.other_states() {
+            if state != State::Healthy {
+                ids.push(id);
+            }
+        }
+        ids
+    }
+
+    /// Updates the model with the effect of `step`.
+    fn apply(&mut self, step: &Step, response: &Response) {
         match step {
             Step::manager { id, shards, algorithm } => *self = Self::new(*id, *shards, *algorithm),
-            Step::pass { millis } => self.now += u64::from(*millis),
-            Step::beat { from } => self.receive(*from),
-            Step::beat_regularly { ids, times } => {
-                for _ in 0..*times {
-                    self.now += 1000;
-                    ids.iter().for_each(|id| self.receive(*id));
-                }
-            }
-            Step::join {} => self.set_joined(true),
-            Step::leave {} if self.has_joined.is_some() => self.set_joined(false),
-            Step::leave {} => self.changes += 1,
-            Step::check {} => return self.check(self.now),
-            Step::check_now {} => return self.check(self.now.max(PRESENT)),
+            Step::pass { millis } => self.now_ms += u64::from(*millis),
+            Step::beat { from } => self.receive_heartbeat(*from),
+            Step::beat_regularly { ids, times } => self.receive_regular_heartbeats(ids, *times),
+            Step::join {} => self.join(response),
+            Step::leave {} => self.leave(),
+            Step::check {} => self.check_members(CheckTime::Scripted),
+            Step::check_now {} => self.check_members(CheckTime::Real),
+            Step::race { first, second, .. } => self.race([*first, *second]),
             _ => {}
         }
-        None
     }
 
-    /// Records a `join` or `leave`, which may notify even if nothing changes.
-    fn set_joined(&mut self, has_joined: bool) {
+    fn join(&mut self, response: &Response) {
+        self.has_joined = Some(true);
+        self.has_join_failed = *response == Response::join(false);
         self.changes += 1;
-        self.has_joined = Some(has_joined);
     }
 
-    fn receive(&mut self, id: u64) {
-        // Only shrinking produces a heartbeat from the local node.
-        self.is_undetermined |= id == self.id;
-        let now = self.now;
-        let new = Member {
-            state: State::Unreachable,
-            last: now,
-            count: 0,
-            shortest: u64::MAX,
-            longest: 0,
-        };
-        let is_new = !self.others.contains_key(&id);
-        let heard = self.others.entry(id).or_insert(new);
-        if !is_new {
-            let interval = now - heard.last;
-            heard.count += 1;
-            heard.shortest = heard.shortest.min(interval);
-            heard.longest = heard.longest.max(interval);
+    fn leave(&mut self) {
+        if self.has_joined.is_some() {
+            self.has_joined = Some(false);
         }
-        self.changes += u32::from(heard.state == State::Unreachable);
-        heard.state = State::Healthy;
-        heard.last = now;
+        self.changes += 1;
     }
 
-    fn check(&mut self, now: u64) -> Option<Vec<u64>> {
-        let mut silent = Vec::new();
-        for (id, heard) in &mut self.others {
-            let Some(is_silent) = heard.is_silent(now) else {
-                self.is_undetermined = true;
-                return None;
-            };
-            if !is_silent {
-                continue;
+    /// Applies two concurrent calls. The sender of a heartbeat is `Healthy` after either order of
+    /// the calls, so the model applies heartbeats last.
+    fn race(&mut self, ops: [Op; 2]) {
+        for op in ops {
+            match op {
+                Op::Check => self.check_members(CheckTime::Scripted),
+                Op::Leave => self.leave(),
+                Op::Beat(_) => {}
             }
-            silent.push(*id);
-            heard.state = match heard.state {
-                State::Healthy => State::Suspected,
-                _ => {
-                    self.changes += u32::from(heard.state == State::Suspected);
-                    State::Unreachable
-                }
-            };
         }
-        Some(silent)
+
+        for op in ops {
+            if let Op::Beat(from) = op {
+                self.receive_heartbeat(from);
+            }
+        }
     }
+
+    fn receive_regular_heartbeats(&mut self, senders: &[u64], times: u8) {
+        for _ in 0..times {
+            self.now_ms += HEARTBEAT_INTERVAL_MS;
+            for &sender in senders {
+                self.receive_heartbeat(sender);
+            }
+        }
+    }
+
+    fn receive_heartbeat(&mut self, sender: u64) {
+        let Some(member) = self.others.get_mut(&sender) else {
+            self.others.insert(sender, Member::new(self.now_ms));
+            self.changes += 1;
+            return;
+        };
+
+        if member.state() == State::Unreachable {
+            self.changes += 1;
+        }
+        member.record_heartbeat(self.now_ms);
+    }
+
+    /// Applies a call of `check_members` or `check_members_at` to each member.
+    fn check_members(&mut self, time: CheckTime) {
+        for member in self.others.values_mut() {
+            let silence = match time {
+                CheckTime::Scripted => member.silence_at(self.now_ms),
+                CheckTime::Real => member.silence_at_or_after(REAL_TIME_MS),
+            };
+
+            let was_present = is_present(member.state());
+            member.record_check(silence);
+
+            if was_present != is_present(member.state()) {
+                self.changes += 1;
+            }
+            if member.is_uncertain {
+                self.is_determined = false;
+            }
+        }
+    }
+}
+
+/// The clock that gives the time of a check.
+#[derive(Clone, Copy)]
+enum CheckTime {
+    Scripted,
+    Real,
 }

@@ -1,105 +1,118 @@
-//! Elections by majority.
+//! Elections by majority: a single node compared with the reference, and whole clusters.
 
-use ex15_protocol::{Algorithm, Message, Response, Script, Step, steps::*};
+pub mod scripts;
+
+use ex15_protocol::{Algorithm, Crash, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
-use proptest::{prelude::*, sample::select, sample::subsequence};
+use proptest::prelude::*;
+use proptest::sample::{select, subsequence};
 
 use crate::judge::elections::{Election, elections};
-use crate::judge::fixed;
+use crate::judge::messages::{coordinator_from, election_from, ok_from};
 use crate::judge::specified::matches_if_specified;
+use crate::judge::{check_fixed, distinct_ids};
 
-fn voter(total: u64) -> Step {
-    node(0, 1, Algorithm::RaftBased, (2..=total).collect())
+/// Returns the step that creates node 1 of the nodes 1 to `cluster_size`.
+pub fn first_node_of(cluster_size: u64) -> Step {
+    node(1, Algorithm::RaftBased, (2..=cluster_size).collect())
 }
 
 /// R6: a node votes for one candidate, possibly itself, and only `on_timeout` frees its vote.
 pub fn node_votes_once_until_a_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
-    let candidate = || 2..6_u64;
-    let scripts = (candidate(), candidate(), any::<bool>()).prop_map(|(one, other, stands)| {
-        let other = if other == one { 6 } else { other };
-        let first = if stands {
-            start(0)
+    let two_candidates = distinct_ids(2..7, 2..3).prop_shuffle();
+    let generated = (two_candidates, any::<bool>()).prop_map(|(candidates, votes_for_itself)| {
+        let first_request = election_from(candidates[0]);
+        let second_request = election_from(candidates[1]);
+
+        if votes_for_itself {
+            vec![first_node_of(6), start(), second_request]
         } else {
-            receive(0, one, Message::Election(one))
-        };
-        let mut script = vec![voter(6), first, receive(0, other, Message::Election(other))];
-        if !stands {
-            script.extend([timeout(0), receive(0, other, Message::Election(other))]);
+            vec![
+                first_node_of(6),
+                first_request,
+                second_request.clone(),
+                timeout(),
+                second_request,
+            ]
         }
-        script
     });
+
     property
         .cases(48)
-        .forall(scripts, matches_if_specified)
-        .and_then(|| fixed::run(property, fixed::kept_votes(), &matches_reference))
+        .forall(generated, matches_if_specified)
+        .and_then(|| check_fixed(property, &scripts::kept_votes(), matches_reference))
 }
 
 /// R6: a candidate becomes leader exactly when more than half of all nodes have voted for it.
 pub fn candidate_wins_exactly_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (1..8_u64).prop_map(|total| {
-        let mut script = vec![voter(total), start(0), is_leader(0)];
-        // Stop at the deciding vote.
-        for from in 2..=total / 2 + 1 {
-            script.extend([receive(0, from, Message::Ok(from)), is_leader(0), leader(0)]);
+    let generated = (1..8_u64).prop_map(|cluster_size| {
+        let mut script = vec![first_node_of(cluster_size), start(), is_leader()];
+
+        let deciding_voter = cluster_size / 2 + 1;
+        for voter in 2..=deciding_voter {
+            script.extend([ok_from(voter), is_leader(), leader()]);
         }
         script
     });
+
     property
         .cases(32)
-        .forall(scripts, matches_if_specified)
-        .and_then(|| fixed::run(property, fixed::majorities(), &matches_reference))
+        .forall(generated, matches_if_specified)
+        .and_then(|| check_fixed(property, &scripts::bare_majorities(), matches_reference))
 }
 
 /// R6: each node's vote counts exactly once.
 pub fn candidate_counts_each_voter_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (5..9_u64, 2..5_u64).prop_map(|(total, from)| {
-        let again = || receive(0, from, Message::Ok(from));
-        vec![voter(total), start(0), again(), again(), again(), again(), is_leader(0)]
+    /// Enough votes to win in the largest cluster, if each repetition counted.
+    const REPETITIONS: usize = 4;
+
+    let generated = (5..9_u64, 2..5_u64).prop_map(|(cluster_size, voter)| {
+        let mut script = vec![first_node_of(cluster_size), start()];
+        script.extend(vec![ok_from(voter); REPETITIONS]);
+        script.push(is_leader());
+        script
     });
+
     property
         .cases(24)
-        .forall(scripts, matches_if_specified)
-        .and_then(|| fixed::run(property, fixed::repeated_votes(), &matches_reference))
+        .forall(generated, matches_if_specified)
+        .and_then(|| check_fixed(property, &scripts::repeated_votes(), matches_reference))
 }
 
 /// R6: a vote has no effect on a node that is not a candidate.
 pub fn non_candidate_ignores_votes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (5..9_u64, 2..5_u64).prop_map(|(total, winner)| {
-        let mut script = vec![voter(total), start(0), receive(0, winner, Message::Coordinator(winner))];
-        script.extend(
-            (2..=total)
-                .filter(|from| *from != winner)
-                .map(|from| receive(0, from, Message::Ok(from))),
-        );
-        script.extend([leader(0), is_leader(0)]);
+    let generated = (5..9_u64, 2..5_u64).prop_map(|(cluster_size, winner)| {
+        let mut script = vec![first_node_of(cluster_size), start(), coordinator_from(winner)];
+        for voter in 2..=cluster_size {
+            if voter != winner {
+                script.push(ok_from(voter));
+            }
+        }
+        script.extend([leader(), is_leader()]);
         script
     });
+
     property
         .cases(24)
-        .forall(scripts, matches_if_specified)
-        .and_then(|| fixed::run(property, fixed::stray_votes(), &matches_reference))
+        .forall(generated, matches_if_specified)
+        .and_then(|| check_fixed(property, &scripts::stray_votes(), matches_reference))
 }
 
 /// R6: votes from before a timeout do not count in a candidate's next election.
 pub fn a_new_election_needs_new_votes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let vote = |from| receive(0, from, Message::Ok(from));
+    let mut script = vec![first_node_of(5), start(), ok_from(2), timeout()];
+    script.extend([start(), ok_from(3), is_leader()]);
+    script.extend([ok_from(2), is_leader()]);
+    let last_step = script.len() - 1;
+
     // A candidate may or may not restart by itself on timeout, so only `is_leader` is compared.
-    let script = [
-        voter(5),
-        start(0),
-        vote(2),
-        timeout(0),
-        start(0),
-        vote(3),
-        is_leader(0),
-        vote(2),
-        is_leader(0),
-    ];
     property.every(shrink::never([&script]), |case| {
-        for (at, _, seen) in case.steps() {
-            let expected = at == script.len() - 1;
-            if *seen == Response::is_leader(!expected) {
-                return Err(Violation::wrong_value(at, expected, !expected));
+        for (at, _, response) in case.steps() {
+            let has_majority = at == last_step;
+            if let Response::is_leader(is_leader) = *response
+                && is_leader != has_majority
+            {
+                return Err(Violation::wrong_value(at, has_majority, is_leader));
             }
         }
         Ok(())
@@ -108,79 +121,78 @@ pub fn a_new_election_needs_new_votes(property: &mut PropertyRunner<Script>) -> 
 
 /// R6: at most one candidate wins, and a sole candidate wins if a majority is running.
 pub fn at_most_one_candidate_wins(property: &mut PropertyRunner<Script>) -> Verdict {
-    let ids = subsequence((1..9_u64).collect::<Vec<_>>(), 2..8);
-    let scripts = ids.prop_flat_map(|ids| {
-        let starters = prop_oneof![
-            subsequence(ids.clone(), 2..=ids.len()),
-            select(ids.clone()).prop_map(|one| vec![one]),
-        ];
-        let stopped = subsequence(ids.clone(), 0..ids.len());
-        (Just(ids), stopped, starters, any::<u16>()).prop_map(|(ids, stopped, starters, order)| {
-            let mut script = vec![cluster(Algorithm::RaftBased, ids)];
-            script.extend(stopped.into_iter().map(|id| crash(id, false)));
-            script.push(elect(starters, order));
-            script
-        })
+    let parts = distinct_ids(1..9, 2..8).prop_flat_map(|ids| {
+        let several_starters = subsequence(ids.clone(), 2..=ids.len());
+        let one_starter = select(ids.clone()).prop_map(|id| vec![id]);
+        let crashed = subsequence(ids.clone(), 0..ids.len());
+        (
+            Just(ids),
+            crashed,
+            prop_oneof![several_starters, one_starter],
+            any::<u16>(),
+        )
     });
-    property.cases(128).forall(scripts, one_winner)
+
+    let generated = parts.prop_map(|(ids, crashed, starters, order)| {
+        let mut script = vec![cluster(Algorithm::RaftBased, ids)];
+        for id in crashed {
+            script.push(crash(id, Crash::Silent));
+        }
+        script.push(elect(starters, order));
+        script
+    });
+    property.cases(128).forall(generated, follows_the_majority)
 }
 
-fn one_winner(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let total = case.steps().find_map(|(_, step, _)| match step {
-        Step::cluster {
-            algorithm: Algorithm::RaftBased,
-            ids,
-        } => Some(ids.len()),
-        _ => None,
-    });
-    let Some(total) = total else { return Ok(()) };
-    for Election {
-        at,
-        live,
-        starters,
-        outcome,
-        ..
-    } in elections(case)
+/// The property that an election ends, that its result is possible with the running nodes, and that
+/// all running nodes know that result.
+fn follows_the_majority(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let Some((_, Step::cluster { algorithm, ids }, _)) = case.steps().next() else {
+        return Ok(());
+    };
+    if *algorithm != Algorithm::RaftBased {
+        return Ok(());
+    }
+
+    for election in elections(case) {
+        election.require_quiet()?;
+        require_possible_winners(&election, ids.len())?;
+
+        let winner = election.outcome.winners.first().copied();
+        election.require_leader_everywhere(winner)?;
+    }
+    Ok(())
+}
+
+/// Requires at most one winner, no winner without a running majority, and the victory of a sole
+/// candidate with such a majority.
+fn require_possible_winners(election: &Election, cluster_size: usize) -> Result<(), Violation> {
+    let winners = &election.outcome.winners;
+    let running = election.live.len();
+    let is_majority_running = 2 * running > cluster_size;
+
+    if winners.len() > 1 {
+        let actual = format!("nodes {winners:?} became leader");
+        return Err(Violation::new(election.at, "at most one leader", actual));
+    }
+
+    if let Some(winner) = winners.first()
+        && !is_majority_running
     {
-        let fail = |expected: &str, actual: String| Err(Violation::new(at, expected, actual));
-        if !outcome.is_quiet {
-            return fail(
-                "the nodes stop sending",
-                "messages are still in flight after 2000 deliveries".to_owned(),
-            );
-        }
-        let winner = match outcome.winners[..] {
-            [] => None,
-            [one] => Some(one),
-            _ => {
-                return fail(
-                    "at most one leader",
-                    format!("nodes {:?} became leader", outcome.winners),
-                );
-            }
-        };
-        let is_possible = 2 * live.len() > total;
-        match (winner, &starters[..]) {
-            (Some(one), _) if !is_possible => {
-                return fail(
-                    &format!("no leader, because only {} of {total} nodes run", live.len()),
-                    format!("node {one} became leader"),
-                );
-            }
-            (None, [alone]) if is_possible => {
-                return fail(
-                    &format!("node {alone}, the only candidate, wins"),
-                    "no node became leader".to_owned(),
-                );
-            }
-            _ => {}
-        }
-        if let Some((id, leader)) = outcome.leaders.iter().find(|(_, leader)| *leader != winner) {
-            return fail(
-                &format!("leader() is {winner:?} on every running node"),
-                format!("it is {leader:?} on node {id}"),
-            );
-        }
+        let expected = format!("no leader, because only {running} of {cluster_size} nodes run");
+        return Err(Violation::new(
+            election.at,
+            expected,
+            format!("node {winner} became leader"),
+        ));
+    }
+
+    if let [candidate] = election.starters[..]
+        && is_majority_running
+        && winners.is_empty()
+    {
+        let expected = format!("node {candidate}, the only candidate, wins");
+        return Err(Violation::new(election.at, expected, "no node became leader"));
     }
     Ok(())
 }

@@ -1,0 +1,53 @@
+//! Steps that deliver a message to the single node, and the meaning of the node's responses.
+
+use ex15_protocol::{Algorithm, Message, Outgoing, Response, Script, Step, steps::*};
+use judge::PropertyRunner;
+
+/// Returns the step in which the node receives an `Election` from `sender`.
+pub fn election_from(sender: u64) -> Step {
+    receive(sender, Message::Election(sender))
+}
+
+/// Returns the step in which the node receives an `Ok` from `sender`.
+pub fn ok_from(sender: u64) -> Step {
+    receive(sender, Message::Ok(sender))
+}
+
+/// Returns the step in which `sender` announces itself to the node as the leader.
+pub fn coordinator_from(sender: u64) -> Step {
+    receive(sender, Message::Coordinator(sender))
+}
+
+/// Returns the messages that the node sends in `response`.
+pub fn sent_messages(response: &Response) -> &[Outgoing] {
+    match response {
+        Response::start(sent) | Response::receive(sent) | Response::timeout(sent) => sent,
+        _ => &[],
+    }
+}
+
+/// Returns whether the node sends an `Election` in `response`.
+pub fn sends_election(response: &Response) -> bool {
+    let sent = sent_messages(response);
+    sent.iter()
+        .any(|outgoing| matches!(outgoing.message, Message::Election(_)))
+}
+
+/// Returns whether `response` shows that the node `id` considers itself the leader.
+pub fn claims_to_lead(id: u64, response: &Response) -> bool {
+    let sent = sent_messages(response);
+    let announces_itself = sent.iter().any(|outgoing| outgoing.message == Message::Coordinator(id));
+
+    announces_itself || *response == Response::leader(Some(id)) || *response == Response::is_leader(true)
+}
+
+/// Returns the queries that show the leader. `is_leader` is not a core operation, so it is left out
+/// if the submission lacks it.
+pub fn leader_queries(property: &mut PropertyRunner<Script>) -> Vec<Step> {
+    let probe = [node(1, Algorithm::Bully, vec![2]), is_leader()];
+    if property.returns(&probe) {
+        vec![leader(), is_leader()]
+    } else {
+        vec![leader()]
+    }
+}
