@@ -2,35 +2,52 @@
 //!
 //! In-memory clients run in virtual time, and network clients in real time.
 
+mod convert;
 mod dns;
+mod dns_response;
+mod dns_wire;
 mod http;
-mod memory;
 mod name_server;
 mod races;
 mod remote;
+mod timeouts;
+mod unified;
+mod watches;
 
-use ex29::{ConsulClient, ConsulError, DnsError, EtcdClient, EtcdError, EtcdServiceRegistry, WatchStream};
+use std::cell::OnceCell;
+use std::net::IpAddr;
+use std::time::Duration;
+
+use ex29::{ConsulClient, EtcdClient, EtcdServiceRegistry, WatchStream};
 use ex29_protocol::{
-    Action, Answer, Backends, ConsulCall, Discovery, Endpoint, EtcdCall, Failure, Health, HttpRequest, Instance,
-    Lookup, Outcome, Records, ServerMode, Slot, System,
+    Action, Answer, Backends, ConsulCall, Discovery, Downtime, Endpoint, EtcdCall, Event, Failure, Health, HttpRequest,
+    Instance, Lookup, Outcome, Records, ServerMode, Slot, System,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
-use runner::sorting::sort;
-use std::cell::OnceCell;
-use std::net::IpAddr;
-use std::sync::{Arc, Mutex};
-use std::time::Duration;
+
+use convert::{consul_failure, etcd_failure, sorted};
+
+/// The prefix of the keys of the script's registry.
+const REGISTRY_PREFIX: &str = "/svc";
+/// The domain of every DNS client.
+const DOMAIN: &str = "test";
+/// The time that a task gets to receive the events of its watch, in milliseconds.
+const DELIVERY_MS: u32 = 20;
 
 /// The clients of a script, created on first use.
 pub struct Driver {
     runtime: Runtime,
     etcd: OnceCell<EtcdClient>,
-    registry: Option<EtcdServiceRegistry>,
+    registry: OnceCell<EtcdServiceRegistry>,
     consul: OnceCell<ConsulClient>,
+    unified: OnceCell<unified::Discover>,
+    /// The ID of each lease that was granted.
     leases: Vec<i64>,
+    /// Each watch that was started, or `None` once the watch is dropped.
     watches: Vec<Option<WatchStream>>,
-    listeners: Vec<Arc<Mutex<Vec<Option<String>>>>>,
+    /// The events that each watching task has received.
+    inboxes: Vec<watches::Inbox>,
 }
 
 impl Default for Driver {
@@ -38,45 +55,14 @@ impl Default for Driver {
         Self {
             runtime: Runtime::new(Flavor::Paused),
             etcd: OnceCell::new(),
-            registry: None,
+            registry: OnceCell::new(),
             consul: OnceCell::new(),
+            unified: OnceCell::new(),
             leases: Vec::new(),
             watches: Vec::new(),
-            listeners: Vec::new(),
+            inboxes: Vec::new(),
         }
     }
-}
-
-fn etcd_failure(error: EtcdError) -> Failure {
-    match error {
-        EtcdError::ConnectionFailed => Failure::ConnectionFailed,
-        EtcdError::KeyNotFound => Failure::KeyNotFound,
-        EtcdError::LeaseNotFound => Failure::LeaseNotFound,
-        EtcdError::Timeout => Failure::Timeout,
-        EtcdError::Refused(status) => Failure::Refused(status),
-    }
-}
-
-fn consul_failure(error: ConsulError) -> Failure {
-    match error {
-        ConsulError::ConnectionFailed => Failure::ConnectionFailed,
-        ConsulError::NotFound => Failure::NotFound,
-        ConsulError::Timeout => Failure::Timeout,
-        ConsulError::Refused(status) => Failure::Refused(status),
-    }
-}
-
-fn dns_failure(error: DnsError) -> Failure {
-    match error {
-        DnsError::NotFound => Failure::NotFound,
-        DnsError::Timeout => Failure::Timeout,
-        DnsError::ServerFailure => Failure::ServerFailure,
-    }
-}
-
-fn sorted<T: Ord>(mut all: Vec<T>) -> Vec<T> {
-    sort(&mut all);
-    all
 }
 
 impl Discovery for Driver {
@@ -87,7 +73,8 @@ impl Discovery for Driver {
     }
 
     fn lease_put(&mut self, key: String, value: String, lease: Slot) -> Result<(), Failure> {
-        let (etcd, lease) = (self.etcd().clone(), self.lease(lease));
+        let etcd = self.etcd().clone();
+        let lease = lease_id(&self.leases, lease);
         let put = async { EtcdClient::put_with_lease(&etcd, &key, &value, lease).await };
         self.runtime.block_on(put).map_err(etcd_failure)
     }
@@ -95,6 +82,11 @@ impl Discovery for Driver {
     fn get(&mut self, key: String) -> Result<Option<String>, Failure> {
         let etcd = self.etcd().clone();
         let get = async { EtcdClient::get(&etcd, &key).await };
+        self.runtime.block_on(get).map_err(etcd_failure)
+    }
+
+    fn get_from_new_client(&mut self, key: String) -> Result<Option<String>, Failure> {
+        let get = async { EtcdClient::get(&new_etcd(), &key).await };
         self.runtime.block_on(get).map_err(etcd_failure)
     }
 
@@ -119,13 +111,15 @@ impl Discovery for Driver {
     }
 
     fn keep_alive(&mut self, lease: Slot) -> Result<(), Failure> {
-        let (etcd, lease) = (self.etcd().clone(), self.lease(lease));
-        let keep = async { EtcdClient::keep_alive(&etcd, lease).await };
-        self.runtime.block_on(keep).map_err(etcd_failure)
+        let etcd = self.etcd().clone();
+        let lease = lease_id(&self.leases, lease);
+        let keep_alive = async { EtcdClient::keep_alive(&etcd, lease).await };
+        self.runtime.block_on(keep_alive).map_err(etcd_failure)
     }
 
     fn revoke(&mut self, lease: Slot) -> Result<(), Failure> {
-        let (etcd, lease) = (self.etcd().clone(), self.lease(lease));
+        let etcd = self.etcd().clone();
+        let lease = lease_id(&self.leases, lease);
         let revoke = async { EtcdClient::revoke_lease(&etcd, lease).await };
         self.runtime.block_on(revoke).map_err(etcd_failure)
     }
@@ -142,9 +136,9 @@ impl Discovery for Driver {
         Ok(())
     }
 
-    fn events(&mut self, watch: Slot) -> Vec<(String, Option<String>)> {
+    fn events(&mut self, watch: Slot) -> Vec<Event> {
         match self.watches.get_mut(usize::from(watch)) {
-            Some(Some(watch)) => memory::delivered(&self.runtime, watch),
+            Some(Some(watch)) => watches::drain(&self.runtime, watch),
             _ => Vec::new(),
         }
     }
@@ -164,70 +158,60 @@ impl Discovery for Driver {
     }
 
     fn backlog(&mut self, count: u32) -> Result<Vec<(u32, u32)>, Failure> {
-        memory::backlog(&self.runtime, self.etcd(), count)
+        watches::backlog(&self.runtime, self.etcd(), count)
     }
 
     fn listen(&mut self, key: String) -> Result<(), Failure> {
-        let values = Arc::new(Mutex::new(Vec::new()));
-        self.listeners.push(Arc::clone(&values));
-        let mut watch = self
-            .runtime
-            .block_on(EtcdClient::watch(self.etcd(), &key))
-            .map_err(etcd_failure)?;
-        let task = async move {
-            for _ in 0..memory::MAX_EVENTS {
-                let Some(event) = WatchStream::next(&mut watch).await else {
-                    break;
-                };
-                values.lock().expect("no panic under the lock").push(event.value);
-            }
-        };
-        self.runtime.block_on(async { drop(runner::task::spawn(task)) });
-        self.wait(1);
+        let inbox = watches::listen(&self.runtime, self.etcd(), &key)?;
+        self.inboxes.push(inbox);
         Ok(())
     }
 
-    fn received(&mut self) -> Vec<Vec<Option<String>>> {
-        self.wait(20);
-        self.listeners
-            .iter()
-            .map(|values| values.lock().expect("no panic under the lock").clone())
-            .collect()
+    fn received(&mut self) -> Vec<Vec<Event>> {
+        self.wait(DELIVERY_MS);
+        self.inboxes.iter().map(watches::read_inbox).collect()
     }
 
     fn all_keys(&mut self) -> Result<Vec<String>, Failure> {
-        Ok(self.prefix(String::new())?.into_iter().map(|(key, _)| key).collect())
+        let entries = self.prefix(String::new())?;
+        Ok(entries.into_iter().map(|(key, _)| key).collect())
     }
 
     fn register(&mut self, service: String, address: String) -> Result<(), Failure> {
-        self.with_registry();
-        memory::register(&self.runtime, self.registry.as_ref(), &service, &address)
+        let registry = self.registry();
+        let register = async { EtcdServiceRegistry::register(registry, &service, &address).await };
+        self.runtime.block_on(register).map_err(etcd_failure)
     }
 
     fn heartbeat(&mut self, service: String, address: String) -> Result<(), Failure> {
-        self.with_registry();
-        memory::heartbeat(&self.runtime, self.registry.as_ref(), &service, &address)
+        let registry = self.registry();
+        let heartbeat = async { EtcdServiceRegistry::heartbeat(registry, &service, &address).await };
+        self.runtime.block_on(heartbeat).map_err(etcd_failure)
     }
 
     fn deregister(&mut self, service: String, address: String) -> Result<(), Failure> {
-        self.with_registry();
-        memory::deregister(&self.runtime, self.registry.as_ref(), &service, &address)
+        let registry = self.registry();
+        let deregister = async { EtcdServiceRegistry::deregister(registry, &service, &address).await };
+        self.runtime.block_on(deregister).map_err(etcd_failure)
     }
 
     fn discover(&mut self, service: String) -> Result<Vec<String>, Failure> {
-        self.with_registry();
-        memory::discover(&self.runtime, self.registry.as_ref(), &service)
+        let registry = self.registry();
+        let discover = async { EtcdServiceRegistry::discover(registry, &service).await };
+        self.runtime.block_on(discover).map(sorted).map_err(etcd_failure)
     }
 
     fn ttl(&mut self, seconds: u16) {
-        self.with_registry();
-        let registry = self.registry.take().expect("the registry exists");
-        self.registry = Some(EtcdServiceRegistry::with_ttl(registry, i64::from(seconds)));
+        let registry = self.registry.take().unwrap_or_else(|| self.new_registry());
+        let registry = EtcdServiceRegistry::with_ttl(registry, i64::from(seconds));
+        self.registry = OnceCell::from(registry);
     }
 
     fn register_service(&mut self, instance: Instance, checked: bool) -> Result<(), Failure> {
         let consul = self.consul().clone();
-        memory::register_service(&self.runtime, &consul, instance, checked)
+        let config = convert::service_config(instance, Vec::new(), checked.then(convert::usual_check));
+        let register_service = async { ConsulClient::register_service(&consul, config).await };
+        self.runtime.block_on(register_service).map_err(consul_failure)
     }
 
     fn deregister_service(&mut self, id: String) -> Result<(), Failure> {
@@ -238,16 +222,16 @@ impl Discovery for Driver {
 
     fn update(&mut self, id: String, health: Health) -> Result<(), Failure> {
         let consul = self.consul().clone();
-        memory::update(&self.runtime, &consul, &id, health)
+        let status = convert::health_status(health);
+        let update = async { ConsulClient::update_check(&consul, &id, status).await };
+        self.runtime.block_on(update).map_err(consul_failure)
     }
 
     fn healthy(&mut self, name: String) -> Result<Vec<Instance>, Failure> {
         let consul = self.consul().clone();
-        let found = async { ConsulClient::healthy_services(&consul, &name).await };
-        self.runtime
-            .block_on(found)
-            .map(memory::instances)
-            .map_err(consul_failure)
+        let healthy = async { ConsulClient::healthy_services(&consul, &name).await };
+        let services = self.runtime.block_on(healthy).map_err(consul_failure)?;
+        Ok(convert::sorted_instances(services))
     }
 
     fn kv_put(&mut self, key: String, value: Vec<u8>) -> Result<bool, Failure> {
@@ -262,120 +246,164 @@ impl Discovery for Driver {
         self.runtime.block_on(get).map_err(consul_failure)
     }
 
+    fn kv_get_from_new_client(&mut self, key: String) -> Result<Option<Vec<u8>>, Failure> {
+        let get = async { ConsulClient::kv_get(&new_consul(), &key).await };
+        self.runtime.block_on(get).map_err(consul_failure)
+    }
+
     fn put_many(&mut self, count: u16) -> Result<(), Failure> {
-        (0..count).try_for_each(|n| self.put(format!("k{n}"), "x".into()))
+        for number in 0..count {
+            self.put(format!("k{number}"), "x".into())?;
+        }
+        Ok(())
     }
 
     fn lease_put_many(&mut self, count: u16, lease: Slot) -> Result<(), Failure> {
-        (0..count).try_for_each(|n| self.lease_put(format!("k{n}"), "x".into(), lease))
+        for number in 0..count {
+            self.lease_put(format!("k{number}"), "x".into(), lease)?;
+        }
+        Ok(())
     }
 
     fn watch_many(&mut self, count: u16, key: String) -> Result<(), Failure> {
-        (0..count).try_for_each(|_| self.watch(key.clone()))
+        for _ in 0..count {
+            self.watch(key.clone())?;
+        }
+        Ok(())
     }
 
     fn register_many(&mut self, count: u16) -> Result<(), Failure> {
-        (1..=count).try_for_each(|n| self.register("web".into(), format!("h:{n}")))
+        for port in 1..=count {
+            self.register("web".into(), format!("h:{port}"))?;
+        }
+        Ok(())
     }
 
     fn register_service_many(&mut self, count: u16) -> Result<(), Failure> {
-        (1..=count).try_for_each(|n| self.register_service((format!("web-{n}"), "web".into(), "h".into(), n), false))
+        let has_check = false;
+        for port in 1..=count {
+            let instance = Instance {
+                id: format!("web-{port}"),
+                name: "web".into(),
+                address: "h".into(),
+                port,
+            };
+            self.register_service(instance, has_check)?;
+        }
+        Ok(())
     }
 
     fn kv_put_many(&mut self, count: u16) -> Result<bool, Failure> {
-        for n in 0..count {
-            if !self.kv_put(format!("k{n}"), vec![1])? {
+        for number in 0..count {
+            let is_written = self.kv_put(format!("k{number}"), vec![1])?;
+            if !is_written {
                 return Ok(false);
             }
         }
         Ok(true)
     }
 
-    fn race(&mut self, a: Action, b: Action, schedule: Schedule) -> Raced<Result<(), Failure>> {
-        races::race(self, a, b, schedule)
+    fn race(&mut self, first: Action, second: Action, schedule: Schedule) -> Raced<Outcome> {
+        races::race(self, first, second, schedule)
     }
 
     fn srv(&mut self, records: Records, service: String) -> Result<Vec<Endpoint>, Failure> {
-        memory::srv(&self.runtime, records, &service)
+        let client = dns::client_with_zone(records);
+        self.runtime.block_on(dns::discover_srv(&client, &service))
     }
 
     fn addresses(&mut self, records: Records, service: String) -> Result<Vec<IpAddr>, Failure> {
-        memory::addresses(&self.runtime, records, &service)
+        let client = dns::client_with_zone(records);
+        self.runtime.block_on(dns::discover_a(&client, &service)).map(sorted)
     }
 
-    fn unified(&mut self, parts: Backends, service: String) -> (Vec<String>, Vec<System>) {
-        remote::unified(parts, &service)
+    fn discover_all(&mut self, backends: Backends, service: String) -> (Vec<String>, Vec<System>) {
+        unified::discover_all(backends, &service)
     }
 
-    fn merged(&mut self, parts: Backends, service: String) -> Vec<String> {
-        remote::merged(parts, &service)
+    fn merged(&mut self, backends: Backends, service: String) -> Vec<String> {
+        unified::discover(backends, &service)
+    }
+
+    fn merged_again(&mut self, service: String) -> Vec<String> {
+        let discover = self
+            .unified
+            .get_or_init(|| unified::over_clients(self.etcd(), self.consul()));
+        discover(&self.runtime, &service)
     }
 
     fn simulated(&mut self) -> Vec<String> {
-        remote::simulated()
+        unified::discover_in_simulation()
     }
 
     fn etcd_http(&mut self, call: EtcdCall, answer: Answer) -> (Vec<HttpRequest>, Outcome) {
-        remote::etcd(call, answer)
+        remote::call_etcd_server(call, answer)
     }
 
     fn consul_http(&mut self, call: ConsulCall, token: Option<String>, answer: Answer) -> (Vec<HttpRequest>, Outcome) {
-        remote::consul(call, token.as_deref(), answer)
+        remote::call_consul_server(call, token.as_deref(), answer)
     }
 
-    fn endpoints(&mut self, dead: u8, statuses: Vec<u16>) -> (Vec<Outcome>, Vec<bool>) {
-        remote::endpoints(dead, statuses)
+    fn endpoints(&mut self, closed_ports: u8, statuses: Vec<u16>) -> (Vec<Outcome>, Vec<bool>) {
+        remote::read_through_endpoints(closed_ports, statuses)
     }
 
-    fn no_agent(&mut self) -> Outcome {
-        remote::no_agent()
+    fn etcd_down(&mut self, call: EtcdCall, downtime: Downtime) -> Outcome {
+        remote::call_etcd_during(downtime, call)
     }
 
-    fn silent_etcd(&mut self) -> Outcome {
-        remote::silent_etcd()
-    }
-
-    fn silent_consul(&mut self) -> Outcome {
-        remote::silent_consul()
+    fn consul_down(&mut self, call: ConsulCall, downtime: Downtime) -> Outcome {
+        remote::call_consul_during(downtime, call)
     }
 
     fn name_server(
         &mut self,
-        wanted: Lookup,
+        lookup: Lookup,
         service: String,
         records: Records,
-        manner: ServerMode,
+        mode: ServerMode,
     ) -> (Vec<Vec<u8>>, Result<Vec<Endpoint>, Failure>) {
-        dns::ask(wanted, &service, records, manner)
+        dns::ask_name_server(lookup, &service, records, mode)
     }
 }
 
 impl Driver {
-    /// The client of the script's etcd. Steps call `.clone()` on it to check that clones share
-    /// their data. If the client is not `Clone`, as in the course text, that copies the reference.
+    /// Returns the script's etcd client. Steps call `.clone()` on the result to check that clones
+    /// share their data. If the client is not `Clone`, as in the course text, that call copies the
+    /// reference.
     fn etcd(&self) -> &EtcdClient {
-        let new = || EtcdClient::new(vec!["localhost:2379".to_owned()]);
-        let runtime = &self.runtime;
-        self.etcd.get_or_init(|| runtime.block_on(async { new() }))
+        self.etcd.get_or_init(|| self.runtime.block_on(async { new_etcd() }))
     }
 
-    /// Makes the registry if there is none yet.
-    fn with_registry(&mut self) {
-        if self.registry.is_none() {
-            self.registry = Some(memory::registry(EtcdClient::clone(self.etcd())));
-        }
-    }
-
-    /// The client of the script's Consul. Steps clone it like the etcd client.
+    /// Returns the script's Consul client. Steps clone the result like the etcd client.
     fn consul(&self) -> &ConsulClient {
-        let new = || ConsulClient::new("localhost:8500");
-        let runtime = &self.runtime;
-        self.consul.get_or_init(|| runtime.block_on(async { new() }))
+        self.consul
+            .get_or_init(|| self.runtime.block_on(async { new_consul() }))
     }
 
-    /// Returns the ID of a lease, or an unused ID if it was never granted.
-    fn lease(&self, lease: Slot) -> i64 {
-        let id = self.leases.get(usize::from(lease));
-        id.copied().unwrap_or(i64::MAX)
+    /// Returns the script's registry.
+    fn registry(&self) -> &EtcdServiceRegistry {
+        self.registry.get_or_init(|| self.new_registry())
     }
+
+    /// Creates a registry that keeps its keys in the script's etcd client.
+    fn new_registry(&self) -> EtcdServiceRegistry {
+        EtcdServiceRegistry::new(EtcdClient::clone(self.etcd()), REGISTRY_PREFIX)
+    }
+}
+
+/// Returns the ID of `lease` among the `granted` IDs, or an unused ID if there is none.
+fn lease_id(granted: &[i64], lease: Slot) -> i64 {
+    let id = granted.get(usize::from(lease));
+    id.copied().unwrap_or(i64::MAX)
+}
+
+/// Creates an empty in-memory etcd client.
+fn new_etcd() -> EtcdClient {
+    EtcdClient::new(vec!["localhost:2379".to_owned()])
+}
+
+/// Creates an empty in-memory Consul client.
+fn new_consul() -> ConsulClient {
+    ConsulClient::new("localhost:8500")
 }

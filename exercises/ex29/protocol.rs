@@ -3,12 +3,17 @@
 //! Leases use virtual time. A stand-in server sends the response given in the step and records the
 //! requests.
 
+use std::fmt;
+use std::net::IpAddr;
+
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
-use std::{fmt, net::IpAddr};
 
 /// The index of a lease or watch, in order of creation.
 pub type Slot = u16;
+
+/// An event of a watch: the key, and its new value or `None` for a deletion.
+pub type Event = (String, Option<String>);
 
 /// An error of any client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -44,11 +49,31 @@ pub enum Health {
     Critical,
 }
 
-/// An instance of a service: id, name, address, port.
-pub type Instance = (String, String, String, u16);
+/// An instance of a service in Consul.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Instance {
+    /// The ID of the instance.
+    pub id: String,
+    /// The name of the service.
+    pub name: String,
+    /// The host name or IP address.
+    pub address: String,
+    /// The port.
+    pub port: u16,
+}
 
-/// An SRV record: priority, weight, port, target.
-pub type Srv = (u16, u16, u16, String);
+/// An SRV record (RFC 2782).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Srv {
+    /// Lower priorities are tried first.
+    pub priority: u16,
+    /// The share of traffic among records of equal priority.
+    pub weight: u16,
+    /// The port.
+    pub port: u16,
+    /// The name of the host.
+    pub target: String,
+}
 
 /// A DNS record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,8 +87,29 @@ pub enum Record {
 /// Records by name.
 pub type Records = Vec<(String, Record)>;
 
-/// An endpoint: address, port, priority, weight.
-pub type Endpoint = (IpAddr, u16, u16, u16);
+/// An SRV record with an address of its target. `discover_a` leaves all numbers at zero.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Endpoint {
+    /// The address of the host.
+    pub address: IpAddr,
+    /// The port.
+    pub port: u16,
+    /// The priority of the record.
+    pub priority: u16,
+    /// The weight of the record.
+    pub weight: u16,
+}
+
+impl From<IpAddr> for Endpoint {
+    fn from(address: IpAddr) -> Self {
+        Self {
+            address,
+            port: 0,
+            priority: 0,
+            weight: 0,
+        }
+    }
+}
 
 /// A call to an etcd HTTP client.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -93,10 +139,10 @@ pub struct CheckConfig {
     pub http: Option<String>,
     /// An address.
     pub tcp: Option<String>,
-    /// The interval in milliseconds.
-    pub interval: u64,
-    /// The timeout in milliseconds.
-    pub timeout: u64,
+    /// The time between two checks.
+    pub interval_ms: u64,
+    /// The time that a check may take.
+    pub timeout_ms: u64,
 }
 
 /// A call to a Consul HTTP client.
@@ -142,6 +188,14 @@ pub struct HttpRequest {
     pub binary_body: Option<Vec<u8>>,
 }
 
+impl HttpRequest {
+    /// Returns the body as it was sent.
+    #[must_use]
+    pub fn body_bytes(&self) -> &[u8] {
+        self.binary_body.as_deref().unwrap_or(self.body.as_bytes())
+    }
+}
+
 impl fmt::Debug for HttpRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.method, self.target)?;
@@ -155,7 +209,7 @@ impl fmt::Debug for HttpRequest {
     }
 }
 
-/// The result of a call to an HTTP client.
+/// The result of a call to an HTTP client, or of a call in a race.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
     /// `Ok(())`.
@@ -194,6 +248,27 @@ impl fmt::Debug for Outcome {
     }
 }
 
+/// The reason why an HTTP server gives no response.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Downtime {
+    /// Nothing listens on the port.
+    ClosedPort,
+    /// Nothing listens on the port, and the client has little time to retry.
+    ClosedPortWithShortTimeout,
+    /// The server accepts the connection and never responds. The client has a short timeout.
+    Silence,
+}
+
+impl fmt::Display for Downtime {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::ClosedPort => f.write_str("the port is closed"),
+            Self::ClosedPortWithShortTimeout => f.write_str("the port is closed; the timeout is 200 ms"),
+            Self::Silence => f.write_str("the server never responds; the timeout is 200 ms"),
+        }
+    }
+}
+
 /// The kind of DNS lookup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Lookup {
@@ -226,12 +301,21 @@ pub enum ServerMode {
     Silent,
 }
 
-/// The backends of a `UnifiedDiscovery`. `None` means not configured.
+/// The contents of a registry in etcd.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Registry {
+    /// The prefix of the registry's keys.
+    pub prefix: String,
+    /// The service and the address of each registration.
+    pub registrations: Vec<(String, String)>,
+}
+
+/// The backends of a `UnifiedDiscovery`. `None` means not configured.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backends {
-    /// Registered in etcd under the prefix: service, address.
-    pub etcd: Option<(String, Vec<(String, String)>)>,
-    /// Registered with Consul, without checks.
+    /// The registry in etcd.
+    pub etcd: Option<Registry>,
+    /// The instances in Consul, which have no checks.
     pub consul: Option<Vec<Instance>>,
     /// The records of the domain `test`.
     pub dns: Option<Records>,
@@ -317,41 +401,50 @@ impl fmt::Display for Answer {
 /// A call to an in-memory client, on a thread of its own.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Action {
-    /// Writes a key.
+    /// `put(key, value)`.
     Put(String, String),
-    /// Writes `a` with the first lease.
-    LeasePut,
-    /// Deletes `a`.
-    Delete,
-    /// Grants the next lease.
+    /// `put_with_lease(key, "leased", lease)`.
+    LeasePut(String, Slot),
+    /// `get(key)`.
+    Get(String),
+    /// `delete(key)`.
+    Delete(String),
+    /// `watch(key)`, which starts the next watch.
+    Watch(String),
+    /// `grant_lease(30)`, which grants the next lease.
     Grant,
-    /// Renews the first lease.
-    KeepAlive,
-    /// Revokes the first lease.
-    Revoke,
-    /// Writes a Consul key.
+    /// `keep_alive(lease)`.
+    KeepAlive(Slot),
+    /// `revoke_lease(lease)`.
+    Revoke(Slot),
+    /// `kv_put(key, &[1])`.
     KvPut(String),
-    /// Registers an instance without a check.
+    /// `register_service` of an instance without a check.
     Register(Instance),
-    /// Reports that `web-1` is `Passing`.
-    Pass,
-    /// Deregisters `web-1`.
-    Deregister,
+    /// `register_service` of an instance with a check.
+    RegisterChecked(Instance),
+    /// `update_check(id, Passing)`.
+    Pass(String),
+    /// `deregister_service(id)`.
+    Deregister(String),
 }
 
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Put(key, value) => write!(f, "etcd.put({key:?}, {value:?})"),
-            Self::LeasePut => f.write_str(r#"etcd.put_with_lease("a", "leased", lease0)"#),
-            Self::Delete => f.write_str(r#"etcd.delete("a")"#),
+            Self::LeasePut(key, lease) => write!(f, "etcd.put_with_lease({key:?}, \"leased\", lease{lease})"),
+            Self::Get(key) => write!(f, "etcd.get({key:?})"),
+            Self::Delete(key) => write!(f, "etcd.delete({key:?})"),
+            Self::Watch(key) => write!(f, "etcd.watch({key:?}) /* added to `watches` */"),
             Self::Grant => f.write_str("etcd.grant_lease(30)"),
-            Self::KeepAlive => f.write_str("etcd.keep_alive(lease0)"),
+            Self::KeepAlive(lease) => write!(f, "etcd.keep_alive(lease{lease})"),
+            Self::Revoke(lease) => write!(f, "etcd.revoke_lease(lease{lease})"),
             Self::KvPut(key) => write!(f, "consul.kv_put({key:?}, &[1])"),
-            Self::Revoke => f.write_str("etcd.revoke_lease(lease0)"),
             Self::Register(instance) => write!(f, "consul.register_service(/* {instance:?}, check: false */)"),
-            Self::Pass => f.write_str(r#"consul.update_check("web-1", HealthStatus::Passing)"#),
-            Self::Deregister => f.write_str(r#"consul.deregister_service("web-1")"#),
+            Self::RegisterChecked(instance) => write!(f, "consul.register_service(/* {instance:?}, check: true */)"),
+            Self::Pass(id) => write!(f, "consul.update_check({id:?}, HealthStatus::Passing)"),
+            Self::Deregister(id) => write!(f, "consul.deregister_service({id:?})"),
         }
     }
 }
@@ -365,6 +458,8 @@ runner::protocol! {
         fn lease_put(key: String, value: String, lease: Slot) -> Result<(), Failure> => "etcd.put_with_lease({key:?}, {value:?}, lease{lease}).await";
         /// Reads a key, through a clone of the client.
         fn get(key: String) -> Result<Option<String>, Failure> => "etcd.clone().get({key:?}).await";
+        /// Reads a key through a new client, which shares no data with the script's client.
+        fn get_from_new_client(key: String) -> Result<Option<String>, Failure> => "EtcdClient::new(vec![\"localhost:2379\".into()]).get({key:?}).await";
         /// Reads keys, sorted.
         fn prefix(prefix: String) -> Result<Vec<(String, String)>, Failure> => "etcd.get_prefix({prefix:?}).await";
         /// Deletes a key.
@@ -380,7 +475,7 @@ runner::protocol! {
         /// Starts a watch.
         fn watch(key: String) -> Result<(), Failure> => "watches.push(etcd.watch({key:?}).await?);";
         /// Returns the key and new value of each pending event.
-        fn events(watch: Slot) -> Vec<(String, Option<String>)> => "watches[{watch}].next().await // until no event is pending";
+        fn events(watch: Slot) -> Vec<Event> => "watches[{watch}].next().await // until no event is pending";
         /// Drops a watch. It then has no events.
         fn drop_watch(watch: Slot) => "drop(watches[{watch}]); // the other watches keep their numbers";
         /// Starts a watch and drops it at once.
@@ -390,8 +485,8 @@ runner::protocol! {
         fn backlog(count: u32) -> Result<Vec<(u32, u32)>, Failure> => "let mut watch = etcd.watch(\"n\").await?; for n in 0..{count} {{ etcd.put(\"n\", &n.to_string()).await?; }} watch.next().await // until no event is pending";
         /// Watches a key from a task that keeps waiting in `next`.
         fn listen(key: String) -> Result<(), Failure> => "let mut watch = etcd.watch({key:?}).await?; tokio::spawn(/* loop on watch.next().await */);";
-        /// Returns the values that each such task has received so far.
-        fn received() -> Vec<Vec<Option<String>>> => "// the values that each watching task has received";
+        /// Returns the events that each such task has received so far.
+        fn received() -> Vec<Vec<Event>> => "// the events that each watching task has received";
         /// Returns all keys, sorted.
         fn all_keys() -> Result<Vec<String>, Failure> => "etcd.get_prefix(\"\").await // keys only";
 
@@ -418,6 +513,8 @@ runner::protocol! {
         fn kv_put(key: String, value: Vec<u8>) -> Result<bool, Failure> => "consul.kv_put({key:?}, &{value:?}).await";
         /// Reads a Consul key.
         fn kv_get(key: String) -> Result<Option<Vec<u8>>, Failure> => "consul.kv_get({key:?}).await";
+        /// Reads a Consul key through a new client, which shares no data with the script's client.
+        fn kv_get_from_new_client(key: String) -> Result<Option<Vec<u8>>, Failure> => "ConsulClient::new(\"localhost:8500\").kv_get({key:?}).await";
 
         /// Writes `count` keys.
         fn put_many(count: u16) -> Result<(), Failure> => "for n in 0..{count} {{ etcd.put(&format!(\"k{{n}}\"), \"x\").await?; }}";
@@ -433,36 +530,38 @@ runner::protocol! {
         fn kv_put_many(count: u16) -> Result<bool, Failure> => "for n in 0..{count} {{ consul.kv_put(&format!(\"k{{n}}\"), &[1]).await?; }}";
 
         /// Runs two calls on two threads.
-        fn race(a: Action, b: Action, schedule: Schedule) -> Raced<Result<(), Failure>> => "race(|| {a}, || {b})";
+        fn race(first: Action, second: Action, schedule: Schedule) -> Raced<Outcome> => "race(|| {first}, || {second})";
+
         /// Returns the endpoints of a service, in the submission's order.
         fn srv(records: Records, service: String) -> Result<Vec<Endpoint>, Failure> => "DnsServiceDiscovery::with_zone(\"test\", /* {records:?} */).discover_srv({service:?}).await";
         /// The addresses of a name in a zone, sorted.
         fn addresses(records: Records, service: String) -> Result<Vec<IpAddr>, Failure> => "DnsServiceDiscovery::with_zone(\"test\", /* {records:?} */).discover_a({service:?}).await";
 
         /// The addresses of a service from several systems, sorted, and which systems failed.
-        fn unified(parts: Backends, service: String) -> (Vec<String>, Vec<System>) => "UnifiedDiscovery::new()/* {parts:?} */.discover_all({service:?}).await";
+        fn discover_all(backends: Backends, service: String) -> (Vec<String>, Vec<System>) => "UnifiedDiscovery::new()/* {backends:?} */.discover_all({service:?}).await";
         /// Returns the sorted addresses of a service.
-        fn merged(parts: Backends, service: String) -> Vec<String> => "UnifiedDiscovery::new()/* {parts:?} */.discover({service:?}).await";
-        /// Returns the addresses of a service in simulated DNS, after two empty backends were added.
+        fn merged(backends: Backends, service: String) -> Vec<String> => "UnifiedDiscovery::new()/* {backends:?} */.discover({service:?}).await";
+        /// Asks the script's one `UnifiedDiscovery`, over its etcd and Consul clients. Returns the
+        /// sorted addresses of a service.
+        fn merged_again(service: String) -> Vec<String> => "unified.discover({service:?}).await // one UnifiedDiscovery over `etcd` and `consul`";
+        /// Returns the addresses of `web` in simulated DNS, after two empty backends were added.
         fn simulated() -> Vec<String> => "UnifiedDiscovery::new().with_dns(\"test\").with_etcd(..).with_consul(..).discover(\"web\").await";
 
         /// Calls a stand-in etcd. Returns its requests and the result.
         fn etcd_http(call: EtcdCall, answer: Answer) -> (Vec<HttpRequest>, Outcome) => "etcd.{call}.await // the server responds {answer}";
         /// Calls a stand-in Consul. Returns its requests and the result.
         fn consul_http(call: ConsulCall, token: Option<String>, answer: Answer) -> (Vec<HttpRequest>, Outcome) => "consul.{call}.await // token {token:?}; the server responds {answer}";
-        /// Reads twice through `dead` closed ports followed by one server per status. Returns the
+        /// Reads twice through some closed ports followed by one server per status. Returns the
         /// results, and whether each server received a request.
-        fn endpoints(dead: u8, statuses: Vec<u16>) -> (Vec<Outcome>, Vec<bool>) => "EtcdClient::http(/* {dead} closed ports, then servers responding {statuses:?} */).get(\"key\").await // twice: results, servers contacted";
-        /// Calls Consul on a closed port.
-        fn no_agent() -> Outcome => "ConsulClient::http(/* a closed port */).kv_get(\"key\").await;";
-        /// Asks an etcd that never answers.
-        fn silent_etcd() -> Outcome => "EtcdClient::http(/* a silent server */, 200 ms).get(\"key\").await;";
-        /// Asks a Consul that never answers.
-        fn silent_consul() -> Outcome => "ConsulClient::http(/* a silent server */, 200 ms).kv_get(\"key\").await;";
+        fn endpoints(closed_ports: u8, statuses: Vec<u16>) -> (Vec<Outcome>, Vec<bool>) => "EtcdClient::http(/* {closed_ports} closed ports, then servers responding {statuses:?} */).get(\"key\").await // twice: results, servers contacted";
+        /// Calls an etcd that gives no response.
+        fn etcd_down(call: EtcdCall, downtime: Downtime) -> Outcome => "etcd.{call}.await // over HTTP; {downtime}";
+        /// Calls a Consul that gives no response.
+        fn consul_down(call: ConsulCall, downtime: Downtime) -> Outcome => "consul.{call}.await // over HTTP; {downtime}";
         /// Queries a stand-in name server. Returns the queries without their IDs, and the result.
-        fn name_server(wanted: Lookup, service: String, records: Records, manner: ServerMode) -> (Vec<Vec<u8>>, Result<Vec<Endpoint>, Failure>) => {
-            let method = if *wanted == Lookup::Srv { "discover_srv" } else { "discover_a" };
-            format!("dns.{method}({service:?}).await // the server for \"test\" {manner}; its records: {records:?}")
+        fn name_server(lookup: Lookup, service: String, records: Records, mode: ServerMode) -> (Vec<Vec<u8>>, Result<Vec<Endpoint>, Failure>) => {
+            let method = if *lookup == Lookup::Srv { "discover_srv" } else { "discover_a" };
+            format!("dns.{method}({service:?}).await // the server for \"test\" {mode}; its records: {records:?}")
         };
     }
     setup = |script| runner::default_setup(script, &[

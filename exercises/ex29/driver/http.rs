@@ -1,31 +1,44 @@
 //! A stand-in HTTP server that sends a fixed response and records requests.
 //!
-//! It treats `Host`, HTTP/1.0 and half-closed connections as etcd 3.4.16 and Consul 1.7.3 do.
+//! The server treats `Host`, HTTP/1.0 and half-closed connections as etcd 3.4.16 and Consul 1.7.3
+//! do.
+
+use std::sync::{Arc, Mutex, PoisonError};
 
 use ex29_protocol::{Answer, HttpRequest};
-use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, PoisonError};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
-/// A server on the loopback, at a port that the machine chose.
+const BAD_REQUEST: u16 = 400;
+const REQUEST_TIMEOUT: u16 = 408;
+
+/// The empty line between the head and the body of a message.
+const END_OF_HEAD: &[u8] = b"\r\n\r\n";
+
+/// The size of the chunks of a short body, in bytes.
+const SMALL_CHUNK_BYTES: usize = 11;
+/// The most bytes of a short body. A longer body has two chunks, whose sizes have several
+/// hexadecimal digits.
+const MAX_SHORT_BODY_BYTES: usize = 4096;
+/// The size of the second chunk of a long body, in bytes.
+const LAST_CHUNK_BYTES: usize = 160;
+
+/// The requests that a server has received.
+type Requests = Arc<Mutex<Vec<HttpRequest>>>;
+
+/// A server on the loopback interface, which runs until its runtime ends.
 pub(super) struct Server {
-    pub(super) address: SocketAddr,
-    requests: Arc<Mutex<Vec<HttpRequest>>>,
+    /// The server's `host:port`.
+    pub(super) address: String,
+    requests: Requests,
 }
 
 impl Server {
-    /// Starts a server. With `None`, it never responds.
+    /// Starts a server that responds to each request with `answer`. With `None`, it is silent.
     pub(super) async fn start(answer: Option<Answer>) -> Self {
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("the loopback is there");
-        let address = listener.local_addr().expect("it listens");
-        let requests = Arc::new(Mutex::new(Vec::new()));
-        let received = Arc::clone(&requests);
-        runner::task::spawn(async move {
-            while let Ok((stream, _)) = listener.accept().await {
-                runner::task::spawn(serve(stream, answer.clone(), Arc::clone(&received)));
-            }
-        });
+        let (listener, address) = listen_on_free_port().await;
+        let requests = Requests::default();
+        runner::task::spawn(accept_connections(listener, answer, Arc::clone(&requests)));
         Self { address, requests }
     }
 
@@ -35,40 +48,58 @@ impl Server {
     }
 }
 
-/// Returns the address of a closed port.
-pub(super) async fn closed_port() -> SocketAddr {
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("the loopback is there");
-    listener.local_addr().expect("it listens")
+/// Returns the `host:port` of a port that has just been closed.
+pub(super) async fn closed_port() -> String {
+    let (listener, address) = listen_on_free_port().await;
+    drop(listener);
+    address
 }
 
-/// Serves the requests of one connection.
-async fn serve(mut stream: TcpStream, answer: Option<Answer>, received: Arc<Mutex<Vec<HttpRequest>>>) {
+/// Listens on a port that the machine chooses. Returns the listener and its `host:port`.
+async fn listen_on_free_port() -> (TcpListener, String) {
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("the loopback is there");
+    let address = listener.local_addr().expect("the listener is bound");
+    (listener, address.to_string())
+}
+
+/// Serves each connection in a task of its own.
+async fn accept_connections(listener: TcpListener, answer: Option<Answer>, requests: Requests) {
+    while let Ok((stream, _)) = listener.accept().await {
+        runner::task::spawn(serve(stream, answer.clone(), Arc::clone(&requests)));
+    }
+}
+
+/// Records each request of one connection, and responds with `answer` if there is an answer.
+async fn serve(mut stream: TcpStream, answer: Option<Answer>, requests: Requests) {
+    let is_silent = answer.is_none();
     let mut unread = Vec::new();
-    let mut etcd_is_busy = false;
-    loop {
-        let Request { sent, last, http_1_0 } = loop {
-            if let Some(request) = first(&mut unread) {
-                break request;
-            }
-            match stream.read_buf(&mut unread).await {
-                // etcd cancels a request in progress when the client half-closes. Only the silent
-                // server does so, because an immediate answer would race with the close.
-                Ok(0) if etcd_is_busy => return refuse(stream, 408).await,
-                Ok(0) if answer.is_none() => std::future::pending().await,
-                Ok(0) | Err(_) => return,
-                Ok(_) => {}
-            }
-        };
-        etcd_is_busy = answer.is_none() && sent.target.starts_with("/v3/");
-        let lacks_host = sent.lacks_host;
-        received.lock().unwrap_or_else(PoisonError::into_inner).push(sent);
-        if lacks_host {
-            return refuse(stream, 400).await;
+    let mut is_etcd_request_pending = false;
+
+    while let Some(request) = read_request(&mut stream, &mut unread).await {
+        requests
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .push(request.sent.clone());
+        if request.sent.lacks_host {
+            return refuse(stream, BAD_REQUEST).await;
         }
-        let Some(answer) = &answer else { continue };
-        if stream.write_all(&written(answer, http_1_0)).await.is_err() || last {
+
+        let Some(answer) = &answer else {
+            is_etcd_request_pending = request.sent.target.starts_with("/v3/");
+            continue;
+        };
+        let written = stream.write_all(&encode_response(answer, request.is_http_1_0)).await;
+        if written.is_err() || request.is_last {
             return;
         }
+    }
+
+    // The client has closed its side, so etcd cancels a request in progress. Only the silent server
+    // does so, because an immediate answer would race with the close.
+    if is_etcd_request_pending {
+        refuse(stream, REQUEST_TIMEOUT).await;
+    } else if is_silent {
+        std::future::pending::<()>().await;
     }
 }
 
@@ -82,70 +113,117 @@ async fn refuse(mut stream: TcpStream, status: u16) {
 struct Request {
     sent: HttpRequest,
     /// Whether the connection closes after the response.
-    last: bool,
-    http_1_0: bool,
+    is_last: bool,
+    is_http_1_0: bool,
 }
 
-/// Removes the first request from `unread`, if it is complete.
-fn first(unread: &mut Vec<u8>) -> Option<Request> {
-    let end = unread.windows(4).position(|ipv4| ipv4 == b"\r\n\r\n")?;
-    let head = String::from_utf8_lossy(&unread[..end]).into_owned();
-    let header = |wanted: &str| {
-        let mut headers = head.lines().skip(1).filter_map(|line| line.split_once(':'));
-        let found = headers.find(|(name, _)| name.trim().eq_ignore_ascii_case(wanted));
-        found.map(|(_, value)| value.trim().to_owned())
-    };
-    let length = header("content-length").and_then(|length| length.parse().ok());
-    let body: usize = end + 4;
-    let rest = body.checked_add(length.unwrap_or(0_usize))?;
-    if unread.len() < rest {
-        return None;
-    }
-    let mut words = head.lines().next().unwrap_or_default().split(' ');
-    let http_1_0 = words.clone().nth(2) == Some("HTTP/1.0");
-    let sent = HttpRequest {
-        lacks_host: !http_1_0 && header("host").is_none(),
-        method: words.next().unwrap_or_default().to_owned(),
-        target: words.next().unwrap_or_default().to_owned(),
-        // An empty token is none.
-        token: header("x-consul-token").filter(|token| !token.is_empty()),
-        body: String::from_utf8_lossy(&unread[body..rest]).into_owned(),
-        binary_body: String::from_utf8(unread[body..rest].to_vec())
-            .err()
-            .map(|error| error.into_bytes()),
-    };
-    let close = header("connection").is_some_and(|connection| connection.eq_ignore_ascii_case("close"));
-    let last = close || http_1_0;
-    unread.drain(..rest);
-    Some(Request { sent, last, http_1_0 })
-}
-
-/// Encodes a response.
-fn written(answer: &Answer, http_1_0: bool) -> Vec<u8> {
-    let version = if http_1_0 { "1.0" } else { "1.1" };
-    let mut bytes = format!(
-        "HTTP/{version} {} Answer\r\nContent-Type: application/json\r\n",
-        answer.status
-    )
-    .into_bytes();
-    let body = answer.body.as_bytes();
-    if answer.chunked && http_1_0 {
-        // HTTP/1.0 has no chunks (RFC 9112, section 6.1): the body ends with the connection.
-        bytes.extend(b"\r\n");
-        bytes.extend(body);
-    } else if answer.chunked {
-        bytes.extend(b"Transfer-Encoding: chunked\r\n\r\n");
-        // Long bodies get chunk sizes of several hexadecimal digits.
-        let size = if body.len() > 4096 { body.len() - 160 } else { 11 };
-        for chunk in body.chunks(size) {
-            bytes.extend(format!("{:x}\r\n", chunk.len()).bytes());
-            bytes.extend(chunk);
-            bytes.extend(b"\r\n");
+/// Reads the next request, or returns `None` once the client has closed its side. `unread` keeps
+/// the bytes that have arrived and are not yet parsed.
+async fn read_request(stream: &mut TcpStream, unread: &mut Vec<u8>) -> Option<Request> {
+    loop {
+        if let Some(request) = take_request(unread) {
+            return Some(request);
         }
-        bytes.extend(b"0\r\n\r\n");
-    } else {
-        bytes.extend(format!("Content-Length: {}\r\n\r\n", body.len()).bytes());
-        bytes.extend(body);
+
+        let new_bytes = stream.read_buf(unread).await.ok()?;
+        if new_bytes == 0 {
+            return None;
+        }
     }
-    bytes
+}
+
+/// Removes the first request from `unread`, if the request is complete.
+fn take_request(unread: &mut Vec<u8>) -> Option<Request> {
+    let head_end = unread
+        .windows(END_OF_HEAD.len())
+        .position(|bytes| bytes == END_OF_HEAD)?;
+    let head = String::from_utf8_lossy(&unread[..head_end]).into_owned();
+
+    let body_length = header(&head, "content-length").unwrap_or_default().parse().unwrap_or(0);
+    let body_start = head_end + END_OF_HEAD.len();
+    let body_end = body_start.checked_add(body_length)?;
+    let body = unread.get(body_start..body_end)?.to_vec();
+
+    unread.drain(..body_end);
+    Some(parse_request(&head, body))
+}
+
+/// Parses a request from its `head`, which is the request line and the headers.
+fn parse_request(head: &str, body: Vec<u8>) -> Request {
+    let request_line = head.lines().next().unwrap_or_default();
+    let mut words = request_line.split(' ');
+    let method = words.next().unwrap_or_default();
+    let target = words.next().unwrap_or_default();
+    let is_http_1_0 = words.next() == Some("HTTP/1.0");
+
+    let token = header(head, "x-consul-token").filter(|token| !token.is_empty());
+    let is_binary = str::from_utf8(&body).is_err();
+    let sent = HttpRequest {
+        method: method.to_owned(),
+        target: target.to_owned(),
+        lacks_host: !is_http_1_0 && header(head, "host").is_none(),
+        token: token.map(str::to_owned),
+        body: String::from_utf8_lossy(&body).into_owned(),
+        binary_body: is_binary.then_some(body),
+    };
+
+    let connection = header(head, "connection").unwrap_or_default();
+    let is_last = is_http_1_0 || connection.eq_ignore_ascii_case("close");
+    Request {
+        sent,
+        is_last,
+        is_http_1_0,
+    }
+}
+
+/// Returns the value of the first header of `head` that has this name, in any case.
+fn header<'a>(head: &'a str, wanted_name: &str) -> Option<&'a str> {
+    for line in head.lines().skip(1) {
+        if let Some((name, value)) = line.split_once(':')
+            && name.trim().eq_ignore_ascii_case(wanted_name)
+        {
+            return Some(value.trim());
+        }
+    }
+    None
+}
+
+/// Encodes `answer` as a response in the client's version of HTTP.
+fn encode_response(answer: &Answer, is_http_1_0: bool) -> Vec<u8> {
+    let version = if is_http_1_0 { "1.0" } else { "1.1" };
+    let status = answer.status;
+    let mut response = format!("HTTP/{version} {status} Answer\r\nContent-Type: application/json\r\n").into_bytes();
+
+    let body = answer.body.as_bytes();
+    if !answer.chunked {
+        response.extend(format!("Content-Length: {}\r\n\r\n", body.len()).bytes());
+        response.extend(body);
+    } else if is_http_1_0 {
+        // HTTP/1.0 has no chunks (RFC 9112, section 6.1): the body ends with the connection.
+        response.extend(b"\r\n");
+        response.extend(body);
+    } else {
+        response.extend(b"Transfer-Encoding: chunked\r\n\r\n");
+        response.extend(encode_chunks(body));
+    }
+    response
+}
+
+/// Encodes `body` in chunks, followed by the empty chunk (RFC 9112, section 7.1).
+fn encode_chunks(body: &[u8]) -> Vec<u8> {
+    let is_long = body.len() > MAX_SHORT_BODY_BYTES;
+    let chunk_size = if is_long {
+        body.len() - LAST_CHUNK_BYTES
+    } else {
+        SMALL_CHUNK_BYTES
+    };
+
+    let mut encoded = Vec::new();
+    for chunk in body.chunks(chunk_size) {
+        encoded.extend(format!("{:x}\r\n", chunk.len()).bytes());
+        encoded.extend(chunk);
+        encoded.extend(b"\r\n");
+    }
+    encoded.extend(b"0\r\n\r\n");
+    encoded
 }

@@ -1,119 +1,125 @@
-//! DNS in memory.
+//! DNS lookups in a table of records.
 
-use ex29_protocol::{Record, Records, Response, Script, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference};
-use proptest::{collection::vec, prelude::*, sample::select};
-use std::net::IpAddr;
+use std::cmp::Reverse;
+use std::net::{IpAddr, Ipv6Addr};
 
-use crate::judge::PAST_A_BYTE;
+use ex29_protocol::{Endpoint, Lookup, Record, Records, Response, Script, Srv, Step, steps::*};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use proptest::{collection::vec, prelude::*};
 
-/// Generates IPv4 and IPv6 addresses.
-pub fn address() -> impl Strategy<Value = IpAddr> {
-    prop_oneof![3 => (1..9_u8).prop_map(|last| IpAddr::from([10, 0, 0, last])), 1 => Just(IpAddr::from([0, 0, 0, 0, 0, 0, 0, 1_u16]))]
+use crate::judge::zones::*;
+use crate::judge::{PAST_A_BYTE, one_of};
+
+/// The number of generated zones in a check.
+const CASES: u32 = 64;
+
+/// Generates zones with IPv4 and IPv6 addresses.
+fn mixed_zones() -> impl Strategy<Value = Records> {
+    zones(prop_oneof![3 => ipv4_address(), 1 => Just(IpAddr::from(Ipv6Addr::LOCALHOST))])
 }
 
-/// Generates SRV records of `web` and `api`, and address records. The target `n3` never has an
-/// address.
-pub fn records(addresses: impl Strategy<Value = IpAddr> + 'static) -> impl Strategy<Value = Records> {
-    let service = select(vec!["_web._tcp.test", "_api._tcp.test"]).prop_map(str::to_owned);
-    let target = select(vec!["n1.test", "n2.test", "n3.other"]).prop_map(str::to_owned);
-    let srv = (field(), field(), prop_oneof![Just(80), 1..=u16::MAX], target)
-        .prop_map(|(priority, weight, port, target)| Record::Srv((priority, weight, port, target)));
-    let services = vec((service, srv), 0..5);
-    let host = select(vec!["n1.test", "n2.test", "web.test"]).prop_map(str::to_owned);
-    let hosts = vec((host, addresses.prop_map(Record::Address)), 0..4);
-    (services, hosts).prop_map(|(services, hosts)| {
-        let mut records = Records::new();
-        for record in services.into_iter().chain(hosts) {
-            // Implementations may keep or drop duplicate records.
-            if !records.contains(&record) {
-                records.push(record);
-            }
-        }
-        records
-    })
+/// Returns a script that calls `discover_srv` for `web` in `zone`.
+fn discover_web(zone: Records) -> Vec<Step> {
+    vec![srv(zone, "web".into())]
 }
 
 /// R8, R14: endpoints are ordered by increasing priority, then decreasing weight.
 pub fn srv_endpoints_are_sorted_by_priority_then_weight(property: &mut PropertyRunner<Script>) -> Verdict {
-    let srv = (field(), field(), 1..9999_u16).prop_map(|(priority, weight, port)| {
-        let record = Record::Srv((priority, weight, port, "n1.test".to_owned()));
-        ("_web._tcp.test".to_owned(), record)
+    let record = (Just(WEB_SRV.to_owned()), srv_to(&["n1.test"]));
+    let scripts = vec(record, 1..24).prop_map(|mut zone| {
+        zone.push(address_record("n1.test", 1));
+        discover_web(zone)
     });
-    let host = ("n1.test".to_owned(), Record::Address(IpAddr::from([10, 0, 0, 1])));
-    let one = (
-        "_web._tcp.test".to_owned(),
-        Record::Srv((0, 0, 80, "n1.test".to_owned())),
-    );
-    let plain = vec![one, host.clone()];
-    let script = vec(srv, 1..24).prop_map(move |mut records| {
-        records.push(host.clone());
-        vec![self::srv(records, "web".to_owned())]
-    });
-    let verdict = property.cases(64).forall(script, |case| {
-        for (at, _, seen) in case.steps() {
-            let Response::srv(Ok(places)) = seen else { continue };
-            let out = places.windows(2).find(|two| {
-                let key = |place: &ex29_protocol::Endpoint| (place.2, u16::MAX - place.3);
-                key(&two[0]) > key(&two[1])
-            });
-            if let Some(two) = out {
-                let text = format!(
-                    "priority {} weight {} comes before priority {} weight {}",
-                    two[0].2, two[0].3, two[1].2, two[1].3
-                );
-                return Err(Violation::new(
-                    at,
-                    "the lower priority first, or the higher weight at equal priority",
-                    text,
-                ));
+    let verdict = property.cases(CASES).forall(scripts, has_sorted_endpoints);
+
+    // An empty result would be trivially ordered.
+    let one_endpoint = discover_web(vec![srv_record(WEB_SRV, 80, "n1.test"), address_record("n1.test", 1)]);
+    let finds_an_endpoint =
+        |response: &Response| matches!(response, Response::srv(Ok(endpoints)) if !endpoints.is_empty());
+    property.require_progress(
+        verdict,
+        Progress::new(&one_endpoint, "no endpoint is found", finds_an_endpoint),
+    )
+}
+
+/// The property that endpoints come by increasing priority, and then by decreasing weight.
+fn has_sorted_endpoints(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let rank = |endpoint: &Endpoint| (endpoint.priority, Reverse(endpoint.weight));
+    let describe = |endpoint: &Endpoint| format!("priority {} weight {}", endpoint.priority, endpoint.weight);
+
+    for (at, _, response) in case.steps() {
+        let Response::srv(Ok(endpoints)) = response else {
+            continue;
+        };
+
+        for (earlier, later) in endpoints.iter().zip(endpoints.iter().skip(1)) {
+            if rank(earlier) > rank(later) {
+                let expected = "the lower priority first, or the higher weight at equal priority";
+                let actual = format!("{} comes before {}", describe(earlier), describe(later));
+                return Err(Violation::new(at, expected, actual));
             }
         }
-        Ok(())
-    });
-    // An empty result would be trivially ordered.
-    let ending = [self::srv(plain, "web".to_owned())];
-    let finds = |seen: &Response| matches!(seen, Response::srv(Ok(places)) if !places.is_empty());
-    let text = "no endpoint is found";
-    let progress = Progress::new(&ending, text, finds);
-    property.require_progress(verdict, progress)
+    }
+    Ok(())
 }
 
 /// R8, R14: `discover_srv` returns an endpoint for each address of each SRV target.
 pub fn discover_srv_resolves_every_target(property: &mut PropertyRunner<Script>) -> Verdict {
-    let many = (0..PAST_A_BYTE)
-        .rev()
-        .map(|weight| pointer("_web._tcp.test", weight, "h.test"))
-        .chain([host("h.test", 1)]);
-    let script = records(address()).prop_map(|records| vec![srv(records, "web".to_owned())]);
-    property
-        .cases(64)
-        .forall(script, has_all_endpoints)
-        .and_then(|| property.every(vec![vec![srv(many.collect(), "web".into())]], has_all_endpoints))
+    let mut large_zone = Records::new();
+    for port in 1..=PAST_A_BYTE {
+        large_zone.push(srv_record(WEB_SRV, port, "h.test"));
+    }
+    large_zone.push(address_record("h.test", 1));
+    let long_list_is_cut = discover_web(large_zone);
+
+    let verdict = property
+        .cases(CASES)
+        .forall(mixed_zones().prop_map(discover_web), has_all_endpoints);
+    verdict.and_then(|| property.every([long_list_is_cut], has_all_endpoints))
 }
 
-/// Returns the endpoints of a service, unsorted.
-pub fn endpoints(records: &Records, service: &str) -> Vec<ex29_protocol::Endpoint> {
-    let mut endpoints = Vec::new();
-    for (name, record) in records {
-        let Record::Srv((priority, weight, port, target)) = record else {
+/// The property that `discover_srv` finds the endpoints of `web` in any order. An error counts as
+/// no endpoints.
+fn has_all_endpoints(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (Step::srv { records, service }, Response::srv(result)) = (step, response) else {
             continue;
         };
-        if name != service {
-            continue;
-        }
-        for (host, record) in records {
-            if let (Record::Address(address), true) = (record, host == target) {
-                endpoints.push((*address, *port, *priority, *weight));
-            }
-        }
+        let expected = expected_endpoints(Lookup::Srv, service, records);
+
+        let mut actual = result.clone().unwrap_or_default();
+        actual.sort();
+        ensure!(
+            actual == expected,
+            Violation::new(at, format!("{expected:?} in any order"), format!("{actual:?}"))
+        );
     }
-    endpoints
+    Ok(())
 }
 
 /// R8, R14: a lookup finds the records of exactly its name, ignoring case and a trailing dot.
 pub fn dns_lookup_matches_exactly_the_normalized_name(property: &mut PropertyRunner<Script>) -> Verdict {
-    let names = [
+    let service = one_of(&["web", "WEB", "n1", "n2"]);
+    let scripts = (mixed_zones(), service, any::<bool>()).prop_map(|(mut zone, service, has_trailing_dots)| {
+        if has_trailing_dots {
+            for (name, _) in &mut zone {
+                name.push('.');
+            }
+        }
+        vec![addresses(zone, service)]
+    });
+
+    let mut large_zone = address_records("web.test", u8::MAX);
+    large_zone.push(address_record("web.test", 0));
+    let long_list_is_cut = vec![addresses(large_zone, "web".into())];
+
+    let verdict = property.cases(CASES).forall(scripts, matches_reference);
+    verdict.and_then(|| property.every([related_names_are_confused(), long_list_is_cut], matches_reference))
+}
+
+/// Returns lookups in a zone whose names differ in case, in a trailing dot, or by a few characters.
+fn related_names_are_confused() -> Vec<Step> {
+    let hosts = [
         "web.test",
         "WEB.Test.",
         "xweb.test",
@@ -123,94 +129,60 @@ pub fn dns_lookup_matches_exactly_the_normalized_name(property: &mut PropertyRun
         "web",
         "web.test.test",
     ];
-    let mut zone: Records = names
-        .into_iter()
-        .zip(1..)
-        .map(|(name, last)| host(name, last))
-        .collect();
-    let mut related = ["web", "a.web", "web.test"]
-        .map(|name| addresses(zone.clone(), name.into()))
-        .to_vec();
-    zone.extend([
-        pointer("_WEB._TCP.test.", 1, "XWEB.test."),
-        pointer("_web._tcp.test", 2, "web.test.org"),
-        pointer("_web._udp.test", 3, "web"),
-    ]);
-    related.push(srv(zone, "Web".into()));
-    let many = addresses((0..=255).map(|last| host("web.test", last)).collect(), "web".into());
-    let service = select(vec!["web", "WEB", "n1", "n2"]).prop_map(str::to_owned);
-    let script = (records(address()), service, any::<bool>()).prop_map(|(mut records, service, dotted)| {
-        if dotted {
-            records.iter_mut().for_each(|(name, _)| name.push('.'));
-        }
-        vec![addresses(records, service)]
-    });
-    property
-        .cases(64)
-        .forall(script, matches_reference)
-        .and_then(|| property.every(vec![related, vec![many]], matches_reference))
+    let mut zone = Records::new();
+    for (last_byte, host) in (1..).zip(hosts) {
+        zone.push(address_record(host, last_byte));
+    }
+
+    let mut script = Vec::new();
+    for service in ["web", "a.web", "web.test"] {
+        script.push(addresses(zone.clone(), service.into()));
+    }
+
+    // Records of equal weight may come in any order, so each record gets a weight of its own.
+    let pointers = [
+        ("_WEB._TCP.test.", "XWEB.test."),
+        (WEB_SRV, "web.test.org"),
+        ("_web._udp.test", "web"),
+    ];
+    for (weight, (name, target)) in (1..).zip(pointers) {
+        let record = Srv {
+            priority: 0,
+            weight,
+            port: 80,
+            target: target.into(),
+        };
+        zone.push((name.into(), Record::Srv(record)));
+    }
+    script.push(srv(zone, "Web".into()));
+    script
 }
 
 /// R8, R14: a lookup without results gives `NotFound`.
 pub fn unknown_names_are_not_found(property: &mut PropertyRunner<Script>) -> Verdict {
-    let zone = vec![
-        pointer("_web._tcp.test", 0, "db.test"),
-        pointer("db.test", 0, "web.test"),
-        host("web.test", 1),
-    ];
-    let script = records(address()).prop_map(|records| {
-        let nowhere = || "nowhere".to_owned();
+    let scripts = mixed_zones().prop_map(|zone| {
         vec![
-            srv(records.clone(), nowhere()),
-            addresses(records.clone(), nowhere()),
-            srv(Vec::new(), "web".to_owned()),
+            srv(zone.clone(), "nowhere".into()),
+            addresses(zone, "nowhere".into()),
+            srv(Vec::new(), "web".into()),
         ]
     });
-    let verdict = property.cases(16).forall(script, matches_reference).and_then(|| {
-        property.every(
-            vec![vec![srv(zone.clone(), "web".into()), addresses(zone, "db".into())]],
-            matches_reference,
-        )
-    });
+
+    // `db.test` exists, but has no address.
+    let zone = vec![
+        srv_record(WEB_SRV, 80, "db.test"),
+        srv_record("db.test", 80, "web.test"),
+        address_record("web.test", 1),
+    ];
+    let empty_list_is_returned = vec![srv(zone.clone(), "web".into()), addresses(zone, "db".into())];
+
+    let verdict = property.cases(16).forall(scripts, matches_reference);
+    let verdict = verdict.and_then(|| property.every([empty_list_is_returned], matches_reference));
 
     let progress = Progress::new(
-        &[addresses(vec![host("web.test", 1)], "web".into())],
+        &[addresses(vec![address_record("web.test", 1)], "web".into())],
         "a name that has an address is not found either",
-        |seen| matches!(seen, Response::addresses(Ok(_))),
+        |response| matches!(response, Response::addresses(Ok(_))),
     );
     property.require_progress(verdict, progress)
-}
-
-/// Generates priorities and weights, with ties and values at the limits of narrower types.
-fn field() -> impl Strategy<Value = u16> {
-    select(vec![0, 0, 1, 1, 2, 10, 255, 256, 32_768, u16::MAX])
-}
-
-/// Returns an SRV record of `name` that points at `target`.
-fn pointer(name: &str, weight: u16, target: &str) -> (String, Record) {
-    (name.into(), Record::Srv((0, weight, 80, target.into())))
-}
-
-fn host(name: &str, last: u8) -> (String, Record) {
-    (name.into(), Record::Address([10, 0, 0, last].into()))
-}
-
-fn has_all_endpoints(case: &judge::Case<'_, Script>) -> Result<(), Violation> {
-    for (at, step, seen) in case.steps() {
-        let (Step::srv { records, .. }, Response::srv(found)) = (step, seen) else {
-            continue;
-        };
-        let mut right = endpoints(records, "_web._tcp.test");
-        right.sort();
-        let mut places = found.clone().unwrap_or_default();
-        places.sort();
-        if places != right {
-            return Err(Violation::new(
-                at,
-                format!("(address, port, priority, weight) {right:?}"),
-                format!("{places:?}"),
-            ));
-        }
-    }
-    Ok(())
 }
