@@ -1,8 +1,10 @@
 //! Executes protocol steps on the API of the exercise.
 
+mod broadcast;
 mod group;
 mod hotstuff_tendermint;
 mod requests;
+mod traitor;
 
 use ex24::{
     HotStuffReplica, PbftMessage, PbftReplica, TendermintReplica, ViewChangeManager, max_faults_for_nodes,
@@ -10,7 +12,7 @@ use ex24::{
 };
 use ex24_protocol::{
     BackupResponse, Certificate, ForgedView, Log, Logs, Message, Phase, ReplicaId, ReplicaSet, Replicas, RequestId,
-    Stage, TraitorMessage, Traitors, Vote, request, request_id, traitors_of,
+    Stage, TraitorMessage, Traitors, Vote, group_size, request, request_id, traitors_of,
 };
 use group::Group;
 use requests::Digests;
@@ -18,7 +20,7 @@ use requests::Digests;
 /// The replicas of one script.
 #[derive(Default)]
 pub struct Driver {
-    requests: Digests,
+    digests: Digests,
     backup: Option<PbftReplica>,
     group: Option<Group>,
     votes: Option<ViewChangeManager>,
@@ -26,6 +28,7 @@ pub struct Driver {
     validator: Option<TendermintReplica>,
 }
 
+// Each accessor creates the default replica or group if no step has created one.
 impl Driver {
     fn backup(&mut self) -> &mut PbftReplica {
         self.backup.get_or_insert_with(|| PbftReplica::new(1, 4))
@@ -70,28 +73,28 @@ impl Replicas for Driver {
     }
 
     fn backup(&mut self, faults: u8) {
-        self.backup = Some(PbftReplica::new(1, 3 * u32::from(traitors_of(faults)) + 1));
+        self.backup = Some(PbftReplica::new(1, group_size(traitors_of(faults))));
     }
 
     fn pre_prepare(&mut self, view: u64, seq: u64, request_id: RequestId, digest: RequestId) -> Option<BackupResponse> {
         let message = PbftMessage::PrePrepare {
             view,
             seq,
-            digest: self.requests.digest(digest),
+            digest: self.digests.digest(digest),
             request: request(request_id),
         };
         let answer = self.backup().on_pre_prepare(&message)?;
-        Some(self.requests.said(&answer))
+        Some(self.digests.backup_response(&answer))
     }
 
-    fn prepare(&mut self, ballot: Vote) -> Option<BackupResponse> {
-        let message = self.requests.prepare(ballot);
+    fn prepare(&mut self, vote: Vote) -> Option<BackupResponse> {
+        let message = self.digests.prepare(vote);
         let answer = self.backup().on_prepare(&message)?;
-        Some(self.requests.said(&answer))
+        Some(self.digests.backup_response(&answer))
     }
 
-    fn commit(&mut self, ballot: Vote) -> bool {
-        let message = self.requests.commit(ballot);
+    fn commit(&mut self, vote: Vote) -> bool {
+        let message = self.digests.commit(vote);
         self.backup().on_commit(&message)
     }
 
@@ -109,25 +112,30 @@ impl Replicas for Driver {
 
     fn submit(&mut self, request_id: RequestId) -> Option<Message> {
         let message = self.backup().propose(request(request_id))?;
-        self.requests.decode(&message)
+        self.digests.decode(&message)
     }
 
     fn receive(&mut self, from: u64, message: Message) -> Vec<Message> {
-        let message = self.requests.encode(&message);
+        let message = self.digests.encode(&message);
         let sent = self.backup().receive(from, &message);
-        self.requests.decode_sorted(&sent)
+        self.digests.decode_sorted(&sent)
     }
 
     fn request_view_change(&mut self) -> Vec<Message> {
         let dossier = self.backup().request_view_change();
-        let (first, proofs) = dossier.split_at(dossier.len().min(1));
-        [self.requests.decode_sorted(first), self.requests.decode_sorted(proofs)].concat()
+        let Some((header, proofs)) = dossier.split_first() else {
+            return Vec::new();
+        };
+
+        let mut messages = Vec::from_iter(self.digests.decode(header));
+        messages.extend(self.digests.decode_sorted(proofs));
+        messages
     }
 
     fn on_view_change(&mut self, from: u64, dossier: Vec<Message>) -> Option<(u64, Vec<Message>)> {
-        let dossier = self.requests.encode_all(&dossier);
+        let dossier = self.digests.encode_all(&dossier);
         match self.backup().on_view_change(from, &dossier)? {
-            PbftMessage::NewView { view, pre_prepares, .. } => Some((view, self.requests.decode_sorted(&pre_prepares))),
+            PbftMessage::NewView { view, pre_prepares, .. } => Some((view, self.digests.decode_sorted(&pre_prepares))),
             _ => None,
         }
     }
@@ -141,11 +149,11 @@ impl Replicas for Driver {
     ) -> Vec<Message> {
         let message = PbftMessage::NewView {
             view,
-            view_changes: self.requests.encode_all(&dossiers),
-            pre_prepares: self.requests.encode_all(&pre_prepares),
+            view_changes: self.digests.encode_all(&dossiers),
+            pre_prepares: self.digests.encode_all(&pre_prepares),
         };
         let sent = self.backup().on_new_view(from, &message);
-        self.requests.decode_sorted(&sent)
+        self.digests.decode_sorted(&sent)
     }
 
     fn execute_many(&mut self, count: u16) {
@@ -157,10 +165,12 @@ impl Replicas for Driver {
     }
 
     fn claimed_numbers(&mut self) -> Vec<u64> {
-        match self.backup().request_view_change().first() {
-            Some(PbftMessage::ViewChange { checkpoints, .. }) => checkpoints.iter().map(|claim| claim.seq).collect(),
-            _ => Vec::new(),
-        }
+        let dossier = self.backup().request_view_change();
+        let Some(PbftMessage::ViewChange { checkpoints, .. }) = dossier.first() else {
+            return Vec::new();
+        };
+
+        checkpoints.iter().map(|checkpoint| checkpoint.seq).collect()
     }
 
     fn status(&mut self) -> (u64, bool) {
@@ -171,8 +181,8 @@ impl Replicas for Driver {
         self.group = Some(Group::new(traitors_of(faults), traitors));
     }
 
-    fn propose(&mut self, place: ReplicaId, request_id: RequestId) -> bool {
-        self.group().propose(place, request_id)
+    fn propose(&mut self, replica: ReplicaId, request_id: RequestId) -> bool {
+        self.group().propose(replica, request_id)
     }
 
     fn deliver(&mut self, from: ReplicaId, to: ReplicaId) -> Logs {
@@ -187,20 +197,20 @@ impl Replicas for Driver {
         self.group().deliver_all()
     }
 
-    fn lie(&mut self, by: ReplicaId, reach: ReplicaSet, lie: TraitorMessage) -> Logs {
-        self.group().lie(by, reach, &lie)
+    fn lie(&mut self, traitor: ReplicaId, recipients: ReplicaSet, lie: TraitorMessage) -> Logs {
+        self.group().lie(traitor, recipients, &lie)
     }
 
-    fn suspect(&mut self, place: ReplicaId) {
-        self.group().suspect(place);
+    fn suspect(&mut self, replica: ReplicaId) {
+        self.group().suspect(replica);
     }
 
-    fn forge_new_view(&mut self, view: u64, how: ForgedView) {
-        self.group().forge_new_view(view, how);
+    fn forge_new_view(&mut self, view: u64, forgery: ForgedView) {
+        self.group().forge_new_view(view, forgery);
     }
 
-    fn view(&mut self, place: ReplicaId) -> u64 {
-        self.group().replica(place).map_or(0, |replica| replica.view())
+    fn view(&mut self, replica: ReplicaId) -> u64 {
+        self.group().replica(replica).map_or(0, |replica| replica.view())
     }
 
     fn votes(&mut self, quorum: u32) {
@@ -220,7 +230,7 @@ impl Replicas for Driver {
     }
 
     fn voter(&mut self, faults: u8) {
-        self.voter = Some(HotStuffReplica::with_nodes(1, 3 * u32::from(faults) + 1));
+        self.voter = Some(HotStuffReplica::with_nodes(1, group_size(faults)));
     }
 
     fn process(
@@ -231,15 +241,16 @@ impl Replicas for Driver {
         justify: Option<Certificate>,
     ) -> Option<(Phase, u64, RequestId)> {
         let message = hotstuff_tendermint::message(phase, view, node, justify.as_ref());
-        hotstuff_tendermint::vote(&self.voter().process(message)?)
+        let vote = self.voter().process(message)?;
+        Some(hotstuff_tendermint::vote_fields(&vote))
     }
 
     fn lock(&mut self) -> Option<(u64, RequestId)> {
-        self.voter().locked_qc().map(hotstuff_tendermint::certified)
+        self.voter().locked_qc().map(hotstuff_tendermint::view_and_node)
     }
 
     fn prepared(&mut self) -> Option<(u64, RequestId)> {
-        self.voter().prepare_qc().map(hotstuff_tendermint::certified)
+        self.voter().prepare_qc().map(hotstuff_tendermint::view_and_node)
     }
 
     fn decision(&mut self) -> Option<RequestId> {
@@ -278,10 +289,7 @@ impl Replicas for Driver {
     }
 
     fn decisions(&mut self) -> Vec<RequestId> {
-        self.validator()
-            .decisions()
-            .iter()
-            .map(|value| request_id(value))
-            .collect()
+        let values = self.validator().decisions();
+        values.iter().map(|value| request_id(value)).collect()
     }
 }

@@ -95,8 +95,9 @@ impl Traitors {
     }
 
     /// Returns whether a replica is a traitor.
-    pub fn contains(self, faults: u8, place: ReplicaId) -> bool {
-        (self.first(faults)..self.first(faults) + faults).contains(&place)
+    pub fn contains(self, faults: u8, replica: ReplicaId) -> bool {
+        let first = self.first(faults);
+        (first..first + faults).contains(&replica)
     }
 }
 
@@ -123,14 +124,14 @@ pub enum TraitorMessage {
         /// The request whose digest it carries.
         digest: RequestId,
     },
-    /// A `Prepare`.
+    /// A `Prepare`: name, view, sequence number and request.
     Prepare(Name, u64, u64, RequestId),
-    /// A `Commit`.
+    /// A `Commit`: name, view, sequence number and request.
     Commit(Name, u64, u64, RequestId),
     /// A `Prepare` and a `Commit` for every proposal of an honest primary.
     Agree,
-    /// A `ViewChange`, which may claim without a valid proof that a request was prepared as number
-    /// 1.
+    /// A `ViewChange`: name, new view, and a request that it claims as number 1 without a valid
+    /// proof.
     ViewChange(Name, u64, Option<RequestId>),
 }
 
@@ -139,13 +140,13 @@ pub enum TraitorMessage {
 pub enum ForgedView {
     /// With the view changes of all honest replicas, and nothing repeated.
     Forgets,
-    /// With these, and another request under number 1.
+    /// With the view changes of all honest replicas, and this request as number 1.
     Replaces(RequestId),
     /// With nothing but its own view change.
     Alone,
     /// With its own view change, as often as a quorum needs.
     Repeats,
-    /// With its own, and those of replicas that do not exist.
+    /// With its own view change, and view changes of replicas that do not exist.
     Invents,
     /// With the honest dossiers for view 1, and request 1 as number 1.
     Reuses,
@@ -154,13 +155,13 @@ pub enum ForgedView {
 /// A phase of HotStuff.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Phase {
-    /// The first.
+    /// The leader proposes a node.
     Prepare,
-    /// The second.
+    /// A quorum has voted for the proposal.
     PreCommit,
-    /// The third.
+    /// A quorum has pre-committed, so replicas lock.
     Commit,
-    /// The last.
+    /// A quorum has locked, so the node is decided.
     Decide,
 }
 
@@ -177,14 +178,14 @@ pub struct Certificate {
     pub signers: Vec<u64>,
 }
 
-/// Where a round of Tendermint stands.
+/// A phase of Tendermint.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Stage {
     /// A proposal is awaited.
     Propose,
     /// The replica has prevoted.
     Prevote,
-    /// It has precommitted.
+    /// The replica has precommitted.
     Precommit,
     /// The value is being committed.
     Commit,
@@ -193,6 +194,16 @@ pub enum Stage {
 /// Limits the number of traitors to the supported range.
 pub fn traitors_of(faults: u8) -> u8 {
     faults.clamp(1, 3)
+}
+
+/// Returns the size `3f + 1` of a group that tolerates `faults`.
+pub fn group_size(faults: u8) -> u32 {
+    3 * u32::from(faults) + 1
+}
+
+/// Returns whether `set` contains `replica`.
+pub fn is_in_set(set: ReplicaSet, replica: ReplicaId) -> bool {
+    set & (1 << replica) != 0
 }
 
 /// Returns the bytes of a request. From [`LONG`] on, they share a prefix of about 5,000 bytes.
@@ -229,18 +240,18 @@ runner::protocol! {
         fn complexity(total: u32) -> String => "PbftReplica::new(0, {total}).message_complexity()";
 
         /// A new backup: replica 1 of a group of `3f + 1`. Without this step, of four.
-        fn backup(faults: u8) => { format!("let mut replica = PbftReplica::new(1, {});", 3 * u32::from(traitors_of(*faults)) + 1) };
+        fn backup(faults: u8) => { format!("let mut replica = PbftReplica::new(1, {});", group_size(traitors_of(*faults))) };
         /// Delivers a `PrePrepare`, possibly with the digest of another request.
         fn pre_prepare(view: u64, seq: u64, request_id: RequestId, digest: RequestId) -> Option<BackupResponse> => {
             format!("replica.on_pre_prepare(&PrePrepare {{ view: {view}, seq: {seq}, digest: digest({}), request: {} }})", lines::request(*digest), lines::request(*request_id))
         };
         /// Delivers a `Prepare`.
-        fn prepare(ballot: Vote) -> Option<BackupResponse> => { format!("replica.on_prepare(&Prepare {})", lines::ballot(ballot)) };
+        fn prepare(vote: Vote) -> Option<BackupResponse> => { format!("replica.on_prepare(&Prepare {})", lines::vote(vote)) };
         /// Delivers a `Commit`.
-        fn commit(ballot: Vote) -> bool => { format!("replica.on_commit(&Commit {})", lines::ballot(ballot)) };
+        fn commit(vote: Vote) -> bool => { format!("replica.on_commit(&Commit {})", lines::vote(vote)) };
         /// Returns the executed requests.
         fn executed() -> Log => "replica.executed()";
-        /// It asks for the next view.
+        /// Requests the next view, and discards the dossier.
         fn leave() => "replica.request_view_change();";
         /// Replaces the single replica by any member of any group.
         fn new_replica(id: u64, total: u32) => "let mut replica = PbftReplica::new({id}, {total});";
@@ -256,8 +267,8 @@ runner::protocol! {
         fn on_new_view(from: u64, view: u64, dossiers: Vec<Message>, pre_prepares: Vec<Message>) -> Vec<Message> => {
             format!("replica.on_new_view({from}, &NewView {{ view: {view}, pre_prepares: {pre_prepares:?}, view_changes: {dossiers:?} }})")
         };
-        /// Delivers `count` distinct requests of view 0 to a backup of a group of four, each with the
-        /// votes of all replicas.
+        /// Delivers `count` distinct requests of view 0 to a backup of a group of four, each with
+        /// the votes of all replicas.
         fn execute_many(count: u16) =>
             "// for each number in 1..={count}, replica receives a PrePrepare of view 0, and every Prepare and Commit";
         /// Requests the next view, and returns the sequence numbers of the checkpoints.
@@ -269,21 +280,21 @@ runner::protocol! {
         /// one, the last of four.
         fn group(faults: u8, traitors: Traitors) => { lines::group(traitors_of(*faults), *traitors) };
         /// Proposes a request, and returns whether there is a `PrePrepare`.
-        fn propose(place: ReplicaId, request_id: RequestId) -> bool => { format!("r{place}.propose({})", lines::request(*request_id)) };
+        fn propose(replica: ReplicaId, request_id: RequestId) -> bool => { format!("r{replica}.propose({})", lines::request(*request_id)) };
         /// Delivers the pending messages on one link.
         fn deliver(from: ReplicaId, to: ReplicaId) -> Logs => "// r{to} receives the pending messages from r{from}";
         /// Delivers all messages ever sent on one link.
         fn replay(from: ReplicaId, to: ReplicaId) -> Logs => "// r{to} receives every message from r{from} again";
         /// Delivers messages until none is pending.
         fn deliver_all() -> Logs => "// all honest replicas exchange their messages";
-        /// Sends a traitor's message to the replicas in `reach`.
-        fn lie(by: ReplicaId, reach: ReplicaSet, lie: TraitorMessage) -> Logs => { format!("// {}, to {}: {lie:?}", lines::traitor(*by), lines::names(*reach)) };
+        /// Sends a message to the `recipients`, from the traitor with this index, counted from 0.
+        fn lie(traitor: ReplicaId, recipients: ReplicaSet, lie: TraitorMessage) -> Logs => { format!("// {}, to {}: {lie:?}", lines::traitor(*traitor), lines::names(*recipients)) };
         /// A replica asks for the next view.
-        fn suspect(place: ReplicaId) => "r{place}.request_view_change(); // sent to all";
+        fn suspect(replica: ReplicaId) => "r{replica}.request_view_change(); // sent to all";
         /// Broadcasts a forged `NewView`, if the primary of `view` is a traitor.
-        fn forge_new_view(view: u64, how: ForgedView) => "// the primary of view {view} is a traitor and sends a NewView with {how}";
+        fn forge_new_view(view: u64, forgery: ForgedView) => "// the primary of view {view} is a traitor and sends a NewView with {forgery}";
         /// The view of a replica; 0 for a traitor.
-        fn view(place: ReplicaId) -> u64 => "r{place}.view()";
+        fn view(replica: ReplicaId) -> u64 => "r{replica}.view()";
 
         /// Creates a `ViewChangeManager`. Without this step the quorum is three.
         fn votes(quorum: u32) => "let mut votes = ViewChangeManager::new({quorum});";
@@ -296,16 +307,15 @@ runner::protocol! {
 
         /// A new replica of HotStuff, in a group of `3f + 1`. Without this step, one that `new`
         /// makes.
-        fn voter(faults: u8) => { format!("let mut voter = HotStuffReplica::with_nodes(1, {});", 3 * u32::from(*faults) + 1) };
+        fn voter(faults: u8) => { format!("let mut voter = HotStuffReplica::with_nodes(1, {});", group_size(*faults)) };
         /// Delivers a message and returns the vote. `hash(n)` is 31 zero bytes followed by `n`.
         fn process(phase: Phase, view: u64, node: RequestId, justify: Option<Certificate>) -> Option<(Phase, u64, RequestId)> => {
-            let repeats = |signers: &[u64]| (1..signers.len()).any(|at| signers[..at].contains(&signers[at]));
-            let note = if justify.as_ref().is_some_and(|qc| repeats(&qc.signers)) { " /* all signatures differ */" } else { "" };
+            let note = justify.as_ref().map_or("", lines::note_on_signatures);
             format!("voter.process(HotStuffMessage {{ phase: {phase:?}, view: {view}, node: hash({node}), justify: {justify:?}{note} }})")
         };
-        /// The view and the node that it is locked on.
+        /// Returns the view and the node of the lock.
         fn lock() -> Option<(u64, RequestId)> => "voter.locked_qc()";
-        /// The latest certificate of the first phase that it has seen.
+        /// Returns the view and the node of the latest `Prepare` certificate.
         fn prepared() -> Option<(u64, RequestId)> => "voter.prepare_qc()";
         /// Returns the decided node.
         fn decision() -> Option<RequestId> => "voter.decided()";
@@ -314,15 +324,15 @@ runner::protocol! {
         fn prevote(request_id: RequestId, valid_round: Option<u32>) -> Option<RequestId> => {
             format!("validator.prevote({}, {valid_round:?}) // Some(n) is a prevote for b\"request n\"", lines::request(*request_id))
         };
-        /// It sees a polka.
+        /// Reports a quorum of prevotes for a value.
         fn polka(request_id: RequestId) => { format!("validator.on_polka({}.to_vec());", lines::request(*request_id)) };
         /// The next round begins.
         fn next_round() => "validator.advance_round();";
         /// A value is decided.
         fn decide(request_id: RequestId) => { format!("validator.commit({}.to_vec());", lines::request(*request_id)) };
-        /// Its height and its round.
+        /// Returns the height and the round.
         fn position() -> (u64, u32) => "(validator.height(), validator.round())";
-        /// Where the round stands.
+        /// Returns the phase of the round.
         fn stage() -> Stage => "validator.phase()";
         /// Returns the locked value and round.
         fn locked() -> Option<(RequestId, u32)> => "validator.locked()";
@@ -334,35 +344,38 @@ runner::protocol! {
 
 /// Returns the replicas and the group that `script` uses without creating them.
 fn defaults(script: &[Step]) -> Vec<String> {
-    let first_of_group = script.iter().find(|step| {
-        matches!(
-            step,
-            Step::group { .. }
-                | Step::propose { .. }
-                | Step::deliver { .. }
-                | Step::deliver_all {}
-                | Step::lie { .. }
-                | Step::suspect { .. }
-        )
-    });
-    if let Some(step) = first_of_group {
-        let is_default = !matches!(step, Step::group { .. });
-        return Vec::from_iter(is_default.then(|| lines::group(1, Traitors::Last)));
-    }
-    let replicas = [
+    const SINGLE_REPLICAS: [&str; 4] = [
         "let mut replica = PbftReplica::new(1, 4);",
         "let mut votes = ViewChangeManager::new(3);",
         "let mut voter = HotStuffReplica::new(1); // in a group of four",
         "let mut validator = TendermintReplica::new(1);",
     ];
-    runner::default_setup(script, &replicas)
+
+    let uses_the_group = |step: &&Step| {
+        matches!(
+            step,
+            Step::group { .. }
+                | Step::propose { .. }
+                | Step::deliver { .. }
+                | Step::replay { .. }
+                | Step::deliver_all {}
+                | Step::lie { .. }
+                | Step::suspect { .. }
+        )
+    };
+
+    match script.iter().find(uses_the_group) {
+        Some(Step::group { .. }) => Vec::new(),
+        Some(_) => vec![lines::group(1, Traitors::Last)],
+        None => runner::default_setup(script, &SINGLE_REPLICAS),
+    }
 }
 
 impl fmt::Debug for BackupResponse {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Prepare(ballot) => write!(f, "Prepare {}", lines::ballot(ballot)),
-            Self::Commit(ballot) => write!(f, "Commit {}", lines::ballot(ballot)),
+            Self::Prepare(vote) => write!(f, "Prepare {}", lines::vote(vote)),
+            Self::Commit(vote) => write!(f, "Commit {}", lines::vote(vote)),
             Self::Other => f.write_str("some other message"),
         }
     }
@@ -370,36 +383,22 @@ impl fmt::Debug for BackupResponse {
 
 impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = |request_id: &RequestId| match *request_id {
-            EMPTY => "empty request".to_owned(),
-            ALTERED | UNKNOWN => "no known request".to_owned(),
-            LONG.. => format!("long request {request_id}"),
-            _ => format!("request {request_id}"),
-        };
-        let vote = |Vote {
-                        view,
-                        seq,
-                        request_id,
-                        from,
-                    }: &Vote| format!("v{view} #{seq} {}, r{from}", name(request_id));
         match self {
-            Self::PrePrepare(view, seq, request_id, digest) if request_id == digest => {
-                write!(f, "PrePrepare(v{view} #{seq} {})", name(request_id))
+            Self::PrePrepare(view, seq, request_id, digest) => {
+                write!(f, "PrePrepare(v{view} #{seq} {}", lines::request_name(*request_id))?;
+                if digest != request_id {
+                    write!(f, ", digest of {}", lines::request_name(*digest))?;
+                }
+                f.write_str(")")
             }
-            Self::PrePrepare(view, seq, request_id, digest) => write!(
-                f,
-                "PrePrepare(v{view} #{seq} {}, digest of {})",
-                name(request_id),
-                name(digest)
-            ),
-            Self::Prepare(fields) => write!(f, "Prepare({})", vote(fields)),
-            Self::Commit(fields) => write!(f, "Commit({})", vote(fields)),
+            Self::Prepare(vote) => write!(f, "Prepare({})", lines::short_vote(vote)),
+            Self::Commit(vote) => write!(f, "Commit({})", lines::short_vote(vote)),
             Self::ViewChange(view, from, claims) => {
-                let claims: Vec<_> = claims
-                    .iter()
-                    .map(|(seq, request_id)| format!("#{seq} {}", name(request_id)))
-                    .collect();
-                write!(f, "ViewChange(v{view} [{}], r{from})", claims.join(", "))
+                let mut checkpoints = Vec::new();
+                for (seq, request_id) in claims {
+                    checkpoints.push(format!("#{seq} {}", lines::request_name(*request_id)));
+                }
+                write!(f, "ViewChange(v{view} [{}], r{from})", checkpoints.join(", "))
             }
         }
     }
@@ -422,7 +421,7 @@ impl fmt::Debug for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Own => f.write_str("in its own name"),
-            Self::Of(place) => write!(f, "in the name of r{place}"),
+            Self::Of(replica) => write!(f, "in the name of r{replica}"),
         }
     }
 }
@@ -435,16 +434,13 @@ impl fmt::Debug for TraitorMessage {
                 seq,
                 request_id,
                 digest,
-            } if request_id == digest => write!(f, "PrePrepare for request {request_id}, number {seq} of view {view}"),
-            Self::PrePrepare {
-                view,
-                seq,
-                request_id,
-                digest,
-            } => write!(
-                f,
-                "PrePrepare for request {request_id}, number {seq} of view {view}, with the digest of request {digest}"
-            ),
+            } => {
+                write!(f, "PrePrepare for request {request_id}, number {seq} of view {view}")?;
+                if digest != request_id {
+                    write!(f, ", with the digest of request {digest}")?;
+                }
+                Ok(())
+            }
             Self::Prepare(name, view, seq, request_id) => {
                 write!(
                     f,
@@ -469,7 +465,7 @@ impl fmt::Debug for TraitorMessage {
 
 /// Renders steps for reports.
 pub mod lines {
-    use super::{ReplicaId, ReplicaSet, RequestId, Traitors, Vote};
+    use super::{Certificate, ReplicaId, ReplicaSet, RequestId, Traitors, Vote, group_size, is_in_set};
 
     /// Returns a request as a byte string literal.
     pub fn request(request_id: RequestId) -> String {
@@ -482,42 +478,80 @@ pub mod lines {
         }
     }
 
+    /// Names a request within a message.
+    pub(super) fn request_name(request_id: RequestId) -> String {
+        match request_id {
+            super::EMPTY => "empty request".to_owned(),
+            super::ALTERED | super::UNKNOWN => "no known request".to_owned(),
+            super::LONG.. => format!("long request {request_id}"),
+            _ => format!("request {request_id}"),
+        }
+    }
+
+    /// Returns a comment that gives the size of a group and names its traitors.
     pub(super) fn group(faults: u8, traitors: Traitors) -> String {
         let first = traitors.first(faults);
-        let names: Vec<String> = (first..first + faults).map(|place| format!("r{place}")).collect();
+        let names: Vec<String> = (first..first + faults).map(|replica| format!("r{replica}")).collect();
         format!(
             "// a group of {} replicas; traitors: {}",
-            3 * faults + 1,
+            group_size(faults),
             names.join(", ")
         )
     }
 
-    pub(super) fn ballot(ballot: &Vote) -> String {
-        let Vote {
-            view,
-            seq,
-            request_id,
-            from,
-        } = ballot;
-        let digest = request(*request_id);
-        format!("{{ view: {view}, seq: {seq}, digest: digest({digest}), replica_id: {from} }}")
+    /// Returns the fields of a `Prepare` or `Commit` as Rust code.
+    pub(super) fn vote(vote: &Vote) -> String {
+        let digest = request(vote.request_id);
+        format!(
+            "{{ view: {}, seq: {}, digest: digest({digest}), replica_id: {} }}",
+            vote.view, vote.seq, vote.from
+        )
     }
 
-    pub(super) fn traitor(by: ReplicaId) -> &'static str {
-        match by {
+    /// Returns the fields of a `Prepare` or `Commit` in short, as in `v0 #1 request 1, r2`.
+    pub(super) fn short_vote(vote: &Vote) -> String {
+        format!(
+            "v{} #{} {}, r{}",
+            vote.view,
+            vote.seq,
+            request_name(vote.request_id),
+            vote.from
+        )
+    }
+
+    /// Returns a comment if `certificate` repeats a signer, since a report does not show
+    /// signatures.
+    pub(super) fn note_on_signatures(certificate: &Certificate) -> &'static str {
+        for (index, signer) in certificate.signers.iter().enumerate() {
+            if certificate.signers[..index].contains(signer) {
+                return " /* all signatures differ */";
+            }
+        }
+        ""
+    }
+
+    pub(super) fn traitor(index: ReplicaId) -> &'static str {
+        match index {
             0 => "the first traitor",
             1 => "the second traitor",
             _ => "the third traitor",
         }
     }
 
-    pub(super) fn names(reach: ReplicaSet) -> String {
-        let reached = (0..ReplicaSet::BITS as ReplicaId).filter(|place| reach >> place & 1 == 1);
-        let names: Vec<String> = reached.map(|place| format!("r{place}")).collect();
-        match names.len() {
-            0 => "nobody".to_owned(),
-            16 => "everybody".to_owned(),
-            _ => names.join(", "),
+    /// Names the replicas in `set`.
+    pub(super) fn names(set: ReplicaSet) -> String {
+        match set {
+            0 => return "nobody".to_owned(),
+            ReplicaSet::MAX => return "everybody".to_owned(),
+            _ => {}
         }
+
+        let mut names = Vec::new();
+        for replica in 0..ReplicaSet::BITS as ReplicaId {
+            if is_in_set(set, replica) {
+                names.push(format!("r{replica}"));
+            }
+        }
+        names.join(", ")
     }
 }

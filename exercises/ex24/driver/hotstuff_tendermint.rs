@@ -1,9 +1,10 @@
-//! Messages of HotStuff, and the stages of Tendermint, as the protocol has them.
+//! Converts the messages of HotStuff, and the phases of Tendermint, between the protocol and the
+//! API.
 
 use ex24::{HotStuffMessage, HotStuffPhase, QuorumCertificate, TendermintPhase};
 use ex24_protocol::{Certificate, Phase, RequestId, Stage, UNKNOWN};
 
-fn phase(phase: Phase) -> HotStuffPhase {
+fn api_phase(phase: Phase) -> HotStuffPhase {
     match phase {
         Phase::Prepare => HotStuffPhase::Prepare,
         Phase::PreCommit => HotStuffPhase::PreCommit,
@@ -12,40 +13,43 @@ fn phase(phase: Phase) -> HotStuffPhase {
     }
 }
 
-fn certificate(of: &Certificate) -> QuorumCertificate {
+/// Converts a certificate. Each signature has different bytes, even if its signer is repeated.
+fn api_certificate(certificate: &Certificate) -> QuorumCertificate {
+    let mut signatures = Vec::new();
+    for (position, &signer) in (1_u32..).zip(&certificate.signers) {
+        signatures.push((signer, position.to_le_bytes().to_vec()));
+    }
+
     QuorumCertificate {
-        phase: phase(of.phase),
-        view: of.view,
-        node: hash(of.node),
-        signatures: of
-            .signers
-            .iter()
-            .zip(1_u32..)
-            .map(|(signer, position)| (*signer, position.to_le_bytes().to_vec()))
-            .collect(),
+        phase: api_phase(certificate.phase),
+        view: certificate.view,
+        node: hash(certificate.node),
+        signatures,
     }
 }
 
-pub(super) fn message(opens: Phase, view: u64, node: RequestId, justify: Option<&Certificate>) -> HotStuffMessage {
+/// Returns the message with which a leader opens `phase`.
+pub(super) fn message(phase: Phase, view: u64, node: RequestId, justify: Option<&Certificate>) -> HotStuffMessage {
     HotStuffMessage {
-        phase: phase(opens),
+        phase: api_phase(phase),
         view,
         node: hash(node),
-        justify: justify.map(certificate),
+        justify: justify.map(api_certificate),
     }
 }
 
-pub(super) fn vote(vote: &HotStuffMessage) -> Option<(Phase, u64, RequestId)> {
+/// Returns the phase, the view and the node of a vote.
+pub(super) fn vote_fields(vote: &HotStuffMessage) -> (Phase, u64, RequestId) {
     let phase = match vote.phase {
         HotStuffPhase::Prepare => Phase::Prepare,
         HotStuffPhase::PreCommit => Phase::PreCommit,
         HotStuffPhase::Commit => Phase::Commit,
         HotStuffPhase::Decide => Phase::Decide,
     };
-    Some((phase, vote.view, node_id(vote.node)))
+    (phase, vote.view, node_id(vote.node))
 }
 
-pub(super) fn certified(certificate: &QuorumCertificate) -> (u64, RequestId) {
+pub(super) fn view_and_node(certificate: &QuorumCertificate) -> (u64, RequestId) {
     (certificate.view, node_id(certificate.node))
 }
 
@@ -58,13 +62,16 @@ pub(super) fn stage(phase: &TendermintPhase) -> Stage {
     }
 }
 
-/// Nodes differ only in their last byte, so a comparison must read all of them.
+/// Returns the hash of a node. Hashes differ only in their last byte, so a comparison must read all
+/// bytes.
 fn hash(node: RequestId) -> [u8; 32] {
     let mut bytes = [0; 32];
     bytes[31] = node;
     bytes
 }
 
+/// The inverse of [`hash`]. Returns [`UNKNOWN`] for bytes that are no node's hash.
 pub(super) fn node_id(bytes: [u8; 32]) -> RequestId {
-    if bytes == hash(bytes[31]) { bytes[31] } else { UNKNOWN }
+    let [.., node] = bytes;
+    if bytes == hash(node) { node } else { UNKNOWN }
 }

@@ -25,43 +25,47 @@ pub(super) struct Digests {
 }
 
 impl Digests {
+    /// Returns the digest of a request, and remembers it for [`Self::decode`].
     pub(super) fn digest(&mut self, request_id: RequestId) -> [u8; 32] {
         if request_id == ALTERED {
             let mut altered = self.digest(1);
             altered[31] ^= 1;
             return altered;
         }
-        *self
-            .digests
-            .entry(request_id)
-            .or_insert_with(|| digest(&request(request_id)))
+
+        let entry = self.digests.entry(request_id);
+        *entry.or_insert_with(|| digest(&request(request_id)))
     }
 
+    /// Returns the request that has this `digest`, or [`UNKNOWN`] if no step has mentioned one.
     fn request_id(&self, digest: &[u8; 32]) -> RequestId {
-        let mut known = self.digests.iter();
-        known
-            .find(|(_, known)| *known == digest)
-            .map_or(UNKNOWN, |(request_id, _)| *request_id)
+        for (request_id, known) in &self.digests {
+            if known == digest {
+                return *request_id;
+            }
+        }
+        UNKNOWN
     }
 
-    pub(super) fn prepare(&mut self, ballot: Vote) -> PbftMessage {
+    pub(super) fn prepare(&mut self, vote: Vote) -> PbftMessage {
         PbftMessage::Prepare {
-            view: ballot.view,
-            seq: ballot.seq,
-            digest: self.digest(ballot.request_id),
-            replica_id: ballot.from,
+            view: vote.view,
+            seq: vote.seq,
+            digest: self.digest(vote.request_id),
+            replica_id: vote.from,
         }
     }
 
-    pub(super) fn commit(&mut self, ballot: Vote) -> PbftMessage {
+    pub(super) fn commit(&mut self, vote: Vote) -> PbftMessage {
         PbftMessage::Commit {
-            view: ballot.view,
-            seq: ballot.seq,
-            digest: self.digest(ballot.request_id),
-            replica_id: ballot.from,
+            view: vote.view,
+            seq: vote.seq,
+            digest: self.digest(vote.request_id),
+            replica_id: vote.from,
         }
     }
 
+    /// Converts a message of the protocol to the API's type.
     pub(super) fn encode(&mut self, message: &Message) -> PbftMessage {
         match *message {
             Message::PrePrepare(view, seq, request_id, digest) => PbftMessage::PrePrepare {
@@ -70,16 +74,16 @@ impl Digests {
                 digest: self.digest(digest),
                 request: request(request_id),
             },
-            Message::Prepare(ballot) => self.prepare(ballot),
-            Message::Commit(ballot) => self.commit(ballot),
+            Message::Prepare(vote) => self.prepare(vote),
+            Message::Commit(vote) => self.commit(vote),
             Message::ViewChange(new_view, replica_id, ref claims) => {
-                let checkpoints = claims
-                    .iter()
-                    .map(|&(seq, request_id)| Checkpoint {
+                let mut checkpoints = Vec::new();
+                for &(seq, request_id) in claims {
+                    checkpoints.push(Checkpoint {
                         seq,
                         digest: self.digest(request_id),
-                    })
-                    .collect();
+                    });
+                }
                 PbftMessage::ViewChange {
                     new_view,
                     replica_id,
@@ -93,73 +97,73 @@ impl Digests {
         messages.iter().map(|message| self.encode(message)).collect()
     }
 
+    /// Converts a message of the API to the protocol's type. Returns `None` for a `Request`, a
+    /// `Reply` or a `NewView`.
     pub(super) fn decode(&mut self, message: &PbftMessage) -> Option<Message> {
-        match (message, self.said(message)) {
-            (_, BackupResponse::Prepare(ballot)) => Some(Message::Prepare(ballot)),
-            (_, BackupResponse::Commit(ballot)) => Some(Message::Commit(ballot)),
-            (
-                PbftMessage::PrePrepare {
-                    view,
-                    seq,
-                    digest,
-                    request,
-                },
-                _,
-            ) => {
+        match message {
+            PbftMessage::PrePrepare {
+                view,
+                seq,
+                digest,
+                request,
+            } => {
+                let proposed = request_id(request);
                 // The script may not have mentioned this request's digest yet.
-                self.digest(request_id(request));
-                Some(Message::PrePrepare(
-                    *view,
-                    *seq,
-                    request_id(request),
-                    self.request_id(digest),
-                ))
+                self.digest(proposed);
+                Some(Message::PrePrepare(*view, *seq, proposed, self.request_id(digest)))
             }
-            (
-                PbftMessage::ViewChange {
-                    new_view,
-                    replica_id,
-                    checkpoints,
-                },
-                _,
-            ) => {
-                let mut claims: Vec<_> = checkpoints
-                    .iter()
-                    .map(|claim| (claim.seq, self.request_id(&claim.digest)))
-                    .collect();
+            PbftMessage::ViewChange {
+                new_view,
+                replica_id,
+                checkpoints,
+            } => {
+                let mut claims = Vec::new();
+                for checkpoint in checkpoints {
+                    claims.push((checkpoint.seq, self.request_id(&checkpoint.digest)));
+                }
                 sort(&mut claims);
                 Some(Message::ViewChange(*new_view, *replica_id, claims))
             }
-            _ => None,
+            _ => match self.backup_response(message) {
+                BackupResponse::Prepare(vote) => Some(Message::Prepare(vote)),
+                BackupResponse::Commit(vote) => Some(Message::Commit(vote)),
+                BackupResponse::Other => None,
+            },
         }
     }
 
+    /// Converts and sorts `messages`, whose order the statement leaves open.
     pub(super) fn decode_sorted(&mut self, messages: &[PbftMessage]) -> Vec<Message> {
         let mut decoded: Vec<_> = messages.iter().filter_map(|message| self.decode(message)).collect();
         sort(&mut decoded);
         decoded
     }
 
-    pub(super) fn said(&self, message: &PbftMessage) -> BackupResponse {
-        let ballot = |view: u64, seq: u64, digest: &[u8; 32], from: u64| Vote {
-            view,
-            seq,
-            request_id: self.request_id(digest),
-            from,
-        };
-        match message {
+    /// Converts the answer of `on_pre_prepare` or `on_prepare`.
+    pub(super) fn backup_response(&self, message: &PbftMessage) -> BackupResponse {
+        match *message {
             PbftMessage::Prepare {
                 view,
                 seq,
                 digest,
                 replica_id,
-            } => BackupResponse::Prepare(ballot(*view, *seq, digest, *replica_id)),
+            } => BackupResponse::Prepare(Vote {
+                view,
+                seq,
+                request_id: self.request_id(&digest),
+                from: replica_id,
+            }),
             PbftMessage::Commit {
                 view,
                 seq,
                 digest,
                 replica_id,
-            } => BackupResponse::Commit(ballot(*view, *seq, digest, *replica_id)),
+            } => BackupResponse::Commit(Vote {
+                view,
+                seq,
+                request_id: self.request_id(&digest),
+                from: replica_id,
+            }),
             _ => BackupResponse::Other,
         }
     }
@@ -168,40 +172,37 @@ impl Digests {
 /// Returns the messages with which a group of four executes a request as number `seq` of view 0,
 /// each with its signer. The request is none that a script can name.
 pub(super) fn unanimous_round(seq: u64) -> Vec<(u64, PbftMessage)> {
+    const PRIMARY: u64 = 0;
+    const GROUP_SIZE: u64 = 4;
+
+    let view = 0;
     let request = format!("operation {seq}").into_bytes();
     let digest = digest(&request);
-    let view = 0;
 
-    let mut messages = vec![(
-        0,
-        PbftMessage::PrePrepare {
+    let pre_prepare = PbftMessage::PrePrepare {
+        view,
+        seq,
+        digest,
+        request,
+    };
+    let mut messages = vec![(PRIMARY, pre_prepare)];
+    for replica_id in 0..GROUP_SIZE {
+        let prepare = PbftMessage::Prepare {
             view,
             seq,
             digest,
-            request,
-        },
-    )];
-    for replica_id in 0..4 {
-        messages.push((
             replica_id,
-            PbftMessage::Prepare {
-                view,
-                seq,
-                digest,
-                replica_id,
-            },
-        ));
+        };
+        messages.push((replica_id, prepare));
     }
-    for replica_id in 0..4 {
-        messages.push((
+    for replica_id in 0..GROUP_SIZE {
+        let commit = PbftMessage::Commit {
+            view,
+            seq,
+            digest,
             replica_id,
-            PbftMessage::Commit {
-                view,
-                seq,
-                digest,
-                replica_id,
-            },
-        ));
+        };
+        messages.push((replica_id, commit));
     }
     messages
 }

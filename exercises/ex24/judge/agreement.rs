@@ -1,110 +1,126 @@
 //! Agreement among honest replicas while traitors vote for every request.
 
-use ex24_protocol::{Name, ReplicaId, ReplicaSet, RequestId, Script, Step, TraitorMessage, Traitors, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use ex24_protocol::{Name, ReplicaId, ReplicaSet, Script, Step, TraitorMessage, Traitors, steps::*};
+use judge::{PropertyRunner, Verdict};
 
-use crate::judge::group::{ALL, agree, final_logs};
-use crate::judge::progress::About;
+use crate::judge::group::{agree, never_execute};
+use crate::judge::messages::{FIRST, Proposal};
+use crate::judge::progress;
+use crate::judge::traitors::{ALL, HONEST, both_votes, set_of, traitor_proposes, traitor_sends};
+
+/// Another request under the number of [`FIRST`].
+const RIVAL: Proposal = FIRST.with_request(2);
+
+/// A group whose first replicas are traitors, and whose honest replicas form two sides.
+struct Split {
+    faults: u8,
+    one_side: ReplicaSet,
+}
+
+/// Returns every split of three honest replicas, and some splits of five.
+fn splits() -> Vec<Split> {
+    let sides_of_three: [&[ReplicaId]; 6] = [&[1], &[2], &[1, 2], &[3], &[1, 3], &[2, 3]];
+    let sides_of_five: [&[ReplicaId]; 5] = [&[2], &[2, 3], &[2, 4], &[4, 5, 6], &[2, 3, 4]];
+
+    let mut splits = Vec::new();
+    splits.extend(sides_of_three.map(|side| Split {
+        faults: 1,
+        one_side: set_of(side),
+    }));
+    splits.extend(sides_of_five.map(|side| Split {
+        faults: 2,
+        one_side: set_of(side),
+    }));
+    splits
+}
+
+impl Split {
+    /// Returns steps in which the primary proposes [`FIRST`] to one side. The other side gets the
+    /// request of [`RIVAL`] with the digest of `digest_of`.
+    fn equivocate(&self, digest_of: Proposal) -> Vec<Step> {
+        let Proposal { view, seq, request_id } = RIVAL;
+        let rival = TraitorMessage::PrePrepare {
+            view,
+            seq,
+            request_id,
+            digest: digest_of.request_id,
+        };
+
+        vec![
+            group(self.faults, Traitors::First),
+            traitor_proposes(self.one_side, FIRST),
+            traitor_sends(!self.one_side, rival),
+        ]
+    }
+}
+
+/// Returns steps in which each of `faults` traitors votes for all `proposals` under all `names`,
+/// before and after the honest replicas exchange their messages.
+fn vote_for_all(faults: u8, names: &[Name], proposals: &[Proposal]) -> Vec<Step> {
+    let mut votes = Vec::new();
+    for &name in names {
+        for &proposal in proposals {
+            votes.extend(both_votes(name, proposal));
+        }
+    }
+
+    let mut round = Vec::new();
+    for traitor in 0..faults {
+        round.extend(votes.iter().map(|vote| lie(traitor, ALL, vote.clone())));
+    }
+    round.push(deliver_all());
+
+    [round.clone(), round].concat()
+}
+
+/// Checks agreement on the script that `attack` returns for each split.
+fn check_splits(property: &mut PropertyRunner<Script>, attack: fn(&Split) -> Vec<Step>) -> Verdict {
+    let scripts: Vec<_> = splits().iter().map(attack).collect();
+
+    let verdict = property.every(scripts, agree);
+    property.require_progress(verdict, progress::group_executes())
+}
 
 /// R9: honest replicas agree even if the primary sends them different requests for one sequence
 /// number.
 pub fn replicas_agree_despite_an_equivocating_primary(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = splits().map(|(faults, some)| {
-        let halves = [
-            group(faults, Traitors::First),
-            lie(0, some, first_pre_prepare(1, 1)),
-            lie(0, !some, first_pre_prepare(2, 2)),
-        ];
-        with_traitor_votes(&halves, faults, &[Name::Own], &[1, 2])
-    });
-    let verdict = property.every(scripts, agree);
-    property.require_progress(verdict, About::Agreement.progress())
+    check_splits(property, |split| {
+        let votes = vote_for_all(split.faults, &[Name::Own], &[FIRST, RIVAL]);
+        [split.equivocate(RIVAL), votes].concat()
+    })
 }
 
 /// R4, R9: honest replicas agree even if the primary sends different requests with the same digest.
 pub fn replicas_agree_despite_a_reused_digest(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = splits().map(|(faults, some)| {
-        let halves = [
-            group(faults, Traitors::First),
-            lie(0, some, first_pre_prepare(1, 1)),
-            lie(0, !some, first_pre_prepare(2, 1)),
-        ];
-        with_traitor_votes(&halves, faults, &[Name::Own], &[1])
-    });
-    let verdict = property.every(scripts, agree);
-    property.require_progress(verdict, About::Agreement.progress())
+    check_splits(property, |split| {
+        let votes = vote_for_all(split.faults, &[Name::Own], &[FIRST]);
+        [split.equivocate(FIRST), votes].concat()
+    })
 }
 
 /// R8, R9: `receive` ignores a vote whose `replica_id` is not its sender.
 pub fn votes_with_a_forged_sender_are_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = splits().map(|(faults, some)| {
-        let halves = [
-            group(faults, Traitors::First),
-            lie(0, some, first_pre_prepare(1, 1)),
-            lie(0, !some, first_pre_prepare(2, 2)),
-        ];
-        let names: Vec<Name> = (0..=3 * faults).map(Name::Of).collect();
-        with_traitor_votes(&halves, faults, &names, &[1, 2])
-    });
-    let verdict = property.every(scripts, agree);
-    property.require_progress(verdict, About::Agreement.progress())
+    check_splits(property, |split| {
+        let every_name: Vec<Name> = (0..=3 * split.faults).map(Name::Of).collect();
+        let votes = vote_for_all(split.faults, &every_name, &[FIRST, RIVAL]);
+        [split.equivocate(RIVAL), votes].concat()
+    })
 }
 
 /// R8, R9: `receive` ignores a `PrePrepare` that does not come from the primary.
 pub fn pre_prepare_from_a_backup_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (0..8).map(|some| {
-        let forged_proposal = [group(1, Traitors::Last), lie(0, some, first_pre_prepare(2, 2))];
-        let mut script = with_traitor_votes(&forged_proposal, 1, &[Name::Own], &[2]);
-        script.extend([propose(0, 1), deliver_all()]);
-        script
-    });
-    let verdict = property.every(scripts, |case| {
-        agree(case)?;
-        let executor = final_logs(case)
-            .into_iter()
-            .find(|(_, log)| log.iter().any(|(_, request_id)| *request_id == 2));
-        match executor {
-            Some((place, _)) => Err(Violation::new(
-                case.steps().count() - 1,
-                "request 2 is ignored, because the primary did not propose it",
-                format!("r{place} has executed it"),
-            )),
-            None => Ok(()),
-        }
-    });
-    property.require_progress(verdict, About::Agreement.progress())
-}
+    let every_subset = 0..=set_of(&HONEST);
 
-/// Returns numbers of traitors, each with a subset of the honest replicas: every proper subset of
-/// three, and some subsets of five.
-fn splits() -> impl Iterator<Item = (u8, ReplicaSet)> {
-    let three = (1..7).map(|some| (1, some << 1));
-    let five = [0b1, 0b11, 0b101, 0b1_1100, 0b111].map(|some| (2, some << 2));
-    three.chain(five)
-}
-
-fn first_pre_prepare(request_id: RequestId, digest: RequestId) -> TraitorMessage {
-    TraitorMessage::PrePrepare {
-        view: 0,
-        seq: 1,
-        request_id,
-        digest,
+    let mut scripts = Vec::new();
+    for recipients in every_subset {
+        let mut script = vec![group(1, Traitors::Last), traitor_proposes(recipients, RIVAL)];
+        script.extend(vote_for_all(1, &[Name::Own], &[RIVAL]));
+        script.extend([propose(0, FIRST.request_id), deliver_all()]);
+        scripts.push(script);
     }
-}
 
-/// Extends `first` with the traitors' votes for `requests` under `names`, before and after the
-/// honest replicas exchange messages.
-fn with_traitor_votes(first: &[Step], faults: u8, names: &[Name], requests: &[RequestId]) -> Vec<Step> {
-    let ballots = |by: ReplicaId| {
-        let each = names
-            .iter()
-            .flat_map(|name| requests.iter().map(move |request_id| (*name, *request_id)));
-        each.flat_map(move |(name, request_id)| {
-            let prepare = TraitorMessage::Prepare(name, 0, 1, request_id);
-            let commit = TraitorMessage::Commit(name, 0, 1, request_id);
-            [lie(by, ALL, prepare), lie(by, ALL, commit)]
-        })
-    };
-    let support: Vec<Step> = (0..faults).flat_map(ballots).collect();
-    [first, &support, &[deliver_all()], &support, &[deliver_all()]].concat()
+    let verdict = property.every(scripts, |case| {
+        never_execute(case, RIVAL.request_id, "the primary did not propose it")
+    });
+    property.require_progress(verdict, progress::group_executes())
 }

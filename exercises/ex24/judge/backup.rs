@@ -1,422 +1,253 @@
-//! Checks of one backup in the first two phases.
+//! Checks of one backup in the first two phases, through `on_pre_prepare` and `on_prepare`.
 //!
-//! Its own vote and the primary's count without a `Prepare` being delivered.
+//! The backup's own vote and the primary's count without a `Prepare` being delivered.
 
-use std::collections::{BTreeMap, BTreeSet};
+use ex24_protocol::{BackupResponse, RequestId, Response, Script, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use proptest::sample::{select, subsequence};
+use proptest::{collection::vec, prelude::*};
 
-use ex24_protocol::{BackupResponse, RequestId, Response, Script, Step, Vote, steps::*, traitors_of};
-use judge::{Case, PropertyRunner, Verdict, Violation};
-use proptest::{collection::vec, prelude::*, sample::subsequence};
-
-use crate::judge::progress::About;
+use crate::judge::messages::{BACKUP, FIRST, FOUR, Group, PRIMARY, Proposal, SEVEN, TEN, backup_with_prepares};
+use crate::judge::model::{Rule, follow, obeys};
+use crate::judge::progress;
 use crate::judge::refusals::tolerating_invalid_messages;
-use crate::judge::votes::{after_pre_prepare, ballot};
-
-/// Voters by sequence number and request.
-type Votes = BTreeMap<(u64, RequestId), BTreeSet<u64>>;
-
-/// The messages that the backup has received and sent.
-pub struct Model {
-    /// The index of the step being checked.
-    pub at: usize,
-    faults: u8,
-    /// The request of the first valid `PrePrepare`, for each sequence number.
-    pub proposals: BTreeMap<u64, RequestId>,
-    /// The request for which the backup first sent a `Prepare`, for each sequence number.
-    answered: BTreeMap<u64, RequestId>,
-    prepares: Votes,
-    commits: Votes,
-    /// The sequence numbers for which the backup sent a `Commit`.
-    pub committed: BTreeSet<u64>,
-    /// The sequence numbers whose votes arrived before the pre-prepare.
-    early: BTreeSet<u64>,
-}
-
-impl Model {
-    fn new(faults: u8) -> Self {
-        Self {
-            at: 0,
-            faults: traitors_of(faults),
-            proposals: BTreeMap::new(),
-            answered: BTreeMap::new(),
-            prepares: Votes::new(),
-            commits: Votes::new(),
-            committed: BTreeSet::new(),
-            early: BTreeSet::new(),
-        }
-    }
-
-    pub fn quorum(&self) -> usize {
-        2 * usize::from(self.faults) + 1
-    }
-
-    /// Counts the prepare votes, including those of the primary and the backup.
-    pub fn prepare_votes(&self, seq: u64, request_id: RequestId) -> usize {
-        self.count(&self.prepares, seq, request_id, &[0, 1])
-    }
-
-    /// Counts the commit votes, including the backup's if it sent one.
-    pub fn commits(&self, seq: u64, request_id: RequestId) -> usize {
-        let own: &[u64] = if self.committed.contains(&seq) { &[1] } else { &[] };
-        self.count(&self.commits, seq, request_id, own)
-    }
-
-    /// Returns whether this `Commit` completes the quorum.
-    pub fn completes_quorum(&self, ballot: &Vote) -> bool {
-        let sent = self.commits.get(&(ballot.seq, ballot.request_id));
-        let is_new = ballot.from != 1 && sent.is_none_or(|sent| !sent.contains(&ballot.from));
-        is_new && self.commits(ballot.seq, ballot.request_id) + 1 == self.quorum()
-    }
-
-    fn count(&self, ballots: &Votes, seq: u64, request_id: RequestId, certain: &[u64]) -> usize {
-        let total = 3 * u64::from(self.faults) + 1;
-        let sent = ballots.get(&(seq, request_id)).into_iter().flatten();
-        let all: BTreeSet<u64> = sent.chain(certain).copied().filter(|from| *from < total).collect();
-        all.len()
-    }
-
-    /// Returns whether the request with this sequence number has a quorum of prepare votes.
-    pub fn is_prepared(&self, seq: u64) -> bool {
-        let request_id = self.proposals.get(&seq);
-        request_id.is_some_and(|request_id| self.prepare_votes(seq, *request_id) >= self.quorum())
-    }
-
-    /// Returns the requests that can be executed, in order.
-    pub fn executable(&self) -> Vec<RequestId> {
-        let committed = |seq: u64| {
-            let request_id = *self.proposals.get(&seq)?;
-            let commits = self.count(&self.commits, seq, request_id, &[1]);
-            (self.is_prepared(seq) && commits >= self.quorum()).then_some(request_id)
-        };
-        (1..).map_while(committed).collect()
-    }
-
-    fn record(&mut self, step: &Step, seen: &Response) {
-        match step {
-            Step::backup { faults } => *self = Self::new(*faults),
-            Step::pre_prepare {
-                view: 0,
-                seq,
-                request_id,
-                digest,
-            } if request_id == digest && *seq > 0 => {
-                self.proposals.entry(*seq).or_insert(*request_id);
-                if matches!(seen, Response::pre_prepare(Some(_))) {
-                    self.answered.entry(*seq).or_insert(*request_id);
-                }
-            }
-            Step::prepare { ballot } if ballot.view == 0 => {
-                self.prepares
-                    .entry((ballot.seq, ballot.request_id))
-                    .or_default()
-                    .insert(ballot.from);
-                if !self.proposals.contains_key(&ballot.seq) {
-                    self.early.insert(ballot.seq);
-                }
-            }
-            Step::commit { ballot } if ballot.view == 0 => {
-                self.commits
-                    .entry((ballot.seq, ballot.request_id))
-                    .or_default()
-                    .insert(ballot.from);
-            }
-            _ => {}
-        }
-        if let Response::prepare(Some(BackupResponse::Commit(ballot))) = seen {
-            self.committed.insert(ballot.seq);
-        }
-    }
-}
-
-/// Checks `predicate` on each step, given the model before that step.
-pub fn follow(
-    case: &Case<'_, Script>,
-    mut predicate: impl FnMut(&Model, &Step, &Response) -> Result<(), Violation>,
-) -> Result<(), Violation> {
-    let mut model = Model::new(1);
-    for (at, step, seen) in case.steps() {
-        model.at = at;
-        predicate(&model, step, seen)?;
-        model.record(step, seen);
-    }
-    Ok(())
-}
 
 /// R4: a backup answers a valid `PrePrepare` with a `Prepare` for the same view, sequence number
 /// and digest.
 pub fn valid_pre_prepare_is_answered_with_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..3_u8, subsequence(vec![1, 2, 3, 4], 1..4)).prop_map(|(faults, numbers)| {
-        let pre_prepares = numbers
-            .iter()
-            .map(|seq| pre_prepare(0, *seq, *seq as RequestId, *seq as RequestId));
-        [backup(faults)].into_iter().chain(pre_prepares).collect()
+    let numbers = subsequence(vec![1, 2, 3, 4], 1..4);
+    let scripts = (select(&[FOUR, SEVEN]), numbers).prop_map(|(group, numbers)| {
+        let mut script = vec![backup(group.faults)];
+        for number in numbers {
+            script.push(Proposal::numbered(number).on_pre_prepare());
+        }
+        script
     });
-    property.cases(32).forall(script, |case| follow(case, answers))
+
+    property.cases(32).forall(scripts, answers_new_proposals)
+}
+
+/// The property that the first valid `PrePrepare` of each sequence number gets its `Prepare`.
+fn answers_new_proposals(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut used_numbers = Vec::new();
+    for (at, step, response) in case.steps() {
+        let Step::pre_prepare {
+            view: 0,
+            seq,
+            request_id,
+            digest,
+        } = *step
+        else {
+            continue;
+        };
+        let Response::pre_prepare(answer) = response else {
+            continue;
+        };
+
+        // Only shrinking produces an invalid or repeated proposal.
+        let is_valid = seq > 0 && digest == request_id;
+        if !is_valid || used_numbers.contains(&seq) {
+            continue;
+        }
+        used_numbers.push(seq);
+
+        let vote = Proposal {
+            view: 0,
+            seq,
+            request_id,
+        }
+        .vote(BACKUP);
+        let expected = Some(BackupResponse::Prepare(vote));
+        ensure!(*answer == expected, Violation::wrong_value(at, expected, answer));
+    }
+    Ok(())
+}
+
+/// Generates proposals of view 0 for two sequence numbers and three requests.
+fn proposals() -> impl Strategy<Value = Proposal> {
+    (1..=2_u64, 1..=3_u8).prop_map(|(seq, request_id)| Proposal {
+        view: 0,
+        seq,
+        request_id,
+    })
 }
 
 /// R4: a backup prepares only one request per sequence number and view.
 pub fn backup_prepares_one_request_per_sequence_number(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = (1..3_u64, 1..4_u8).prop_map(|(seq, request_id)| pre_prepare(0, seq, request_id, request_id));
-    let verdict = property.cases(64).forall(vec(step, 2..8), |case| {
-        follow(case, |model, step, seen| refuses(model, step, seen, Refusal::Taken))
-    });
-    property.require_progress(verdict, About::Answers.progress())
+    let scripts = vec(proposals().prop_map(Proposal::on_pre_prepare), 2..8);
+
+    let verdict = property.cases(64).forall(scripts, obeys(&[Rule::OneRequest]));
+    property.require_progress(verdict, progress::backup_prepares())
 }
 
 /// R4: a `PrePrepare` whose digest does not match its request is not answered.
 pub fn pre_prepare_with_a_wrong_digest_is_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step =
-        (1..3_u64, 1..3_u8, 1..3_u8).prop_map(|(seq, request_id, digest)| pre_prepare(0, seq, request_id, digest));
-    let verdict = property.cases(64).forall(vec(step, 1..6), |case| {
-        follow(case, |model, step, seen| {
-            refuses(model, step, seen, Refusal::WrongDigest)
-        })
-    });
-    property.require_progress(verdict, About::Answers.progress())
+    let with_any_digest = (proposals(), 1..=2_u8)
+        .prop_map(|(proposal, digest)| pre_prepare(proposal.view, proposal.seq, proposal.request_id, digest));
+
+    let verdict = property
+        .cases(64)
+        .forall(vec(with_any_digest, 1..6), ignores_wrong_digests);
+    property.require_progress(verdict, progress::backup_prepares())
+}
+
+fn ignores_wrong_digests(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        if let (Step::pre_prepare { request_id, digest, .. }, Response::pre_prepare(Some(answer))) = (step, response) {
+            let expected = "None, because the digest is not that of the request";
+            ensure!(
+                digest == request_id,
+                Violation::new(at, expected, format!("{answer:?}"))
+            );
+        }
+    }
+    Ok(())
 }
 
 /// R4, R5: messages of other views are not answered and do not count as votes.
 pub fn messages_of_other_views_are_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    let views = || prop_oneof![Just(0_u64), Just(1), Just(4)];
-    let first = views().prop_map(|view| pre_prepare(view, 1, 1, 1));
-    let ballots = vec((views(), 2..4_u64), 1..6);
-    let script = (first, ballots).prop_map(|(first, ballots)| {
-        let ballots = ballots.iter().map(|(view, from)| prepare(ballot(*view, 1, 1, *from)));
-        [first].into_iter().chain(ballots).collect()
-    });
-    let verdict = property.cases(128).forall(script, |case| {
-        follow(case, |model, step, seen| {
-            refuses(model, step, seen, Refusal::OtherView).and_then(|()| commit_has_quorum(model, step, seen))
-        })
-    });
-    property.require_progress(verdict, About::Answers.progress())
+    // View 4 has the same primary as view 0.
+    const VIEWS: &[u64] = &[0, 1, 4];
+    const RULES: &[Rule] = &[Rule::CurrentView, Rule::PrepareNeedsProposal, Rule::CommitNeedsQuorum];
+
+    let proposal = select(VIEWS).prop_map(|view| FIRST.in_view(view).on_pre_prepare());
+    let vote = (select(VIEWS), 2..=3_u64).prop_map(|(view, voter)| prepare(FIRST.in_view(view).vote(voter)));
+    let scripts = (proposal, vec(vote, 1..6)).prop_map(|(proposal, votes)| [vec![proposal], votes].concat());
+
+    let verdict = property.cases(128).forall(scripts, obeys(RULES));
+    property.require_progress(verdict, progress::backup_prepares())
+}
+
+/// Generates a backup of a group of four or seven, which receives [`FIRST`] and then some `votes`.
+fn prepare_phases<Votes>(votes: fn(Group) -> Votes) -> impl Strategy<Value = Vec<Step>>
+where
+    Votes: Strategy<Value = Step>,
+{
+    let group_and_votes = select(&[FOUR, SEVEN]).prop_flat_map(move |group| (Just(group), vec(votes(group), 1..12)));
+    group_and_votes.prop_map(|(group, votes)| [backup_with_prepares(group, &[]), votes].concat())
 }
 
 /// R5: a `Commit` needs the votes of `2f + 1` distinct replicas.
 pub fn duplicate_prepares_count_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..3_u8).prop_flat_map(|faults| {
-        // One voter too few, with repetitions.
-        let few = 2 * u64::from(faults);
-        vec(prop_oneof![0..few, Just(0)], 1..12).prop_map(move |from| after_pre_prepare(faults, &from, 1))
+    let scripts = prepare_phases(|group| {
+        let one_too_few = 0..group.quorum() as u64 - 1;
+        prop_oneof![one_too_few, Just(PRIMARY)].prop_map(|voter| prepare(FIRST.vote(voter)))
     });
-    let verdict = property
-        .cases(128)
-        .forall(script, |case| follow(case, commit_has_quorum));
-    property.require_progress(verdict, About::Commits.progress())
+
+    let verdict = property.cases(128).forall(scripts, obeys(&[Rule::CommitNeedsQuorum]));
+    property.require_progress(verdict, progress::backup_commits())
 }
 
 /// R5: votes for another digest do not count.
 pub fn prepares_for_another_digest_do_not_count(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..3_u8).prop_flat_map(|faults| {
-        let total = 3 * u64::from(faults) + 1;
-        vec((2..total, 1..4_u8), 1..10).prop_map(move |ballots| {
-            let ballots = ballots
-                .iter()
-                .map(|(from, request_id)| prepare(ballot(0, 1, *request_id, *from)));
-            let first = [backup(faults), pre_prepare(0, 1, 1, 1)];
-            first.into_iter().chain(ballots).collect()
-        })
+    const REQUESTS: &[RequestId] = &[1, 2, 3];
+
+    let scripts = prepare_phases(|group| {
+        let voters = select(group.members_except(&[PRIMARY, BACKUP]));
+        (select(REQUESTS), voters).prop_map(|(request_id, voter)| prepare(FIRST.with_request(request_id).vote(voter)))
     });
-    let verdict = property
-        .cases(128)
-        .forall(script, |case| follow(case, commit_has_quorum));
-    property.require_progress(verdict, About::Commits.progress())
+
+    let verdict = property.cases(128).forall(scripts, obeys(&[Rule::CommitNeedsQuorum]));
+    property.require_progress(verdict, progress::backup_commits())
 }
 
 /// R5: votes from outside the group do not count.
 pub fn prepares_from_non_members_do_not_count(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..3_u8).prop_flat_map(|faults| {
-        let total = 3 * u64::from(faults) + 1;
-        vec(total..total + 9, 1..8).prop_map(move |from| after_pre_prepare(faults, &from, 1))
+    let scripts = prepare_phases(|group| {
+        let non_members = group.size()..group.size() + 9;
+        non_members.prop_map(|voter| prepare(FIRST.vote(voter)))
     });
+
     let verdict = tolerating_invalid_messages(property, |property| {
-        property
-            .cases(64)
-            .forall(script, |case| follow(case, commit_has_quorum))
+        property.cases(64).forall(scripts, obeys(&[Rule::CommitNeedsQuorum]))
     });
-    property.require_progress(verdict, About::Commits.progress())
+    property.require_progress(verdict, progress::backup_commits())
 }
 
 /// R5: a request is not prepared without its `PrePrepare`.
 pub fn nothing_is_prepared_without_a_pre_prepare(property: &mut PropertyRunner<Script>) -> Verdict {
-    let ballots = vec((0..4_u64, 1..3_u64), 1..10);
-    let script = (option_of_pre_prepare(), ballots).prop_map(|(first, ballots)| {
-        let ballots = ballots.iter().map(|(from, seq)| prepare(ballot(0, *seq, 2, *from)));
-        first.into_iter().chain(ballots).collect()
-    });
-    let verdict = property.cases(64).forall(script, |case| {
-        follow(case, |model, _, seen| match seen {
-            Response::prepare(Some(BackupResponse::Commit(commit))) if !model.proposals.contains_key(&commit.seq) => {
-                Err(Violation::new(
-                    model.at,
-                    "None, because no PrePrepare has arrived",
-                    "a Commit",
-                ))
-            }
-            _ => Ok(()),
-        })
-    });
-    property.require_progress(verdict, About::Commits.progress())
-}
+    let for_another_number = vec(Just(FIRST.with_seq(3).on_pre_prepare()), 0..=1);
+    let vote = (1..=2_u64, select(FOUR.members())).prop_map(|(seq, voter)| prepare(FIRST.with_seq(seq).vote(voter)));
+    let scripts = (for_another_number, vec(vote, 1..10)).prop_map(|(proposal, votes)| [proposal, votes].concat());
 
-fn option_of_pre_prepare() -> impl Strategy<Value = Option<Step>> {
-    // The `PrePrepare` is for a sequence number that gets no votes.
-    prop::option::of(Just(pre_prepare(0, 3, 2, 2)))
+    let verdict = property.cases(64).forall(scripts, obeys(&[Rule::CommitNeedsProposal]));
+    property.require_progress(verdict, progress::backup_commits())
 }
 
 /// R5: a backup sends its `Commit` as soon as `2f + 1` replicas have voted, counting itself and the
 /// primary.
 pub fn commit_is_sent_on_a_quorum_of_prepares(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..4_u8).prop_flat_map(|faults| {
-        let others: Vec<u64> = (2..3 * u64::from(faults) + 1).collect();
-        let enough = 2 * usize::from(faults) - 1;
-        subsequence(others.clone(), enough..=others.len())
-            .prop_shuffle()
-            .prop_map(move |from| after_pre_prepare(faults, &from, 1))
+    let group_and_voters = select(&[FOUR, SEVEN, TEN]).prop_flat_map(|group| {
+        let others = group.members_except(&[PRIMARY, BACKUP]);
+        let enough = group.quorum() - 2..=others.len();
+        (Just(group), subsequence(others, enough).prop_shuffle())
     });
-    property.cases(64).forall(script, |case| {
-        follow(case, |model, step, seen| {
-            let (Step::prepare { ballot }, Response::prepare(sent)) = (step, seen) else {
-                return Ok(());
-            };
-            let is_due = model.proposals.get(&ballot.seq) == Some(&ballot.request_id)
-                && !model.committed.contains(&ballot.seq)
-                && !model.early.contains(&ballot.seq)
-                && model.prepare_votes(ballot.seq, ballot.request_id) + 1 >= model.quorum()
-                && !model.has_vote(ballot);
-            let right = BackupResponse::Commit(self::ballot(0, ballot.seq, ballot.request_id, 1));
-            match sent {
-                _ if is_due && *sent != Some(right) => Err(Violation::wrong_value(model.at, Some(right), sent)),
-                Some(sent) if *sent != right => Err(Violation::new(
-                    model.at,
-                    format!("None or {right:?}"),
-                    format!("{sent:?}"),
-                )),
-                _ => Ok(()),
-            }
-        })
+    let scripts = group_and_voters.prop_map(|(group, voters)| backup_with_prepares(group, &voters));
+
+    property.cases(64).forall(scripts, commits_when_prepared)
+}
+
+/// The property that the vote that prepares a request gets the `Commit` for that request, and that
+/// no vote gets another message.
+fn commits_when_prepared(case: &Case<'_, Script>) -> Result<(), Violation> {
+    follow(case, |model, step, response| {
+        let (Step::prepare { vote }, Response::prepare(answer)) = (step, response) else {
+            return Ok(());
+        };
+        let proposal = Proposal::of(vote);
+        let commit = Some(BackupResponse::Commit(proposal.vote(BACKUP)));
+
+        let is_due = model.is_prepared(proposal) && !model.has_sent_commit(proposal);
+        if is_due || answer.is_some() {
+            ensure!(*answer == commit, Violation::wrong_value(model.at, commit, answer));
+        }
+        Ok(())
     })
 }
 
 /// R5: a replica sends one `Commit` per sequence number and view.
 pub fn a_commit_is_sent_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let ballots = vec(prop_oneof![4 => 2..4_u64, 1 => 0..2_u64], 3..12);
-    let script = ballots.prop_map(|from| after_pre_prepare(1, &from, 1));
-    let verdict = property.cases(64).forall(script, |case| {
-        follow(case, |model, _, seen| match seen {
-            Response::prepare(Some(BackupResponse::Commit(ballot)))
-                if model.committed.contains(&ballot.seq) && model.proposals.contains_key(&ballot.seq) =>
-            {
-                Err(Violation::new(model.at, "None", "the same Commit again"))
-            }
-            _ => Ok(()),
-        })
+    let voter = prop_oneof![4 => 2..=3_u64, 1 => PRIMARY..=BACKUP];
+    let scripts = vec(voter, 3..12).prop_map(|voters| backup_with_prepares(FOUR, &voters));
+
+    let verdict = property.cases(64).forall(scripts, repeats_no_commit);
+    property.require_progress(verdict, progress::backup_commits())
+}
+
+fn repeats_no_commit(case: &Case<'_, Script>) -> Result<(), Violation> {
+    follow(case, |model, _, response| {
+        if let Response::prepare(Some(BackupResponse::Commit(vote))) = response {
+            let proposal = Proposal::of(vote);
+            let is_repeated = model.has_sent_prepare(proposal) && model.has_sent_commit(proposal);
+            ensure!(!is_repeated, Violation::new(model.at, "None", "the same Commit again"));
+        }
+        Ok(())
+    })
+}
+
+/// R12: after `request_view_change`, a replica sends no `Prepare` or `Commit` for the old view.
+pub fn replica_stops_voting_after_requesting_a_view_change(property: &mut PropertyRunner<Script>) -> Verdict {
+    let voters = vec(select(FOUR.members_except(&[BACKUP])), 1..6);
+    let scripts = (any::<bool>(), voters).prop_map(|(knows_the_proposal, voters)| {
+        let mut script = vec![backup(FOUR.faults)];
+        if knows_the_proposal {
+            script.push(FIRST.on_pre_prepare());
+        }
+        script.extend([leave(), FIRST.on_pre_prepare()]);
+        script.extend(FIRST.on_prepares(&voters));
+        script
     });
-    property.require_progress(verdict, About::Commits.progress())
+
+    let verdict = property.cases(48).forall(scripts, is_silent_after_leaving);
+    property.require_progress(verdict, progress::backup_prepares())
 }
 
-impl Model {
-    fn has_vote(&self, ballot: &Vote) -> bool {
-        let sent = self.prepares.get(&(ballot.seq, ballot.request_id));
-        ballot.from < 2 || sent.is_some_and(|sent| sent.contains(&ballot.from))
-    }
-}
-
-/// Why a pre-prepare gets no answer.
-#[derive(PartialEq)]
-enum Refusal {
-    OtherView,
-    WrongDigest,
-    Taken,
-}
-
-/// Returns the reason to refuse a pre-prepare, if any, and whether the backup answered.
-fn classify_pre_prepare(model: &Model, step: &Step, seen: &Response) -> Option<(Option<Refusal>, bool)> {
-    let (
-        Step::pre_prepare {
-            view,
-            seq,
-            request_id,
-            digest,
-        },
-        Response::pre_prepare(sent),
-    ) = (step, seen)
-    else {
-        return None;
-    };
-    let known = model.answered.get(seq);
-    let refusal = if *view != 0 {
-        Some(Refusal::OtherView)
-    } else if request_id != digest {
-        Some(Refusal::WrongDigest)
-    } else {
-        known.is_some_and(|known| known != request_id).then_some(Refusal::Taken)
-    };
-    Some((refusal, sent.is_some()))
-}
-
-/// Checks that the backup does not answer a `PrePrepare` to which `reason` applies.
-fn refuses(model: &Model, step: &Step, seen: &Response, reason: Refusal) -> Result<(), Violation> {
-    let why = match reason {
-        Refusal::OtherView => "the backup is in view 0",
-        Refusal::WrongDigest => "the digest is not that of the request",
-        Refusal::Taken => "that sequence number has another request",
-    };
-    match classify_pre_prepare(model, step, seen) {
-        Some((Some(refusal), true)) if refusal == reason => {
-            Err(Violation::new(model.at, format!("None, because {why}"), "a response"))
-        }
-        _ => Ok(()),
-    }
-}
-
-/// Checks that the backup answers a valid, new `PrePrepare` with the matching `Prepare`.
-fn answers(model: &Model, step: &Step, seen: &Response) -> Result<(), Violation> {
-    let (
-        Step::pre_prepare {
-            view, seq, request_id, ..
-        },
-        Response::pre_prepare(sent),
-    ) = (step, seen)
-    else {
-        return Ok(());
-    };
-    let right = BackupResponse::Prepare(ballot(*view, *seq, *request_id, 1));
-    // Answering a duplicate is optional.
-    let is_new = *seq > 0 && !model.proposals.contains_key(seq);
-    let is_valid = matches!(classify_pre_prepare(model, step, seen), Some((None, _)));
-    if is_new && is_valid && *sent != Some(right) {
-        return Err(Violation::wrong_value(model.at, Some(right), sent));
-    }
-    Ok(())
-}
-
-/// Checks that a `Commit` for a proposed sequence number has a quorum of votes.
-fn commit_has_quorum(model: &Model, step: &Step, seen: &Response) -> Result<(), Violation> {
-    let (Step::prepare { ballot: last }, Response::prepare(Some(BackupResponse::Commit(commit)))) = (step, seen) else {
-        return Ok(());
-    };
-    match model.proposals.get(&commit.seq) {
-        None => return Ok(()),
-        Some(request_id) if *request_id != commit.request_id => {
-            return Err(Violation::new(
-                model.at,
-                format!("no Commit except for request {request_id}"),
-                format!("a Commit for request {}", commit.request_id),
-            ));
-        }
-        Some(_) => {}
-    }
-    let counts =
-        last.view == 0 && (last.seq, last.request_id) == (commit.seq, commit.request_id) && !model.has_vote(last);
-    let in_group = last.from < 3 * u64::from(model.faults) + 1;
-    let ballots = model.prepare_votes(commit.seq, commit.request_id) + usize::from(counts && in_group);
-    if ballots < model.quorum() {
-        return Err(Violation::new(
-            model.at,
-            format!("no Commit before {} votes", model.quorum()),
-            format!("a Commit after {ballots}, counting the primary and the replica itself"),
-        ));
+fn is_silent_after_leaving(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut has_left = false;
+    for (at, step, response) in case.steps() {
+        has_left |= matches!(step, Step::leave {});
+        let votes = matches!(response, Response::pre_prepare(Some(_)) | Response::prepare(Some(_)));
+        ensure!(!(has_left && votes), Violation::new(at, "None", "a vote in view 0"));
     }
     Ok(())
 }

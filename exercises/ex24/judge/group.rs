@@ -2,149 +2,185 @@
 
 use std::collections::BTreeMap;
 
-use ex24_protocol::{
-    EMPTY, Log, Logs, Name, ReplicaId, ReplicaSet, RequestId, Response, Script, Step, TraitorMessage, Traitors,
-    steps::*, traitors_of,
-};
-use judge::{Case, Violation};
+use ex24_protocol::{EMPTY, Log, ReplicaId, RequestId, Response, Script, Step, Traitors, traitors_of};
+use judge::{Case, Violation, ensure};
 
-/// The set of all replicas.
-pub const ALL: ReplicaSet = ReplicaSet::MAX;
+/// The first execution of a sequence number in a group.
+struct Execution {
+    replica: ReplicaId,
+    request_id: RequestId,
+}
 
 /// Returns the logs that changed in a step.
-fn logs(seen: &Response) -> &Logs {
-    const NONE: &Logs = &Logs::new();
-    match seen {
+fn changed_logs(response: &Response) -> &[(ReplicaId, Log)] {
+    match response {
         Response::deliver(logs) | Response::replay(logs) | Response::deliver_all(logs) | Response::lie(logs) => logs,
-        _ => NONE,
+        _ => &[],
     }
+}
+
+fn has_request(log: &Log, request_id: RequestId) -> bool {
+    log.iter().any(|(_, executed)| *executed == request_id)
+}
+
+/// Returns the violation that `replica` has this `log`.
+fn wrong_log(at: usize, expected: String, replica: ReplicaId, log: &Log) -> Violation {
+    Violation::new(at, expected, format!("r{replica} has executed {log:?}"))
 }
 
 /// The property that no two honest replicas execute different requests for one sequence number, and
 /// that logs only grow.
 pub fn agree(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut first = BTreeMap::<u64, (ReplicaId, RequestId)>::new();
-    let mut before = BTreeMap::<ReplicaId, &Log>::new();
-    for (at, step, seen) in case.steps() {
+    let mut executions = BTreeMap::new();
+    let mut previous_logs = BTreeMap::<ReplicaId, &Log>::new();
+
+    for (at, step, response) in case.steps() {
         if let Step::group { .. } = step {
-            first.clear();
-            before.clear();
+            executions.clear();
+            previous_logs.clear();
         }
-        for (place, log) in logs(seen) {
-            // A gap in a log stands for an empty request.
-            let gaps = first.keys().filter(|seq| {
-                log.last().is_some_and(|last| last.0 > **seq) && log.iter().all(|entry| entry.0 != **seq)
-            });
-            let gaps: Log = gaps.map(|seq| (*seq, EMPTY)).collect();
-            for (seq, request_id) in log.iter().chain(&gaps) {
-                let (other, known) = *first.entry(*seq).or_insert((*place, *request_id));
-                if known != *request_id {
-                    return Err(Violation::new(
-                        at,
-                        format!("request {known} as number {seq}, as r{other} executed it"),
-                        format!("r{place} has executed {log:?}"),
-                    ));
+
+        for (replica, log) in changed_logs(response) {
+            for &(seq, request_id) in log {
+                executions.entry(seq).or_insert(Execution {
+                    replica: *replica,
+                    request_id,
+                });
+            }
+
+            for (&seq, first) in &executions {
+                if request_at(log, seq).is_some_and(|request_id| request_id != first.request_id) {
+                    let expected = format!(
+                        "request {} as number {seq}, as r{} executed it",
+                        first.request_id, first.replica
+                    );
+                    return Err(wrong_log(at, expected, *replica, log));
                 }
             }
-            if let Some(earlier) = before.insert(*place, log)
-                && !log.starts_with(earlier)
-            {
-                return Err(Violation::new(
-                    at,
-                    format!("a log that extends {earlier:?}"),
-                    format!("r{place} has executed {log:?}"),
-                ));
+
+            if let Some(previous) = previous_logs.insert(*replica, log) {
+                ensure!(
+                    log.starts_with(previous),
+                    wrong_log(at, format!("a log that extends {previous:?}"), *replica, log)
+                );
             }
+        }
+    }
+    Ok(())
+}
+
+/// Returns the request that `log` has as number `seq`, or `None` if the log ends earlier. A gap in
+/// a log stands for an empty request.
+fn request_at(log: &Log, seq: u64) -> Option<RequestId> {
+    if let Some((_, request_id)) = log.iter().rfind(|(number, _)| *number == seq) {
+        return Some(*request_id);
+    }
+
+    let (last_seq, _) = log.last()?;
+    (*last_seq > seq).then_some(EMPTY)
+}
+
+/// The property that replicas [`agree`], and that no honest replica executes `request_id`, for the
+/// given `reason`.
+pub fn never_execute(case: &Case<'_, Script>, request_id: RequestId, reason: &str) -> Result<(), Violation> {
+    agree(case)?;
+
+    for (at, _, response) in case.steps() {
+        for (replica, log) in changed_logs(response) {
+            ensure!(
+                !has_request(log, request_id),
+                wrong_log(
+                    at,
+                    format!("request {request_id} is ignored, because {reason}"),
+                    *replica,
+                    log
+                )
+            );
         }
     }
     Ok(())
 }
 
 /// Returns the final log of each honest replica in the last group of a script.
-pub fn final_logs<'a>(case: &Case<'a, Script>) -> BTreeMap<ReplicaId, &'a [(u64, RequestId)]> {
-    let mut logs_of = honest(1, Traitors::Last);
-    for (_, step, seen) in case.steps() {
+fn final_logs(case: &Case<'_, Script>) -> BTreeMap<ReplicaId, Log> {
+    let mut logs = empty_logs(1, Traitors::Last);
+    for (_, step, response) in case.steps() {
         if let Step::group { faults, traitors } = step {
-            logs_of = honest(*faults, *traitors);
+            logs = empty_logs(traitors_of(*faults), *traitors);
         }
-        for (place, log) in logs(seen) {
-            logs_of.insert(*place, log);
-        }
+        logs.extend(changed_logs(response).iter().cloned());
     }
-    logs_of
+    logs
 }
 
-fn honest<'a>(faults: u8, traitors: Traitors) -> BTreeMap<ReplicaId, &'a [(u64, RequestId)]> {
-    let faults = traitors_of(faults);
-    let all = (0..=3 * faults).filter(|place| !traitors.contains(faults, *place));
-    all.map(|place| (place, [].as_slice())).collect()
+/// Returns an empty log for each honest replica of a group.
+fn empty_logs(faults: u8, traitors: Traitors) -> BTreeMap<ReplicaId, Log> {
+    let honest = (0..=3 * faults).filter(|replica| !traitors.contains(faults, *replica));
+    honest.map(|replica| (replica, Log::new())).collect()
 }
 
-/// Checks that all honest replicas finally execute exactly the proposals of replica 0.
-pub fn follow_the_primary(case: &Case<'_, Script>) -> Result<(), Violation> {
-    agree(case)?;
-    let mut right = Log::new();
-    let mut last = 0;
-    for (at, step, seen) in case.steps() {
-        last = at;
-        if let (Step::propose { place: 0, request_id }, Response::propose(proposes)) = (step, seen) {
-            if !proposes {
-                return Err(Violation::new(at, "a PrePrepare, because r0 is the primary", "None"));
-            }
-            if right.iter().any(|(_, had)| had == request_id) {
-                // Only shrinking repeats a request. The outcome is unspecified.
-                return Ok(());
-            }
-            right.push((right.len() as u64 + 1, *request_id));
-        }
-    }
-    match final_logs(case).iter().find(|(_, log)| **log != right) {
-        Some((place, log)) => Err(Violation::new(
-            last,
-            format!("every honest replica has executed {right:?}"),
-            format!("r{place} has executed {log:?}"),
-        )),
-        None => Ok(()),
-    }
+fn last_step(case: &Case<'_, Script>) -> usize {
+    case.steps().count().saturating_sub(1)
 }
 
-/// Checks that all honest replicas end with the same log, which includes `requests`.
-pub fn all_have(case: &Case<'_, Script>, requests: &[RequestId]) -> Result<(), Violation> {
-    agree(case)?;
-    let last = case.steps().count().saturating_sub(1);
-    let logs = final_logs(case);
-    let longest = logs.values().max_by_key(|log| log.len()).copied().unwrap_or_default();
-    for (place, log) in &logs {
-        let missing = requests
-            .iter()
-            .find(|request_id| !log.iter().any(|(_, had)| had == *request_id));
-        if let Some(request_id) = missing {
-            return Err(Violation::new(
-                last,
-                format!("every honest replica has executed request {request_id}"),
-                format!("r{place} has executed {log:?}"),
-            ));
-        }
-        if *log != longest {
-            return Err(Violation::new(
-                last,
-                format!("every honest replica has executed {longest:?}"),
-                format!("r{place} has executed {log:?}"),
-            ));
-        }
+/// Checks that each honest replica ends with the `expected` log.
+fn all_end_with(case: &Case<'_, Script>, expected: &Log) -> Result<(), Violation> {
+    for (replica, log) in final_logs(case) {
+        ensure!(
+            log == *expected,
+            wrong_log(
+                last_step(case),
+                format!("every honest replica has executed {expected:?}"),
+                replica,
+                &log
+            )
+        );
     }
     Ok(())
 }
 
-/// Returns steps in which these replicas request the next view, and all messages are delivered.
-pub fn change_view(places: &[ReplicaId]) -> Vec<Step> {
-    let suspects = places.iter().map(|place| suspect(*place));
-    suspects.chain([deliver_all()]).collect()
+/// The property that all honest replicas finally execute exactly the proposals of replica 0.
+pub fn follow_the_primary(case: &Case<'_, Script>) -> Result<(), Violation> {
+    agree(case)?;
+
+    let mut proposals = Log::new();
+    for (at, step, response) in case.steps() {
+        let Step::propose { replica: 0, request_id } = *step else {
+            continue;
+        };
+        ensure!(
+            *response == Response::propose(true),
+            Violation::new(at, "a PrePrepare, because r0 is the primary", "None")
+        );
+
+        // Only shrinking repeats a request. The outcome is unspecified.
+        if has_request(&proposals, request_id) {
+            return Ok(());
+        }
+        proposals.push((proposals.len() as u64 + 1, request_id));
+    }
+    all_end_with(case, &proposals)
 }
 
-/// Like [`change_view`], but the traitor's empty dossier arrives first.
-pub fn change_view_with_a_traitor(places: &[ReplicaId], view: u64) -> Vec<Step> {
-    let suspects = places.iter().map(|place| suspect(*place));
-    let empty_dossier = lie(0, ALL, TraitorMessage::ViewChange(Name::Own, view, None));
-    suspects.chain([empty_dossier, deliver_all()]).collect()
+/// The property that all honest replicas end with the same log, which includes `requests`.
+pub fn all_execute(case: &Case<'_, Script>, requests: &[RequestId]) -> Result<(), Violation> {
+    agree(case)?;
+
+    let logs = final_logs(case);
+    for (replica, log) in &logs {
+        for &request_id in requests {
+            ensure!(
+                has_request(log, request_id),
+                wrong_log(
+                    last_step(case),
+                    format!("every honest replica has executed request {request_id}"),
+                    *replica,
+                    log
+                )
+            );
+        }
+    }
+
+    let longest = logs.into_values().max_by_key(Vec::len).unwrap_or_default();
+    all_end_with(case, &longest)
 }

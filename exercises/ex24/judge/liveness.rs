@@ -1,64 +1,78 @@
 //! Liveness: the requests of an honest primary are executed.
 
-use ex24_protocol::{Name, Script, Step, TraitorMessage, Traitors, steps::*};
-use judge::{PropertyRunner, Verdict, with_suffix};
-use proptest::{collection::vec, prelude::*};
+use std::ops::Range;
 
-use crate::judge::group::{ALL, follow_the_primary};
+use ex24_protocol::{Name, ReplicaId, Script, Step, TraitorMessage, Traitors, steps::*};
+use judge::{PropertyRunner, Verdict, with_suffix};
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::group::follow_the_primary;
+use crate::judge::traitors::{ALL, HONEST, traitor_sends};
+
+/// The IDs under which a traitor votes: those of the group of four, and some others.
+const FORGED_IDS: Range<ReplicaId> = 0..9;
 
 /// R10: all honest replicas execute an honest primary's requests although `f` replicas are silent.
 pub fn requests_execute_despite_f_silent_replicas(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..3_u8, vec(any::<bool>(), 1..5)).prop_map(|(faults, pauses)| {
-        let requests = (1..).zip(pauses).flat_map(|(request_id, pause)| {
-            let pause = pause.then(deliver_all);
-            [propose(0, request_id)].into_iter().chain(pause)
-        });
-        [group(faults, Traitors::Last)].into_iter().chain(requests).collect()
+    let optional_delivery = vec(Just(deliver_all()), 0..=1);
+    let scripts = (1..=2_u8, vec(optional_delivery, 1..=4)).prop_map(|(faults, batches)| {
+        let mut script = vec![group(faults, Traitors::Last)];
+        script.extend(propose_before_each(batches));
+        script
     });
+
     property
         .cases(24)
-        .forall(with_suffix(script, &[deliver_all()]), follow_the_primary)
+        .forall(with_suffix(scripts, &[deliver_all()]), follow_the_primary)
 }
 
 /// R8, R10: requests are executed even if votes arrive before the `PrePrepare`.
 pub fn requests_execute_despite_reordered_messages(property: &mut PropertyRunner<Script>) -> Verdict {
-    let traffic = (0..3_u8, 0..3_u8).prop_map(|(from, to)| deliver(from, to));
-    property.cases(128).forall(
-        with_suffix(among_requests(traffic), &[deliver_all()]),
-        follow_the_primary,
-    )
+    let one_link = (select(&HONEST), select(&HONEST)).prop_map(|(from, to)| deliver(from, to));
+    let scripts = requests_among(one_link);
+
+    property
+        .cases(128)
+        .forall(with_suffix(scripts, &[deliver_all()]), follow_the_primary)
 }
 
 /// R6, R10: each request is executed once even if messages are duplicated.
 pub fn requests_execute_once_despite_duplicate_messages(property: &mut PropertyRunner<Script>) -> Verdict {
-    let again = (0..3_u8, 0..3_u8).prop_map(|(from, to)| replay(from, to));
-    let traffic = prop_oneof![3 => again, 1 => Just(deliver_all())];
-    property.cases(64).forall(
-        with_suffix(among_requests(traffic), &[replay(0, 1), replay(1, 2), deliver_all()]),
-        follow_the_primary,
-    )
+    let duplicates = (select(&HONEST), select(&HONEST)).prop_map(|(from, to)| replay(from, to));
+    let scripts = requests_among(prop_oneof![3 => duplicates, 1 => Just(deliver_all())]);
+    let ending = [replay(0, 1), replay(1, 2), deliver_all()];
+
+    property
+        .cases(64)
+        .forall(with_suffix(scripts, &ending), follow_the_primary)
 }
 
 /// R10, R9: an honest primary's requests are executed even if a traitor votes for others, under any
 /// ID.
 pub fn requests_execute_despite_byzantine_votes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let name = prop_oneof![Just(Name::Own), (0..9_u8).prop_map(Name::Of)];
-    let vote = (name, 1..4_u64, 1..9_u8, any::<bool>()).prop_map(|(name, seq, request_id, commits)| match commits {
-        true => TraitorMessage::Commit(name, 0, seq, request_id),
-        false => TraitorMessage::Prepare(name, 0, seq, request_id),
-    });
-    let traffic = prop_oneof![5 => vote.prop_map(|vote| lie(0, ALL, vote)), 1 => Just(deliver_all())];
-    property.cases(96).forall(
-        with_suffix(among_requests(traffic), &[deliver_all()]),
-        follow_the_primary,
-    )
+    let kind = select(&[TraitorMessage::Prepare, TraitorMessage::Commit]);
+    let name = prop_oneof![Just(Name::Own), FORGED_IDS.prop_map(Name::Of)];
+    let vote = (kind, name, 1..=3_u64, 1..=8_u8)
+        .prop_map(|(kind, name, seq, request_id)| traitor_sends(ALL, kind(name, 0, seq, request_id)));
+    let scripts = requests_among(prop_oneof![5 => vote, 1 => Just(deliver_all())]);
+
+    property
+        .cases(96)
+        .forall(with_suffix(scripts, &[deliver_all()]), follow_the_primary)
 }
 
 /// Generates one to three requests in a group of four, each followed by steps from `traffic`.
-fn among_requests(traffic: impl Strategy<Value = Step> + Clone) -> impl Strategy<Value = Vec<Step>> {
-    let requests = (1..4_u8).prop_flat_map(move |count| vec(vec(traffic.clone(), 0..10), usize::from(count)));
-    requests.prop_map(|batches| {
-        let one = |(request_id, traffic): (u8, Vec<Step>)| [vec![propose(0, request_id)], traffic].concat();
-        (1..).zip(batches).flat_map(one).collect()
-    })
+fn requests_among(traffic: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    let batch = vec(traffic, 0..10);
+    vec(batch, 1..=3).prop_map(propose_before_each)
+}
+
+/// Joins the `batches`, and lets replica 0 propose a new request before each batch.
+fn propose_before_each(batches: Vec<Vec<Step>>) -> Vec<Step> {
+    let mut script = Vec::new();
+    for (request_id, batch) in (1..).zip(batches) {
+        script.push(propose(0, request_id));
+        script.extend(batch);
+    }
+    script
 }

@@ -5,17 +5,21 @@ use std::collections::BTreeSet;
 use ex24_protocol::{Response, Script, steps::*};
 use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 
+use crate::judge::messages::FIRST;
+
 /// Helper: checks a backup that has executed more requests than a bounded log holds.
 pub fn check_long_history(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = [
         execute_many(BURST),
         executed(),
-        pre_prepare(0, 1, 1, 1),
+        FIRST.on_pre_prepare(),
         claimed_numbers(),
     ];
     property.burst(&script, forgets_nothing)
 }
 
+/// The property that the backup still has all requests of the burst in its log and in its dossier,
+/// and gives none of their numbers to another request.
 fn forgets_nothing(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         match response {

@@ -5,11 +5,8 @@
 use ex24_protocol::{Message, Phase, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict};
 
-use crate::judge::hotstuff::certificate;
-use crate::judge::votes::{after_pre_prepare, ballot};
-
-/// An ID outside the group of four.
-const NON_MEMBER: u64 = 200;
+use crate::judge::certificates::certificate;
+use crate::judge::messages::{FIRST, FOUR, NON_MEMBER, backup_with_prepares};
 
 /// Runs `check`, and skips the scripts that panic if one of a few invalid messages does.
 pub fn tolerating_invalid_messages(
@@ -19,28 +16,27 @@ pub fn tolerating_invalid_messages(
     property.tolerating_panics(&invalid_messages(), check)
 }
 
-fn invalid_messages() -> Vec<Vec<Step>> {
-    let mut votes = after_pre_prepare(1, &[NON_MEMBER], 1);
-    votes.push(commit(ballot(0, 1, 1, NON_MEMBER)));
+/// Returns short scripts with the invalid messages that most often cause a panic.
+pub fn invalid_messages() -> Vec<Vec<Step>> {
+    let mut votes = backup_with_prepares(FOUR, &[NON_MEMBER]);
+    votes.push(commit(FIRST.vote(NON_MEMBER)));
 
-    let view_change = |from, claims| Message::ViewChange(1, from, claims);
+    let unproven_claim = Message::ViewChange(1, 3, vec![FIRST.claim()]);
+    let from_non_member = Message::ViewChange(1, NON_MEMBER, Vec::new());
     let dossiers = vec![
-        on_view_change(3, vec![view_change(3, vec![(1, 1)])]),
-        on_view_change(3, vec![view_change(NON_MEMBER, vec![])]),
-    ];
-    let new_view = vec![
-        new_replica(2, 4),
-        on_new_view(
-            1,
-            1,
-            vec![view_change(1, vec![]), view_change(NON_MEMBER, vec![])],
-            vec![],
-        ),
+        on_view_change(3, vec![unproven_claim]),
+        on_view_change(3, vec![from_non_member.clone()]),
     ];
 
-    let signed_by = |signers| Some(certificate(Phase::Prepare, 1, 1, signers));
-    let certificates = [None, signed_by(&[]), signed_by(&[0, 1, NON_MEMBER])];
-    let certificates = certificates.map(|justify| process(Phase::PreCommit, 1, 1, justify));
+    let too_few_dossiers = vec![Message::ViewChange(1, 1, Vec::new()), from_non_member];
+    let new_view = vec![FOUR.create(2), on_new_view(1, 1, too_few_dossiers, Vec::new())];
 
-    vec![votes, dossiers, new_view, certificates.to_vec()]
+    let unsigned = certificate(Phase::Prepare, 1, 1, &[]);
+    let signed_by_non_member = certificate(Phase::Prepare, 1, 1, &[0, 1, NON_MEMBER]);
+    let mut certificates = Vec::new();
+    for justify in [None, Some(unsigned), Some(signed_by_non_member)] {
+        certificates.push(process(Phase::PreCommit, 1, 1, justify));
+    }
+
+    vec![votes, dossiers, new_view, certificates]
 }

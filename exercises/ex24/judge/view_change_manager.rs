@@ -3,33 +3,52 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex24_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
+
+use crate::judge::PAST_U32;
+
+/// The quorum of a script that creates no manager.
+const DEFAULT_QUORUM: u32 = 3;
+/// A view that is negative as an `i64`.
+const PAST_I64: u64 = 1 << 63;
+
+/// Generates a request of one of four replicas for one of three views.
+fn requests() -> impl Strategy<Value = Step> {
+    (1..=3_u64, 0..4_u64).prop_map(|(view, replica)| vote(view, replica))
+}
 
 /// R11: a view counts as requested when `quorum` distinct replicas have requested it.
 pub fn view_change_quorum_counts_distinct_replicas(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![
-        3 => (1..4_u64, 0..4_u64).prop_map(|(view, from)| vote(view, from)),
-        2 => (1..4_u64).prop_map(is_complete),
+    let step = prop_oneof![3 => requests(), 2 => (1..=3_u64).prop_map(is_complete)];
+    let scripts = (2..=4_u32, vec(step, 3..16)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
+
+    let quorum_of_one_is_special = reach_quorum(1, &[0]);
+    let large_numbers_overflow = reach_quorum(PAST_I64, &[0, u64::MAX / 2, u64::MAX - 1]);
+    let numbers_are_truncated = reach_quorum(PAST_U32, &[0, PAST_U32, 2 * PAST_U32]);
+    let count_is_a_byte = reach_quorum(2, &Vec::from_iter(0..300));
+    let fixed = [
+        quorum_of_one_is_special,
+        large_numbers_overflow,
+        numbers_are_truncated,
+        count_is_a_byte,
     ];
-    let script = (2..5_u32, vec(step, 3..16)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
-    property.cases(96).forall(script, matches_model).and_then(|| {
-        let scripts = [
-            (1, 1, 1),
-            (3, 1 << 63, u64::MAX / 2),
-            (3, 1 << 32, 1 << 32),
-            (300, 2, 1),
-        ]
-        .map(|(quorum, view, gap)| {
-            let steps = (0..quorum).flat_map(|id| [is_complete(view), vote(view, u64::from(id) * gap), vote(view, 0)]);
-            [votes(quorum)]
-                .into_iter()
-                .chain(steps)
-                .chain([is_complete(view), is_complete(view ^ 1 << 40)])
-                .collect()
-        });
-        property.every(scripts.to_vec(), matches_model)
-    })
+
+    let verdict = property.cases(96).forall(scripts, matches_model);
+    verdict.and_then(|| property.every(fixed, matches_model))
+}
+
+/// Returns a script in which `view` needs the requests of all `replicas`. Replica 0 repeats its
+/// request after each of them.
+fn reach_quorum(view: u64, replicas: &[u64]) -> Vec<Step> {
+    let same_in_32_bits = view ^ (1 << 40);
+
+    let mut script = vec![votes(replicas.len() as u32)];
+    for &replica in replicas {
+        script.extend([is_complete(view), vote(view, replica), vote(view, 0)]);
+    }
+    script.extend([is_complete(view), is_complete(same_in_32_bits)]);
+    script
 }
 
 /// R11: `complete_view_change` succeeds exactly for a higher view that a quorum has requested.
@@ -40,13 +59,14 @@ pub fn complete_view_change_enters_a_higher_view_with_a_quorum(property: &mut Pr
 /// R11: `complete_view_change` never moves to a view that lacks a quorum of distinct replicas, or
 /// that is not higher than the current one.
 pub fn complete_view_change_rejects_old_or_unsupported_views(property: &mut PropertyRunner<Script>) -> Verdict {
-    let unanimous = [votes(3), vote(1, 0), vote(1, 1), vote(1, 2), vote(1, 3), complete(1)];
-    let progress = Progress::new(&unanimous, "view 1 never begins", |seen| {
-        *seen == Response::complete(true)
+    let unrequested_views = [votes(3), complete(1), complete(0)];
+    let verdict = property.tolerating_panics(&[unrequested_views], |property| {
+        complete_views(property, enters_only_allowed_views)
     });
-    let unrequested = [votes(3), complete(1), complete(0)];
-    let verdict = property.tolerating_panics(&[unrequested], |property| {
-        complete_views(property, |case| compare_with_model(case, true))
+
+    let unanimous = [votes(3), vote(1, 0), vote(1, 1), vote(1, 2), vote(1, 3), complete(1)];
+    let progress = Progress::new(&unanimous, "view 1 never begins", |response| {
+        *response == Response::complete(true)
     });
     property.require_progress(verdict, progress)
 }
@@ -56,51 +76,90 @@ fn complete_views(
     property: &mut PropertyRunner<Script>,
     predicate: fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
-    let step = prop_oneof![
-        3 => (1..4_u64, 0..4_u64).prop_map(|(view, from)| vote(view, from)),
-        2 => (0..4_u64).prop_map(complete),
-    ];
-    let script = (2..4_u32, vec(step, 6..36)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
-    property.cases(128).forall(script, predicate).and_then(|| {
-        let views: Vec<u64> = (0..70).chain([1 << 32, 1 << 63]).collect();
-        let requests = views
-            .iter()
-            .flat_map(|view| [vote(*view, 0), complete(*view), vote(*view, 1)]);
-        let moves = [0, 2, 1, 2, 3, 69, 1 << 32, 5, 1 << 63, 6].map(complete);
-        property.every(
-            shrink::by_steps([[votes(2)].into_iter().chain(requests).chain(moves).collect()]),
-            predicate,
-        )
-    })
+    let step = prop_oneof![3 => requests(), 2 => (0..=3_u64).prop_map(complete)];
+    let scripts = (2..=3_u32, vec(step, 6..36)).prop_map(|(quorum, steps)| [vec![votes(quorum)], steps].concat());
+
+    let verdict = property.cases(128).forall(scripts, predicate);
+    verdict.and_then(|| property.every(shrink::by_steps([distant_views_are_confused()]), predicate))
 }
 
+/// Returns a script in which many views get a quorum, and are then entered in no particular order.
+fn distant_views_are_confused() -> Vec<Step> {
+    const LAST_NEAR_VIEW: u64 = 69;
+
+    let mut script = vec![votes(2)];
+    for view in (0..=LAST_NEAR_VIEW).chain([PAST_U32, PAST_I64]) {
+        script.extend([vote(view, 0), complete(view), vote(view, 1)]);
+    }
+    script.extend([0, 2, 1, 2, 3, LAST_NEAR_VIEW, PAST_U32, 5, PAST_I64, 6].map(complete));
+    script
+}
+
+/// The model of a manager, which enters a view whenever the submission does.
+struct Manager {
+    quorum: u32,
+    current_view: u64,
+    /// The replicas that have requested each view.
+    voters: BTreeMap<u64, BTreeSet<u64>>,
+}
+
+impl Manager {
+    fn new(quorum: u32) -> Self {
+        Self {
+            quorum,
+            current_view: 0,
+            voters: BTreeMap::new(),
+        }
+    }
+
+    fn has_quorum(&self, view: u64) -> bool {
+        self.voters.get(&view).map_or(0, BTreeSet::len) >= self.quorum as usize
+    }
+
+    fn may_enter(&self, view: u64) -> bool {
+        self.has_quorum(view) && view > self.current_view
+    }
+
+    fn record(&mut self, step: &Step, response: &Response) {
+        match *step {
+            Step::votes { quorum } => *self = Self::new(quorum),
+            Step::vote { view, from } => {
+                self.voters.entry(view).or_default().insert(from);
+            }
+            Step::complete { view } if *response == Response::complete(true) => self.current_view = view,
+            _ => {}
+        }
+    }
+}
+
+/// The property that each answer is the model's.
 fn matches_model(case: &Case<'_, Script>) -> Result<(), Violation> {
-    compare_with_model(case, false)
-}
-
-fn compare_with_model(case: &Case<'_, Script>, may_refuse: bool) -> Result<(), Violation> {
-    let (mut quorum, mut current) = (3, 0);
-    let mut voters = BTreeMap::<u64, BTreeSet<u64>>::new();
-    for (at, step, seen) in case.steps() {
-        let enough = |view| voters.get(view).map_or(0, BTreeSet::len) >= quorum;
-        match (step, seen) {
-            (Step::votes { quorum: new }, _) => {
-                (quorum, current) = (*new as usize, 0);
-                voters.clear();
+    let mut manager = Manager::new(DEFAULT_QUORUM);
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::is_complete { view }, Response::is_complete(actual)) => {
+                let expected = manager.has_quorum(*view);
+                ensure!(*actual == expected, Violation::wrong_value(at, expected, actual));
             }
-            (Step::vote { view, from }, _) => drop(voters.entry(*view).or_default().insert(*from)),
-            (Step::is_complete { view }, Response::is_complete(complete)) if *complete != enough(view) => {
-                return Err(Violation::wrong_value(at, !complete, complete));
-            }
-            (Step::complete { view }, Response::complete(moves)) => {
-                let right = enough(view) && *view > current;
-                if *moves != right && (*moves || !may_refuse) {
-                    return Err(Violation::wrong_value(at, right, moves));
-                }
-                current = if *moves { *view } else { current };
+            (Step::complete { view }, Response::complete(actual)) => {
+                let expected = manager.may_enter(*view);
+                ensure!(*actual == expected, Violation::wrong_value(at, expected, actual));
             }
             _ => {}
         }
+        manager.record(step, response);
+    }
+    Ok(())
+}
+
+/// The property that the manager enters only views that the model allows. A refusal is safe.
+fn enters_only_allowed_views(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut manager = Manager::new(DEFAULT_QUORUM);
+    for (at, step, response) in case.steps() {
+        if let (Step::complete { view }, Response::complete(true)) = (step, response) {
+            ensure!(manager.may_enter(*view), Violation::wrong_value(at, false, true));
+        }
+        manager.record(step, response);
     }
     Ok(())
 }
