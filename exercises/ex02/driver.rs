@@ -1,141 +1,74 @@
 //! Executes protocol steps on the API of the exercise.
 
 mod cluster;
+mod convert;
+mod member;
+mod recovery;
+mod single_node;
 
 use cluster::Cluster;
-use ex02::{
-    AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftConfig, RaftCore, RaftOutput, RaftState,
-    RequestVoteRequest, RequestVoteResponse,
-};
 use ex02_protocol::{
-    AppendRequest, AppendResponse, AppendSent, Call, Effects, Entry, Hint, History, NodeIndex, NodeSet, Nodes,
-    Observation, Peer, Proposal, Reply, Role, Size, Slot, VoteResponse, VoteSent,
+    AppendRequest, AppendResponse, AppendSent, Call, Config, Effects, Entry, Hint, History, NodeIndex, NodeSet, Nodes,
+    Observation, Part, Peer, Position, Proposal, Reply, Role, Size, Slot, VoteResponse, VoteSent,
 };
 use runner::collections::VecMap;
-use runner::sorting::{sort, sort_by_key};
-use std::time::Duration;
+use single_node::SingleNode;
 
-/// The cluster and the standalone nodes of one script.
+/// The cluster and the single nodes of one script.
 #[derive(Default)]
 pub struct Driver {
     cluster: Option<Cluster>,
-    alone: VecMap<Slot, SingleNode>,
-}
-
-/// A node that receives scripted messages.
-struct SingleNode {
-    core: RaftCore<u32>,
-    nodes: Vec<u64>,
-    /// The outputs of the last call.
-    outputs: Vec<RaftOutput<u32>>,
-    /// The last answer to an append.
-    answer: Option<AppendEntriesResponse>,
-}
-
-/// Returns the configuration of node `id` among nodes 1 to `nodes`.
-fn config(id: u64, nodes: u8, min: u64, max: u64) -> RaftConfig {
-    RaftConfig {
-        node_id: id,
-        cluster: (1..=u64::from(nodes)).collect(),
-        election_timeout_min: min,
-        election_timeout_max: max,
-        heartbeat_interval: 50,
-    }
-}
-
-fn role(state: RaftState) -> Role {
-    match state {
-        RaftState::Follower => Role::Follower,
-        RaftState::Candidate => Role::Candidate,
-        RaftState::Leader => Role::Leader,
-    }
-}
-
-fn entry(entry: &LogEntry<u32>) -> Entry {
-    Entry {
-        index: entry.index,
-        term: entry.term,
-        value: entry.command,
-    }
-}
-
-/// Returns the timer durations in milliseconds, sorted.
-fn millis(timers: impl Iterator<Item = Duration>) -> Vec<u64> {
-    let mut all: Vec<u64> = timers
-        .map(|after| u64::try_from(after.as_millis()).unwrap_or(u64::MAX))
-        .collect();
-    sort(&mut all);
-    all
-}
-
-/// An answer to an append, without a hint.
-fn answer(term: u64, success: bool) -> AppendEntriesResponse {
-    AppendEntriesResponse {
-        term,
-        success,
-        conflict_index: None,
-        conflict_term: None,
-    }
-}
-
-impl SingleNode {
-    fn new(config: RaftConfig) -> Self {
-        Self {
-            nodes: config.cluster.clone(),
-            core: RaftCore::new(config),
-            outputs: Vec::new(),
-            answer: Default::default(),
-        }
-    }
-
-    /// Returns whether a node belongs to this node's cluster.
-    fn knows(&self, peer: Peer) -> bool {
-        self.nodes.contains(&peer)
-    }
-}
-
-/// The requests for votes among outputs.
-fn vote_requests(outputs: &[RaftOutput<u32>]) -> Vec<(u64, RequestVoteRequest)> {
-    let request = |output: &RaftOutput<u32>| match output {
-        RaftOutput::SendRequestVote { target, request } => Some((*target, request.clone())),
-        _ => None,
-    };
-    outputs.iter().filter_map(request).collect()
-}
-
-/// The appends among outputs.
-fn appends(outputs: Vec<RaftOutput<u32>>) -> Vec<(u64, AppendEntriesRequest<u32>)> {
-    let append = |output| match output {
-        RaftOutput::SendAppendEntries { target, request } => Some((target, request)),
-        _ => None,
-    };
-    outputs.into_iter().filter_map(append).collect()
-}
-
-/// The entries to apply among outputs.
-fn applied(outputs: &[RaftOutput<u32>]) -> Vec<Entry> {
-    let entries = |output: &RaftOutput<u32>| match output {
-        RaftOutput::ApplyCommands(entries) => entries.iter().map(entry).collect(),
-        _ => Vec::new(),
-    };
-    outputs.iter().flat_map(entries).collect()
+    single_nodes: VecMap<Slot, SingleNode>,
 }
 
 impl Driver {
-    /// Runs `step` on the cluster, if there is one.
+    /// Runs `step` on the cluster. Returns a default if there is no cluster.
     fn on_cluster<T: Default>(&mut self, step: impl FnOnce(&mut Cluster) -> T) -> T {
         self.cluster.as_mut().map(step).unwrap_or_default()
     }
 
-    /// Runs `step` on the node in slot `n`, if there is one.
-    fn on_node<T: Default>(&mut self, n: Slot, step: impl FnOnce(&mut SingleNode) -> T) -> T {
-        self.alone.get_mut(&n).map(step).unwrap_or_default()
+    /// Runs `step` on the node in `slot`. Returns a default if there is no such node.
+    fn on_node<T: Default>(&mut self, slot: Slot, step: impl FnOnce(&mut SingleNode) -> T) -> T {
+        self.single_nodes.get_mut(&slot).map(step).unwrap_or_default()
+    }
+
+    /// Makes `call` on the node in `slot`, and returns the call's result apart from its outputs.
+    fn make_call(&mut self, slot: Slot, call: Call) -> Reply {
+        match call {
+            Call::ElectionTimeout => self.election_timeout(slot),
+            Call::HeartbeatTimeout => self.heartbeat_timeout(slot),
+            Call::VoteResponse { from, term, granted } => self.vote_response(slot, from, term, granted),
+            Call::AppendResponse { from, term, success } => self.append_response(slot, from, term, success),
+            Call::Acknowledge { from } => {
+                let term = self.term(slot);
+                self.append_response(slot, from, term, true);
+            }
+            Call::RequestVote { from, term, last } => {
+                let response = self.request_vote(slot, from, term, last);
+                return Reply::Vote(response.granted);
+            }
+            Call::Append(part) => return Reply::Append(self.append(slot, part).success),
+            Call::Deliver(request) => return Reply::Append(self.deliver(slot, request).success),
+            Call::Propose { value, count } => return Reply::Proposals(self.submit_many(slot, value, count)),
+        }
+        Reply::Nothing
+    }
+
+    /// Proposes `value` to a node `count` times. Returns the number of accepted proposals.
+    fn submit_many(&mut self, slot: Slot, value: u32, count: u32) -> u32 {
+        let mut accepted = 0;
+        for _ in 0..count {
+            if self.submit(slot, value).is_some() {
+                accepted += 1;
+            }
+        }
+        accepted
     }
 }
 
 impl Nodes for Driver {
     fn cluster(&mut self, size: Size) {
-        self.cluster = Some(Cluster::new(size.nodes()));
+        self.cluster = Some(Cluster::new(size));
     }
 
     fn campaign(&mut self, node: NodeIndex, reach: NodeSet) -> Effects {
@@ -147,7 +80,7 @@ impl Nodes for Driver {
     }
 
     fn propose(&mut self, node: NodeIndex) -> Proposal {
-        self.on_cluster(|cluster| cluster.propose(node))
+        self.on_cluster(|cluster| cluster.propose_next_command(node))
     }
 
     fn delay(&mut self, from: NodeIndex, to: NodeIndex) {
@@ -158,6 +91,10 @@ impl Nodes for Driver {
         self.on_cluster(|cluster| cluster.arrive_late(from, to))
     }
 
+    fn crash_after(&mut self, node: NodeIndex, messages: u8) {
+        self.on_cluster(|cluster| cluster.crash_after(node, messages));
+    }
+
     fn stabilize(&mut self, reach: NodeSet, value: u32) -> Effects {
         self.on_cluster(|cluster| cluster.stabilize(reach, value))
     }
@@ -166,247 +103,121 @@ impl Nodes for Driver {
         self.on_cluster(|cluster| cluster.heal(value))
     }
 
-    fn start(&mut self, n: Slot, size: Size) {
-        self.alone.insert(n, SingleNode::new(config(1, size.nodes(), 150, 300)));
+    fn start(&mut self, slot: Slot, size: Size) {
+        self.configure(slot, Config::usual(1, size.nodes().into()));
     }
 
-    fn start_timed(&mut self, n: Slot, id: u8, min: u16, width: u16) {
-        let (min, max) = (u64::from(min), u64::from(min) + u64::from(width));
-        self.alone
-            .insert(n, SingleNode::new(config(u64::from(id.clamp(1, 5)), 5, min, max)));
+    fn start_timed(&mut self, slot: Slot, id: u8, min: u16, width: u16) {
+        self.configure(slot, Config::with_timeouts(id, min, width));
     }
 
-    fn election_timeout(&mut self, n: Slot) {
-        self.on_node(n, |node| {
-            if role(node.core.state()) != Role::Leader {
-                node.outputs = node.core.on_election_timeout();
-            }
-        });
+    fn configure(&mut self, slot: Slot, config: Config) {
+        self.single_nodes.insert(slot, SingleNode::new(config));
     }
 
-    fn heartbeat_timeout(&mut self, n: Slot) {
-        self.on_node(n, |node| node.outputs = node.core.on_heartbeat_timeout());
+    fn election_timeout(&mut self, slot: Slot) {
+        self.on_node(slot, |node| node.fire_election_timer());
     }
 
-    fn request_vote(&mut self, n: Slot, from: Peer, term: u64, last_index: u64, last_term: u64) -> VoteResponse {
-        self.on_node(n, |node| {
-            let (response, outputs) = node.core.handle_request_vote(RequestVoteRequest {
-                term,
-                candidate_id: from,
-                last_log_index: last_index,
-                last_log_term: last_term,
-            });
-            node.outputs = outputs;
-            VoteResponse {
-                term: response.term,
-                granted: response.vote_granted,
-            }
-        })
+    fn heartbeat_timeout(&mut self, slot: Slot) {
+        self.on_node(slot, |node| node.outputs = node.core.on_heartbeat_timeout());
     }
 
-    fn voted(&mut self, n: Slot, from: Peer, term: u64, granted: bool) {
-        self.on_node(n, |node| {
-            if node.knows(from) {
-                let response = RequestVoteResponse {
-                    term,
-                    vote_granted: granted,
-                };
-                node.outputs = node.core.handle_request_vote_response(from, response);
-            }
-        });
+    fn request_vote(&mut self, slot: Slot, from: Peer, term: u64, last: Position) -> VoteResponse {
+        self.on_node(slot, |node| node.receive_vote_request(from, term, last))
     }
 
-    fn append(&mut self, n: Slot, term: u64, prev: u64, count: u64, commit: u64) -> AppendResponse {
-        self.deliver(n, History::of(n).part(term, prev, count, commit))
+    fn vote_response(&mut self, slot: Slot, from: Peer, term: u64, granted: bool) {
+        self.on_node(slot, |node| node.receive_vote_response(from, term, granted));
     }
 
-    fn configure(&mut self, n: Slot, id: u64, cluster: Vec<u64>, min: u64, max: u64, heartbeat: u64) {
-        let config = RaftConfig {
-            node_id: id,
-            cluster,
-            election_timeout_min: min,
-            election_timeout_max: max,
-            heartbeat_interval: heartbeat,
-        };
-        self.alone.insert(n, SingleNode::new(config));
+    fn append(&mut self, slot: Slot, part: Part) -> AppendResponse {
+        self.deliver(slot, History::of(slot).request(part))
     }
 
-    fn deliver(&mut self, n: Slot, part: AppendRequest) -> AppendResponse {
-        let entry = |entry: Entry| LogEntry {
-            term: entry.term,
-            index: entry.index,
-            command: entry.value,
-        };
-        self.on_node(n, |node| {
-            let (response, outputs) = node.core.handle_append_entries(AppendEntriesRequest {
-                term: part.term,
-                leader_id: part.leader,
-                prev_log_index: part.prev.0,
-                prev_log_term: part.prev.1,
-                entries: part.entries.into_iter().map(entry).collect(),
-                leader_commit: part.commit,
-            });
-            let stored = AppendResponse {
-                term: response.term,
-                success: response.success,
-            };
-            node.outputs = outputs;
-            node.answer = Some(response);
-            stored
-        })
+    fn deliver(&mut self, slot: Slot, request: AppendRequest) -> AppendResponse {
+        self.on_node(slot, |node| node.receive_append(request))
     }
 
-    fn acknowledged(&mut self, n: Slot, from: Peer) {
-        self.on_node(n, |node| {
-            if node.knows(from) {
-                node.outputs = node.core.on_heartbeat_timeout();
-                let response = answer(node.core.current_term(), true);
-                let outputs = node.core.handle_append_entries_response(from, response);
-                node.outputs.extend(outputs);
-            }
-        });
+    fn acknowledged(&mut self, slot: Slot, from: Peer) {
+        self.on_node(slot, |node| node.replicate_to(from));
     }
 
-    fn appended(&mut self, n: Slot, from: Peer, term: u64, success: bool) {
-        self.on_node(n, |node| {
-            if node.knows(from) {
-                node.outputs = node.core.handle_append_entries_response(from, answer(term, success));
-            }
-        });
+    fn append_response(&mut self, slot: Slot, from: Peer, term: u64, success: bool) {
+        self.on_node(slot, |node| node.receive_append_response(from, term, success));
     }
 
-    fn submit(&mut self, n: Slot, value: u32) -> Option<u64> {
-        self.on_node(n, |node| {
+    fn submit(&mut self, slot: Slot, value: u32) -> Option<u64> {
+        self.on_node(slot, |node| {
             node.outputs.clear();
             node.core.propose(value)
         })
     }
 
-    fn inspect(&mut self, n: Slot, call: Call) -> Observation {
-        self.on_node(n, |node| node.outputs.clear());
-        let mut reply = Reply::Nothing;
-        match call {
-            Call::ElectionTimeout => self.election_timeout(n),
-            Call::HeartbeatTimeout => self.heartbeat_timeout(n),
-            Call::RequestVote {
-                from,
-                term,
-                last_index,
-                last_term,
-            } => {
-                reply = Reply::Vote(self.request_vote(n, from, term, last_index, last_term).granted);
-            }
-            Call::VoteResponse { from, term, granted } => self.voted(n, from, term, granted),
-            Call::Append {
-                term,
-                prev,
-                count,
-                commit,
-            } => {
-                reply = Reply::Append(self.append(n, term, prev, count, commit).success);
-            }
-            Call::Deliver(request) => reply = Reply::Append(self.deliver(n, request).success),
-            Call::AppendResponse { from, term, success } => self.appended(n, from, term, success),
-            Call::Acknowledge { from } => {
-                let term = self.term(n);
-                self.appended(n, from, term, true);
-            }
-            Call::Propose { value, count } => {
-                reply = Reply::Proposals((0..count).filter_map(|_| self.submit(n, value)).count() as u32);
-            }
-        }
+    fn inspect(&mut self, slot: Slot, call: Call) -> Observation {
+        // A call that is skipped must not show the outputs of the call before.
+        self.on_node(slot, |node| node.outputs.clear());
+        let reply = self.make_call(slot, call);
+
         Observation {
             reply,
-            role: self.state(n),
-            term: self.term(n),
-            commit: self.commit(n),
-            log: self.log(n),
-            applied: self.applied_entries(n),
-            vote_requests: self.votes_sent(n),
-            appends: self.appends_sent(n),
-            sets_election_timer: !self.election_timers(n).is_empty(),
-            sets_heartbeat_timer: !self.heartbeat_timers(n).is_empty(),
+            role: self.state(slot),
+            term: self.term(slot),
+            commit: self.commit(slot),
+            log: self.log(slot),
+            applied: self.applied_entries(slot),
+            vote_requests: self.votes_sent(slot),
+            appends: self.appends_sent(slot),
+            sets_election_timer: !self.election_timers(slot).is_empty(),
+            sets_heartbeat_timer: !self.heartbeat_timers(slot).is_empty(),
         }
     }
 
-    fn state(&mut self, n: Slot) -> Role {
-        self.on_node(n, |node| role(node.core.state()))
+    fn state(&mut self, slot: Slot) -> Role {
+        self.on_node(slot, |node| convert::role(node.core.state()))
     }
 
-    fn term(&mut self, n: Slot) -> u64 {
-        self.on_node(n, |node| node.core.current_term())
+    fn term(&mut self, slot: Slot) -> u64 {
+        self.on_node(slot, |node| node.core.current_term())
     }
 
-    fn leader(&mut self, n: Slot) -> Option<u64> {
-        self.on_node(n, |node| node.core.leader_id())
+    fn leader(&mut self, slot: Slot) -> Option<u64> {
+        self.on_node(slot, |node| node.core.leader_id())
     }
 
-    fn commit(&mut self, n: Slot) -> u64 {
-        self.on_node(n, |node| node.core.commit_index())
+    fn commit(&mut self, slot: Slot) -> u64 {
+        self.on_node(slot, |node| node.core.commit_index())
     }
 
-    fn committed(&mut self, n: Slot, index: u64) -> bool {
-        self.on_node(n, |node| node.core.is_committed(index.max(1)))
+    fn committed(&mut self, slot: Slot, index: u64) -> bool {
+        self.on_node(slot, |node| node.core.is_committed(index.max(1)))
     }
 
-    fn log(&mut self, n: Slot) -> Vec<Entry> {
-        self.on_node(n, |node| node.core.log().iter().map(entry).collect())
+    fn log(&mut self, slot: Slot) -> Vec<Entry> {
+        self.on_node(slot, |node| convert::entries(node.core.log()))
     }
 
-    fn votes_sent(&mut self, n: Slot) -> Vec<VoteSent> {
-        let sent = |(target, request): (u64, RequestVoteRequest)| VoteSent {
-            target,
-            term: request.term,
-            candidate: request.candidate_id,
-            last: (request.last_log_index, request.last_log_term),
-        };
-        let mut all: Vec<VoteSent> =
-            self.on_node(n, |node| vote_requests(&node.outputs).into_iter().map(sent).collect());
-        sort(&mut all);
-        all
+    fn votes_sent(&mut self, slot: Slot) -> Vec<VoteSent> {
+        self.on_node(slot, |node| convert::votes_sent(&node.outputs))
     }
 
-    fn appends_sent(&mut self, n: Slot) -> Vec<AppendSent> {
-        let sent = |(target, request): (u64, AppendEntriesRequest<u32>)| AppendSent {
-            target,
-            term: request.term,
-            leader: request.leader_id,
-            prev: (request.prev_log_index, request.prev_log_term),
-            entries: request.entries.iter().map(entry).collect(),
-            commit: request.leader_commit,
-        };
-        let mut all: Vec<AppendSent> =
-            self.on_node(n, |node| appends(node.outputs.clone()).into_iter().map(sent).collect());
-        sort_by_key(&mut all, |append| append.target);
-        all
+    fn appends_sent(&mut self, slot: Slot) -> Vec<AppendSent> {
+        self.on_node(slot, |node| convert::appends_sent(&node.outputs))
     }
 
-    fn applied_entries(&mut self, n: Slot) -> Vec<Entry> {
-        self.on_node(n, |node| applied(&node.outputs))
+    fn applied_entries(&mut self, slot: Slot) -> Vec<Entry> {
+        self.on_node(slot, |node| convert::applied_entries(&node.outputs))
     }
 
-    fn election_timers(&mut self, n: Slot) -> Vec<u64> {
-        let timer = |output: &RaftOutput<u32>| match output {
-            RaftOutput::ScheduleElectionTimeout(after) => Some(*after),
-            _ => None,
-        };
-        self.on_node(n, |node| millis(node.outputs.iter().filter_map(timer)))
+    fn election_timers(&mut self, slot: Slot) -> Vec<u64> {
+        self.on_node(slot, |node| convert::election_timers(&node.outputs))
     }
 
-    fn heartbeat_timers(&mut self, n: Slot) -> Vec<u64> {
-        let timer = |output: &RaftOutput<u32>| match output {
-            RaftOutput::ScheduleHeartbeat(after) => Some(*after),
-            _ => None,
-        };
-        self.on_node(n, |node| millis(node.outputs.iter().filter_map(timer)))
+    fn heartbeat_timers(&mut self, slot: Slot) -> Vec<u64> {
+        self.on_node(slot, |node| convert::heartbeat_timers(&node.outputs))
     }
 
-    fn hint(&mut self, n: Slot) -> Option<Hint> {
-        self.on_node(n, |node| {
-            node.answer.as_ref().map(|answer| Hint {
-                index: answer.conflict_index,
-                term: answer.conflict_term,
-            })
-        })
+    fn hint(&mut self, slot: Slot) -> Option<Hint> {
+        self.on_node(slot, |node| node.hint.clone())
     }
 }

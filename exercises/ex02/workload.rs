@@ -1,9 +1,15 @@
 //! The workloads of the budgets: replication on three nodes, and an idle heartbeat.
 
-use ex02::{LogEntry, RaftConfig, RaftCore, RaftOutput, RequestVoteResponse};
+use ex02::{RaftConfig, RaftCore, RaftOutput, RequestVoteResponse};
 use runner::Work;
 
 runner::workloads! { proposals, heartbeat }
+
+/// The most round trips of one heartbeat. Responses may trigger more requests, and the limit stops
+/// a leader that never finishes.
+const MAX_ROUND_TRIPS: usize = 4;
+/// The heartbeats that R10 allows in addition to one heartbeat for each entry.
+const SPARE_HEARTBEATS: usize = 4;
 
 /// Three nodes, of which the first leads.
 struct Cluster {
@@ -36,13 +42,13 @@ impl Cluster {
         }
     }
 
-    /// One heartbeat and its answers; the sum of the commands that were applied.
+    /// Delivers one heartbeat and its responses. Returns the sum of the commands that were applied.
     fn heartbeat(&mut self) -> u64 {
         let mut sum = 0;
         let mut outputs = self.leader.on_heartbeat_timeout();
-        // Responses may trigger more requests. The bound stops a leader that never finishes.
-        for _ in 0..4 {
-            let mut more = Vec::new();
+
+        for _ in 0..MAX_ROUND_TRIPS {
+            let mut next_outputs = Vec::new();
             for output in outputs {
                 let RaftOutput::SendAppendEntries { target, request } = output else {
                     continue;
@@ -50,28 +56,29 @@ impl Cluster {
                 let Some(follower) = self.followers.get_mut(target as usize - 2) else {
                     continue;
                 };
-                let (response, applied) = follower.handle_append_entries(request);
-                sum += sum_of(&applied);
-                let answered = self.leader.handle_append_entries_response(target, response);
-                sum += sum_of(&answered);
-                more.extend(answered);
+
+                let (response, follower_outputs) = follower.handle_append_entries(request);
+                sum += sum_of(&follower_outputs);
+
+                let leader_outputs = self.leader.handle_append_entries_response(target, response);
+                sum += sum_of(&leader_outputs);
+                next_outputs.extend(leader_outputs);
             }
-            outputs = more;
+            outputs = next_outputs;
         }
         sum
     }
 }
 
+/// Returns the sum of the commands that `outputs` apply.
 fn sum_of(outputs: &[RaftOutput<u64>]) -> u64 {
-    let applied = outputs.iter().map(|output| match output {
-        RaftOutput::ApplyCommands(entries) => entries.iter().map(value).sum(),
-        _ => 0,
-    });
-    applied.sum()
-}
-
-fn value(entry: &LogEntry<u64>) -> u64 {
-    entry.command
+    let mut sum = 0;
+    for output in outputs {
+        if let RaftOutput::ApplyCommands(entries) = output {
+            sum += entries.iter().map(|entry| entry.command).sum::<u64>();
+        }
+    }
+    sum
 }
 
 /// `size` commands, each proposed and sent with a heartbeat of its own; then one more, so that all
@@ -95,12 +102,10 @@ fn heartbeat(size: usize) -> Work {
     for command in 0..size as u64 {
         cluster.leader.propose(command);
     }
-    for _ in 0..size + 4 {
-        if cluster
-            .followers
-            .iter()
-            .all(|follower| follower.commit_index() == size as u64)
-        {
+
+    let has_committed_all = |follower: &RaftCore<u64>| follower.commit_index() == size as u64;
+    for _ in 0..size + SPARE_HEARTBEATS {
+        if cluster.followers.iter().all(has_committed_all) {
             break;
         }
         cluster.heartbeat();

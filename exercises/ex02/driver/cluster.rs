@@ -2,292 +2,205 @@
 //!
 //! As the statement guarantees, a positive response is delivered only if it answers the latest
 //! request on its link and nothing was proposed since. Other messages may be lost or delayed.
-//!
-//! A timer fires only if it is running. The election timer runs from the start, and stops when it
-//! fires or the node leads. The node must schedule all other timers.
 
-use super::{appends, applied, config, entry, role, vote_requests};
-use ex02::{
-    AppendEntriesRequest, AppendEntriesResponse, RaftConfig, RaftCore, RaftOutput, RequestVoteRequest,
-    RequestVoteResponse,
-};
-use ex02_protocol::{Effects, Entry, NodeIndex, NodeSet, NodeUpdate, Proposal, Reported, Role, Vote};
+use ex02::RaftOutput;
+use ex02_protocol::{Config, Effects, NodeIndex, NodeSet, Proposal, Role, Size, Vote, node_name};
 use runner::collections::{VecMap, VecSet};
 use runner::network::{Envelope, Network};
 
+use super::member::{Member, Message, label};
+
+/// The deliveries that a step allows for each node and entry: twice a request and its response.
+const DELIVERIES_PER_ENTRY: usize = 4;
+/// The entries that are added to the longest log in that limit, for elections and heartbeats.
+const SPARE_ENTRIES: usize = 8;
+
 /// Nodes and the network between them.
-pub struct Cluster {
-    members: Vec<Member>,
-    network: Network<usize, Content>,
-    /// The number of upcoming requests to hold, by link.
-    delays: VecMap<(usize, usize), usize>,
-    /// How many commands were proposed.
-    commands: u32,
+pub(super) struct Cluster {
+    pub(super) members: Vec<Member>,
+    pub(super) network: Network<NodeIndex, Message>,
+    /// The number of upcoming messages to hold back, by sender and receiver.
+    delays: VecMap<(NodeIndex, NodeIndex), usize>,
+    /// The node that is about to crash, or has crashed during the current step.
+    crashing: Option<NodeIndex>,
+    last_command: u32,
+    /// The votes of the current step.
     votes: Vec<Vote>,
-    touched: VecSet<usize>,
-}
-
-/// A node of the cluster, and what was last shown of it.
-struct Member {
-    core: RaftCore<u32>,
-    applied: Vec<Entry>,
-    /// How many entries it has applied in all.
-    applied_count: usize,
-    shown: Reported,
-    has_election_timer: bool,
-    has_heartbeat_timer: bool,
-    /// How many commands were proposed to it.
-    proposals: u64,
-    /// How many appends it sent to each node.
-    appends: VecMap<usize, u64>,
-}
-
-/// Detects outdated responses: the request's number on its link, and the sender's proposal count.
-#[derive(Clone, Copy, PartialEq)]
-struct Ticket(u64, u64);
-
-/// A message.
-enum Content {
-    AskVote(RequestVoteRequest),
-    Append(AppendEntriesRequest<u32>, Ticket),
-    Voted(RequestVoteResponse),
-    Appended(AppendEntriesResponse, Ticket),
-}
-
-fn label(content: &Content) -> String {
-    match content {
-        Content::AskVote(request) => format!("RequestVote t{}", request.term),
-        Content::Append(request, _) => {
-            let entries: Vec<_> = request.entries.iter().map(entry).collect();
-            format!("Append t{} after {} {entries:?}", request.term, request.prev_log_index)
-        }
-        Content::Voted(response) if response.vote_granted => format!("granted t{}", response.term),
-        Content::Voted(response) => format!("denied t{}", response.term),
-        Content::Appended(response, _) if response.success => format!("ok t{}", response.term),
-        Content::Appended(response, _) => format!("rejected t{}", response.term),
-    }
-}
-
-impl Member {
-    fn new(config: RaftConfig) -> Self {
-        Self {
-            core: RaftCore::new(config),
-            applied: Vec::new(),
-            applied_count: 0,
-            shown: Reported::default(),
-            has_election_timer: true,
-            has_heartbeat_timer: false,
-            proposals: 0,
-            appends: VecMap::new(),
-        }
-    }
-
-    fn describe(&self) -> String {
-        let (role, term) = (role(self.core.state()), self.core.current_term());
-        let log: Vec<Entry> = self.core.log().iter().map(entry).collect();
-        match self.core.commit_index() {
-            0 if log.is_empty() => format!("{role:?} t{term}"),
-            commit => format!("{role:?} t{term} {log:?} commit {commit}"),
-        }
-    }
-
-    /// Records the entries to apply and the timers among `outputs`.
-    fn record(&mut self, outputs: &[RaftOutput<u32>]) {
-        let entries = applied(outputs);
-        self.applied_count += entries.len();
-        self.applied.extend(entries);
-        for output in outputs {
-            self.has_election_timer |= matches!(output, RaftOutput::ScheduleElectionTimeout(_));
-            self.has_heartbeat_timer |= matches!(output, RaftOutput::ScheduleHeartbeat(_));
-        }
-        self.has_election_timer &= role(self.core.state()) != Role::Leader;
-    }
-
-    /// Returns the changes since the last report.
-    fn view(&mut self, node: usize) -> Option<NodeUpdate> {
-        let state = (
-            role(self.core.state()),
-            self.core.current_term(),
-            self.core.commit_index(),
-        );
-        let log: Vec<Entry> = self.core.log().iter().map(entry).collect();
-        let applied = std::mem::take(&mut self.applied);
-        self.shown.show(node as NodeIndex, state, log, applied)
-    }
+    /// The nodes that the current step has called.
+    called: VecSet<NodeIndex>,
 }
 
 impl Cluster {
     /// Creates a cluster of new nodes.
-    pub fn new(nodes: u8) -> Self {
-        let member = |id| Member::new(config(u64::from(id), nodes, 150, 300));
+    pub(super) fn new(size: Size) -> Self {
+        let nodes = u64::from(size.nodes());
+        let new_member = |id| Member::new(Config::usual(id, nodes));
         Self {
-            members: (1..=nodes).map(member).collect(),
-            network: Network::new(|node| format!("n{}", node + 1), label),
+            members: (1..=nodes).map(new_member).collect(),
+            network: Network::new(node_name, label),
             delays: VecMap::new(),
-            commands: 0,
+            crashing: None,
+            last_command: 0,
             votes: Vec::new(),
-            touched: VecSet::new(),
+            called: VecSet::new(),
         }
     }
 
-    /// The election timer of a node fires, if it is running.
-    pub fn campaign(&mut self, node: NodeIndex, reach: NodeSet) -> Effects {
-        let skipped = !self.election(self.place(node), reach);
-        Effects {
-            skipped,
-            ..self.effects()
-        }
+    /// Runs the step `campaign`: fires the election timer of a node, if the timer is running.
+    pub(super) fn campaign(&mut self, node: NodeIndex, reach: NodeSet) -> Effects {
+        let has_fired = self.fire_election_timer(node % self.size(), reach);
+
+        let mut effects = self.end_step();
+        effects.skipped = !has_fired;
+        effects
     }
 
-    /// The heartbeat timer of a node fires, if it is running.
-    pub fn replicate(&mut self, node: NodeIndex, reach: NodeSet) -> Effects {
-        let skipped = !self.heartbeat(self.place(node), reach);
-        Effects {
-            skipped,
-            ..self.effects()
-        }
+    /// Runs the step `replicate`: fires the heartbeat timer of a node, if the timer is running.
+    pub(super) fn replicate(&mut self, node: NodeIndex, reach: NodeSet) -> Effects {
+        let has_fired = self.fire_heartbeat_timer(node % self.size(), reach);
+
+        let mut effects = self.end_step();
+        effects.skipped = !has_fired;
+        effects
     }
 
-    /// A client proposes the next command to a node.
-    pub fn propose(&mut self, node: NodeIndex) -> Proposal {
-        self.commands += 1;
-        let index = self.take(self.place(node), self.commands);
-        let nodes = self.effects().nodes;
+    /// Proposes the command 1 to a node, at the next call the command 2, and so on.
+    pub(super) fn propose_next_command(&mut self, node: NodeIndex) -> Proposal {
+        self.last_command += 1;
+        let index = self.propose(node % self.size(), self.last_command);
+
+        let nodes = self.end_step().nodes;
         Proposal { index, nodes }
     }
 
-    /// Delays the next request on a link.
-    pub fn delay(&mut self, from: NodeIndex, to: NodeIndex) {
-        let link = (self.place(from), self.place(to));
+    /// Delays the next message on a link.
+    pub(super) fn delay(&mut self, from: NodeIndex, to: NodeIndex) {
+        let link = (from % self.size(), to % self.size());
         *self.delays.entry(link).or_default() += 1;
     }
 
-    /// Delivers the delayed requests of a link.
-    pub fn arrive_late(&mut self, from: NodeIndex, to: NodeIndex) -> Effects {
-        let (from, to) = (self.place(from), self.place(to));
+    /// Delivers the delayed messages of a link, and the messages that then follow between its ends.
+    pub(super) fn arrive_late(&mut self, from: NodeIndex, to: NodeIndex) -> Effects {
+        let from = from % self.size();
+        let to = to % self.size();
+
         self.delays.remove(&(from, to));
         self.network.release(from, to);
-        self.deliver(from, 1 << to);
-        self.effects()
+        self.exchange_messages(from, 1 << to);
+        self.end_step()
     }
 
-    /// Lets a set of nodes elect a leader and replicate a command.
-    pub fn stabilize(&mut self, reach: NodeSet, value: u32) -> Effects {
+    /// Lets a node crash once it has sent or received this many `messages`, and at least one.
+    pub(super) fn crash_after(&mut self, node: NodeIndex, messages: u8) {
+        let node = node % self.size();
+        self.crashing = Some(node);
+        self.network.crash_after(node, usize::from(messages.max(1)));
+    }
+
+    /// Cancels all delays and crashes that are still to come, and loses the delayed messages.
+    pub(super) fn end_faults(&mut self) {
         self.delays.clear();
         self.network.lose_all();
-        let (inside, outside): (Vec<_>, Vec<_>) = (0..self.members.len()).partition(|node| reach >> node & 1 == 1);
-        if !outside.is_empty() {
-            self.network.partition(vec![inside, outside]);
+
+        // The network cannot cancel a crash, but can put it off.
+        if let Some(node) = self.crashing.take() {
+            self.network.crash_after(node, usize::MAX);
         }
-        if let Some(leader) = self.elect(reach) {
-            self.take(leader, value);
-            self.spread(leader, reach);
+    }
+
+    /// Restarts the node that has crashed, if any, and returns the effects of the current step.
+    pub(super) fn end_step(&mut self) -> Effects {
+        if let Some(node) = self.crashing
+            && !self.network.is_up(node)
+        {
+            self.network.restart(node);
+            self.crashing = None;
         }
-        self.network.heal();
-        self.effects()
-    }
 
-    /// Ends all faults and has a command applied, with enough timeouts for any slow design.
-    pub fn heal(&mut self, value: u32) -> Effects {
-        self.delays.clear();
-        self.network.lose_all();
-        if let Some(leader) = self.await_leader() {
-            self.take(leader, value);
-            let length = self.members[leader].core.log().len();
-            for _ in 0..8 * (length + 4) {
-                let lags = self.members.iter().any(|member| member.applied_count < length);
-                if !lags || !self.heartbeat(leader, NodeSet::MAX) {
-                    break;
-                }
-            }
+        let mut nodes = Vec::new();
+        for node in std::mem::take(&mut self.called) {
+            nodes.extend(self.member_mut(node).report(node));
         }
-        self.effects()
-    }
-
-    /// Fires the running timers in turn until a node leads the highest term.
-    fn await_leader(&mut self) -> Option<usize> {
-        let size = self.members.len();
-        for candidate in (0..size).cycle().take(8 * size) {
-            for node in 0..size {
-                self.heartbeat(node, NodeSet::MAX);
-            }
-            let term = |node: usize| self.members[node].core.current_term();
-            let is_latest = |node: usize| (0..size).all(|other| term(other) <= term(node));
-            if let Some(leader) = (0..size).find(|node| self.leads(*node) && is_latest(*node)) {
-                return Some(leader);
-            }
-            // The first attempt may only reveal the current term.
-            self.election(candidate, NodeSet::MAX);
-            self.election(candidate, NodeSet::MAX);
-        }
-        None
-    }
-
-    fn place(&self, node: NodeIndex) -> usize {
-        usize::from(node) % self.members.len()
-    }
-
-    fn leads(&self, node: usize) -> bool {
-        role(self.members[node].core.state()) == Role::Leader
-    }
-
-    /// Returns the effects of the current step.
-    fn effects(&mut self) -> Effects {
-        let touched = std::mem::take(&mut self.touched).into_iter();
         Effects {
-            nodes: touched.filter_map(|node| self.members[node].view(node)).collect(),
+            nodes,
             votes: std::mem::take(&mut self.votes),
             skipped: false,
         }
     }
 
-    /// Fires the election timer. Returns whether it was running.
-    fn election(&mut self, node: usize, reach: NodeSet) -> bool {
-        if !std::mem::take(&mut self.members[node].has_election_timer) {
+    pub(super) fn size(&self) -> NodeIndex {
+        self.members.len() as NodeIndex
+    }
+
+    pub(super) fn member(&self, node: NodeIndex) -> &Member {
+        &self.members[usize::from(node)]
+    }
+
+    fn member_mut(&mut self, node: NodeIndex) -> &mut Member {
+        &mut self.members[usize::from(node)]
+    }
+
+    /// Proposes a command to a node, and returns its index if the node accepts the command.
+    pub(super) fn propose(&mut self, node: NodeIndex, value: u32) -> Option<u64> {
+        let index = self.member_mut(node).propose(value);
+        self.record_call(node);
+        index
+    }
+
+    /// Fires the election timer of `node`, which then exchanges messages with the nodes in `reach`.
+    /// Returns false, and does nothing, if the timer is not running.
+    pub(super) fn fire_election_timer(&mut self, node: NodeIndex, reach: NodeSet) -> bool {
+        if !self.member(node).has_election_timer {
             return false;
         }
         self.network.local(node, "election timeout");
-        let core = &mut self.members[node].core;
-        let outputs = core.on_election_timeout();
-        if role(core.state()) != Role::Follower {
-            self.votes.push(Vote {
-                voter: node as NodeIndex,
-                candidate: node as NodeIndex,
-                term: core.current_term(),
-            });
+
+        let member = self.member_mut(node);
+        member.has_election_timer = false;
+        let outputs = member.core.on_election_timeout();
+
+        let has_voted_for_itself = member.role() != Role::Follower;
+        if has_voted_for_itself {
+            let term = member.core.current_term();
+            self.record_vote(node, node, term);
         }
-        self.exchange(node, reach, outputs);
+
+        self.perform_outputs(node, outputs);
+        self.exchange_messages(node, reach);
         true
     }
 
-    /// Fires the heartbeat timer. Returns whether it was running.
-    fn heartbeat(&mut self, node: usize, reach: NodeSet) -> bool {
-        if !std::mem::take(&mut self.members[node].has_heartbeat_timer) {
+    /// Fires the heartbeat timer of `node`, which then exchanges messages with the nodes in
+    /// `reach`. Returns false, and does nothing, if the timer is not running.
+    pub(super) fn fire_heartbeat_timer(&mut self, node: NodeIndex, reach: NodeSet) -> bool {
+        let member = self.member_mut(node);
+        if !member.has_heartbeat_timer {
             return false;
         }
-        let outputs = self.members[node].core.on_heartbeat_timeout();
-        self.exchange(node, reach, outputs);
+        member.has_heartbeat_timer = false;
+        let outputs = member.core.on_heartbeat_timeout();
+
+        self.perform_outputs(node, outputs);
+        self.exchange_messages(node, reach);
         true
     }
 
-    /// Sends a node's requests and delivers the resulting messages.
-    fn exchange(&mut self, node: usize, reach: NodeSet, outputs: Vec<RaftOutput<u32>>) {
-        self.post(node, outputs);
-        self.deliver(node, reach);
-    }
+    /// Delivers the messages between `node` and the nodes in `reach`, until only delayed messages
+    /// are left. Loses all other messages.
+    fn exchange_messages(&mut self, node: NodeIndex, reach: NodeSet) {
+        let is_reached = |other: NodeIndex| reach & (1 << other) != 0;
+        let mut deliveries_left = self.delivery_limit();
 
-    /// Delivers messages between a node and those that it reaches, and loses all others.
-    fn deliver(&mut self, node: usize, reach: NodeSet) {
-        let lengths = self.members.iter().map(|member| member.core.log().len());
-        let longest = lengths.max().unwrap_or(0);
-        // Enough to repair each follower entry by entry, but finite for nodes that never stop.
-        let mut deliveries_left = 4 * self.members.len() * (longest + 8);
         while let Some(envelope) = self.network.peek() {
             let Envelope { id, from, to, .. } = *envelope;
-            let other = if from == node { to } else { from };
-            let open = reach >> other & 1 == 1 && (from == node || to == node) && deliveries_left > 0;
-            deliveries_left -= usize::from(open);
-            if !open || self.is_stale(envelope) {
+            let is_link_open = (from == node && is_reached(to)) || (to == node && is_reached(from));
+            if !is_link_open || deliveries_left == 0 {
+                self.network.lose(id);
+                continue;
+            }
+
+            deliveries_left -= 1;
+            if self.is_outdated_success(envelope) {
                 self.network.lose(id);
             } else if let Some(envelope) = self.network.deliver(id) {
                 self.receive(envelope);
@@ -295,118 +208,103 @@ impl Cluster {
         }
     }
 
-    /// Returns whether a message is an outdated success, which the statement says is never
-    /// delivered.
-    fn is_stale(&self, envelope: &Envelope<usize, Content>) -> bool {
-        let Content::Appended(response, ticket) = &envelope.message else {
+    /// Returns enough deliveries to repair each follower entry by entry. The limit ends a step in
+    /// which the nodes never stop sending.
+    fn delivery_limit(&self) -> usize {
+        let log_lengths = self.members.iter().map(|member| member.core.log().len());
+        let longest_log = log_lengths.max().unwrap_or(0);
+        DELIVERIES_PER_ENTRY * self.members.len() * (longest_log + SPARE_ENTRIES)
+    }
+
+    /// Returns whether a message is a success whose receiver has since sent another request on the
+    /// link, or got a proposal. The statement says that such a success is never delivered.
+    fn is_outdated_success(&self, envelope: &Envelope<NodeIndex, Message>) -> bool {
+        let Message::AppendResponse(response, stamp) = &envelope.message else {
             return false;
         };
-        let leader = &self.members[envelope.to];
-        let appends = leader.appends.get(&envelope.from).copied().unwrap_or(0);
-        response.success && *ticket != Ticket(appends, leader.proposals)
+        let leader = self.member(envelope.to);
+        response.success && *stamp != leader.current_stamp(envelope.from)
     }
 
-    /// Takes the outputs of a node: entries to apply, timers and requests. Requests on a delayed
-    /// link wait.
-    fn post(&mut self, from: usize, outputs: Vec<RaftOutput<u32>>) {
-        self.touched.insert(from);
-        self.network.state(from, || self.members[from].describe());
-        self.members[from].record(&outputs);
-        for (target, request) in vote_requests(&outputs) {
-            self.send(from, target, Content::AskVote(request));
+    /// Hands a message to its receiver, and sends the response to a request.
+    fn receive(&mut self, envelope: Envelope<NodeIndex, Message>) {
+        let Envelope { from, to, message, .. } = envelope;
+        let sender_id = u64::from(from) + 1;
+        let receiver = &mut self.member_mut(to).core;
+
+        match message {
+            Message::VoteRequest(request) => {
+                let term = request.term;
+                let (response, outputs) = receiver.handle_request_vote(request);
+                if response.vote_granted {
+                    self.record_vote(to, from, term);
+                }
+                self.perform_outputs(to, outputs);
+                self.send(to, from, Message::VoteResponse(response));
+            }
+            Message::AppendRequest(request, stamp) => {
+                let (response, outputs) = receiver.handle_append_entries(request);
+                self.perform_outputs(to, outputs);
+                self.send(to, from, Message::AppendResponse(response, stamp));
+            }
+            Message::VoteResponse(response) => {
+                let outputs = receiver.handle_request_vote_response(sender_id, response);
+                self.perform_outputs(to, outputs);
+            }
+            Message::AppendResponse(response, _) => {
+                let outputs = receiver.handle_append_entries_response(sender_id, response);
+                self.perform_outputs(to, outputs);
+            }
         }
-        for (target, request) in appends(outputs) {
-            let Some(to) = self.named(target) else { continue };
-            let member = &mut self.members[from];
-            let count = member.appends.entry(to).or_default();
-            *count += 1;
-            let ticket = Ticket(*count, member.proposals);
-            self.send(from, target, Content::Append(request, ticket));
+    }
+
+    /// Applies the entries, starts the timers and sends the requests among the `outputs` of `node`.
+    /// A request to an unknown node is dropped.
+    fn perform_outputs(&mut self, node: NodeIndex, outputs: Vec<RaftOutput<u32>>) {
+        self.record_call(node);
+        self.member_mut(node).record(&outputs);
+
+        for output in outputs {
+            match output {
+                RaftOutput::SendRequestVote { target, request } => {
+                    let Some(to) = self.index_of(target) else { continue };
+                    self.send(node, to, Message::VoteRequest(request));
+                }
+                RaftOutput::SendAppendEntries { target, request } => {
+                    let Some(to) = self.index_of(target) else { continue };
+                    let stamp = self.member_mut(node).stamp_append(to);
+                    self.send(node, to, Message::AppendRequest(request, stamp));
+                }
+                _ => {}
+            }
         }
     }
 
-    fn named(&self, id: u64) -> Option<usize> {
-        let place = usize::try_from(id.checked_sub(1)?).ok()?;
-        (place < self.members.len()).then_some(place)
+    /// Returns the index of the node with this `id`, if the cluster has such a node.
+    fn index_of(&self, id: u64) -> Option<NodeIndex> {
+        let ids = 1..=u64::from(self.size());
+        ids.contains(&id).then(|| (id - 1) as NodeIndex)
     }
 
-    fn send(&mut self, from: usize, target: u64, content: Content) {
-        let Some(to) = self.named(target) else { return };
-        let id = self.network.send(from, to, content);
-        if let Some(count @ 1..) = self.delays.get_mut(&(from, to)) {
-            *count -= 1;
+    /// Sends a message, and holds the message back if a delay is due on its link.
+    fn send(&mut self, from: NodeIndex, to: NodeIndex, message: Message) {
+        let id = self.network.send(from, to, message);
+
+        if let Some(delays_due) = self.delays.get_mut(&(from, to))
+            && *delays_due > 0
+        {
+            *delays_due -= 1;
             self.network.hold(id);
         }
     }
 
-    fn receive(&mut self, envelope: Envelope<usize, Content>) {
-        let Envelope { from, to, message, .. } = envelope;
-        match message {
-            Content::AskVote(request) => {
-                let term = request.term;
-                let (response, outputs) = self.members[to].core.handle_request_vote(request);
-                if response.vote_granted {
-                    let (voter, candidate) = (to as NodeIndex, from as NodeIndex);
-                    self.votes.push(Vote { voter, candidate, term });
-                }
-                self.post(to, outputs);
-                self.network.send(to, from, Content::Voted(response));
-            }
-            Content::Append(request, ticket) => {
-                let (response, outputs) = self.members[to].core.handle_append_entries(request);
-                self.post(to, outputs);
-                self.network.send(to, from, Content::Appended(response, ticket));
-            }
-            Content::Voted(response) => {
-                let core = &mut self.members[to].core;
-                let outputs = core.handle_request_vote_response(from as u64 + 1, response);
-                self.post(to, outputs);
-            }
-            Content::Appended(response, _) => {
-                let member = &mut self.members[to];
-                let outputs = member.core.handle_append_entries_response(from as u64 + 1, response);
-                self.post(to, outputs);
-            }
-        }
+    /// Notes that a call may have changed `node`, for the step's effects and for the diagram.
+    fn record_call(&mut self, node: NodeIndex) {
+        self.called.insert(node);
+        self.network.state(node, || self.member(node).describe());
     }
 
-    /// Proposes a command, which only a leader accepts.
-    fn take(&mut self, node: usize, value: u32) -> Option<u64> {
-        self.touched.insert(node);
-        let member = &mut self.members[node];
-        member.proposals += 1;
-        let index = member.core.propose(value);
-        self.network.state(node, || member.describe());
-        index
-    }
-
-    /// Lets leaders of a set hear of each other, then has its nodes stand for election in turn
-    /// until one leads.
-    fn elect(&mut self, reach: NodeSet) -> Option<usize> {
-        let nodes: Vec<usize> = (0..self.members.len()).filter(|node| reach >> node & 1 == 1).collect();
-        for node in &nodes {
-            self.heartbeat(*node, reach);
-        }
-        for node in [&nodes[..], &nodes[..]].concat() {
-            for _ in 0..2 {
-                let led = self.leads(node);
-                self.election(node, reach);
-                if !led && self.leads(node) {
-                    return Some(node);
-                }
-            }
-        }
-        None
-    }
-
-    /// Sends heartbeats until all that a leader reaches have committed its whole log.
-    fn spread(&mut self, leader: usize, reach: NodeSet) {
-        let length = self.members[leader].core.log().len();
-        let lags = |member: &Member| member.core.commit_index() < length as u64;
-        for _ in 0..length + 4 {
-            if (0..self.members.len()).any(|node| reach >> node & 1 == 1 && lags(&self.members[node])) {
-                self.heartbeat(leader, reach);
-            }
-        }
+    fn record_vote(&mut self, voter: NodeIndex, candidate: NodeIndex, term: u64) {
+        self.votes.push(Vote { voter, candidate, term });
     }
 }

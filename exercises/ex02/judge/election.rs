@@ -1,380 +1,185 @@
-//! Checks of a single node in elections: terms, votes and majorities.
+//! Checks of a single candidate: its vote requests, and its victory.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use ex02_protocol::{AppendSent, Peer, Response, Script, Size, Slot, Step, TERMS, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, assuming, matches_reference, shrink};
+use ex02_protocol::{Config, Part, Peer, Response, Script, Size, Slot, Step, TERMS, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::scenarios::{self, observe, observed};
-use crate::judge::{NODE, last_append, matches_reference_except, only_terms, peer, size, slot, started, winning};
+use crate::judge::comparison::{check_fixed, matches_except_refusals, require_same_targets};
+use crate::judge::generators::{PAST_HISTORY, any_peer, any_size, any_slot, new_leader, starting_with, with_query};
+use crate::judge::preconditions::{votes_are_possible, wins_the_next_term};
+use crate::judge::scenarios::{elections, observe, observed};
+use crate::judge::{NODE, PAST_64, PAST_U8};
 
-/// R1: a vote request or response with a higher term makes the node a follower in that term.
-pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.forall(
-        in_any_role(election_message),
-        assuming(vote_requests_are_valid, matches_reference_except(only_terms)),
-    )
-}
-
-/// R1: an `AppendEntries` request or response with a higher term makes the node a follower in that
-/// term.
-pub fn higher_term_in_append_entries_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .forall(
-            in_any_role(append_message),
-            assuming(leads_at_most_term_one, matches_reference_except(only_terms)),
-        )
-        .and_then(|| {
-            property.every(
-                shrink::never(observed(scenarios::depositions, &[state(NODE), term(NODE)])),
-                matches_reference_except(only_terms),
-            )
-        })
-}
-
-/// Generates a follower, candidate or leader of term 1 that receives messages. Its role or term is
-/// read after each.
-fn in_any_role<S: Strategy<Value = Step>>(message: fn(Slot) -> S) -> impl Strategy<Value = Vec<Step>> {
-    (slot(), size(), 0..3_u8).prop_flat_map(move |(n, size, role)| {
-        let role = match role {
-            0 => vec![start(n, size)],
-            1 => vec![start(n, size), election_timeout(n)],
-            _ => winning(n, size, 0),
-        };
-        let asked = vec((message(n), prop_oneof![Just(state(n)), Just(term(n))]), 1..10);
-        asked.prop_map(move |asked| [role.clone(), flat(asked)].concat())
-    })
-}
-
-/// Generates a vote request from a node that every cluster size has, or a refused vote. Refusals
-/// have a term above 1, because a candidate that a majority refuses may give up.
-fn election_message(n: Slot) -> impl Strategy<Value = Step> {
-    let neighbour = select(vec![2, 3]);
-    prop_oneof![
-        (neighbour, TERMS + 1..12).prop_map(move |(from, term)| request_vote(n, from, term, 0, 0)),
-        (peer(), 2..12_u64).prop_map(move |(from, term)| voted(n, from, term, false)),
-    ]
-}
-
-fn append_message(n: Slot) -> impl Strategy<Value = Step> {
-    prop_oneof![
-        (peer(), 2..12_u64).prop_map(move |(from, term)| appended(n, from, term, false)),
-        (2..=TERMS, 0..4_u64).prop_map(move |(term, prev)| append(n, term, prev, 2, 0)),
-    ]
-}
-
-/// Returns whether the script has at most one election and no append of term 1, which could come
-/// from a second leader.
-fn leads_at_most_term_one(steps: &[&Step]) -> bool {
-    let timeouts = steps
-        .iter()
-        .filter(|step| matches!(step, Step::election_timeout { .. }))
-        .count();
-    timeouts <= 1
-        && !steps
-            .iter()
-            .any(|step| matches!(step, Step::append { term: 0..=1, .. }))
-}
-
-fn flat(pairs: Vec<(Step, Step)>) -> Vec<Step> {
-    pairs.into_iter().flat_map(|(first, second)| [first, second]).collect()
-}
+/// The number of scripts of a generator that has few choices.
+const FEW_CASES: u32 = 64;
+/// One in this many voters refuses its vote.
+const REFUSAL_PERIOD: u64 = 4;
 
 /// R2: an election timeout makes the node a candidate in the next term, with one vote request for
 /// each other node.
 pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (slot(), size()).prop_flat_map(|(n, size)| {
-        let query = prop_oneof![Just(state(n)), Just(term(n)), Just(votes_sent(n))];
-        let asked = vec(query, 1..4).prop_map(move |queries| [vec![election_timeout(n)], queries].concat());
-        vec(asked, 1..4).prop_map(move |asked| [vec![start(n, size)], asked.concat()].concat())
+    let scripts = (any_slot(), any_size()).prop_flat_map(|(slot, size)| {
+        let elections = vec(timeout_with_queries(slot), 1..4);
+        starting_with(vec![start(slot, size)], elections)
     });
+
+    let later_election_asks_fewer_nodes = observed(elections::candidacies, &[votes_sent(NODE)]);
+    let large_cluster_is_cut_short = vec![
+        configure(NODE, Config::usual(1, PAST_U8.into())),
+        election_timeout(NODE),
+        votes_sent(NODE),
+    ];
+
     property
-        .cases(64)
-        .forall(script, matches_reference)
+        .cases(FEW_CASES)
+        .forall(scripts, matches_reference)
         .and_then(|| {
-            property.every(
-                shrink::never(observed(scenarios::candidacies, &[votes_sent(NODE)])),
-                requests_votes,
+            check_fixed(
+                property,
+                later_election_asks_fewer_nodes,
+                sends_the_expected_vote_requests,
             )
         })
-        .and_then(|| {
-            property.every(
-                shrink::never([[&scenarios::election_among(300)[..2], &[votes_sent(NODE)]].concat()]),
-                matches_reference,
-            )
-        })
+        .and_then(|| check_fixed(property, vec![large_cluster_is_cut_short], matches_reference))
+}
+
+/// Generates an election timeout, followed by queries about its effect.
+fn timeout_with_queries(slot: Slot) -> impl Strategy<Value = Vec<Step>> {
+    let query = select(vec![state(slot), term(slot), votes_sent(slot)]);
+    vec(query, 1..4).prop_map(move |queries| [vec![election_timeout(slot)], queries].concat())
 }
 
 /// R2: a vote request carries the index and term of the candidate's last entry.
 pub fn vote_request_carries_last_log_index_and_term(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (slot(), size(), 1..=TERMS, 1..9_u64).prop_map(|(n, size, term, count)| {
+    let scripts = (any_slot(), any_size(), 1..=TERMS, 1..PAST_HISTORY).prop_map(|(slot, size, term, count)| {
+        let first_entries = Part {
+            count,
+            ..Part::whole_log(term)
+        };
         vec![
-            start(n, size),
-            append(n, term, 0, count, 0),
-            election_timeout(n),
-            votes_sent(n),
+            start(slot, size),
+            append(slot, first_entries),
+            election_timeout(slot),
+            votes_sent(slot),
         ]
     });
-    property.cases(64).forall(script, matches_reference).and_then(|| {
-        let scripts = observed(scenarios::log_comparisons, &[]).into_iter().map(|script| {
-            [
-                script,
-                vec![election_timeout(NODE), election_timeout(NODE), votes_sent(NODE)],
-            ]
-            .concat()
-        });
-        property.every(shrink::never(scripts), requests_votes)
-    })
-}
 
-/// R3: a node votes for at most one candidate per term, itself included, and never in a stale term.
-pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut log_end_is_stale_after_a_conflict = observed(elections::log_comparisons, &[]);
+    for script in &mut log_end_is_stale_after_a_conflict {
+        script.extend([election_timeout(NODE), election_timeout(NODE), votes_sent(NODE)]);
+    }
+
     property
-        .cases(128)
-        .forall(rival_requests(), no_extra_vote)
-        .and_then(|| property.every(shrink::never(observed(scenarios::rivals, &[])), no_extra_vote))
-        .and_then(|| require_a_vote(property))
-}
-
-/// R3: a node never votes for a candidate whose log is less up to date than its own.
-pub fn a_vote_needs_an_up_to_date_log(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(192)
-        .forall(requests_with_logs(), assuming(vote_requests_are_valid, no_extra_vote))
-        .and_then(|| property.every(shrink::never(observed(scenarios::log_comparisons, &[])), no_extra_vote))
-        .and_then(|| require_a_vote(property))
-}
-
-/// Returns whether vote requests use only terms without a known leader, and each candidate reports
-/// the same log throughout a term.
-fn vote_requests_are_valid(steps: &[&Step]) -> bool {
-    let mut ends = BTreeMap::new();
-    steps.iter().all(|step| match step {
-        Step::request_vote {
-            from,
-            term,
-            last_index,
-            last_term,
-            ..
-        } => {
-            let end = (*last_index, *last_term);
-            *term > TERMS
-                && (*last_index == 0) == (*last_term == 0)
-                && *ends.entry((*from, *term)).or_insert(end) == end
-        }
-        _ => true,
-    })
-}
-
-/// R4: a candidate becomes leader exactly when more than half of the nodes have voted for it in the
-/// current term.
-pub fn candidate_becomes_leader_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (slot(), size(), 1..4_u64, 0..4_u64).prop_flat_map(|(n, size, timeouts, salt)| {
-        // A node's answer in a term is always the same.
-        let answers = move |from: Peer, term: u64| voted(n, from, term, !(from + term + salt).is_multiple_of(4));
-        // All elections but the last are lost: nobody answers in a cluster of three, one node does
-        // in larger ones.
-        let lost = (1..timeouts).flat_map(|term| {
-            let answer = (size != Size::Three).then(|| answers(2, term));
-            [election_timeout(n)].into_iter().chain(answer)
-        });
-        let begin: Vec<Step> = [start(n, size)]
-            .into_iter()
-            .chain(lost)
-            .chain([election_timeout(n)])
-            .collect();
-        // Most answers are of the current term.
-        let answer = (peer(), prop_oneof![1 => 1..=timeouts, 3 => Just(timeouts)]);
-        let answer = answer.prop_map(move |(from, term)| answers(from, term));
-        let asked = vec((answer, prop_oneof![3 => Just(state(n)), 1 => Just(term(n))]), 1..8);
-        asked.prop_map(move |asked| [begin.clone(), flat(asked)].concat())
-    });
-    property
-        .forall(script, assuming(votes_are_possible, matches_reference))
+        .cases(FEW_CASES)
+        .forall(scripts, matches_reference)
         .and_then(|| {
-            property.every(
-                shrink::never(observed(scenarios::candidacies, &[state(NODE)])),
-                matches_reference_except(only_terms),
-            )
-        })
-        .and_then(|| {
-            property.every(
-                shrink::never(
-                    [2, 4, 6, 7, 70, 300].map(|size| observe(scenarios::election_among(size), &[state(NODE)])),
-                ),
-                matches_reference,
+            check_fixed(
+                property,
+                log_end_is_stale_after_a_conflict,
+                sends_the_expected_vote_requests,
             )
         })
 }
 
-/// Returns whether the votes are possible: no election follows a win, each vote belongs to an
-/// election that was held, and a node gives one answer per term.
-fn votes_are_possible(steps: &[&Step]) -> bool {
-    let of_three = |step: &&Step| matches!(step, Step::start { size: Size::Three, .. });
-    // The candidate's own vote is not counted.
-    let votes_needed = if steps.iter().any(of_three) { 1 } else { 2 };
-    let mut elections = 0;
-    let mut answers = BTreeMap::new();
-    steps.iter().all(|step| match step {
-        Step::election_timeout { .. } => {
-            let given = answers
-                .iter()
-                .filter(|((_, term), granted)| *term == elections && **granted);
-            let lost = given.count() < votes_needed;
-            elections += 1;
-            lost
-        }
-        Step::voted {
-            from, term, granted, ..
-        } => (1..=elections).contains(term) && *answers.entry((*from, *term)).or_insert(*granted) == *granted,
-        _ => true,
-    })
-}
-
-/// R4: a new leader is its own `leader_id` and at once sends `AppendEntries` to every other node.
-pub fn new_leader_sends_append_entries_immediately(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (slot(), size(), 0..=TERMS)
-        .prop_map(|(n, size, term)| [winning(n, size, term), vec![state(n), leader(n), appends_sent(n)]].concat());
-    property
-        .cases(64)
-        .forall(script, assuming(wins_the_next_term, sends_requests))
-        .and_then(|| {
-            property.every(
-                shrink::never(observed(scenarios::candidacies, &[leader(NODE), appends_sent(NODE)])),
-                sends_requests,
-            )
-        })
-}
-
-/// Returns whether the script has at most one election, and all votes have its term.
-fn wins_the_next_term(steps: &[&Step]) -> bool {
-    let term = last_append(steps) + 1;
-    let timeouts = steps
-        .iter()
-        .filter(|step| matches!(step, Step::election_timeout { .. }))
-        .count();
-    timeouts <= 1
-        && steps
-            .iter()
-            .all(|step| !matches!(step, Step::voted { term: voted, .. } if *voted != term))
-}
-
-/// Checks the role, and a leader's `leader_id` and the targets of its requests.
-fn sends_requests(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let targets = |sent: &[AppendSent]| -> BTreeSet<u64> { sent.iter().map(|append| append.target).collect() };
-    for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
-        match (seen, expected) {
-            (Response::state(role), Response::state(right)) if role != right => return Err(case.wrong_response(at)),
-            (Response::leader(leader), Response::leader(right @ Some(_))) if leader != right => {
-                return Err(case.wrong_response(at));
-            }
-            (Response::appends_sent(sent), Response::appends_sent(right))
-                if !right.is_empty() && targets(sent) != targets(right) =>
-            {
-                return Err(Violation::new(
-                    at,
-                    format!("requests to {:?}", targets(right)),
-                    format!("requests to {:?}", targets(sent)),
-                ));
-            }
-            _ => {}
+/// Requires the reference's vote requests after each call in which the reference sends any.
+fn sends_the_expected_vote_requests(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let expected = &case.expected()[at];
+        let has_requests = matches!(expected, Response::votes_sent(requests) if !requests.is_empty());
+        if has_requests {
+            ensure!(response == expected, case.wrong_response(at));
         }
     }
     Ok(())
 }
 
-fn rival_requests() -> impl Strategy<Value = Vec<Step>> {
-    let asks = |n: Slot| (peer(), 1..5_u64).prop_map(move |(from, term)| request_vote(n, from, term, 0, 0));
-    slot().prop_flat_map(move |n| {
-        vec(prop_oneof![6 => asks(n), 1 => Just(election_timeout(n))], 1..16).prop_map(move |steps| started(n, steps))
-    })
+/// R4: a candidate becomes leader exactly when more than half of the nodes have voted for it in the
+/// current term.
+pub fn candidate_becomes_leader_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (any_slot(), any_size(), 1..4_u64, 0..REFUSAL_PERIOD)
+        .prop_flat_map(|(slot, size, last_term, salt)| repeated_elections(Voters { slot, salt }, size, last_term));
+
+    let wrong_votes_count = observed(elections::candidacies, &[state(NODE)]);
+
+    let mut majority_is_miscalculated = Vec::new();
+    for size in [2, 4, 6, 7, PAST_64, PAST_U8] {
+        let election = elections::unanimous_election(size.into());
+        majority_is_miscalculated.push(observe(election, &[state(NODE)]));
+    }
+
+    property
+        .forall(scripts, assuming(votes_are_possible, matches_reference))
+        .and_then(|| check_fixed(property, wrong_votes_count, matches_except_refusals))
+        .and_then(|| check_fixed(property, majority_is_miscalculated, matches_reference))
 }
 
-fn requests_with_logs() -> impl Strategy<Value = Vec<Step>> {
-    (slot(), 1..=TERMS).prop_flat_map(|(n, term)| {
-        let end = prop_oneof![1 => Just((0, 0)), 9 => (1..9_u64, 1..=TERMS)];
-        let asks = (peer(), TERMS + 1..TERMS + 9, end);
-        let asks = asks.prop_map(move |(from, term, (index, last))| request_vote(n, from, term, index, last));
-        vec(asks, 1..8).prop_map(move |asks| [started(n, vec![append(n, term, 0, u64::MAX, 0)]), asks].concat())
-    })
+/// The nodes that answer the candidate in `slot`.
+#[derive(Clone, Copy)]
+struct Voters {
+    slot: Slot,
+    /// Selects the voters that refuse.
+    salt: u64,
 }
 
-/// Compares the vote requests that follow an election timeout.
-fn requests_votes(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut pairs = case.steps().zip(case.expected());
-    let wrong = pairs.find(|((_, _, seen), expected)| {
-        matches!(expected, Response::votes_sent(sent) if !sent.is_empty()) && seen != expected
-    });
-    wrong.map_or(Ok(()), |((at, ..), _)| Err(case.wrong_response(at)))
-}
-
-fn is_granted(seen: &Response) -> bool {
-    matches!(seen, Response::request_vote(ballot) if ballot.granted)
-}
-
-/// Rejects a vote that the reference refuses. A needless refusal is safe, so it only ends the
-/// comparison.
-fn no_extra_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
-    match case
-        .steps()
-        .find(|(at, _, seen)| is_granted(seen) != is_granted(&case.expected()[*at]))
-    {
-        Some((at, _, seen)) if is_granted(seen) => Err(case.wrong_response(at)),
-        _ => Ok(()),
+impl Voters {
+    /// Returns the response of `voter` in `term`, which is the same each time.
+    fn response(self, voter: Peer, term: u64) -> Step {
+        let refuses = (voter + term + self.salt).is_multiple_of(REFUSAL_PERIOD);
+        vote_response(self.slot, voter, term, !refuses)
     }
 }
 
-/// Helper: fails a node that never votes.
-fn require_a_vote(property: &mut PropertyRunner<Script>) -> Verdict {
-    let progress = Progress::new(
-        &started(NODE, vec![request_vote(NODE, 2, 1, 0, 0)]),
-        "a new node refuses the first candidate",
-        is_granted,
-    );
-    property.require_progress(Verdict::Passed, progress)
+/// Generates a candidate that loses each election before `last_term`. In `last_term` the candidate
+/// gets responses, most of which are of that term.
+fn repeated_elections(voters: Voters, size: Size, last_term: u64) -> impl Strategy<Value = Vec<Step>> {
+    let slot = voters.slot;
+
+    let mut elections = vec![start(slot, size)];
+    for lost_term in 1..last_term {
+        elections.push(election_timeout(slot));
+
+        // In a cluster of three, one vote would win the election.
+        if size != Size::Three {
+            elections.push(voters.response(2, lost_term));
+        }
+    }
+    elections.push(election_timeout(slot));
+
+    let response_term = prop_oneof![1 => 1..=last_term, 3 => Just(last_term)];
+    let response = (any_peer(), response_term).prop_map(move |(voter, term)| voters.response(voter, term));
+    let query = prop_oneof![3 => Just(state(slot)), 1 => Just(term(slot))];
+    starting_with(elections, vec(with_query(response, query), 1..8))
 }
 
-/// R3: hearing from a leader does not allow a second vote in the same term.
-pub fn append_entries_does_not_reset_the_vote(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .every(shrink::never(observed(scenarios::late_rivals, &[])), no_extra_vote)
-        .and_then(|| require_a_vote(property))
-}
-
-/// R3: in each term, the vote goes to the first candidate with an up-to-date log, also when it asks
-/// again.
-pub fn an_eligible_candidate_gets_the_vote(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = [
-        observed(scenarios::rivals, &[]),
-        observed(scenarios::log_comparisons, &[]),
-    ];
-    property
-        .cases(96)
-        .forall(rival_requests(), matches_reference)
-        .and_then(|| {
-            property.forall(
-                requests_with_logs(),
-                assuming(vote_requests_are_valid, matches_reference),
-            )
-        })
-        .and_then(|| property.every(shrink::never(scripts.concat()), matches_reference))
-}
-
-/// R1: elections and replication also work with node IDs and terms that need more than 32 bits.
-pub fn large_ids_and_terms_work(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = scenarios::EXTREME.into_iter().flat_map(|setup| {
-        let histories = [
-            scenarios::candidacies,
-            scenarios::log_comparisons,
-            scenarios::following,
-            scenarios::leading_twice,
-        ]
-        .into_iter()
-        .flat_map(move |scenario| scenario(setup));
-        histories
-            .map(|script| observe(script, &[state(NODE), term(NODE), log(NODE), commit(NODE)]))
-            .chain(scenarios::rivals(setup))
+/// R4: a new leader is its own `leader_id` and at once sends `AppendEntries` to every other node.
+pub fn new_leader_sends_append_entries_immediately(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (any_slot(), any_size(), 0..=TERMS).prop_map(|(slot, size, log_term)| {
+        let mut script = new_leader(slot, size, log_term);
+        script.extend([state(slot), leader(slot), appends_sent(slot)]);
+        script
     });
-    property.every(shrink::never(scripts), matches_reference)
+    let later_victory_is_silent = observed(elections::candidacies, &[leader(NODE), appends_sent(NODE)]);
+
+    property
+        .cases(FEW_CASES)
+        .forall(scripts, assuming(wins_the_next_term, announces_its_victory))
+        .and_then(|| check_fixed(property, later_victory_is_silent, announces_its_victory))
+}
+
+/// Requires the reference's role. Also requires the reference's `leader_id` if the reference knows
+/// a leader, and the targets of the reference's `AppendEntries` if the reference sends any.
+fn announces_its_victory(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let expected = &case.expected()[at];
+        match (response, expected) {
+            (_, Response::state(_) | Response::leader(Some(_))) => {
+                ensure!(response == expected, case.wrong_response(at));
+            }
+            (Response::appends_sent(actual), Response::appends_sent(expected)) if !expected.is_empty() => {
+                require_same_targets(at, actual, expected)?;
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }

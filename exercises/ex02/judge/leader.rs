@@ -1,131 +1,123 @@
-//! Checks of a single leader: proposals, replication and commitment.
+//! Checks of a single leader: its proposals, and the requests that it sends.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::RangeInclusive;
 
-use ex02_protocol::{AppendSent, Entry, Response, Role, Script, Size, Slot, Step, TERMS, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure, matches_reference, shrink};
+use ex02_protocol::{AppendRequest, Entry, Peer, Response, Role, Script, Slot, Step, TERMS, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::scenarios::{self, observe, observed};
-use crate::judge::{
-    COMMAND, LONG_LOG, NODE, last_append, matches_reference_except, only_terms, peer, size, slot, winning,
+use crate::judge::comparison::{check_fixed, matches_except_refusals, require_same_targets};
+use crate::judge::generators::{
+    alone, any_peer, any_proposal, any_size, any_slot, new_candidate, new_follower, new_leader, refused_vote,
+    rejected_append, starting_with,
 };
+use crate::judge::model::term_at;
+use crate::judge::preconditions::{append_responses_are_current, has_one_valid_election};
+use crate::judge::scenarios::{elections, observed, replication};
+use crate::judge::{COMMAND, LONG_LOG, NODE, PAST_64};
 
-/// Generates a slot, and the steps that give its node some role and log.
-fn in_any_role() -> impl Strategy<Value = (Slot, Vec<Step>)> {
-    (slot(), size(), 0..=TERMS, 0..5_u8).prop_map(|(n, size, term, role)| {
-        let log = (term > 0).then(|| append(n, term, 0, u64::MAX, 0));
-        let follower: Vec<Step> = [start(n, size)].into_iter().chain(log).collect();
-        let steps = match role {
-            0 => follower,
-            1 => [follower, vec![election_timeout(n)]].concat(),
-            2 | 3 => winning(n, size, term),
-            _ => [winning(n, size, term), vec![voted(n, 3, term + 2, false)]].concat(),
-        };
-        (n, steps)
+/// The number of generated scripts per check.
+const CASES: u32 = 192;
+
+/// Generates steps that create a follower, a candidate, a leader or a deposed leader with some log.
+fn node_in_any_role(slot: Slot) -> impl Strategy<Value = Vec<Step>> {
+    (any_size(), 0..=TERMS).prop_flat_map(move |(size, log_term)| {
+        let mut deposed_leader = new_leader(slot, size, log_term);
+        deposed_leader.push(refused_vote(slot, 3, log_term + 2));
+
+        prop_oneof![
+            1 => Just(new_follower(slot, size, log_term)),
+            1 => Just(new_candidate(slot, size, log_term)),
+            2 => Just(new_leader(slot, size, log_term)),
+            1 => Just(deposed_leader),
+        ]
     })
 }
 
-/// Generates a slot, and the steps that make its node a leader.
-fn leading(terms: RangeInclusive<u64>) -> impl Strategy<Value = (Slot, Vec<Step>)> {
-    (slot(), size(), terms).prop_map(|(n, size, term)| (n, winning(n, size, term)))
-}
-
-fn submitting(n: Slot) -> impl Strategy<Value = Step> {
-    (1..1000_u32).prop_map(move |value| submit(n, value))
+/// Returns a script in which a leader of three nodes gets [`LONG_LOG`] proposals.
+fn many_proposals() -> Vec<Step> {
+    let mut script = elections::unanimous_election(3);
+    script.extend(vec![submit(NODE, COMMAND); LONG_LOG]);
+    script
 }
 
 /// R7: `propose` appends a command in the current term on a leader, and returns `None` elsewhere.
 pub fn propose_appends_only_on_a_leader(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = in_any_role().prop_flat_map(|(n, role)| {
-        let asked = vec(prop_oneof![3 => submitting(n), 1 => Just(log(n))], 1..6);
-        asked.prop_map(move |asked| [role.clone(), asked].concat())
+    let scripts = any_slot().prop_flat_map(|slot| {
+        let call = prop_oneof![3 => any_proposal(slot), 1 => Just(log(slot))];
+        (node_in_any_role(slot), vec(call, 1..6)).prop_map(|(node, calls)| [node, calls].concat())
     });
-    property
-        .cases(192)
-        .forall(script, assuming(has_one_valid_election, matches_reference))
-        .and_then(|| {
-            property.every(
-                shrink::never(observed(scenarios::leading_twice, &[log(NODE)])),
-                matches_reference_except(only_terms),
-            )
-        })
-        .and_then(|| {
-            property.every(
-                shrink::never([[scenarios::election_among(3), vec![submit(NODE, COMMAND); LONG_LOG]].concat()]),
-                matches_reference,
-            )
-        })
-}
 
-/// Returns whether the script has at most one election, after all appends, with granted votes only
-/// in its term and refusals only in later terms.
-fn has_one_valid_election(steps: &[&Step]) -> bool {
-    let elected = last_append(steps) + 1;
-    let mut timeouts = 0;
-    steps.iter().all(|step| match step {
-        Step::election_timeout { .. } => {
-            timeouts += 1;
-            timeouts == 1
-        }
-        Step::append { .. } => timeouts == 0,
-        Step::voted { term, granted, .. } => {
-            if *granted {
-                *term == elected && timeouts == 1
-            } else {
-                *term > elected
-            }
-        }
-        _ => true,
-    })
+    let index_ignores_a_truncation = observed(replication::leading_twice, &[log(NODE)]);
+    let long_log_refuses_proposals = vec![many_proposals()];
+
+    property
+        .cases(CASES)
+        .forall(scripts, assuming(has_one_valid_election, matches_reference))
+        .and_then(|| check_fixed(property, index_ignores_a_truncation, matches_except_refusals))
+        .and_then(|| check_fixed(property, long_log_refuses_proposals, matches_reference))
 }
 
 /// R7: on a heartbeat timeout, a leader sends `AppendEntries` to every other node, and other nodes
 /// send none.
 pub fn only_a_leader_sends_heartbeats(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = in_any_role().prop_map(|(n, role)| [role, vec![heartbeat_timeout(n), appends_sent(n)]].concat());
+    const UNANSWERED_HEARTBEATS: usize = 20;
+    let heartbeat = |slot| vec![heartbeat_timeout(slot), appends_sent(slot)];
+
+    let scripts = any_slot()
+        .prop_flat_map(|slot| (node_in_any_role(slot), Just(heartbeat(slot))))
+        .prop_map(|(node, heartbeat)| [node, heartbeat].concat());
+
+    let up_to_date_follower_is_skipped = observed(replication::leading_twice, &heartbeat(NODE));
+    let mut silent_follower_is_skipped = elections::unanimous_election(PAST_64.into());
+    for _ in 0..UNANSWERED_HEARTBEATS {
+        silent_follower_is_skipped.extend(heartbeat(NODE));
+    }
+    let fixed = [up_to_date_follower_is_skipped, vec![silent_follower_is_skipped]].concat();
+
     property
-        .cases(192)
-        .forall(script, assuming(has_one_valid_election, has_the_expected_targets))
-        .and_then(|| {
-            property.every(
-                shrink::never(observed(
-                    scenarios::leading_twice,
-                    &[heartbeat_timeout(NODE), appends_sent(NODE)],
-                )),
-                has_the_expected_targets,
-            )
-        })
-        .and_then(|| {
-            property.every(
-                shrink::never([[
-                    scenarios::election_among(70),
-                    vec![[heartbeat_timeout(NODE), appends_sent(NODE)]; 20].concat(),
-                ]
-                .concat()]),
-                has_the_expected_targets,
-            )
-        })
+        .cases(CASES)
+        .forall(
+            scripts,
+            assuming(has_one_valid_election, heartbeats_have_the_expected_targets),
+        )
+        .and_then(|| check_fixed(property, fixed, heartbeats_have_the_expected_targets))
 }
 
-fn targets(sent: &[AppendSent]) -> BTreeSet<u64> {
-    sent.iter().map(|append| append.target).collect()
-}
-
-fn has_the_expected_targets(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut after_heartbeat = false;
-    for ((at, step, seen), expected) in case.steps().zip(case.expected()) {
-        if let (true, Response::appends_sent(sent), Response::appends_sent(right)) = (after_heartbeat, seen, expected)
-            && targets(sent) != targets(right)
+/// Returns the steps `appends_sent` that directly follow a heartbeat timeout, as pairs of the
+/// step's index and its response.
+fn heartbeat_outputs<'a>(case: &Case<'a, Script>) -> Vec<(usize, &'a Response)> {
+    let mut outputs = Vec::new();
+    let mut previous_step = None;
+    for (at, step, response) in case.steps() {
+        if let Step::appends_sent { slot } = step
+            && previous_step == Some(&heartbeat_timeout(*slot))
         {
-            return Err(Violation::new(
-                at,
-                format!("requests to {:?}", targets(right)),
-                format!("requests to {:?}", targets(sent)),
-            ));
+            outputs.push((at, response));
         }
-        after_heartbeat = matches!(step, Step::heartbeat_timeout { .. });
+        previous_step = Some(step);
+    }
+    outputs
+}
+
+fn heartbeats_have_the_expected_targets(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, response) in heartbeat_outputs(case) {
+        if let Response::appends_sent(actual) = response
+            && let Response::appends_sent(expected) = &case.expected()[at]
+        {
+            require_same_targets(at, actual, expected)?;
+        }
+    }
+    Ok(())
+}
+
+/// Rejects a leader that sends nothing on a heartbeat, and would so pass any check of its requests.
+fn require_heartbeats(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let no_requests = Response::appends_sent(Vec::new());
+    for (at, response) in heartbeat_outputs(case) {
+        if *response == no_requests && case.expected()[at] != no_requests {
+            return Err(Violation::new(at, "a request to every other node", "no request"));
+        }
     }
     Ok(())
 }
@@ -133,154 +125,173 @@ fn has_the_expected_targets(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R7: each `AppendEntries` matches the leader's log, carries all entries after `prev_log_index`,
 /// and has a `leader_commit` of at most `commit_index`.
 pub fn append_entries_carries_all_entries_after_prev_log_index(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = leading(0..=TERMS).prop_flat_map(|(n, begin)| {
-        let shown = vec![log(n), commit(n), term(n), heartbeat_timeout(n), appends_sent(n)];
-        let acknowledging = peer().prop_map(move |from| vec![acknowledged(n, from)]);
-        let event = prop_oneof![2 => submitting(n).prop_map(|step| vec![step]), 1 => acknowledging, 2 => Just(shown)];
-        vec(event, 1..10).prop_map(move |events| [begin.clone(), events.concat()].concat())
+    let scripts = (any_slot(), any_size(), 0..=TERMS).prop_flat_map(|(slot, size, log_term)| {
+        let acknowledgement = any_peer().prop_map(move |from| acknowledged(slot, from));
+        let heartbeat = vec![
+            log(slot),
+            commit(slot),
+            term(slot),
+            heartbeat_timeout(slot),
+            appends_sent(slot),
+        ];
+        let event = prop_oneof![2 => alone(any_proposal(slot)), 1 => alone(acknowledgement), 2 => Just(heartbeat)];
+        starting_with(new_leader(slot, size, log_term), vec(event, 1..10))
     });
+
+    let queries = [
+        log(NODE),
+        commit(NODE),
+        term(NODE),
+        appends_sent(NODE),
+        heartbeat_timeout(NODE),
+        appends_sent(NODE),
+    ];
+    let next_index_outlives_its_term = observed(replication::leading_twice, &queries);
+    let retry_has_the_wrong_entries = observed(replication::rejections, &queries);
+    let long_log_is_sent_in_part = vec![[many_proposals(), queries.to_vec()].concat()];
+    let fixed = [
+        next_index_outlives_its_term,
+        retry_has_the_wrong_entries,
+        long_log_is_sent_in_part,
+    ];
+
     property
-        .cases(192)
-        .forall(script, assuming(has_one_valid_election, requests_match_the_log))
-        .and_then(|| {
-            let queries = [
-                log(NODE),
-                commit(NODE),
-                term(NODE),
-                appends_sent(NODE),
-                heartbeat_timeout(NODE),
-                appends_sent(NODE),
-            ];
-            let long = [
-                scenarios::election_among(3),
-                vec![submit(NODE, COMMAND); LONG_LOG],
-                queries.to_vec(),
-            ]
-            .concat();
-            let scripts = [
-                observed(scenarios::leading_twice, &queries),
-                observed(scenarios::rejections, &queries),
-                vec![long],
-            ];
-            property.every(shrink::never(scripts.concat()), requests_match_the_log)
-        })
+        .cases(CASES)
+        .forall(scripts, assuming(has_one_valid_election, requests_match_the_log))
+        .and_then(|| check_fixed(property, fixed.concat(), requests_match_the_log))
 }
 
+/// The answers to the queries about a node since the last call that may have changed the node.
+#[derive(Default)]
+struct KnownState<'a> {
+    log: Option<&'a [Entry]>,
+    commit: Option<u64>,
+    term: Option<u64>,
+}
+
+/// Checks each `AppendEntries` against the state of its sender, wherever the script has read that
+/// state.
 fn requests_match_the_log(case: &Case<'_, Script>) -> Result<(), Violation> {
-    sends_requests(case)?;
-    // Scripts read the state, and then the requests of the same call or of a heartbeat.
-    let (mut id, mut state) = (1, (None, None, None));
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            (Step::configure { id: own, .. }, _) => id = *own,
-            (_, Response::log(log)) => state.0 = Some(log),
-            (_, Response::commit(commit)) => state.1 = Some(*commit),
-            (_, Response::term(term)) => state.2 = Some(*term),
-            (_, Response::appends_sent(sent)) => {
-                if let (Some(log), Some(commit), Some(term)) = state {
-                    for append in sent {
-                        check_request(append, log, commit, (term, id))
-                            .map_err(|expected| Violation::new(at, expected, format!("{append:?}")))?;
+    require_heartbeats(case)?;
+
+    let mut own_id = 1;
+    let mut known = KnownState::default();
+    for (at, step, response) in case.steps() {
+        if let Step::configure { config, .. } = step {
+            own_id = config.id;
+        }
+
+        match response {
+            Response::log(log) => known.log = Some(log),
+            Response::commit(commit) => known.commit = Some(*commit),
+            Response::term(term) => known.term = Some(*term),
+            Response::appends_sent(appends) => {
+                for append in appends {
+                    if let Some(expected) = unmet_expectation(&append.request, own_id, &known) {
+                        return Err(Violation::new(at, expected, format!("{append:?}")));
                     }
                 }
             }
-            (Step::heartbeat_timeout { .. }, _) => {}
-            _ => state = (None, None, None),
+            Response::heartbeat_timeout(()) => {}
+            _ => known = KnownState::default(),
         }
     }
     Ok(())
 }
 
-/// Rejects a leader that sends nothing on a heartbeat, which would pass vacuously.
-fn sends_requests(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for ((_, before, _), (at, step, seen)) in case.steps().zip(case.steps().skip(1)) {
-        if let (Step::heartbeat_timeout { n: after_heartbeat }, Step::appends_sent { n }, Response::appends_sent(sent)) =
-            (before, step, seen)
-            && after_heartbeat == n
-            && sent.is_empty()
-            && case.expected()[at] != *seen
-        {
-            return Err(Violation::new(at, "a request to every other node", "no request"));
-        }
-    }
-    Ok(())
-}
+/// Returns what `request` should have had, if it disagrees with the `sender` whose ID is `own_id`.
+/// Returns `None` if the request is right, or if the sender's state is not completely known.
+fn unmet_expectation(request: &AppendRequest, own_id: u64, sender: &KnownState<'_>) -> Option<String> {
+    let log = sender.log?;
+    let commit = sender.commit?;
+    let term = sender.term?;
 
-/// Checks a request against the state of its sender. The error is the unmet expectation.
-fn check_request(append: &AppendSent, log: &[Entry], commit: u64, (term, id): (u64, u64)) -> Result<(), String> {
-    let (prev, prev_term) = append.prev;
-    let kept = usize::try_from(prev).unwrap_or(usize::MAX);
-    let before = kept.checked_sub(1).map(|last| log.get(last).map(|entry| entry.term));
-    if (append.term, append.leader) != (term, id) {
-        return Err(format!("term {term} and leader_id {id}"));
+    if request.term != term || request.leader != own_id {
+        return Some(format!("term {term} and leader_id {own_id}"));
     }
-    ensure!(
-        before.unwrap_or(Some(0)) == Some(prev_term),
-        format!("a previous entry from the leader's log, which has none of term {prev_term} at index {prev}")
-    );
-    if log.get(kept..) != Some(&append.entries[..]) {
-        return Err(format!("all {} entries after index {prev}", log.len() - kept));
+
+    let prev = request.prev;
+    if term_at(log, prev.index) != Some(prev.term) {
+        return Some(format!(
+            "a previous entry from the leader's log, which has none of term {} at index {}",
+            prev.term, prev.index
+        ));
     }
-    ensure!(append.commit <= commit, format!("leader_commit at most {commit}"));
-    Ok(())
+
+    let remaining = &log[prev.index as usize..];
+    if request.entries != remaining {
+        return Some(format!("all {} entries after index {}", remaining.len(), prev.index));
+    }
+
+    if request.commit > commit {
+        return Some(format!("leader_commit at most {commit}"));
+    }
+    None
 }
 
 /// R7: after a negative response, the next request to that node starts at least one entry earlier.
 pub fn leader_retries_a_rejected_append_from_an_earlier_index(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (slot(), size(), 1..=TERMS).prop_flat_map(|(n, size, term)| {
-        let begin = [winning(n, size, term), vec![state(n), appends_sent(n)]].concat();
-        let refused = peer().prop_map(move |from| {
-            vec![
-                appended(n, from, term + 1, false),
-                appends_sent(n),
-                heartbeat_timeout(n),
-                appends_sent(n),
-            ]
-        });
-        vec(refused, 1..5).prop_map(move |refused| [begin.clone(), refused.concat()].concat())
+    let scripts = (any_slot(), any_size(), 1..=TERMS).prop_flat_map(|(slot, size, log_term)| {
+        let mut victory = new_leader(slot, size, log_term);
+        victory.extend([state(slot), appends_sent(slot)]);
+        starting_with(victory, vec(rejection_and_retry(slot, log_term + 1), 1..5))
     });
+    let retries_stop_at_a_known_index = observed(replication::rejections, &[state(NODE), appends_sent(NODE)]);
+
     property
-        .cases(192)
-        .forall(script, assuming(rejections_are_current, retries_from_earlier_index))
-        .and_then(|| {
-            property.every(
-                shrink::never(observed(scenarios::rejections, &[state(NODE), appends_sent(NODE)])),
-                retries_from_earlier_index,
-            )
-        })
+        .cases(CASES)
+        .forall(
+            scripts,
+            assuming(append_responses_are_current, retries_from_an_earlier_index),
+        )
+        .and_then(|| check_fixed(property, retries_stop_at_a_known_index, retries_from_an_earlier_index))
 }
 
-fn rejections_are_current(steps: &[&Step]) -> bool {
-    let elected = last_append(steps) + 1;
-    let current = |step: &&Step| !matches!(step, Step::appended { term, .. } if *term != elected);
-    has_one_valid_election(steps) && steps.iter().all(current)
+/// Generates a negative response of `term`. Then reads the requests that the leader sends at once,
+/// and the requests of its next heartbeat.
+fn rejection_and_retry(slot: Slot, term: u64) -> impl Strategy<Value = Vec<Step>> {
+    any_peer().prop_map(move |from| {
+        vec![
+            rejected_append(slot, from, term),
+            appends_sent(slot),
+            heartbeat_timeout(slot),
+            appends_sent(slot),
+        ]
+    })
 }
 
-fn retries_from_earlier_index(case: &Case<'_, Script>) -> Result<(), Violation> {
-    sends_requests(case)?;
-    let mut begins = BTreeMap::<(Slot, u64), u64>::new();
-    let mut refused = BTreeSet::new();
-    let mut leads = BTreeSet::new();
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            (Step::state { n }, Response::state(Role::Leader)) => drop(leads.insert(*n)),
-            (Step::state { n }, _) => drop(leads.remove(n)),
-            (Step::appended { n, from, .. }, _) => {
-                refused.insert((*n, *from));
+/// Requires that a leader's first request after a follower's rejection has a lower `prev_log_index`
+/// than the request before, or 0.
+fn retries_from_an_earlier_index(case: &Case<'_, Script>) -> Result<(), Violation> {
+    require_heartbeats(case)?;
+
+    let mut leaders = BTreeSet::<Slot>::new();
+    // Both of these are keyed by the slot of the leader and the ID of the follower.
+    let mut last_prev_index = BTreeMap::<(Slot, Peer), u64>::new();
+    let mut rejections = BTreeSet::<(Slot, Peer)>::new();
+
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::state { slot }, Response::state(Role::Leader)) => {
+                leaders.insert(*slot);
             }
-            (Step::appends_sent { n }, Response::appends_sent(sent)) => {
-                for append in sent {
-                    let before = begins.insert((*n, append.target), append.prev.0);
-                    if let (true, true, Some(before)) =
-                        (leads.contains(n), refused.remove(&(*n, append.target)), before)
-                        && append.prev.0 >= before.max(1)
-                    {
-                        let expected = format!(
-                            "prev_log_index at most {} for node {}",
-                            before.saturating_sub(1),
-                            append.target
-                        );
-                        return Err(Violation::new(at, expected, append.prev.0));
+            (Step::state { slot }, _) => {
+                leaders.remove(slot);
+            }
+            (Step::append_response { slot, from, .. }, _) => {
+                rejections.insert((*slot, *from));
+            }
+            (Step::appends_sent { slot }, Response::appends_sent(appends)) => {
+                for append in appends {
+                    let link = (*slot, append.target);
+                    let prev_index = append.request.prev.index;
+                    let is_retry = rejections.remove(&link) && leaders.contains(slot);
+                    let rejected_index = last_prev_index.insert(link, prev_index);
+
+                    if is_retry && let Some(rejected_index) = rejected_index {
+                        let limit = rejected_index.saturating_sub(1);
+                        let expected = format!("prev_log_index at most {limit} for node {}", append.target);
+                        ensure!(prev_index <= limit, Violation::new(at, expected, prev_index));
                     }
                 }
             }
@@ -288,95 +299,4 @@ fn retries_from_earlier_index(case: &Case<'_, Script>) -> Result<(), Violation> 
         }
     }
     Ok(())
-}
-
-/// Generates proposals and acknowledgements. A query about committed entries follows each
-/// acknowledgement.
-fn committing(n: Slot) -> impl Strategy<Value = Vec<Step>> {
-    let query = prop_oneof![
-        Just(commit(n)),
-        Just(applied_entries(n)),
-        (1..9_u64).prop_map(move |index| committed(n, index))
-    ];
-    let acknowledging = (peer(), query).prop_map(move |(from, query)| vec![acknowledged(n, from), query]);
-    let event = prop_oneof![1 => submitting(n).prop_map(|step| vec![step]), 2 => acknowledging];
-    vec(event, 1..12).prop_map(|events| events.concat())
-}
-
-/// R8: a leader at once commits and applies the highest entry of its term that a majority holds.
-pub fn a_leader_commits_what_a_majority_holds(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = leading(0..=0)
-        .prop_flat_map(|(n, begin)| committing(n).prop_map(move |events| [begin.clone(), events].concat()));
-    property
-        .cases(192)
-        .forall(script, assuming(has_one_valid_election, matches_reference))
-        .and_then(|| {
-            property.every(
-                shrink::never(observed(
-                    scenarios::leading_twice,
-                    &[commit(NODE), applied_entries(NODE), committed(NODE, 3)],
-                )),
-                matches_reference_except(only_terms),
-            )
-        })
-        .and_then(|| {
-            let scripts = [(2, 1), (4, 1100), (6, 1), (7, 2), (70, 1)].map(|(size, count)| {
-                let responses = (2..=size).rev().map(|from| acknowledged(NODE, from)).collect();
-                [
-                    scenarios::election_among(size),
-                    vec![submit(NODE, COMMAND); count],
-                    observe(responses, &[commit(NODE), applied_entries(NODE)]),
-                ]
-                .concat()
-            });
-            property.every(shrink::never(scripts), matches_reference)
-        })
-}
-
-/// R8: entries of earlier terms are committed only together with an entry of the current term.
-pub fn leader_commits_old_entries_only_with_a_current_term_entry(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = leading(1..=TERMS)
-        .prop_flat_map(|(n, begin)| committing(n).prop_map(move |events| [begin.clone(), events].concat()));
-    property
-        .cases(192)
-        .forall(script, assuming(has_one_valid_election, matches_reference))
-        .and_then(|| {
-            property.every(
-                shrink::never(observed(scenarios::inheriting, &[commit(NODE), applied_entries(NODE)])),
-                matches_reference_except(only_terms),
-            )
-        })
-}
-
-/// R8: a positive response is ignored if its term is stale or the node is not the leader.
-pub fn stale_append_responses_are_ignored(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (slot(), 1..=TERMS, any::<bool>()).prop_flat_map(|(n, last, leads)| {
-        let begin = if leads {
-            winning(n, Size::Three, last)
-        } else {
-            vec![
-                start(n, Size::Five),
-                append(n, last, 0, u64::MAX, 0),
-                election_timeout(n),
-            ]
-        };
-        let late = (peer(), 1..=last).prop_map(move |(from, term)| appended(n, from, term, true));
-        let event = prop_oneof![1 => submitting(n), 2 => late, 1 => Just(state(n)), 1 => Just(commit(n))];
-        vec(event, 1..12).prop_map(move |events| [begin.clone(), events].concat())
-    });
-    property
-        .cases(192)
-        .forall(script, assuming(responses_are_stale, matches_reference))
-        .and_then(|| {
-            property.every(
-                shrink::never(observed(scenarios::leading_twice, &[commit(NODE)])),
-                matches_reference_except(only_terms),
-            )
-        })
-}
-
-fn responses_are_stale(steps: &[&Step]) -> bool {
-    let last = last_append(steps);
-    let late = |step: &&Step| !matches!(step, Step::appended { term, .. } if !(1..=last).contains(term));
-    has_one_valid_election(steps) && steps.iter().all(late)
 }

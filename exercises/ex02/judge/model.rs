@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex02_protocol::{AppendRequest, Call, Entry, Observation, Peer, Reply, Response, Role, Script, Slot, Step};
+use ex02_protocol::{AppendRequest, Call, Config, Entry, Observation, Peer, Reply, Response, Role, Script, Slot, Step};
 use judge::{Case, Violation};
 
 /// The knowledge of one node.
@@ -12,25 +12,25 @@ use judge::{Case, Violation};
 pub struct Model {
     pub id: u64,
     pub cluster: Vec<u64>,
-    /// The first candidate that it voted for in each term.
+    /// The first candidate that the node voted for in each term.
     pub votes: BTreeMap<u64, u64>,
-    /// The nodes that voted for it, itself included, in each term in which it was a candidate.
+    /// The voters for the node, itself included, in each term in which the node was a candidate.
     pub voters: BTreeMap<u64, BTreeSet<u64>>,
-    /// The highest index that it may commit.
+    /// The highest index that the node may commit.
     pub safe_commit: u64,
-    /// The number of entries that it applied before the current call.
-    pub applied: usize,
+    /// The number of entries that the node applied before the current call.
+    pub applied_count: usize,
     pub has_election_timer: bool,
     pub has_heartbeat_timer: bool,
-    /// The length of the prefix that matches the log of the current term's leader.
-    verified: u64,
-    /// The last index that each follower has acknowledged in the current term.
-    held: BTreeMap<Peer, u64>,
-    /// The last index of the latest request to each follower, if the log was longer.
-    partial: BTreeMap<Peer, u64>,
+    /// The length of the prefix that is known to match the log of the current term's leader.
+    verified_length: u64,
+    /// The last index that each node is known to hold in the current term.
+    match_index: BTreeMap<Peer, u64>,
+    /// The last index of the latest request to each follower, if the log was longer than that.
+    partial_request_end: BTreeMap<Peer, u64>,
 }
 
-/// A call, and the node around it.
+/// A call, with the state of the node before and after the call.
 pub struct Event<'a> {
     /// The index of the step.
     pub at: usize,
@@ -44,86 +44,117 @@ pub struct Event<'a> {
 /// A safety rule. The model already includes the event.
 pub type Rule = fn(&Model, &Event<'_>) -> Result<(), Violation>;
 
-/// Checks `rule` after each `inspect` step, and that `is_committed` claims only safe entries.
-pub fn check(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
-    let initial = Observation::default();
-    let mut nodes = BTreeMap::<Slot, (Model, &Observation)>::new();
+/// Checks `rule` after each `inspect` step, and checks that `is_committed` claims only safe
+/// entries.
+pub fn enforce(rule: Rule, case: &Case<'_, Script>) -> Result<(), Violation> {
+    let new_node = Observation::default();
+    let mut models = BTreeMap::<Slot, Model>::new();
+    let mut last_observations = BTreeMap::<Slot, &Observation>::new();
+
     for (at, step, response) in case.steps() {
-        match (step, response) {
-            (Step::start { n, size }, _) => {
-                nodes.insert(*n, (Model::new(1, (1..=u64::from(size.nodes())).collect()), &initial));
-            }
-            (Step::configure { n, id, cluster, .. }, _) => {
-                nodes.insert(*n, (Model::new(*id, cluster.clone()), &initial));
-            }
-            (Step::inspect { n, call }, Response::inspect(after)) => {
-                let Some((model, last)) = nodes.get_mut(n) else {
-                    continue;
-                };
-                let before = std::mem::replace(last, after);
-                let request = call.request(*n);
-                let event = Event {
-                    at,
-                    call,
-                    request,
-                    before,
-                    after,
-                };
-                model.record_votes(&event);
-                model.record_replication(&event);
-                model.record_timers(&event);
-                rule(model, &event)?;
-                model.applied += after.applied.len();
-            }
-            (Step::committed { n, index }, Response::committed(true))
-                if nodes.get(n).is_some_and(|(model, _)| *index > model.safe_commit) =>
-            {
-                let violation = Violation::new(at, "false, because the entry may still be lost", true);
-                return Err(violation.rule("R6: `is_committed` is true only for committed entries."));
-            }
-            _ => {}
+        if let Some((slot, config)) = created_node(step) {
+            models.insert(slot, Model::new(config));
+            last_observations.remove(&slot);
+        }
+
+        if let (Step::inspect { slot, call }, Response::inspect(after)) = (step, response)
+            && let Some(model) = models.get_mut(slot)
+        {
+            let event = Event {
+                at,
+                call,
+                request: call.request(*slot),
+                before: last_observations.insert(*slot, after).unwrap_or(&new_node),
+                after,
+            };
+            model.record(&event);
+            rule(model, &event)?;
+            model.applied_count += after.applied.len();
+        }
+
+        if let (Step::committed { slot, index }, Response::committed(true)) = (step, response)
+            && let Some(model) = models.get(slot)
+            && *index > model.safe_commit
+        {
+            let violation = Violation::new(at, "false, because the entry may still be lost", true);
+            return Err(violation.rule("R6: `is_committed` is true only for committed entries."));
         }
     }
     Ok(())
 }
 
-/// Returns the term at `index`, where index 0 has term 0.
-pub fn term_at(log: &[Entry], index: u64) -> Option<u64> {
-    match index.checked_sub(1) {
-        None => Some(0),
-        Some(offset) => log.get(offset as usize).map(|entry| entry.term),
+/// Returns the slot and the configuration of the node that `step` creates, if any.
+fn created_node(step: &Step) -> Option<(Slot, Config)> {
+    match step {
+        Step::start { slot, size } => Some((*slot, Config::usual(1, size.nodes().into()))),
+        Step::configure { slot, config } => Some((*slot, config.clone())),
+        _ => None,
     }
 }
 
-/// Returns whether `log` has the entry `prev`, an index and a term, followed by `entries`.
-pub fn contains(log: &[Entry], prev: (u64, u64), entries: &[Entry]) -> bool {
-    term_at(log, prev.0) == Some(prev.1) && log[prev.0 as usize..].starts_with(entries)
+/// Returns the term at `index`, where index 0 has term 0. Returns `None` beyond the end of the log.
+pub fn term_at(log: &[Entry], index: u64) -> Option<u64> {
+    if index == 0 {
+        return Some(0);
+    }
+    let entry = log.get(index as usize - 1)?;
+    Some(entry.term)
+}
+
+/// Returns whether `log` has the previous entry of `request`, followed by all its entries.
+pub fn log_contains(log: &[Entry], request: &AppendRequest) -> bool {
+    let has_prev = term_at(log, request.prev.index) == Some(request.prev.term);
+    has_prev && log[request.prev.index as usize..].starts_with(&request.entries)
 }
 
 impl Model {
-    fn new(id: u64, cluster: Vec<u64>) -> Self {
+    fn new(config: Config) -> Self {
         Self {
-            id,
-            cluster,
+            id: config.id,
+            cluster: config.cluster,
             has_election_timer: true,
             ..Self::default()
         }
     }
 
+    /// Adds everything that the node has learned from `event`.
+    fn record(&mut self, event: &Event<'_>) {
+        let node = event.after;
+        if node.term != event.before.term {
+            self.verified_length = 0;
+            self.match_index.clear();
+            self.partial_request_end.clear();
+        }
+
+        self.record_votes(event);
+        self.record_timers(event);
+
+        if let Some(request) = &event.request
+            && request.term == node.term
+        {
+            self.record_request_of_leader(request, &node.log);
+        }
+
+        if node.role == Role::Leader {
+            self.record_acknowledgement(event);
+            self.record_sent_requests(node);
+            self.match_index.insert(self.id, node.log.len() as u64);
+            self.safe_commit = self.safe_commit.max(self.safely_replicated_index(node));
+        }
+    }
+
+    /// Records a vote that the node has given, to itself or to another node, or has received.
     fn record_votes(&mut self, event: &Event<'_>) {
+        let node = event.after;
         match *event.call {
-            Call::ElectionTimeout if event.after.role != Role::Follower => {
-                self.votes.entry(event.after.term).or_insert(self.id);
-                self.voters.entry(event.after.term).or_default().insert(self.id);
+            Call::ElectionTimeout if node.role != Role::Follower => {
+                self.votes.entry(node.term).or_insert(self.id);
+                self.voters.entry(node.term).or_default().insert(self.id);
             }
-            Call::RequestVote { from, term, .. } if event.after.reply == Reply::Vote(true) => {
+            Call::RequestVote { from, term, .. } if node.reply == Reply::Vote(true) => {
                 self.votes.entry(term).or_insert(from);
             }
-            Call::VoteResponse {
-                from,
-                term,
-                granted: true,
-            } => {
+            Call::VoteResponse { from, term, granted } if granted => {
                 if let Some(voters) = self.voters.get_mut(&term) {
                     voters.insert(from);
                 }
@@ -132,75 +163,83 @@ impl Model {
         }
     }
 
-    fn record_replication(&mut self, event: &Event<'_>) {
-        let Event { before, after, .. } = *event;
-        let length = after.log.len() as u64;
-        if after.term != before.term {
-            self.verified = 0;
-            self.held.clear();
-            self.partial.clear();
-        }
-        if let Some(request) = event.request.as_ref().filter(|request| request.term == after.term) {
-            if contains(&after.log, request.prev, &request.entries) {
-                self.verified = self.verified.max(request.prev.0 + request.entries.len() as u64);
-            }
-            // By log matching, a log that ends in the leader's term is a prefix of the leader's.
-            if term_at(&after.log, length) == Some(request.term) {
-                self.verified = length;
-            }
-            self.safe_commit = self.safe_commit.max(request.commit.min(self.verified));
-        }
-        if after.role != Role::Leader {
-            return;
-        }
-        let acknowledger = match *event.call {
-            Call::Acknowledge { from } => Some(from),
-            Call::AppendResponse {
-                from,
-                term,
-                success: true,
-            } if term == after.term => Some(from),
-            _ => None,
-        };
-        if let Some(from) = acknowledger {
-            let covered = self.partial.get(&from).copied().unwrap_or(length);
-            let held = self.held.entry(from).or_default();
-            *held = covered.max(*held);
-        }
-        for append in &after.appends {
-            let last = append.prev.0.saturating_add(append.entries.len() as u64);
-            if last < length {
-                self.partial.insert(append.target, last);
-            } else {
-                self.partial.remove(&append.target);
-            }
-        }
-        self.held.insert(self.id, length);
-        self.safe_commit = self.safe_commit.max(self.replicated_index(after));
-    }
-
-    /// Returns the highest index that a majority holds, if it is of the leader's term. Otherwise
-    /// only entries that every node holds are safe (section 5.4.2 of the paper).
-    fn replicated_index(&self, leader: &Observation) -> u64 {
-        let mut held: Vec<u64> = self
-            .cluster
-            .iter()
-            .map(|node| self.held.get(node).copied().unwrap_or(0))
-            .collect();
-        held.sort_unstable();
-        let by_majority = held[(held.len() - 1) / 2];
-        if term_at(&leader.log, by_majority) == Some(leader.term) {
-            by_majority
-        } else {
-            held[0]
-        }
-    }
-
+    /// Records which timers run. A timer stops when it fires, and a leader has no election timer.
     fn record_timers(&mut self, event: &Event<'_>) {
-        self.has_election_timer &= *event.call != Call::ElectionTimeout;
+        match event.call {
+            Call::ElectionTimeout => self.has_election_timer = false,
+            Call::HeartbeatTimeout => self.has_heartbeat_timer = false,
+            _ => {}
+        }
+
         self.has_election_timer |= event.after.sets_election_timer;
-        self.has_election_timer &= event.after.role != Role::Leader;
-        self.has_heartbeat_timer &= *event.call != Call::HeartbeatTimeout;
         self.has_heartbeat_timer |= event.after.sets_heartbeat_timer;
+        if event.after.role == Role::Leader {
+            self.has_election_timer = false;
+        }
+    }
+
+    /// Records how much of `log` is known to be the leader's, and committed, after a `request` of
+    /// the current term.
+    fn record_request_of_leader(&mut self, request: &AppendRequest, log: &[Entry]) {
+        if log_contains(log, request) {
+            self.verified_length = self.verified_length.max(request.last_index());
+        }
+
+        // By log matching, a log that ends in the leader's term is a prefix of the leader's log.
+        if log.last().is_some_and(|entry| entry.term == request.term) {
+            self.verified_length = log.len() as u64;
+        }
+
+        let verified_commit = request.commit.min(self.verified_length);
+        self.safe_commit = self.safe_commit.max(verified_commit);
+    }
+
+    /// If a leader gets a success of its term, records what the follower holds: the whole log,
+    /// unless the latest request to the follower carried only a part.
+    fn record_acknowledgement(&mut self, event: &Event<'_>) {
+        let leader = event.after;
+        let follower = match *event.call {
+            Call::Acknowledge { from } => from,
+            Call::AppendResponse { from, term, success } if success && term == leader.term => from,
+            _ => return,
+        };
+
+        let partial_end = self.partial_request_end.get(&follower).copied();
+        let acknowledged = partial_end.unwrap_or(leader.log.len() as u64);
+
+        let match_index = self.match_index.entry(follower).or_default();
+        *match_index = acknowledged.max(*match_index);
+    }
+
+    /// Records which of the requests that `leader` has just sent stop before the end of its log.
+    fn record_sent_requests(&mut self, leader: &Observation) {
+        for append in &leader.appends {
+            let last_index = append.request.last_index();
+            if last_index < leader.log.len() as u64 {
+                self.partial_request_end.insert(append.target, last_index);
+            } else {
+                self.partial_request_end.remove(&append.target);
+            }
+        }
+    }
+
+    /// Returns the highest index that a majority holds, if that entry is of the leader's term.
+    /// Otherwise only entries that every node holds are safe (section 5.4.2 of the paper).
+    fn safely_replicated_index(&self, leader: &Observation) -> u64 {
+        let mut match_indices = Vec::new();
+        for node in &self.cluster {
+            match_indices.push(self.match_index.get(node).copied().unwrap_or(0));
+        }
+        match_indices.sort_unstable();
+
+        let majority = self.cluster.len() / 2 + 1;
+        let held_by_majority = match_indices[self.cluster.len() - majority];
+        let held_by_all = match_indices[0];
+
+        if term_at(&leader.log, held_by_majority) == Some(leader.term) {
+            held_by_majority
+        } else {
+            held_by_all
+        }
     }
 }

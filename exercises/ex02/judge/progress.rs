@@ -1,110 +1,147 @@
-//! Progress of a connected majority after faults.
+//! The progress of a connected majority after faults, and of a cluster without faults.
 
-use ex02_protocol::{Entries, NodeSet, Role, Script, Size, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
+use ex02_protocol::{Entries, NodeSet, Role, Script, Size, Step, members, node_name, steps::*};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::prelude::*;
 
-use crate::judge::cluster::{Transition, follow, name, schedule};
-use crate::judge::{N1, N2, N3, N5, reaching};
+use crate::judge::cluster::{Node, Transition, for_each_transition};
+use crate::judge::comparison::check_fixed;
+use crate::judge::schedules::{LAST_COMMAND, any_size_with_followers, schedule};
+use crate::judge::{N1, N2, N3, N5, PAST_64, PAST_U8, reaching, reaching_all};
 
-/// The command of the last proposal, which no schedule has.
-const LAST: u32 = 1000;
-/// More entries than a batch of 64 holds.
-const BACKLOG: usize = 70;
-/// More entries than a byte can count.
-const LONG_BACKLOG: usize = 300;
+/// The number of schedules in a check of R10's own bounds.
+const SCHEDULES: u32 = 96;
 
 /// R10: after any schedule, three connected nodes elect a leader, repair their logs and apply a new
 /// command.
 pub fn connected_cluster_of_three_makes_progress(property: &mut PropertyRunner<Script>) -> Verdict {
+    let recovery = [stabilize(reaching(&[N1, N2, N3]), LAST_COMMAND)];
+    let scripts = with_suffix(schedule(Just(Size::Three)), &recovery);
+
+    let mut long_repair_is_too_slow = third_node_misses(PAST_64);
+    long_repair_is_too_slow.extend([
+        replicate(N1, reaching(&[N2])),
+        stabilize(reaching(&[N2, N3]), LAST_COMMAND),
+    ]);
+
     property
-        .cases(96)
-        .forall(
-            with_suffix(schedule(Just(Size::Three)), &[stabilize(reaching(&[N1, N2, N3]), LAST)]),
-            progress,
-        )
-        .and_then(|| {
-            // n3 misses a long history, and n1 then becomes unreachable.
-            let script = [
-                vec![cluster(Size::Three), campaign(N1, reaching(&[N2]))],
-                vec![propose(N1); BACKLOG],
-                vec![replicate(N1, reaching(&[N2])); 2],
-                vec![stabilize(reaching(&[N2, N3]), LAST)],
-            ];
-            property.every(shrink::never([script.concat()]), progress)
-        })
+        .cases(SCHEDULES)
+        .forall(scripts, recovers)
+        .and_then(|| check_fixed(property, vec![long_repair_is_too_slow], recovers))
 }
 
 /// R10: after any schedule, three connected nodes out of five elect a leader, repair their logs and
 /// apply a new command.
 pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(96).forall(
-        with_suffix(schedule(Just(Size::Five)), &[stabilize(reaching(&[N2, N3, N5]), LAST)]),
-        progress,
-    )
+    let recovery = [stabilize(reaching(&[N2, N3, N5]), LAST_COMMAND)];
+    let scripts = with_suffix(schedule(Just(Size::Five)), &recovery);
+    property.cases(SCHEDULES).forall(scripts, recovers)
 }
 
 /// R10: once all faults have ended, the timers that the nodes have set lead to a leader, and every
 /// node applies a new command.
 pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script>) -> Verdict {
-    let size = prop_oneof![Just(Size::Three), Just(Size::Five)];
+    let recovery = [heal(LAST_COMMAND)];
+    let scripts = with_suffix(schedule(any_size_with_followers()), &recovery);
+
+    let mut long_repair_never_ends = third_node_misses(PAST_U8);
+    long_repair_never_ends.extend([campaign(N2, reaching(&[N1])), heal(LAST_COMMAND)]);
+
     property
         .cases(128)
-        .forall(with_suffix(schedule(size), &[heal(LAST)]), progress)
-        .and_then(|| {
-            // n3 misses a long history.
-            let script = [
-                vec![cluster(Size::Three), campaign(N1, reaching(&[N2]))],
-                vec![propose(N1); LONG_BACKLOG],
-                vec![
-                    replicate(N1, reaching(&[N2])),
-                    campaign(N2, reaching(&[N1])),
-                    heal(LAST),
-                ],
-            ];
-            property.every(shrink::never([script.concat()]), progress)
-        })
+        .forall(scripts, recovers)
+        .and_then(|| check_fixed(property, vec![long_repair_never_ends], recovers))
 }
 
-fn progress(case: &Case<'_, Script>) -> Result<(), Violation> {
-    follow(case, |transition| match transition.step {
-        Step::stabilize { reach, .. } => settled(transition, *reach),
-        Step::heal { .. } => settled(transition, (1 << transition.size) - 1),
+/// Returns a schedule of three nodes, in which n1 leads and replicates this many `commands` to n2
+/// alone.
+fn third_node_misses(commands: u16) -> Vec<Step> {
+    let mut steps = vec![cluster(Size::Three), campaign(N1, reaching(&[N2]))];
+    steps.extend(vec![propose(N1); commands.into()]);
+    steps.push(replicate(N1, reaching(&[N2])));
+    steps
+}
+
+/// Requires that the connected nodes have applied the last command after `stabilize` and `heal`.
+fn recovers(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for_each_transition(case, |transition| match transition.step {
+        Step::stabilize { reach, .. } => check_recovery(transition, *reach),
+        Step::heal { .. } => check_recovery(transition, reaching_all(transition.nodes.len() as u8)),
         _ => Ok(()),
     })
 }
 
-/// Requires that a node of `reach` leads, that its log ends in the last command, and that all of
-/// `reach` have applied that log.
-fn settled(transition: &Transition<'_>, reach: NodeSet) -> Result<(), Violation> {
-    let nodes = || {
-        transition
-            .now
-            .iter()
-            .filter(|(node, _)| reach.checked_shr(u32::from(**node)).is_some_and(|bits| bits & 1 == 1))
-    };
-    let Some((_, leader)) = nodes()
-        .filter(|(_, node)| node.role == Role::Leader)
-        .max_by_key(|(_, node)| node.term)
-    else {
-        return Err(Violation::new(transition.at, "a leader", "no node is elected"));
-    };
-    if leader.log.last().is_none_or(|entry| entry.value != LAST) {
-        return Err(Violation::new(
-            transition.at,
-            format!("command {LAST} at the end of the leader's log"),
-            Entries(&leader.log),
-        ));
+/// Requires that one of the `connected` nodes leads, that its log ends in the last command, and
+/// that all `connected` nodes have applied that log.
+fn check_recovery(transition: &Transition<'_>, connected: NodeSet) -> Result<(), Violation> {
+    let at = transition.at;
+
+    let mut nodes = Vec::new();
+    for index in members(connected) {
+        if let Some(node) = transition.nodes.get(usize::from(index)) {
+            nodes.push((node_name(index), node));
+        }
     }
-    for place in (0..NodeSet::BITS as u8).filter(|place| reach >> place & 1 == 1) {
-        let applied = transition.now.get(&place).map_or(&[][..], |node| &node.applied);
-        if applied != leader.log {
-            return Err(Violation::new(
-                transition.at,
-                format!("every connected node applies {}", Entries(&leader.log)),
-                format!("{} has applied {}", name(place), Entries(applied)),
-            ));
+
+    let leaders = nodes.iter().filter(|(_, node)| node.role == Role::Leader);
+    let Some((_, leader)) = leaders.max_by_key(|(_, node)| node.term) else {
+        return Err(Violation::new(at, "a leader", "no node is elected"));
+    };
+
+    let last_command = leader.log.last().map(|entry| entry.value);
+    if last_command != Some(LAST_COMMAND) {
+        let expected = format!("command {LAST_COMMAND} at the end of the leader's log");
+        return Err(Violation::new(at, expected, Entries(&leader.log)));
+    }
+
+    for (name, node) in &nodes {
+        if node.applied != leader.log {
+            let expected = format!("every connected node applies {}", Entries(&leader.log));
+            let actual = format!("{name} has applied {}", Entries(&node.applied));
+            return Err(Violation::new(at, expected, actual));
         }
     }
     Ok(())
+}
+
+/// An event without which a safety property holds vacuously.
+#[derive(Clone, Copy)]
+pub enum Milestone {
+    /// A node leads.
+    Election,
+    /// Several nodes hold entries.
+    Replication,
+    /// An entry is committed.
+    Commit,
+}
+
+impl Milestone {
+    /// Returns the requirement that five new nodes without faults reach this milestone, as R10
+    /// says.
+    pub fn progress(self) -> Progress<'static, Script> {
+        let script = [cluster(Size::Five), heal(1)];
+        Progress::checked_by(&script, move |case| {
+            for_each_transition(case, |transition| self.check(transition))
+        })
+    }
+
+    /// Requires that the nodes have reached this milestone after `transition`.
+    fn check(self, transition: &Transition<'_>) -> Result<(), Violation> {
+        let count = |has: fn(&&Node) -> bool| transition.nodes.iter().filter(has).count();
+        let leaders = count(|node| node.role == Role::Leader);
+        let nodes_with_entries = count(|node| !node.log.is_empty());
+        let nodes_with_commits = count(|node| node.commit > 0);
+
+        let actual = match self {
+            Self::Election if leaders == 0 => "nobody is elected",
+            Self::Replication if nodes_with_entries < 2 => "no entry reaches another node",
+            Self::Commit if nodes_with_commits == 0 => "nothing is committed",
+            _ => return Ok(()),
+        };
+        Err(Violation::new(
+            transition.at,
+            "progress, because no fault occurs",
+            actual,
+        ))
+    }
 }

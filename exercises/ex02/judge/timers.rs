@@ -1,174 +1,233 @@
-//! Checks of timers and determinism.
+//! Checks of the timers that a single node schedules.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
-use ex02_protocol::{HISTORIES, Response, Script, Size, Slot, Step, TERMS, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
-use proptest::{collection::vec, prelude::*, sample::select};
+use ex02_protocol::{Config, Position, Response, Script, Size, Slot, Step, TERMS, Timers, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation};
+use proptest::{collection::vec, prelude::*};
 
-use crate::judge::scenarios::{self, observe, observed};
-use crate::judge::{NODE, appending, peer, size, slot, started, winning};
+use crate::judge::comparison::{check_fixed, is_current_append};
+use crate::judge::generators::{
+    any_append, any_eligible_candidate, any_size, any_slot, granted_vote, new_leader, starting_with, with_query,
+};
+use crate::judge::scenarios::{elections, observe, observed, replication};
+use crate::judge::{NODE, PAST_64};
 
-/// Two nodes with the same history.
-const PAIR: (Slot, Slot) = (0, HISTORIES);
-
-/// The shortest election timeout that is configured, in milliseconds. Heartbeats are 50 apart, and
-/// a node may insist on several of them in a timeout (section 5.6 of the paper).
-const SHORTEST: u16 = 150;
+/// The shortest election timeout that is generated, in milliseconds. Heartbeats are 50 apart, and
+/// a node may insist on several heartbeats in a timeout (section 5.6 of the paper).
+const SHORTEST_MS: u16 = 150;
+/// The usual difference between the longest and the shortest election timeout.
+const USUAL_WIDTH_MS: u16 = 150;
+/// A duration that does not fit in 16 bits.
+const PAST_U16_MS: u64 = 70_000;
+/// A duration that does not fit in 32 bits.
+const PAST_U32_MS: u64 = 1 << 32;
 
 /// R11: every election timeout is in the configured range, both ends included, and a candidate has
 /// one.
 pub fn election_timeouts_stay_in_range(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script =
-        (slot(), 1..=5_u8, SHORTEST..1000, prop_oneof![0..4_u16, Just(150)]).prop_flat_map(|(n, id, min, width)| {
-            // The candidate must differ from the node itself.
-            let other = if id == 2 { 3 } else { 2 };
-            let event = prop_oneof![
-                Just(election_timeout(n)),
-                (TERMS + 1..9).prop_map(move |term| request_vote(n, other, term, 0, 0)),
-            ];
-            let asked = vec(event.prop_map(move |event| vec![event, election_timers(n)]), 1..6);
-            asked.prop_map(move |asked| [vec![start_timed(n, id, min, width)], asked.concat()].concat())
-        });
-    property.forall(script, in_range).and_then(|| {
-        let scripts = [
-            (10, 20),
-            (150, 150),
-            (150, 151),
-            (1500, 1900),
-            (70_000, 200_000),
-            (1 << 32, 1 << 33),
-        ]
-        .map(|(min, max)| {
-            [
-                vec![configure(NODE, 0, vec![0, 1, 2], min, max, 1)],
-                observe(vec![election_timeout(NODE); 70], &[election_timers(NODE)]),
-            ]
-            .concat()
-        });
-        property.every(shrink::never(scripts), in_range)
-    })
+    let width = prop_oneof![0..4_u16, Just(USUAL_WIDTH_MS)];
+    let scripts = (any_slot(), 1..=5_u8, SHORTEST_MS..1000, width).prop_flat_map(|(slot, id, min, width)| {
+        let event = with_query(timeout_or_vote_request(slot, id), Just(election_timers(slot)));
+        starting_with(vec![start_timed(slot, id, min, width)], vec(event, 1..6))
+    });
+
+    let range_is_hard_coded = many_elections(10..=20);
+    let empty_width_divides_by_zero = many_elections(150..=150);
+    let end_is_off_by_one = many_elections(150..=151);
+    let whole_seconds_are_lost = many_elections(1500..=1900);
+    let timeout_has_16_bits = many_elections(PAST_U16_MS..=3 * PAST_U16_MS);
+    let timeout_has_32_bits = many_elections(PAST_U32_MS..=2 * PAST_U32_MS);
+    let fixed = vec![
+        range_is_hard_coded,
+        empty_width_divides_by_zero,
+        end_is_off_by_one,
+        whole_seconds_are_lost,
+        timeout_has_16_bits,
+        timeout_has_32_bits,
+    ];
+
+    property
+        .forall(scripts, timeouts_are_in_range)
+        .and_then(|| check_fixed(property, fixed, timeouts_are_in_range))
 }
 
-/// Returns false if `step`, at index `at`, fires or reads the election timer of a node that does
-/// not exist.
-fn is_started(case: &Case<'_, Script>, at: usize, step: &Step) -> bool {
-    let (Step::election_timeout { n: slot } | Step::election_timers { n: slot }) = step else {
-        return true;
+/// Generates an election timeout of the node `own_id`, or a vote request from another node.
+fn timeout_or_vote_request(slot: Slot, own_id: u8) -> impl Strategy<Value = Step> {
+    let candidate = if own_id == 2 { 3 } else { 2 };
+    let request = (TERMS + 1..9).prop_map(move |term| request_vote(slot, candidate, term, Position::START));
+    prop_oneof![Just(election_timeout(slot)), request]
+}
+
+/// Returns a script that reads the timeouts of many elections, on a node with this range of
+/// `timeouts` in milliseconds.
+fn many_elections(timeouts: RangeInclusive<u64>) -> Vec<Step> {
+    let config = Config {
+        id: 0,
+        cluster: vec![0, 1, 2],
+        timers: Timers {
+            min: *timeouts.start(),
+            max: *timeouts.end(),
+            heartbeat: 1,
+        },
     };
-    let creates = |step: &Step| matches!(step, Step::start_timed { n, .. } | Step::configure { n, .. } if n == slot);
-    case.steps().take(at).any(|(_, step, _)| creates(step))
+
+    let mut script = vec![configure(NODE, config)];
+    for _ in 0..PAST_64 {
+        script.extend([election_timeout(NODE), election_timers(NODE)]);
+    }
+    script
 }
 
-fn in_range(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut range = 150..=300_u64;
-    let mut asked = false;
-    for (at, step, seen) in case.steps().filter(|(at, step, _)| is_started(case, *at, step)) {
-        if let Step::start_timed { min, width, .. } = step {
-            range = u64::from(*min)..=u64::from(*min) + u64::from(*width);
-        }
-        if let Step::configure { min, max, .. } = step {
-            range = *min..=*max;
-        }
-        if let Response::election_timers(timers) = seen {
-            if let Some(timer) = timers.iter().find(|timer| !range.contains(timer)) {
-                return Err(Violation::new(
-                    at,
-                    format!("a timeout in {range:?} ms"),
-                    format!("{timer} ms"),
-                ));
+/// The election timeouts that one call has scheduled.
+struct Scheduled<'a> {
+    /// The index of the step that read the timeouts.
+    at: usize,
+    /// The timeouts, in milliseconds.
+    timeouts: &'a [u64],
+    /// The range that the node's configuration allows.
+    allowed: RangeInclusive<u64>,
+    /// Whether the call was `on_election_timeout`.
+    starts_an_election: bool,
+}
+
+/// Returns the results of the steps `election_timers` on nodes that `start_timed` or `configure`
+/// has created.
+fn scheduled_timeouts<'a>(case: &Case<'a, Script>) -> Vec<Scheduled<'a>> {
+    let mut scheduled = Vec::new();
+    let mut timers_of_slot = BTreeMap::<Slot, Timers>::new();
+    let mut previous_step = None;
+
+    for (at, step, response) in case.steps() {
+        match *step {
+            Step::start_timed { slot, id, min, width } => {
+                timers_of_slot.insert(slot, Config::with_timeouts(id, min, width).timers);
             }
-            if asked && timers.is_empty() {
-                return Err(Violation::new(at, "a ScheduleElectionTimeout", "none"));
+            Step::configure { slot, ref config } => {
+                timers_of_slot.insert(slot, config.timers);
+            }
+            _ => {}
+        }
+
+        if let (Step::election_timers { slot }, Response::election_timers(timeouts)) = (step, response)
+            && let Some(timers) = timers_of_slot.get(slot)
+        {
+            scheduled.push(Scheduled {
+                at,
+                timeouts,
+                allowed: timers.min..=timers.max,
+                starts_an_election: previous_step == Some(&election_timeout(*slot)),
+            });
+        }
+        previous_step = Some(step);
+    }
+    scheduled
+}
+
+/// Requires that each election timeout is in the configured range, and that each new candidate
+/// schedules a timeout.
+fn timeouts_are_in_range(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for call in scheduled_timeouts(case) {
+        for timeout in call.timeouts {
+            if !call.allowed.contains(timeout) {
+                let expected = format!("a timeout in {:?} ms", call.allowed);
+                return Err(Violation::new(call.at, expected, format!("{timeout} ms")));
             }
         }
-        asked = matches!(step, Step::election_timeout { .. });
+
+        if call.starts_an_election && call.timeouts.is_empty() {
+            return Err(Violation::new(call.at, "a ScheduleElectionTimeout", "none"));
+        }
     }
     Ok(())
 }
 
 /// R11: election timeouts are not all the same.
 pub fn election_timeouts_vary(property: &mut PropertyRunner<Script>) -> Verdict {
-    let elections = |n: u8| {
-        [
-            vec![start_timed(n, n, SHORTEST, 150)],
-            vec![[election_timeout(n), election_timers(n)]; 3].concat(),
-        ]
-        .concat()
-    };
-    let script: Vec<Step> = (1..=3).flat_map(elections).collect();
+    let mut script = Vec::new();
+    for id in 1..=3 {
+        let slot = id;
+        script.push(start_timed(slot, id, SHORTEST_MS, USUAL_WIDTH_MS));
+        for _ in 0..ELECTIONS_PER_NODE {
+            script.extend([election_timeout(slot), election_timers(slot)]);
+        }
+    }
     property.cases(1).forall(Just(script), timeouts_differ)
 }
 
+/// The elections of each node in [`election_timeouts_vary`].
+const ELECTIONS_PER_NODE: usize = 3;
+
+/// Requires two different timeouts among the script's elections. A script with no more elections
+/// than one node has is too short to tell.
 fn timeouts_differ(case: &Case<'_, Script>) -> Result<(), Violation> {
-    // Only candidates must schedule a timeout here.
-    let candidates = case.steps().zip(case.steps().skip(1));
-    let timers = candidates.filter_map(|((_, before, _), (at, step, seen))| match (before, step, seen) {
-        (Step::election_timeout { n: fired }, Step::election_timers { n }, Response::election_timers(timers))
-            if fired == n && is_started(case, at, step) =>
-        {
-            Some((at, timers))
-        }
-        _ => None,
-    });
-    let timers: Vec<_> = timers.collect();
-    let drawn: BTreeSet<u64> = timers.iter().flat_map(|(_, timers)| timers.iter().copied()).collect();
-    match timers.last() {
-        Some((at, _)) if timers.len() > 3 && drawn.len() < 2 => Err(Violation::new(
-            *at,
-            "timeouts that vary between nodes or terms",
-            format!("only {drawn:?} ms"),
-        )),
-        _ => Ok(()),
+    let mut elections = scheduled_timeouts(case);
+    elections.retain(|call| call.starts_an_election);
+    if elections.len() <= ELECTIONS_PER_NODE {
+        return Ok(());
     }
+
+    let distinct: BTreeSet<&u64> = elections.iter().flat_map(|call| call.timeouts).collect();
+    if distinct.len() < 2 {
+        let last_at = elections[elections.len() - 1].at;
+        let actual = format!("only {distinct:?} ms");
+        return Err(Violation::new(
+            last_at,
+            "timeouts that vary between nodes or terms",
+            actual,
+        ));
+    }
+    Ok(())
 }
 
 /// R11: granting a vote or receiving `AppendEntries` from the leader schedules an election timeout.
 pub fn vote_or_append_entries_resets_the_election_timer(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = slot().prop_flat_map(|n| {
-        let asks = (peer(), TERMS + 1..12_u64).prop_map(move |(from, term)| request_vote(n, from, term, 9, TERMS));
-        vec(
-            prop_oneof![appending(n, 0), asks].prop_map(move |event| vec![event, election_timers(n)]),
-            1..8,
-        )
-        .prop_map(move |steps| started(n, steps.concat()))
+    /// Far from the usual timeouts, in milliseconds.
+    const UNUSUAL_MS: u64 = 1200;
+
+    let scripts = any_slot().prop_flat_map(|slot| {
+        let request = prop_oneof![any_append(slot, 0), any_eligible_candidate(slot)];
+        let event = with_query(request, Just(election_timers(slot)));
+        starting_with(vec![start(slot, Size::Five)], vec(event, 1..8))
     });
-    property.forall(script, restarts).and_then(|| {
-        let mut scripts = [scenarios::rivals, scenarios::following, scenarios::depositions]
-            .map(|scenario| observed(scenario, &[election_timers(NODE)]))
-            .concat();
-        for script in &mut scripts {
-            if let Step::configure { min, max, .. } = &mut script[0] {
-                (*min, *max) = (1200, 1201);
-            }
+
+    let mut reset_ignores_the_range = Vec::new();
+    for scenario in [elections::rivals, replication::following, elections::depositions] {
+        reset_ignores_the_range.extend(observed(scenario, &[election_timers(NODE)]));
+    }
+    for script in &mut reset_ignores_the_range {
+        if let Step::configure { config, .. } = &mut script[0] {
+            config.timers.min = UNUSUAL_MS;
+            config.timers.max = UNUSUAL_MS + 1;
         }
-        property.every(shrink::never(scripts), |case| {
-            restarts(case).and_then(|()| in_range(case))
-        })
-    })
+    }
+
+    property
+        .forall(scripts, resets_the_timer)
+        .and_then(|| check_fixed(property, reset_ignores_the_range, resets_the_timer_in_range))
 }
 
-fn restarts(case: &Case<'_, Script>) -> Result<(), Violation> {
+fn resets_the_timer_in_range(case: &Case<'_, Script>) -> Result<(), Violation> {
+    resets_the_timer(case)?;
+    timeouts_are_in_range(case)
+}
+
+/// Requires an election timeout in the outputs of a granted vote and of a request from the leader.
+fn resets_the_timer(case: &Case<'_, Script>) -> Result<(), Violation> {
+    // The reason why the previous step had to reset the timer, if any.
     let mut reason = None;
 
-    for (at, step, seen) in case.steps() {
-        if let (Some(reason), Response::election_timers(timers)) = (reason, seen)
-            && timers.is_empty()
-        {
-            return Err(Violation::new(
-                at,
-                format!("a ScheduleElectionTimeout after {reason}"),
-                "none",
-            ));
+    for (at, step, response) in case.steps() {
+        let has_no_timer = matches!(response, Response::election_timers(timeouts) if timeouts.is_empty());
+        if has_no_timer && let Some(reason) = reason {
+            let expected = format!("a ScheduleElectionTimeout after {reason}");
+            return Err(Violation::new(at, expected, "none"));
         }
-        reason = match (step, seen) {
-            (Step::append { term, .. }, Response::append(stored)) if stored.term == (*term).clamp(1, TERMS) => {
-                Some("a request from the leader")
-            }
-            (Step::deliver { request, .. }, Response::deliver(stored)) if stored.term == request.term => {
-                Some("a request from the leader")
-            }
-            (_, Response::request_vote(ballot)) if ballot.granted => Some("granting a vote"),
+
+        reason = match response {
+            Response::request_vote(vote) if vote.granted => Some("granting a vote"),
+            _ if is_current_append(step, response) => Some("a request from the leader"),
             _ => None,
         };
     }
@@ -178,140 +237,61 @@ fn restarts(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R11: winning an election and each heartbeat schedule the next heartbeat after
 /// `heartbeat_interval`.
 pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (slot(), size(), 0..=TERMS, 0..3_usize).prop_map(|(n, size, term, beats)| {
-        let begin = [winning(n, size, term), vec![heartbeat_timers(n)]].concat();
-        [begin, vec![[heartbeat_timeout(n), heartbeat_timers(n)]; beats].concat()].concat()
+    let scripts = (any_slot(), any_size(), 0..=TERMS, 0..3).prop_map(|(slot, size, log_term, heartbeats)| {
+        let mut script = new_leader(slot, size, log_term);
+        script.push(heartbeat_timers(slot));
+        for _ in 0..heartbeats {
+            script.extend([heartbeat_timeout(slot), heartbeat_timers(slot)]);
+        }
+        script
     });
+
+    let second_victory_has_no_timer = observed(replication::leading_twice, &[heartbeat_timers(NODE)]);
+    let interval_ignores_the_config = [1, 75, 1500, PAST_U16_MS].map(victory_and_heartbeat);
+    let fixed = [second_victory_has_no_timer, interval_ignores_the_config.into()].concat();
+
     property
         .cases(64)
-        .forall(script, schedules)
-        .and_then(|| {
-            property.every(
-                shrink::never(observed(scenarios::leading_twice, &[heartbeat_timers(NODE)])),
-                schedules,
-            )
-        })
-        .and_then(|| {
-            let scripts = [1, 75, 1500, 70_000].map(|interval| {
-                observe(
-                    vec![
-                        configure(NODE, 1, vec![1, 2, 3], 7 * interval, 9 * interval, interval),
-                        election_timeout(NODE),
-                        voted(NODE, 2, 1, true),
-                        heartbeat_timeout(NODE),
-                    ],
-                    &[heartbeat_timers(NODE)],
-                )
-            });
-            property.every(shrink::never(scripts), schedules)
-        })
+        .forall(scripts, schedules_the_expected_heartbeats)
+        .and_then(|| check_fixed(property, fixed, schedules_the_expected_heartbeats))
 }
 
-fn schedules(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for ((at, _, seen), expected) in case.steps().zip(case.expected()) {
-        if let (Response::heartbeat_timers(timers), Response::heartbeat_timers(right)) = (seen, expected)
-            && !right.is_empty()
-            && (timers.is_empty() || timers.iter().any(|timer| !right.contains(timer)))
+/// Returns a script in which a node with this heartbeat interval wins and sends a heartbeat. The
+/// script reads the heartbeat timers after each call.
+fn victory_and_heartbeat(interval_ms: u64) -> Vec<Step> {
+    // Neither timeout has its usual ratio to the interval.
+    let timers = Timers {
+        min: 7 * interval_ms,
+        max: 9 * interval_ms,
+        heartbeat: interval_ms,
+    };
+    let config = Config {
+        timers,
+        ..Config::usual(1, 3)
+    };
+
+    let calls = vec![
+        configure(NODE, config),
+        election_timeout(NODE),
+        granted_vote(NODE, 2, 1),
+        heartbeat_timeout(NODE),
+    ];
+    observe(calls, &[heartbeat_timers(NODE)])
+}
+
+/// Wherever the reference schedules a heartbeat, requires one or more heartbeats of the same delay.
+fn schedules_the_expected_heartbeats(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::heartbeat_timers(actual) = response
+            && let Response::heartbeat_timers(expected) = &case.expected()[at]
+            && !expected.is_empty()
         {
-            return Err(Violation::new(
-                at,
-                format!("a ScheduleHeartbeat of {right:?} ms"),
-                format!("{timers:?} ms"),
-            ));
+            let has_wrong_delay = actual.iter().any(|delay| !expected.contains(delay));
+            if actual.is_empty() || has_wrong_delay {
+                let expected = format!("a ScheduleHeartbeat of {expected:?} ms");
+                return Err(Violation::new(at, expected, format!("{actual:?} ms")));
+            }
         }
-    }
-    Ok(())
-}
-
-/// R12: two nodes with the same configuration and calls return the same results.
-pub fn same_inputs_give_the_same_outputs(property: &mut PropertyRunner<Script>) -> Verdict {
-    let n = PAIR.0;
-    let event = prop_oneof![
-        2 => Just(election_timeout(n)),
-        2 => appending(n, 9),
-        1 => (peer(), TERMS + 1..12_u64).prop_map(move |(from, term)| request_vote(n, from, term, 9, TERMS)),
-    ];
-    let queries = vec![
-        votes_sent(n),
-        appends_sent(n),
-        applied_entries(n),
-        election_timers(n),
-        heartbeat_timers(n),
-        hint(n),
-        log(n),
-    ];
-    let script = (vec(event, 1..8), any::<bool>(), vec(select(queries), 12));
-    let twice = script.prop_map(move |(mut events, wins, queries)| {
-        // The node wins last, so that no other leader has its term.
-        if wins {
-            let term = term_after(&events) + 1;
-            let votes = [2, 3].map(|from| voted(n, from, term, true));
-            events.extend([vec![election_timeout(n)], votes.to_vec(), vec![heartbeat_timeout(n)]].concat());
-        }
-        let asked = events.into_iter().zip(queries);
-        [start(n, Size::Five)]
-            .into_iter()
-            .chain(asked.flat_map(|(event, query)| [event, query]))
-            .flat_map(|step| [on(&step, PAIR.1), step])
-            .collect()
-    });
-    property.forall(twice, alike)
-}
-
-/// Returns the term of a new node after these events.
-fn term_after(events: &[Step]) -> u64 {
-    events.iter().fold(0, |now, event| match event {
-        Step::election_timeout { .. } => now + 1,
-        Step::append { term, .. } | Step::request_vote { term, .. } => now.max(*term),
-        _ => now,
-    })
-}
-
-/// Returns the same step for the node in slot `n`.
-fn on(step: &Step, n: Slot) -> Step {
-    match step.clone() {
-        Step::start { size, .. } => start(n, size),
-        Step::election_timeout { .. } => election_timeout(n),
-        Step::heartbeat_timeout { .. } => heartbeat_timeout(n),
-        Step::append {
-            term,
-            prev,
-            count,
-            commit,
-            ..
-        } => append(n, term, prev, count, commit),
-        Step::request_vote {
-            from,
-            term,
-            last_index,
-            last_term,
-            ..
-        } => request_vote(n, from, term, last_index, last_term),
-        Step::voted {
-            from, term, granted, ..
-        } => voted(n, from, term, granted),
-        Step::votes_sent { .. } => votes_sent(n),
-        Step::appends_sent { .. } => appends_sent(n),
-        Step::applied_entries { .. } => applied_entries(n),
-        Step::election_timers { .. } => election_timers(n),
-        Step::heartbeat_timers { .. } => heartbeat_timers(n),
-        Step::hint { .. } => hint(n),
-        Step::log { .. } => log(n),
-        other => other,
-    }
-}
-
-/// Requires equal responses from both nodes for as long as they receive equal calls.
-fn alike(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let of = |n: Slot| case.steps().filter(move |(_, step, _)| on(step, n) == **step);
-    for ((at, step, seen), (other_at, other_step, other_seen)) in of(PAIR.0).zip(of(PAIR.1)) {
-        if on(other_step, PAIR.0) != *step {
-            return Ok(());
-        }
-        ensure!(
-            seen == other_seen,
-            Violation::new(at.max(other_at), "the same result from both nodes", "different results")
-        );
     }
     Ok(())
 }

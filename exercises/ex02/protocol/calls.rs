@@ -4,7 +4,10 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{AppendRequest, AppendSent, Entry, History, Peer, Role, Slot, VoteSent};
+use crate::{AppendRequest, AppendSent, Entries, Entry, History, Part, Peer, Position, Role, VoteSent};
+
+/// Identifies a single node, and selects its [`History`].
+pub type Slot = u8;
 
 /// A call that may change a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -15,21 +18,11 @@ pub enum Call {
     /// `on_heartbeat_timeout`.
     HeartbeatTimeout,
     /// `handle_request_vote`.
-    RequestVote {
-        from: Peer,
-        term: u64,
-        last_index: u64,
-        last_term: u64,
-    },
+    RequestVote { from: Peer, term: u64, last: Position },
     /// `handle_request_vote_response`.
     VoteResponse { from: Peer, term: u64, granted: bool },
-    /// `handle_append_entries` with the arguments of [`History::part`].
-    Append {
-        term: u64,
-        prev: u64,
-        count: u64,
-        commit: u64,
-    },
+    /// `handle_append_entries` with part of a leader's log in the node's [`History`].
+    Append(Part),
     /// `handle_append_entries` with an explicit request.
     Deliver(AppendRequest),
     /// `handle_append_entries_response`, without hints.
@@ -41,16 +34,11 @@ pub enum Call {
 }
 
 impl Call {
-    /// Returns the `AppendEntries` that this call delivers to the node in slot `n`, if any.
-    pub fn request(&self, n: Slot) -> Option<AppendRequest> {
-        match *self {
-            Self::Append {
-                term,
-                prev,
-                count,
-                commit,
-            } => Some(History::of(n).part(term, prev, count, commit)),
-            Self::Deliver(ref request) => Some(request.clone()),
+    /// Returns the `AppendEntries` that this call delivers to the node in `slot`, if any.
+    pub fn request(&self, slot: Slot) -> Option<AppendRequest> {
+        match self {
+            Self::Append(part) => Some(History::of(slot).request(*part)),
+            Self::Deliver(request) => Some(request.clone()),
             _ => None,
         }
     }
@@ -70,7 +58,7 @@ pub enum Reply {
     Proposals(u32),
 }
 
-/// The results of a call and the state after it. The default is that of a new node.
+/// The results of a call and the state after it. The default describes a new node.
 #[derive(Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Observation {
     /// The return value.
@@ -103,6 +91,7 @@ impl fmt::Debug for Observation {
             Reply::Append(success) => write!(f, "success: {success}; ")?,
             Reply::Proposals(count) => write!(f, "{count} accepted; ")?,
         }
+
         write!(f, "{:?} t{}", self.role, self.term)?;
         if !self.log.is_empty() || self.commit > 0 {
             write!(f, " log {} commit {}", Entries(&self.log), self.commit)?;
@@ -111,20 +100,5 @@ impl fmt::Debug for Observation {
             write!(f, " applies {}", Entries(&self.applied))?;
         }
         Ok(())
-    }
-}
-
-/// Displays a list of entries, or its ends and its length if it is long.
-#[derive(Debug)]
-pub struct Entries<'a>(pub &'a [Entry]);
-
-impl fmt::Display for Entries<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.0 {
-            [first, between @ .., last] if between.len() > 16 => {
-                write!(f, "[{first:?}, {} more, {last:?}]", between.len())
-            }
-            all => write!(f, "{all:?}"),
-        }
     }
 }

@@ -1,0 +1,146 @@
+//! A node of the simulated cluster, and the messages that such nodes exchange.
+//!
+//! The election timer runs from the start, and stops when it fires or the node leads. The node must
+//! schedule all other timers.
+
+use ex02::{
+    AppendEntriesRequest, AppendEntriesResponse, RaftCore, RaftOutput, RequestVoteRequest, RequestVoteResponse,
+};
+use ex02_protocol::{Config, Entry, NodeIndex, NodeState, NodeUpdate, Reported, Role};
+use runner::collections::VecMap;
+
+use super::convert;
+
+/// A message between two members.
+pub(super) enum Message {
+    VoteRequest(RequestVoteRequest),
+    VoteResponse(RequestVoteResponse),
+    AppendRequest(AppendEntriesRequest<u32>, Stamp),
+    /// Carries the stamp of the request that it answers.
+    AppendResponse(AppendEntriesResponse, Stamp),
+}
+
+/// The counters of a leader when it sent an `AppendEntries`. The response is outdated once either
+/// counter has grown.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct Stamp {
+    /// The number of `AppendEntries` to the same follower.
+    appends: u64,
+    proposals: u64,
+}
+
+/// Returns the label of a message in a diagram.
+pub(super) fn label(message: &Message) -> String {
+    match message {
+        Message::VoteRequest(request) => format!("RequestVote t{}", request.term),
+        Message::VoteResponse(response) if response.vote_granted => format!("granted t{}", response.term),
+        Message::VoteResponse(response) => format!("denied t{}", response.term),
+        Message::AppendRequest(request, _) => {
+            let entries = convert::entries(&request.entries);
+            format!("Append t{} after {} {entries:?}", request.term, request.prev_log_index)
+        }
+        Message::AppendResponse(response, _) if response.success => format!("ok t{}", response.term),
+        Message::AppendResponse(response, _) => format!("rejected t{}", response.term),
+    }
+}
+
+/// A node of the cluster, with its timers and counters.
+pub(super) struct Member {
+    pub(super) core: RaftCore<u32>,
+    pub(super) has_election_timer: bool,
+    pub(super) has_heartbeat_timer: bool,
+    /// The number of entries that the node has applied since its creation.
+    pub(super) applied_count: usize,
+    /// The entries that the node has applied since the last report.
+    newly_applied: Vec<Entry>,
+    reported: Reported,
+    /// The number of commands that were proposed to the node.
+    proposals: u64,
+    /// The number of `AppendEntries` that the node has sent to each other node.
+    appends: VecMap<NodeIndex, u64>,
+}
+
+impl Member {
+    pub(super) fn new(config: Config) -> Self {
+        Self {
+            core: RaftCore::new(convert::raft_config(config)),
+            has_election_timer: true,
+            has_heartbeat_timer: false,
+            applied_count: 0,
+            newly_applied: Vec::new(),
+            reported: Reported::default(),
+            proposals: 0,
+            appends: VecMap::new(),
+        }
+    }
+
+    pub(super) fn role(&self) -> Role {
+        convert::role(self.core.state())
+    }
+
+    /// Returns the state of the node in a diagram.
+    pub(super) fn describe(&self) -> String {
+        let NodeState { role, term, commit } = self.state();
+        let log = convert::entries(self.core.log());
+
+        if log.is_empty() && commit == 0 {
+            format!("{role:?} t{term}")
+        } else {
+            format!("{role:?} t{term} {log:?} commit {commit}")
+        }
+    }
+
+    fn state(&self) -> NodeState {
+        NodeState {
+            role: self.role(),
+            term: self.core.current_term(),
+            commit: self.core.commit_index(),
+        }
+    }
+
+    /// Proposes a command, and returns its index if the node accepts the command.
+    pub(super) fn propose(&mut self, value: u32) -> Option<u64> {
+        self.proposals += 1;
+        self.core.propose(value)
+    }
+
+    /// Counts a new `AppendEntries` to `follower`, and returns the stamp of that request.
+    pub(super) fn stamp_append(&mut self, follower: NodeIndex) -> Stamp {
+        *self.appends.entry(follower).or_default() += 1;
+        self.current_stamp(follower)
+    }
+
+    /// Returns the stamp that a response of `follower` has unless the response is outdated.
+    pub(super) fn current_stamp(&self, follower: NodeIndex) -> Stamp {
+        Stamp {
+            appends: self.appends.get(&follower).copied().unwrap_or(0),
+            proposals: self.proposals,
+        }
+    }
+
+    /// Records the entries to apply and the timers among `outputs`.
+    pub(super) fn record(&mut self, outputs: &[RaftOutput<u32>]) {
+        let applied = convert::applied_entries(outputs);
+        self.applied_count += applied.len();
+        self.newly_applied.extend(applied);
+
+        for output in outputs {
+            match output {
+                RaftOutput::ScheduleElectionTimeout(_) => self.has_election_timer = true,
+                RaftOutput::ScheduleHeartbeat(_) => self.has_heartbeat_timer = true,
+                _ => {}
+            }
+        }
+        if self.role() == Role::Leader {
+            self.has_election_timer = false;
+        }
+    }
+
+    /// Returns the changes since the last report, if any. `node` is the index of this member.
+    pub(super) fn report(&mut self, node: NodeIndex) -> Option<NodeUpdate> {
+        let state = self.state();
+        let log = convert::entries(self.core.log());
+        let applied = std::mem::take(&mut self.newly_applied);
+        self.reported.update(node, state, log, applied)
+    }
+}

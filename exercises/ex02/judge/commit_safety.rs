@@ -1,0 +1,217 @@
+//! The safety of the entries that a cluster commits and applies under faults, after figure 3 of the
+//! Raft paper.
+
+use ex02_protocol::{Entry, Role, Script};
+use judge::{Case, PropertyRunner, Verdict, Violation};
+use proptest::prelude::*;
+
+use crate::judge::cluster::{Change, Transition, for_each_change, for_each_transition};
+use crate::judge::progress::Milestone;
+use crate::judge::safety::{MANY_SCHEDULES, SCHEDULES, check_schedules};
+use crate::judge::schedules::{FAULTS_END, any_cluster_size, any_size_with_followers, reelection, schedule};
+use crate::judge::search;
+
+/// R9: a committed entry is in the log of every leader of a later term.
+pub fn later_leaders_have_every_committed_entry(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_schedules(property, MANY_SCHEDULES, Milestone::Commit, leaders_are_complete)
+        .and_then(|| search::explore_replication(property, leaders_are_complete))
+}
+
+/// An entry that some node has committed.
+struct Committed {
+    entry: Entry,
+    /// The term of the first node that was seen to have committed the entry.
+    term: u64,
+}
+
+fn leaders_are_complete(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut committed = Vec::new();
+
+    for_each_transition(case, |transition| {
+        for change in &transition.changes {
+            record_commits(transition.at, change, &mut committed)?;
+        }
+
+        for change in &transition.changes {
+            if change.after.role == Role::Leader {
+                check_leader_has(transition.at, change, &committed)?;
+            }
+        }
+        Ok(())
+    })
+}
+
+/// Extends `committed` by the entries that the changed node is the first to commit. Fails if the
+/// node's commit index lies beyond its log.
+fn record_commits(at: usize, change: &Change<'_>, committed: &mut Vec<Committed>) -> Result<(), Violation> {
+    let node = change.after;
+
+    let log_length = node.log.len() as u64;
+    if node.commit > log_length {
+        let actual = format!("{} has committed {} of {log_length} entries", change.name, node.commit);
+        return Err(Violation::new(at, "a commit index within the log", actual));
+    }
+
+    let own_commits = &node.log[..node.commit as usize];
+    for &entry in own_commits.iter().skip(committed.len()) {
+        committed.push(Committed { entry, term: node.term });
+    }
+    Ok(())
+}
+
+/// Requires that a `leader` has each entry that was `committed` in an earlier term.
+fn check_leader_has(at: usize, leader: &Change<'_>, committed: &[Committed]) -> Result<(), Violation> {
+    let name = &leader.name;
+    let leader_term = leader.after.term;
+
+    for (index, &Committed { entry, term }) in (1..).zip(committed) {
+        let has_entry = leader.after.entry_at(index) == Some(entry);
+        if term < leader_term && !has_entry {
+            let actual =
+                format!("{name} leads term {leader_term} without {entry:?}, which was committed in term {term}");
+            return Err(Violation::new(at, "the leader has every committed entry", actual));
+        }
+    }
+    Ok(())
+}
+
+/// R6, R9: every node applies the same commands, from index 1 on, without gap or repetition.
+pub fn all_nodes_apply_the_same_commands(property: &mut PropertyRunner<Script>) -> Verdict {
+    check_schedules(property, MANY_SCHEDULES, Milestone::Commit, applied_entries_agree)
+        .and_then(|| search::explore_replication(property, applied_entries_agree))
+}
+
+/// The first application of an index in the cluster.
+struct FirstApplied {
+    /// The name of the node that applied the entry.
+    node: String,
+    entry: Entry,
+}
+
+fn applied_entries_agree(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut first_applied = Vec::new();
+    for_each_change(case, |at, change| check_applied(at, change, &mut first_applied))
+}
+
+/// Requires that each entry that a node has just applied has the next index, and equals the entry
+/// that was first applied at that index. Adds new indices to `first_applied`.
+fn check_applied(at: usize, change: &Change<'_>, first_applied: &mut Vec<FirstApplied>) -> Result<(), Violation> {
+    let Change { name, before, after } = change;
+
+    for offset in before.applied.len()..after.applied.len() {
+        let entry = after.applied[offset];
+        let index = offset as u64 + 1;
+        if entry.index != index {
+            let actual = format!("{name} applies {entry:?} where index {index} comes next");
+            let violation = Violation::new(at, "entries are applied once and in order", actual);
+            return Err(violation.rule("R6: each entry is applied exactly once, in order, without gaps."));
+        }
+
+        if offset == first_applied.len() {
+            let node = name.clone();
+            first_applied.push(FirstApplied { node, entry });
+        }
+
+        let first = &first_applied[offset];
+        if entry != first.entry {
+            let expected = format!("the same entry at index {index} on every node");
+            let actual = format!("{name} applies {entry:?}, but {} applied {:?}", first.node, first.entry);
+            let violation = Violation::new(at, expected, actual);
+            return Err(violation.rule("R9: two nodes never apply different commands at the same index."));
+        }
+    }
+    Ok(())
+}
+
+/// R6: the call that commits entries also returns them in `ApplyCommands`.
+pub fn committed_entries_are_applied_in_the_same_call(property: &mut PropertyRunner<Script>) -> Verdict {
+    // A node alone may commit in `propose`, which has no outputs.
+    let scripts = schedule(any_size_with_followers());
+
+    property.cases(SCHEDULES);
+    let verdict = property.forall(scripts, |case| for_each_change(case, check_commits_are_applied));
+    property.require_progress(verdict, Milestone::Commit.progress())
+}
+
+fn check_commits_are_applied(at: usize, change: &Change<'_>) -> Result<(), Violation> {
+    let committed = change.after.commit;
+    let applied = change.after.applied.len() as u64;
+
+    if applied != committed {
+        let actual = format!(
+            "{} has committed {committed} entries and applied {applied}",
+            change.name
+        );
+        return Err(Violation::new(at, "every committed entry is applied", actual));
+    }
+    Ok(())
+}
+
+/// R8, R9: the last entry that a leader commits is of its own term (figure 8).
+pub fn cluster_commits_old_entries_only_with_a_current_term_entry(property: &mut PropertyRunner<Script>) -> Verdict {
+    // There is no epilogue: in the one step `heal`, a node can commit as a follower and then lead.
+    let scripts = schedule(any_cluster_size());
+
+    property.cases(MANY_SCHEDULES);
+    let verdict = property.forall(scripts, |case| for_each_change(case, check_term_of_last_commit));
+    property.require_progress(verdict, Milestone::Commit.progress())
+}
+
+/// If a leader has advanced its commit index, requires an entry of the leader's term at that index.
+fn check_term_of_last_commit(at: usize, change: &Change<'_>) -> Result<(), Violation> {
+    let Change { name, before, after } = change;
+    let has_committed_as_leader = after.role == Role::Leader && after.commit > before.commit;
+
+    if has_committed_as_leader
+        && let Some(entry) = after.entry_at(after.commit)
+        && entry.term != after.term
+    {
+        let actual = format!(
+            "{name} leads term {} and commits {entry:?} of an older term",
+            after.term
+        );
+        return Err(Violation::new(
+            at,
+            "the last committed entry has the current term",
+            actual,
+        ));
+    }
+    Ok(())
+}
+
+/// R8, R9: a committed entry is in the logs of a majority.
+pub fn committed_entries_are_stored_on_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = prop_oneof![3 => schedule(any_cluster_size()).boxed(), 1 => reelection().boxed()];
+
+    property.epilogue(FAULTS_END).cases(SCHEDULES);
+    let verdict = property.forall(scripts, |case| for_each_transition(case, check_majority_holds_commits));
+    property.require_progress(verdict, Milestone::Commit.progress())
+}
+
+/// For each node that has advanced its commit index, requires that a majority has the same entry at
+/// that index.
+fn check_majority_holds_commits(transition: &Transition<'_>) -> Result<(), Violation> {
+    let size = transition.nodes.len();
+
+    for Change { name, before, after } in &transition.changes {
+        if after.commit <= before.commit {
+            continue;
+        }
+
+        let index = after.commit;
+        let entry = after.entry_at(index);
+        let holders = transition
+            .nodes
+            .iter()
+            .filter(|node| node.entry_at(index) == entry)
+            .count();
+
+        let is_majority = 2 * holders > size;
+        if !is_majority {
+            let actual = format!("{name} has committed index {index}, where {holders} of {size} nodes have its entry");
+            let violation = Violation::new(transition.at, "a majority holds the entry", actual);
+            return Err(violation.rule("R8: an entry is committed only once a majority holds it."));
+        }
+    }
+    Ok(())
+}

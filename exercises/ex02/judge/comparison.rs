@@ -1,0 +1,56 @@
+//! Compares the responses of a single node with the responses of the reference.
+
+use std::collections::BTreeSet;
+
+use ex02_protocol::{AppendSent, Response, Script, Step};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+
+/// A property of a script and its responses.
+pub type Property = fn(&Case<'_, Script>) -> Result<(), Violation>;
+
+/// Checks `holds` on fixed `scripts`. They are never shrunk, because a shorter script could have
+/// messages that no execution of Raft produces.
+pub fn check_fixed(property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>>, holds: Property) -> Verdict {
+    property.every(shrink::never(scripts), holds)
+}
+
+/// Requires the reference's responses, but ignores whether a vote or an `AppendEntries` is refused.
+pub fn matches_except_refusals(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let is_equal = equal_except_refusals(response, &case.expected()[at]);
+        ensure!(is_equal, case.wrong_response(at));
+    }
+    Ok(())
+}
+
+/// Compares two responses. Of the response to a request, compares only the term.
+pub fn equal_except_refusals(actual: &Response, expected: &Response) -> bool {
+    match (actual, expected) {
+        (Response::request_vote(actual), Response::request_vote(expected)) => actual.term == expected.term,
+        (Response::append(actual), Response::append(expected))
+        | (Response::deliver(actual), Response::deliver(expected)) => actual.term == expected.term,
+        _ => actual == expected,
+    }
+}
+
+/// Requires that the `actual` requests of step `at` go to the same nodes as the `expected`
+/// requests.
+pub fn require_same_targets(at: usize, actual: &[AppendSent], expected: &[AppendSent]) -> Result<(), Violation> {
+    let actual: BTreeSet<u64> = actual.iter().map(|append| append.target).collect();
+    let expected: BTreeSet<u64> = expected.iter().map(|append| append.target).collect();
+
+    if actual != expected {
+        let expected = format!("requests to {expected:?}");
+        return Err(Violation::new(at, expected, format!("requests to {actual:?}")));
+    }
+    Ok(())
+}
+
+/// Returns whether `step` delivers an `AppendEntries` whose term, by the `response`, is not stale.
+pub fn is_current_append(step: &Step, response: &Response) -> bool {
+    match (step, response) {
+        (Step::append { part, .. }, Response::append(response)) => response.term == part.clamped_term(),
+        (Step::deliver { request, .. }, Response::deliver(response)) => response.term == request.term,
+        _ => false,
+    }
+}

@@ -1,0 +1,156 @@
+//! The critical checks of votes, leadership and timers on a single node. They reject only the
+//! unsafe direction of each rule of the paper's figure 2.
+
+use ex02_protocol::{Call, Entry, Position, Reply, Role, Script};
+use judge::{PropertyRunner, Verdict, Violation};
+
+use crate::judge::inspection::{check_rule, inspected, inspected_scenario};
+use crate::judge::model::{Event, Model};
+use crate::judge::scenarios::elections;
+use crate::judge::{PAST_64, PAST_U8};
+
+const VOTING_RULE: &str = "R3: a node votes once per term, and only for an up-to-date log.";
+const LEADING_RULE: &str = "R4: a node leads only with the votes of a majority, until it hears from a later term.";
+
+/// R3, R4: a node votes once per term and only for an up-to-date log, and leads only with the votes
+/// of a majority, until it hears from a later term.
+pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Script>) -> Verdict {
+    let vote_is_forgotten = inspected_scenario(elections::rivals);
+    let leader_clears_the_vote = inspected_scenario(elections::late_rivals);
+    let logs_are_compared_wrongly = inspected_scenario(elections::log_comparisons);
+    let wrong_votes_count = inspected_scenario(elections::candidacies);
+    let leader_stays = inspected_scenario(elections::depositions);
+
+    let mut majority_is_miscalculated = Vec::new();
+    for size in [2, 6, PAST_64, PAST_U8] {
+        majority_is_miscalculated.push(inspected(elections::unanimous_election(size.into())));
+    }
+
+    let fixed = [
+        vote_is_forgotten,
+        leader_clears_the_vote,
+        logs_are_compared_wrongly,
+        wrong_votes_count,
+        leader_stays,
+        majority_is_miscalculated,
+    ];
+    check_rule(property, check_election, &fixed)
+}
+
+fn check_election(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
+    check_voting(model, event).map_err(|violation| violation.rule(VOTING_RULE))?;
+    check_leadership(model, event).map_err(|violation| violation.rule(LEADING_RULE))
+}
+
+/// Returns whether a log that ends at `last` is more up to date than a log that ends at
+/// `other_last` (section 5.4.1 of the paper).
+pub fn is_more_up_to_date(last: Position, other_last: Position) -> bool {
+    (last.term, last.index) > (other_last.term, other_last.index)
+}
+
+/// Requires that the term does not decrease, and checks the vote that the call has given, if any.
+fn check_voting(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
+    let Event { at, before, after, .. } = *event;
+    if after.term < before.term {
+        let expected = format!("a term of at least {}", before.term);
+        return Err(Violation::new(at, expected, after.term));
+    }
+
+    match *event.call {
+        Call::ElectionTimeout if after.role != Role::Follower => check_single_vote(model, event, model.id, after.term),
+        Call::RequestVote { from, term, last } if after.reply == Reply::Vote(true) => {
+            check_candidate_log(at, &before.log, last)?;
+            check_single_vote(model, event, from, term)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Rejects a granted vote if `voter_log` is more up to date than a log that ends at
+/// `candidate_last`.
+fn check_candidate_log(at: usize, voter_log: &[Entry], candidate_last: Position) -> Result<(), Violation> {
+    if is_more_up_to_date(Position::end_of(voter_log), candidate_last) {
+        let expected = "a refusal, because the candidate's log is less up to date";
+        return Err(Violation::new(at, expected, "the vote is granted"));
+    }
+    Ok(())
+}
+
+/// Requires that the node's vote for `candidate` in `term` is of the node's current term, and that
+/// the node has voted for no other candidate in that term.
+fn check_single_vote(model: &Model, event: &Event<'_>, candidate: u64, term: u64) -> Result<(), Violation> {
+    let current_term = event.after.term;
+    if term != current_term {
+        let actual = format!("a vote for term {term} by a node in term {current_term}");
+        return Err(Violation::new(event.at, "votes only in the current term", actual));
+    }
+
+    if let Some(&first_candidate) = model.votes.get(&term)
+        && first_candidate != candidate
+    {
+        let actual = format!("votes for nodes {first_candidate} and {candidate} in term {term}");
+        return Err(Violation::new(event.at, "at most one vote per term", actual));
+    }
+    Ok(())
+}
+
+/// Requires that a leader has the votes of a majority, and has not just received an `AppendEntries`
+/// or its response with a higher term.
+fn check_leadership(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
+    if event.after.role != Role::Leader {
+        return Ok(());
+    }
+    let term = event.after.term;
+
+    let votes = model.voters.get(&term).map_or(0, |voters| voters.len());
+    let nodes = model.cluster.len();
+    let has_majority = 2 * votes > nodes;
+    if !has_majority {
+        let actual = format!("it leads term {term} with {votes} of {nodes} votes");
+        return Err(Violation::new(event.at, "a leader has the votes of a majority", actual));
+    }
+
+    // A leader that ignores a candidate or a late vote still steps down at its next heartbeat.
+    let message_term = match (event.call, &event.request) {
+        (Call::AppendResponse { term, .. }, _) => *term,
+        (_, Some(request)) => request.term,
+        _ => return Ok(()),
+    };
+    if message_term > term {
+        let expected = format!("the leader steps down for term {message_term}");
+        return Err(Violation::new(
+            event.at,
+            expected,
+            format!("it still leads term {term}"),
+        ));
+    }
+    Ok(())
+}
+
+/// R11: a leader always has a heartbeat scheduled, and any other node an election timeout, also
+/// after it steps down.
+pub fn node_always_has_a_running_timer(property: &mut PropertyRunner<Script>) -> Verdict {
+    let loser_has_no_timer = inspected_scenario(elections::rivals);
+    let second_victory_has_no_timer = inspected_scenario(elections::candidacies);
+    let deposed_leader_has_no_timer = inspected_scenario(elections::depositions);
+
+    let fixed = [
+        loser_has_no_timer,
+        second_victory_has_no_timer,
+        deposed_leader_has_no_timer,
+    ];
+    check_rule(property, check_timer, &fixed)
+}
+
+/// Requires that the timer of the node's role is running.
+fn check_timer(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
+    let role = event.after.role;
+    let expected = match role {
+        Role::Leader if !model.has_heartbeat_timer => "a ScheduleHeartbeat",
+        Role::Follower | Role::Candidate if !model.has_election_timer => "a ScheduleElectionTimeout",
+        _ => return Ok(()),
+    };
+
+    let actual = format!("none, so this {role:?} has no timer and will never act on its own");
+    Err(Violation::new(event.at, expected, actual))
+}

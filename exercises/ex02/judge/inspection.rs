@@ -1,0 +1,106 @@
+//! Runs the critical checks on a single node, which inspect the whole node after every call.
+
+use ex02_protocol::{Call, Response, Role, Script, Step, steps::*};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, shrink};
+
+use crate::judge::lifetimes::{TIMERS_FIRE, lifetime};
+use crate::judge::model::{Rule, enforce};
+use crate::judge::scenarios::{Scenario, elections, observed, replication};
+use crate::judge::{COMMAND, NODE, PAST_U8};
+
+/// The number of generated lifetimes per check.
+const LIFETIMES: u32 = 88;
+
+/// Checks `rule` on generated lifetimes, after which the timers fire, and then on the `fixed`
+/// scripts. Also fails a node that cannot be elected.
+pub fn check_rule(property: &mut PropertyRunner<Script>, rule: Rule, fixed: &[Vec<Vec<Step>>]) -> Verdict {
+    let obeys_rule = |case: &Case<'_, Script>| enforce(rule, case);
+    let verdict = property
+        .epilogue(TIMERS_FIRE)
+        .cases(LIFETIMES)
+        .forall(lifetime(), obeys_rule)
+        .and_then(|| property.every(shrink::never(fixed.concat()), obeys_rule));
+
+    let becomes_leader = Progress::new(
+        &inspected(elections::unanimous_election(5)),
+        "the node does not lead, although every node has voted for it",
+        |response| matches!(response, Response::inspect(node) if node.role == Role::Leader),
+    );
+    property.require_progress(verdict, becomes_leader)
+}
+
+/// Checks `rule` on a leader and on a follower that handle a burst of entries in one call.
+pub fn check_rule_in_bursts(property: &mut PropertyRunner<Script>, rule: Rule) -> Verdict {
+    let obeys_rule = |case: &Case<'_, Script>| enforce(rule, case);
+    let leading = backlog(2, BURST.into());
+    let following = inspected(replication::catching_up(BURST.into()));
+
+    property
+        .burst(&leading, obeys_rule)
+        .and_then(|| property.burst(&following, obeys_rule))
+}
+
+/// Returns the scripts of `scenario` for the usual setups, with each call inspected.
+pub fn inspected_scenario(scenario: Scenario) -> Vec<Vec<Step>> {
+    observed(scenario, &[]).into_iter().map(inspected).collect()
+}
+
+/// Returns backlogs in clusters of even size, and a backlog that a byte cannot count.
+pub fn backlogs() -> Vec<Vec<Step>> {
+    let leader_of_two_commits_alone = backlog(2, 1);
+    let half_is_a_majority = backlog(6, 2);
+    let long_batch_is_cut_short = backlog(3, PAST_U8.into());
+    vec![leader_of_two_commits_alone, half_is_a_majority, long_batch_is_cut_short]
+}
+
+/// Returns a script in which the leader of `size` nodes takes `count` commands at once, and then
+/// one more command. Each time, the followers acknowledge in turn.
+fn backlog(size: u64, count: u32) -> Vec<Step> {
+    let acknowledgements: Vec<Step> = (2..=size).map(|from| acknowledged(NODE, from)).collect();
+
+    let mut script = elections::unanimous_election(size);
+    script.push(inspect(NODE, Call::Propose { value: COMMAND, count }));
+    script.extend(acknowledgements.clone());
+    script.push(submit(NODE, COMMAND + 1));
+    script.extend(acknowledgements);
+    inspected(script)
+}
+
+/// Replaces each call of a script by the `inspect` step that makes the same call.
+pub fn inspected(script: Vec<Step>) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for step in script {
+        // This step makes two calls, and each call is inspected.
+        if let Step::acknowledged { slot, .. } = step {
+            steps.push(inspect(slot, Call::HeartbeatTimeout));
+        }
+        steps.push(inspect_last_call(step));
+    }
+    steps
+}
+
+/// Returns the `inspect` step that makes the last call of `step`. Returns any other step unchanged.
+fn inspect_last_call(step: Step) -> Step {
+    match step {
+        Step::election_timeout { slot } => inspect(slot, Call::ElectionTimeout),
+        Step::heartbeat_timeout { slot } => inspect(slot, Call::HeartbeatTimeout),
+        Step::request_vote { slot, from, term, last } => inspect(slot, Call::RequestVote { from, term, last }),
+        Step::vote_response {
+            slot,
+            from,
+            term,
+            granted,
+        } => inspect(slot, Call::VoteResponse { from, term, granted }),
+        Step::append { slot, part } => inspect(slot, Call::Append(part)),
+        Step::deliver { slot, request } => inspect(slot, Call::Deliver(request)),
+        Step::append_response {
+            slot,
+            from,
+            term,
+            success,
+        } => inspect(slot, Call::AppendResponse { from, term, success }),
+        Step::acknowledged { slot, from } => inspect(slot, Call::Acknowledge { from }),
+        Step::submit { slot, value } => inspect(slot, Call::Propose { value, count: 1 }),
+        other => other,
+    }
+}

@@ -1,0 +1,202 @@
+//! The critical checks of the log of a single node, and of the requests that describe this log.
+//! They reject only the unsafe direction of each rule of the paper's figure 2.
+
+use ex02_protocol::{
+    AppendRequest, Call, Entries, Entry, Observation, Position, Reply, Role, Script, VoteSent, common_prefix_len,
+};
+use judge::{PropertyRunner, Verdict, Violation};
+
+use crate::judge::election_rules::is_more_up_to_date;
+use crate::judge::inspection::{backlogs, check_rule, check_rule_in_bursts, inspected_scenario};
+use crate::judge::model::{Event, Model, log_contains, term_at};
+use crate::judge::scenarios::{elections, replication};
+
+const APPENDING_RULE: &str = "R5: a follower changes its log only as a matching request of the current leader asks.";
+const PROPOSING_RULE: &str = "R7: without a request, a log gains only the commands proposed to a leader.";
+const VOTE_REQUEST_RULE: &str = "R2: a vote request describes the candidate and its last entry.";
+const SENDING_RULE: &str = "R7: a leader sends entries of its log, and no more than its commit index.";
+
+/// R5, R7: a log gains only proposals to a leader and entries that follow a match, loses only
+/// entries that conflict with the current leader's, and holds all that it acknowledges.
+pub fn log_changes_only_as_requested(property: &mut PropertyRunner<Script>) -> Verdict {
+    let commands_are_compared_for_terms = inspected_scenario(replication::following);
+    let long_tail_survives_a_conflict = inspected_scenario(elections::log_comparisons);
+    let index_ignores_a_truncation = inspected_scenario(replication::leading_twice);
+
+    let fixed = [
+        commands_are_compared_for_terms,
+        long_tail_survives_a_conflict,
+        index_ignores_a_truncation,
+        backlogs(),
+    ];
+    check_rule(property, check_log, &fixed).and_then(|| check_rule_in_bursts(property, check_log))
+}
+
+fn check_log(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
+    match &event.request {
+        Some(request) => check_append(event, request).map_err(|violation| violation.rule(APPENDING_RULE)),
+        None => check_proposals(event).map_err(|violation| violation.rule(PROPOSING_RULE)),
+    }
+}
+
+/// Checks the response to `request`, and the change that the request has made to the log.
+fn check_append(event: &Event<'_>, request: &AppendRequest) -> Result<(), Violation> {
+    let old_log = &event.before.log;
+    let new_log = &event.after.log;
+    let term = event.after.term;
+    let is_success = event.after.reply == Reply::Append(true);
+
+    let kept = common_prefix_len(old_log, new_log);
+    let has_removed = kept < old_log.len();
+    let has_added = kept < new_log.len();
+    let has_any_effect = is_success || has_removed || has_added;
+
+    let expected = if has_any_effect && request.term != term {
+        format!("a node in term {term} refuses a request of term {}", request.term)
+    } else if is_success && !log_contains(new_log, request) {
+        "after a success, the log has the request's previous entry and all its entries".to_owned()
+    } else if has_removed && !conflicts_with(request, &old_log[..=kept]) {
+        let first_removed = old_log[kept];
+        format!("entry {first_removed:?} stays, because the request has no conflict up to there")
+    } else if has_added && !has_added_only_from(request, new_log, kept) {
+        "from its first change on, the log has only entries of a matching request".to_owned()
+    } else {
+        return Ok(());
+    };
+
+    let change = format!("log {} becomes {}", Entries(old_log), Entries(new_log));
+    let actual = format!("success: {is_success}, and {change}");
+    Err(Violation::new(event.at, expected, actual))
+}
+
+/// Returns whether `log` has another term than `request` at the request's previous entry, or at one
+/// of the request's entries.
+fn conflicts_with(request: &AppendRequest, log: &[Entry]) -> bool {
+    let has_other_term = |index, term| term_at(log, index).is_some_and(|own_term| own_term != term);
+
+    let prev_conflicts = has_other_term(request.prev.index, request.prev.term);
+    let entry_conflicts = request
+        .entries
+        .iter()
+        .any(|entry| has_other_term(entry.index, entry.term));
+    prev_conflicts || entry_conflicts
+}
+
+/// Returns whether the previous entry of `request` is among the first `kept` entries of `new_log`,
+/// and is followed there only by the request's entries, or by a prefix of these entries.
+fn has_added_only_from(request: &AppendRequest, new_log: &[Entry], kept: usize) -> bool {
+    let prev = request.prev;
+    let had_prev = term_at(&new_log[..kept], prev.index) == Some(prev.term);
+    had_prev && request.entries.starts_with(&new_log[prev.index as usize..])
+}
+
+/// Checks a call that delivers no `AppendEntries`. The log must gain the accepted proposals, which
+/// only a leader may accept, and must not change otherwise.
+fn check_proposals(event: &Event<'_>) -> Result<(), Violation> {
+    let Event { at, before, after, .. } = *event;
+
+    let mut expected_log = before.log.clone();
+    if let Call::Propose { value, .. } = *event.call
+        && let Reply::Proposals(accepted) = after.reply
+    {
+        if accepted > 0 && before.role != Role::Leader {
+            let actual = format!("a {:?} accepts it", before.role);
+            return Err(Violation::new(at, "only a leader accepts a command", actual));
+        }
+
+        for _ in 0..accepted {
+            let index = expected_log.len() as u64 + 1;
+            let term = before.term;
+            expected_log.push(Entry { index, term, value });
+        }
+    }
+
+    if after.log != expected_log {
+        let expected = format!("log {}", Entries(&expected_log));
+        return Err(Violation::new(at, expected, format!("log {}", Entries(&after.log))));
+    }
+    Ok(())
+}
+
+/// R7, R2: only a leader sends `AppendEntries`, with entries of its log and a safe `leader_commit`.
+/// A candidate never overstates its log.
+pub fn requests_match_the_state_of_their_sender(property: &mut PropertyRunner<Script>) -> Verdict {
+    let retry_has_the_wrong_entries = inspected_scenario(replication::rejections);
+    let old_entries_are_announced_as_committed = inspected_scenario(replication::inheriting);
+    let next_index_outlives_its_term = inspected_scenario(replication::leading_twice);
+
+    let fixed = [
+        retry_has_the_wrong_entries,
+        old_entries_are_announced_as_committed,
+        next_index_outlives_its_term,
+        backlogs(),
+    ];
+    check_rule(property, check_requests, &fixed).and_then(|| check_rule_in_bursts(property, check_requests))
+}
+
+/// Checks each request that the call has sent.
+fn check_requests(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
+    for request in &event.after.vote_requests {
+        check_vote_request(model, event, request).map_err(|violation| violation.rule(VOTE_REQUEST_RULE))?;
+    }
+
+    for append in &event.after.appends {
+        if let Some(expected) = unmet_expectation(model, event, &append.request) {
+            let actual = format!("to node {}: {}", append.target, describe(&append.request));
+            return Err(Violation::new(event.at, expected, actual).rule(SENDING_RULE));
+        }
+    }
+    Ok(())
+}
+
+/// Requires that a vote request names its sender, and overstates neither the sender's term nor the
+/// sender's log.
+fn check_vote_request(model: &Model, event: &Event<'_>, request: &VoteSent) -> Result<(), Violation> {
+    let sender = event.after;
+    let last = Position::end_of(&sender.log);
+
+    let overstates_log = is_more_up_to_date(request.last, last);
+    if overstates_log || request.term > sender.term || request.candidate != model.id {
+        let expected = format!(
+            "a request of node {} in term {}, whose log ends at index {} in term {}",
+            model.id, sender.term, last.index, last.term
+        );
+        return Err(Violation::new(event.at, expected, format!("{request:?}")));
+    }
+    Ok(())
+}
+
+/// Returns what the node should have sent in place of `request`, or `None` if the request is safe.
+fn unmet_expectation(model: &Model, event: &Event<'_>, request: &AppendRequest) -> Option<String> {
+    let leads_the_term = |node: &Observation| node.role == Role::Leader && node.term == request.term;
+    if !leads_the_term(event.before) && !leads_the_term(event.after) {
+        return Some(format!(
+            "no request, because the node does not lead term {}",
+            request.term
+        ));
+    }
+
+    // No follower accepts a previous entry of term 0, so such a request only costs a retry.
+    let is_always_rejected = request.prev.index > 0 && request.prev.term == 0;
+    let log = &event.after.log;
+    if !is_always_rejected && !log_contains(log, request) {
+        return Some(format!("consecutive entries of its log {}", Entries(log)));
+    }
+
+    if request.commit > model.safe_commit {
+        return Some(format!("leader_commit at most {}", model.safe_commit));
+    }
+    None
+}
+
+/// Lists the fields of a request with their names in the statement.
+fn describe(request: &AppendRequest) -> String {
+    format!(
+        "term {}, prev_log_index {}, prev_log_term {}, entries {}, leader_commit {}",
+        request.term,
+        request.prev.index,
+        request.prev.term,
+        Entries(&request.entries),
+        request.commit
+    )
+}

@@ -1,0 +1,142 @@
+//! Log entries, and the messages that nodes exchange.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+/// The most entries that a report lists between the first and the last entry of a log.
+const MAX_LISTED_ENTRIES: usize = 16;
+
+/// The ID of another node.
+pub type Peer = u64;
+
+/// The place of an entry in a log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Position {
+    /// The index of the entry.
+    pub index: u64,
+    /// The term of the entry.
+    pub term: u64,
+}
+
+impl Position {
+    /// The position before the first entry, which is also the end of an empty log.
+    pub const START: Self = Self { index: 0, term: 0 };
+
+    /// Returns the position of the last entry of `log`.
+    pub fn end_of(log: &[Entry]) -> Self {
+        Self {
+            index: log.len() as u64,
+            term: log.last().map_or(0, |entry| entry.term),
+        }
+    }
+}
+
+/// An entry of a log.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Entry {
+    /// The index, as the entry itself states it.
+    pub index: u64,
+    /// The term of the leader that created the entry.
+    pub term: u64,
+    /// The command.
+    pub value: u32,
+}
+
+impl fmt::Debug for Entry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:t{}={}", self.index, self.term, self.value)
+    }
+}
+
+/// Returns the number of entries at the start of two logs that are equal.
+pub fn common_prefix_len(left: &[Entry], right: &[Entry]) -> usize {
+    let pairs = left.iter().zip(right);
+    pairs.take_while(|(left, right)| left == right).count()
+}
+
+/// Displays a list of entries, or only the ends and the length of a long list.
+#[derive(Debug)]
+pub struct Entries<'a>(pub &'a [Entry]);
+
+impl fmt::Display for Entries<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.0 {
+            [first, between @ .., last] if between.len() > MAX_LISTED_ENTRIES => {
+                write!(f, "[{first:?}, {} more, {last:?}]", between.len())
+            }
+            all => write!(f, "{all:?}"),
+        }
+    }
+}
+
+/// A vote request that a node has sent.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct VoteSent {
+    /// The recipient.
+    pub target: u64,
+    /// The term of the election.
+    pub term: u64,
+    /// The candidate.
+    pub candidate: u64,
+    /// The end of the candidate's log.
+    pub last: Position,
+}
+
+/// The response to a vote request.
+#[derive(Debug, Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VoteResponse {
+    /// The term of the voter.
+    pub term: u64,
+    /// Whether the vote was granted.
+    pub granted: bool,
+}
+
+/// An `AppendEntries`, which carries a part of a leader's log.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AppendRequest {
+    /// The term of the leader.
+    pub term: u64,
+    /// The ID of the leader.
+    pub leader: u64,
+    /// The position before `entries`.
+    pub prev: Position,
+    /// The entries.
+    pub entries: Vec<Entry>,
+    /// The leader's commit index.
+    pub commit: u64,
+}
+
+impl AppendRequest {
+    /// Returns the index up to which a success shows that the follower has the leader's log.
+    pub fn last_index(&self) -> u64 {
+        self.prev.index.saturating_add(self.entries.len() as u64)
+    }
+}
+
+/// An `AppendEntries` that a node has sent.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AppendSent {
+    /// The recipient.
+    pub target: u64,
+    /// The request.
+    pub request: AppendRequest,
+}
+
+/// The response to an `AppendEntries`, without its hints.
+#[derive(Debug, Default, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AppendResponse {
+    /// The term of the follower.
+    pub term: u64,
+    /// Whether the log matched.
+    pub success: bool,
+}
+
+/// The hints of a response to an `AppendEntries`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Hint {
+    /// `conflict_index`.
+    pub index: Option<u64>,
+    /// `conflict_term`.
+    pub term: Option<u64>,
+}
