@@ -5,26 +5,42 @@
 
 mod cluster;
 mod concurrency;
+mod entries;
+mod faults;
+mod leader;
 mod log;
 mod machines;
+mod membership;
+mod metrics;
 mod network;
+mod replies;
+mod requests;
 mod single;
+mod snapshots;
 mod takeover;
 
-use ex13::{MemStorage, RaftError, Request, Response};
+use std::ops::Bound;
+use std::time::Duration;
+
+use ex13::{MemStorage, Request};
 use ex13_protocol::{
-    AppliedState, Completed, Contents, InvalidConfig, LogEnds, LogPositions, Metrics, Node, Op, Record, Reply,
-    RpcOutcome, Slot, TimedAction,
+    AppliedState, Completed, Contents, InvalidConfig, LogEnds, LogPositions, Metrics, NO_SNAPSHOTS, Node, Op, Record,
+    Reply, RpcOutcome, Slot, StoredVote, TimedAction, UninitializedNode, valid_voters,
 };
 use runner::aio::{Call, Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
 use runner::trace;
-use std::ops::Bound;
-use std::time::Duration;
-use tokio::time::timeout;
+
+use replies::traced;
 
 /// The time limit of an operation: about twenty election timeouts.
 const TIMEOUT: Duration = Duration::from_secs(6);
+/// The time for which nodes are left alone: about ten election timeouts.
+const IDLE_TIME: Duration = Duration::from_secs(3);
+/// The polling interval, in virtual time.
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
+/// The number of nodes in a cluster, unless a script asks for another number.
+const DEFAULT_SIZE: u8 = 3;
 
 /// The state of one script.
 pub struct Driver {
@@ -50,56 +66,15 @@ impl Default for Driver {
     }
 }
 
-/// An answer of the state machine.
-fn answered(response: Response) -> Reply {
-    match response {
-        Response::Ok => Reply::Ok,
-        Response::Value(value) => Reply::Value(value),
-        Response::Error(_) => Reply::Error,
+impl Driver {
+    /// Runs `step` on the script's cluster. Starts a cluster first if there is none.
+    fn in_cluster<T>(&mut self, step: impl AsyncFnOnce(&mut cluster::Cluster) -> T) -> T {
+        if self.cluster.is_none() {
+            self.start_cluster(DEFAULT_SIZE, NO_SNAPSHOTS);
+        }
+        let cluster = self.cluster.as_mut().expect("a cluster was started");
+        self.runtime.block_on(step(cluster))
     }
-}
-
-/// Converts an error, given the actual leader.
-fn refused(error: &RaftError, leader: Option<u64>) -> Reply {
-    match error {
-        RaftError::NotLeader(None) => Reply::NotLeaderWithoutId,
-        RaftError::NotLeader(named) if *named == leader => Reply::NotLeaderWithLeaderId,
-        RaftError::NotLeader(_) => Reply::NotLeaderWithWrongId,
-        RaftError::Storage(_) | RaftError::Network(_) => Reply::Failed,
-    }
-}
-
-/// Awaits a set-up call. Without the timeout, a stuck call would advance virtual time forever.
-async fn set_up<T>(name: &str, operation: impl Future<Output = Result<T, RaftError>>) -> T {
-    match timeout(TIMEOUT, operation).await {
-        Ok(Ok(value)) => value,
-        Ok(Err(_)) => panic!("`{name}` fails"),
-        Err(_) => panic!("`{name}` does not end"),
-    }
-}
-
-/// Awaits an operation and converts its result, given the actual leader.
-async fn outcome<T>(
-    operation: impl Future<Output = Result<T, RaftError>>,
-    leader: Option<u64>,
-    success: fn(T) -> Reply,
-) -> Reply {
-    match timeout(TIMEOUT, operation).await {
-        Ok(Ok(value)) => success(value),
-        Ok(Err(error)) => refused(&error, leader),
-        Err(_) => Reply::TimedOut,
-    }
-}
-
-/// Traces a client request. Lanes are roles, because elections are random.
-fn traced(role: &str, label: &str, reply: Reply) -> Reply {
-    trace::message("client", role, label);
-    if reply.is_success() {
-        trace::message(role, "client", format_args!("{reply:?}"));
-    } else {
-        trace::local("client", "request failed");
-    }
-    reply
 }
 
 impl Node for Driver {
@@ -120,7 +95,7 @@ impl Node for Driver {
     }
 
     fn clone_entry(&mut self, term: u64, index: u64, op: Op) -> Record {
-        log::clone_entry(term, index, op)
+        entries::clone_entry(term, index, op)
     }
 
     fn append(&mut self, term: u64, node: u64, ops: Vec<Op>) -> bool {
@@ -147,200 +122,207 @@ impl Node for Driver {
         log::read_with_reader(self, from)
     }
 
-    fn save_vote(&mut self, term: u64, node: u64, committed: bool) -> bool {
-        log::save_vote(self, term, node, committed)
+    fn save_vote(&mut self, vote: StoredVote) -> bool {
+        log::save_vote(self, vote)
     }
 
-    fn read_vote(&mut self) -> Option<(u64, u64, bool)> {
+    fn read_vote(&mut self) -> Option<StoredVote> {
         log::read_vote(self)
     }
 
-    fn apply(&mut self, m: Slot, ops: Vec<Op>) -> Vec<Reply> {
-        machines::apply(self, m, ops)
+    fn apply(&mut self, machine: Slot, ops: Vec<Op>) -> Vec<Reply> {
+        self.runtime.block_on(self.machines.apply(machine, ops))
     }
 
-    fn value(&mut self, m: Slot, key: String) -> Option<Vec<u8>> {
-        machines::value(self, m, &key)
+    fn value(&mut self, machine: Slot, key: String) -> Option<Vec<u8>> {
+        self.runtime.block_on(self.machines.value(machine, &key))
     }
 
-    fn applied_state(&mut self, m: Slot) -> AppliedState {
-        machines::applied_state(self, m)
+    fn applied_state(&mut self, machine: Slot) -> AppliedState {
+        self.runtime.block_on(self.machines.applied_state(machine))
     }
 
-    fn build_snapshot(&mut self, m: Slot, s: Slot) -> AppliedState {
-        machines::build_snapshot(self, m, s)
+    fn build_snapshot(&mut self, machine: Slot, snapshot: Slot) -> AppliedState {
+        self.runtime.block_on(self.machines.build_snapshot(machine, snapshot))
     }
 
-    fn install_snapshot(&mut self, m: Slot, s: Slot) -> bool {
-        machines::install_snapshot(self, m, s)
+    fn install_snapshot(&mut self, machine: Slot, snapshot: Slot) -> bool {
+        self.runtime.block_on(self.machines.install_snapshot(machine, snapshot))
     }
 
-    fn install_during_build(&mut self, m: Slot, s: Slot) -> bool {
-        machines::install_during_build(self, m, s)
+    fn install_during_build(&mut self, machine: Slot, snapshot: Slot) -> bool {
+        self.runtime
+            .block_on(self.machines.install_during_build(machine, snapshot))
     }
 
-    fn abandon_transfer(&mut self, m: Slot) {
-        machines::abandon_transfer(self, m);
+    fn abandon_transfer(&mut self, machine: Slot) {
+        self.runtime.block_on(self.machines.abandon_transfer(machine));
     }
 
-    fn current_snapshot(&mut self, m: Slot) -> Option<AppliedState> {
-        machines::current_snapshot(self, m)
+    fn current_snapshot(&mut self, machine: Slot) -> Option<AppliedState> {
+        self.runtime.block_on(self.machines.current_snapshot(machine))
     }
 
-    fn reopen(&mut self, m: Slot) -> AppliedState {
-        machines::reopen(self, m)
+    fn reopen(&mut self, machine: Slot) -> AppliedState {
+        self.runtime.block_on(self.machines.reopen(machine))
     }
 
     fn call(&mut self, from: u8, to: u8, term: u64) -> RpcOutcome {
         network::call(self, from, to, term)
     }
 
-    fn cut(&mut self, n: u64) {
-        network::cut(self, n);
+    fn cut(&mut self, node: u64) {
+        network::cut(self, node);
     }
 
-    fn reconnect(&mut self, n: u64) {
-        network::reconnect(self, n);
+    fn reconnect(&mut self, node: u64) {
+        network::reconnect(self, node);
     }
 
-    fn halt(&mut self, n: u8) {
-        network::halt(self, n);
+    fn halt(&mut self, node: u8) {
+        network::halt(self, node);
     }
 
-    fn start_cluster(&mut self, size: u8, every: u8) {
+    fn start_cluster(&mut self, size: u8, snapshot_interval: u8) {
         self.cluster = None;
-        self.cluster = Some(self.runtime.block_on(cluster::Cluster::start_cluster(size, every)));
+        let starting = cluster::Cluster::start_cluster(size, snapshot_interval);
+        self.cluster = Some(self.runtime.block_on(starting));
     }
 
     fn lone(&mut self, id: u64) -> Metrics {
-        single::lone(self, id)
+        self.runtime.block_on(single::lone(id))
     }
 
     fn lone_write(&mut self, key: String, value: Vec<u8>) -> Vec<Reply> {
-        single::lone_write(self, &key, value)
+        self.runtime.block_on(single::lone_write(&key, value))
     }
 
-    fn uninitialized(&mut self, id: u64) -> (Metrics, [Reply; 2]) {
-        single::uninitialized(self, id)
+    fn uninitialized(&mut self, id: u64) -> UninitializedNode {
+        self.runtime.block_on(single::uninitialized(id))
     }
 
     fn configure(&mut self) -> bool {
-        single::configure(self)
+        self.runtime.block_on(single::configure())
     }
 
-    fn misconfigure(&mut self, how: InvalidConfig) -> bool {
-        single::misconfigure(self, how)
+    fn misconfigure(&mut self, config: InvalidConfig) -> bool {
+        self.runtime.block_on(single::misconfigure(config))
     }
 
     fn ask_stopped(&mut self) -> Vec<Reply> {
-        single::ask_stopped(self)
+        self.runtime.block_on(single::ask_stopped())
     }
 
     fn set(&mut self, key: String, value: Vec<u8>) -> Reply {
         let label = format!("Set {key} = {value:?}");
-        let reply = self.runtime.block_on(cluster::set(&mut self.cluster, key, value));
+        let request = Request::Set { key, value };
+        let reply = self.in_cluster(async |cluster| cluster.write_at_leader(request).await);
         traced("leader", &label, reply)
     }
 
     fn delete(&mut self, key: String) -> Reply {
         let label = format!("Delete {key}");
-        let reply = self.runtime.block_on(cluster::delete(&mut self.cluster, key));
+        let request = Request::Delete { key };
+        let reply = self.in_cluster(async |cluster| cluster.write_at_leader(request).await);
         traced("leader", &label, reply)
     }
 
     fn get(&mut self, key: String) -> Reply {
-        let label = format!("Get {key}");
-        let reply = self.runtime.block_on(cluster::get(&mut self.cluster, &key));
-        traced("leader", &label, reply)
+        let reply = self.in_cluster(async |cluster| cluster.read_at_leader(&key).await);
+        traced("leader", &format!("Get {key}"), reply)
     }
 
     fn fill(&mut self, count: u8) -> u8 {
-        self.runtime.block_on(cluster::fill(&mut self.cluster, count))
+        self.in_cluster(async |cluster| cluster.fill(count).await)
     }
 
-    fn isolate(&mut self, n: u8) -> bool {
+    fn isolate(&mut self, node: u8) -> bool {
         trace::note("a node is isolated");
-        self.runtime.block_on(cluster::isolate(&mut self.cluster, n))
+        self.in_cluster(async |cluster| cluster.isolate(node).await)
     }
 
-    fn stop(&mut self, n: u8) -> bool {
+    fn stop(&mut self, node: u8) -> bool {
         trace::note("a node stops");
-        self.runtime.block_on(cluster::stop(&mut self.cluster, n))
+        self.in_cluster(async |cluster| cluster.stop(node).await)
     }
 
     fn rejoin(&mut self) -> bool {
         trace::note("the absent node returns");
-        self.runtime.block_on(cluster::rejoin(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.rejoin().await)
     }
 
     fn reboot(&mut self) -> bool {
         trace::note("all nodes restart");
-        self.runtime.block_on(cluster::reboot(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.reboot().await)
+    }
+
+    fn idle(&mut self) {
+        trace::note("time passes");
+        self.runtime.advance(IDLE_TIME);
     }
 
     fn get_isolated(&mut self, key: String) -> Reply {
-        let label = format!("Get {key}");
-        let reply = self.runtime.block_on(cluster::get_isolated(&mut self.cluster, &key));
-        traced("isolated", &label, reply)
+        let reply = self.in_cluster(async |cluster| cluster.read_at_isolated(&key).await);
+        traced("isolated", &format!("Get {key}"), reply)
     }
 
     fn set_isolated(&mut self, key: String, value: Vec<u8>) -> Reply {
         let label = format!("Set {key} = {value:?}");
-        let writing = cluster::write_isolated(&mut self.cluster, Request::Set { key, value });
-        traced("isolated", &label, self.runtime.block_on(writing))
+        let request = Request::Set { key, value };
+        let reply = self.in_cluster(async |cluster| cluster.write_at_isolated(request).await);
+        traced("isolated", &label, reply)
     }
 
     fn delete_isolated(&mut self, key: String) -> Reply {
         let label = format!("Delete {key}");
-        let writing = cluster::write_isolated(&mut self.cluster, Request::Delete { key });
-        traced("isolated", &label, self.runtime.block_on(writing))
+        let request = Request::Delete { key };
+        let reply = self.in_cluster(async |cluster| cluster.write_at_isolated(request).await);
+        traced("isolated", &label, reply)
     }
 
     fn set_at_follower(&mut self, key: String, value: Vec<u8>) -> Reply {
         let label = format!("Set {key} = {value:?}");
-        let reply = self
-            .runtime
-            .block_on(cluster::set_at_follower(&mut self.cluster, key, value));
+        let request = Request::Set { key, value };
+        let reply = self.in_cluster(async |cluster| cluster.write_at_follower(request).await);
         traced("follower", &label, reply)
     }
 
     fn get_at_follower(&mut self, key: String) -> Reply {
-        let label = format!("Get {key}");
-        let reply = self.runtime.block_on(cluster::get_at_follower(&mut self.cluster, &key));
-        traced("follower", &label, reply)
+        let reply = self.in_cluster(async |cluster| cluster.read_at_follower(&key).await);
+        traced("follower", &format!("Get {key}"), reply)
     }
 
-    fn change(&mut self, named: Vec<u8>) -> Reply {
+    fn change(&mut self, voters: Vec<u8>) -> Reply {
         trace::note("the voters change");
-        self.runtime.block_on(cluster::change(&mut self.cluster, &named))
+        self.in_cluster(async |cluster| cluster.change_voters(valid_voters(&voters)).await)
     }
 
     fn change_at_follower(&mut self) -> Reply {
-        self.runtime.block_on(cluster::change_at_follower(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.change_at_follower().await)
     }
 
     fn change_to_nobody(&mut self) -> bool {
-        self.runtime.block_on(cluster::change_to_nobody(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.change_to_nobody().await)
     }
 
     fn initialize_again(&mut self) -> Reply {
-        self.runtime.block_on(cluster::initialize_again(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.initialize_again().await)
     }
 
     fn purged(&mut self) -> Vec<bool> {
-        self.runtime.block_on(cluster::purged(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.purged().await)
     }
 
     fn votes_kept(&mut self) -> Vec<bool> {
-        self.runtime.block_on(cluster::votes_kept(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.votes_kept().await)
     }
 
     fn node_metrics(&mut self) -> Vec<Metrics> {
-        self.runtime.block_on(cluster::node_metrics(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.node_metrics().await)
     }
 
     fn isolated_metrics(&mut self) -> Option<Metrics> {
-        self.runtime.block_on(cluster::isolated_metrics(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.isolated_metrics().await)
     }
 
     fn together(&mut self, programs: Vec<Vec<TimedAction>>) -> Vec<Call<Completed>> {
@@ -349,31 +331,27 @@ impl Node for Driver {
 
     fn isolate_leader(&mut self) {
         trace::note("the leader is isolated");
-        self.runtime.block_on(cluster::isolate_leader(&mut self.cluster));
+        self.in_cluster(async |cluster| cluster.isolate_leader().await);
     }
 
     fn delete_at_follower(&mut self, key: String) -> Reply {
         let label = format!("Delete {key}");
-        let reply = self
-            .runtime
-            .block_on(cluster::delete_at_follower(&mut self.cluster, key));
+        let request = Request::Delete { key };
+        let reply = self.in_cluster(async |cluster| cluster.write_at_follower(request).await);
         traced("follower", &label, reply)
     }
 
     fn last_index_matches(&mut self) -> bool {
-        self.runtime.block_on(cluster::last_index_matches(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.last_index_matches().await)
     }
 
     fn get_at_new_leader(&mut self, writes: u8) -> Reply {
-        traced(
-            "n1",
-            "Get a",
-            self.runtime.block_on(takeover::get_at_new_leader(writes)),
-        )
+        let reply = self.runtime.block_on(takeover::get_at_new_leader(writes));
+        traced("n1", "Get a", reply)
     }
 
-    fn start_misconfigured(&mut self, how: InvalidConfig) -> bool {
-        single::start_misconfigured(self, how)
+    fn start_misconfigured(&mut self, config: InvalidConfig) -> bool {
+        self.runtime.block_on(single::start_misconfigured(config))
     }
 
     fn start_at_zero(&mut self) {
@@ -392,51 +370,49 @@ impl Node for Driver {
         log::entries_in(self, (Bound::Unbounded, Bound::Included(index)))
     }
 
-    fn fetch_snapshot(&mut self, m: Slot, s: Slot) -> Option<AppliedState> {
-        machines::fetch_snapshot(self, m, s)
+    fn fetch_snapshot(&mut self, machine: Slot, snapshot: Slot) -> Option<AppliedState> {
+        self.runtime.block_on(self.machines.fetch_snapshot(machine, snapshot))
     }
 
     fn build_after_apply(&mut self) -> Contents {
-        self.runtime.block_on(machines::build_after_apply())
+        self.runtime.block_on(snapshots::build_after_apply())
     }
 
     fn build_during_apply(&mut self, schedule: Schedule) -> Raced<Option<Contents>> {
-        machines::build_during_apply(self, schedule)
+        snapshots::build_during_apply(self, schedule)
     }
 
     fn replicate(&mut self, from: u64, to: u64) -> [RpcOutcome; 2] {
         network::replicate(self, from, to)
     }
 
-    fn replace_node(&mut self, n: u8) {
-        network::halt(self, n);
-        network::erase(self, n);
-        network::start(self, n);
+    fn replace_node(&mut self, node: u8) {
+        network::halt(self, node);
+        network::erase(self, node);
+        network::start(self, node);
     }
 
-    fn restart_node(&mut self, n: u8) {
-        network::halt(self, n);
-        network::start(self, n);
+    fn restart_node(&mut self, node: u8) {
+        network::halt(self, node);
+        network::start(self, node);
     }
 
     fn reported_voters(&mut self) -> Vec<u64> {
-        self.runtime.block_on(cluster::reported_voters(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.reported_voters().await)
     }
 
     fn add_unreachable(&mut self) -> Reply {
-        self.runtime.block_on(cluster::add_unreachable(&mut self.cluster))
+        self.in_cluster(async |cluster| cluster.add_unreachable().await)
     }
 
     fn get_stopped(&mut self, key: String) -> Reply {
-        let reply = self.runtime.block_on(cluster::get_stopped(&mut self.cluster, &key));
+        let reply = self.in_cluster(async |cluster| cluster.read_at_stopped(&key).await);
         traced("stopped", &format!("Get {key}"), reply)
     }
 
     fn get_after_restart(&mut self, key: String) -> Reply {
         trace::note("all nodes restart");
-        let reply = self
-            .runtime
-            .block_on(cluster::get_after_restart(&mut self.cluster, &key));
+        let reply = self.in_cluster(async |cluster| cluster.read_after_restart(&key).await);
         traced("leader", &format!("Get {key}"), reply)
     }
 }

@@ -11,22 +11,58 @@ use serde::{Deserialize, Serialize};
 /// The number of a state machine or of a snapshot.
 pub type Slot = u8;
 
+/// Stands for the current leader where a step takes a node.
+pub const LEADER: u8 = 0;
+/// The snapshot interval of a cluster that takes no snapshots.
+pub const NO_SNAPSHOTS: u8 = 0;
+/// The nodes of a cluster have IDs from 1 to this number.
+pub const MAX_NODES: u8 = 5;
+/// The ID of the node that `add_unreachable` adds.
+pub const UNREACHABLE: u64 = 9;
+/// The number of keys that `fill` writes in turn.
+pub const FILLED_KEYS: u8 = 10;
+/// The proposing node of an entry in the course's view of the log, which names no node.
+pub const NO_PROPOSER: u64 = 0;
+
 /// The ID of a log entry.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EntryId {
     /// The term.
     pub term: u64,
-    /// The proposing node; 0 in the course's view of the log.
+    /// The proposing node, or [`NO_PROPOSER`].
     pub node: u64,
     /// The index.
     pub index: u64,
 }
 
-/// An entry that was read from the log.
-pub type Record = (EntryId, Op);
+/// An entry of the log.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Record {
+    /// The entry's ID.
+    pub id: EntryId,
+    /// The entry's payload.
+    pub op: Op,
+}
 
-/// The last index of a snapshot, and its value of `a`.
-pub type Contents = (Option<u64>, Option<Vec<u8>>);
+/// A vote. Like openraft's votes, these are ordered by term and then by node.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct StoredVote {
+    /// The term.
+    pub term: u64,
+    /// The node that gets the vote.
+    pub node: u64,
+    /// Whether a majority has granted the vote.
+    pub committed: bool,
+}
+
+/// The contents of a snapshot of a machine whose only key is `a`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Contents {
+    /// The index of the last entry that the snapshot claims to cover.
+    pub last_index: Option<u64>,
+    /// The value of `a` after the snapshot is installed.
+    pub value_of_a: Option<Vec<u8>>,
+}
 
 /// The payload of an entry.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,8 +75,15 @@ pub enum Op {
     Blank,
     /// Makes these nodes the voters.
     Voters(Vec<u64>),
-    /// A joint configuration: the old voters, the new voters and the learners.
-    Joint(Vec<u64>, Vec<u64>, Vec<u64>),
+    /// A joint configuration, in which both sets of voters must agree.
+    Joint {
+        /// The voters before the change.
+        old: Vec<u64>,
+        /// The voters after the change.
+        new: Vec<u64>,
+        /// The nodes that receive the log but do not vote.
+        learners: Vec<u64>,
+    },
 }
 
 /// The result of an operation.
@@ -67,7 +110,7 @@ pub enum Reply {
 }
 
 impl Reply {
-    /// Whether it is a success.
+    /// Whether the call returned `Ok`, even if that holds a `Response::Error`.
     pub fn is_success(&self) -> bool {
         matches!(self, Self::Ok | Self::Value(_) | Self::Error)
     }
@@ -118,28 +161,28 @@ pub enum RpcOutcome {
 /// The roles of a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
-    /// It follows.
+    /// The node follows a leader, or waits for one.
     Follower,
-    /// It asks for votes.
+    /// The node asks for votes.
     Candidate,
-    /// It leads.
+    /// The node leads.
     Leader,
 }
 
 /// The metrics of a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Metrics {
-    /// Its id.
+    /// The node's ID.
     pub id: u64,
-    /// Its role.
+    /// The node's role.
     pub role: Role,
-    /// Its term.
+    /// The node's term.
     pub term: u64,
     /// The leader.
     pub leader: Option<u64>,
-    /// The index of its last entry.
+    /// The index of the last entry in the log.
     pub last_log: u64,
-    /// The index of the last entry it applied.
+    /// The index of the last applied entry.
     pub last_applied: u64,
     /// The voters, sorted.
     pub voters: Vec<u64>,
@@ -147,6 +190,17 @@ pub struct Metrics {
     pub is_leader: bool,
     /// The result of `current_leader`.
     pub current_leader: Option<u64>,
+}
+
+/// The answers of a node that belongs to no cluster.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UninitializedNode {
+    /// The node's metrics.
+    pub metrics: Metrics,
+    /// The reply to a write.
+    pub write: Reply,
+    /// The reply to a read.
+    pub read: Reply,
 }
 
 /// A configuration that cannot work.
@@ -166,9 +220,9 @@ pub enum InvalidConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimedAction {
     /// The delay, in milliseconds of virtual time.
-    pub wait: u16,
-    /// The node from which the leader is learnt.
-    pub via: u8,
+    pub delay_ms: u16,
+    /// The node that the client asks for the leader.
+    pub asked_node: u8,
     /// The action.
     pub action: Action,
 }
@@ -182,7 +236,7 @@ pub enum Action {
     Delete(String),
     /// Reads a key.
     Get(String),
-    /// Cuts off the node, or the leader if it is 0, and ends an earlier isolation.
+    /// Ends an earlier isolation, and isolates this node or the [`LEADER`].
     Isolate(u8),
     /// Ends the isolation.
     Reconnect,
@@ -201,88 +255,123 @@ pub struct Completed {
 #[derive(Debug, Clone, Default)]
 pub struct LogPositions {
     purged: Option<EntryId>,
-    places: Vec<EntryId>,
+    /// The IDs of the entries that are neither truncated nor purged.
+    ids: Vec<EntryId>,
     /// Whether the first entry has index 0, as in openraft, instead of 1.
     pub starts_at_zero: bool,
 }
 
 impl LogPositions {
-    fn last(&self) -> Option<EntryId> {
-        self.places.last().copied().or(self.purged)
+    /// Returns the ID of the last entry, even if that entry was purged.
+    pub fn last(&self) -> Option<EntryId> {
+        self.ids.last().copied().or(self.purged)
     }
 
-    /// Returns the IDs of `count` new entries. Raises the term if the IDs would otherwise decrease.
-    pub fn append(&mut self, term: u64, node: u64, count: usize) -> Vec<EntryId> {
-        let (term, first) = match self.last() {
-            Some(last) => (term.max(last.term + u64::from(node != last.node)), last.index + 1),
-            None => (term, u64::from(!self.starts_at_zero)),
-        };
-        let new: Vec<EntryId> = (first..)
-            .take(count)
-            .map(|index| EntryId { term, node, index })
-            .collect();
-        self.places.extend(&new);
-        new
+    /// Returns the ID of the last purged entry.
+    pub fn last_purged(&self) -> Option<EntryId> {
+        self.purged
     }
 
-    /// Returns an ID of a later term, `gap` entries after the last. The log continues from there.
-    pub fn skip(&mut self, gap: u64) -> EntryId {
+    /// Returns `ops` as the next entries of the log, proposed by `node`. Raises `term` if the IDs
+    /// would otherwise decrease.
+    pub fn append(&mut self, mut term: u64, node: u64, ops: Vec<Op>) -> Vec<Record> {
+        let mut first_index = if self.starts_at_zero { 0 } else { 1 };
+        if let Some(last) = self.last() {
+            let is_same_leader = node == last.node;
+            let lowest_term = if is_same_leader { last.term } else { last.term + 1 };
+            term = term.max(lowest_term);
+            first_index = last.index + 1;
+        }
+
+        let mut records = Vec::new();
+        for (index, op) in (first_index..).zip(ops) {
+            let id = EntryId { term, node, index };
+            self.ids.push(id);
+            records.push(Record { id, op });
+        }
+        records
+    }
+
+    /// Purges the whole log, up to an entry of a later term that lies `gap` entries after the last.
+    /// Returns the ID of that entry, after which the log continues.
+    pub fn purge_beyond(&mut self, gap: u64) -> EntryId {
+        const SNAPSHOT_SENDER: u64 = 2;
+
         let last = self.last().unwrap_or_default();
-        self.places.clear();
-        *self.purged.insert(EntryId {
+        let purged = EntryId {
             term: last.term + 1,
-            node: 2,
+            node: SNAPSHOT_SENDER,
             index: last.index + gap.max(1),
-        })
+        };
+
+        self.ids.clear();
+        self.purged = Some(purged);
+        purged
     }
 
-    /// The first of the last `count` entries, which are removed.
+    /// Removes the last `count` entries. Returns the ID of the first removed entry, if any.
     pub fn truncate(&mut self, count: u8) -> Option<EntryId> {
-        let kept = self.places.len().saturating_sub(usize::from(count));
-        let first = self.places.get(kept).copied();
-        self.places.truncate(kept);
-        first
+        let kept = self.ids.len().saturating_sub(usize::from(count));
+        let first_removed = self.ids.get(kept).copied();
+        self.ids.truncate(kept);
+        first_removed
     }
 
-    /// The last of the first `count` entries, which are purged.
+    /// Purges the first `count` entries. Returns the ID of the last removed entry, if any.
     pub fn purge(&mut self, count: u8) -> Option<EntryId> {
-        let count = usize::from(count).min(self.places.len());
-        let last = self.places.drain(..count).next_back();
-        self.purged = last.or(self.purged);
-        last
+        let count = usize::from(count).min(self.ids.len());
+        let last_removed = self.ids.drain(..count).next_back()?;
+        self.purged = Some(last_removed);
+        Some(last_removed)
     }
 }
 
-/// The voters of a cluster that a script names: node ids from 1 to 5, at least one.
-pub fn voters(named: &[u8]) -> Vec<u64> {
-    let mut voters: Vec<u64> = named.iter().map(|id| u64::from(id % 5) + 1).collect();
-    voters.sort_unstable();
-    voters.dedup();
+/// Turns any list of IDs, such as a shrunk one, into valid voters: at least one node, each between
+/// 1 and [`MAX_NODES`], sorted and without duplicates.
+pub fn valid_voters(ids: &[u8]) -> Vec<u64> {
+    let mut voters = Vec::new();
+    for id in 1..=MAX_NODES {
+        if ids.contains(&id) {
+            voters.push(u64::from(id));
+        }
+    }
+
     if voters.is_empty() {
         voters.push(1);
     }
     voters
 }
 
-/// The ID of the node that `add_unreachable` adds.
-pub const UNREACHABLE: u64 = 9;
+/// Returns the key of the write of `fill` that has this `number`, counted from 0.
+pub fn filled_key(number: u8) -> String {
+    format!("k{}", number % FILLED_KEYS)
+}
 
-/// Returns the ID of the entry that `apply` gives to a state machine at `index`.
+/// Returns the ID of the entry that `apply` gives to a state machine at `index`. The term and the
+/// leader change every few entries, so that a machine must keep the whole ID.
 pub fn applied_id(index: u64) -> EntryId {
-    let term = 1 + index / 4;
-    let node = 1 + term % 3;
+    const ENTRIES_PER_TERM: u64 = 4;
+    const LEADERS: u64 = 3;
+
+    let term = 1 + index / ENTRIES_PER_TERM;
+    let node = 1 + term % LEADERS;
     EntryId { term, node, index }
 }
 
-fn snapshot_policy(every: u8) -> String {
-    match every {
-        0 => "SnapshotPolicy::Never".to_owned(),
-        every => format!("SnapshotPolicy::LogsSinceLast({every})"),
+/// Returns the Rust code of the policy that takes a snapshot every `interval` entries.
+fn snapshot_policy(interval: u8) -> String {
+    match interval {
+        NO_SNAPSHOTS => "SnapshotPolicy::Never".to_owned(),
+        _ => format!("SnapshotPolicy::LogsSinceLast({interval})"),
     }
 }
 
-fn node_name(n: u8) -> String {
-    if n == 0 { "leader".to_owned() } else { n.to_string() }
+/// Returns the name of `node` in a trace.
+fn node_name(node: u8) -> String {
+    match node {
+        LEADER => "leader".to_owned(),
+        _ => node.to_string(),
+    }
 }
 
 runner::protocol! {
@@ -311,53 +400,53 @@ runner::protocol! {
         /// Reads entries through the reader that replication uses.
         fn read_with_reader(from: u64) -> Vec<Record> => "storage.get_log_reader().await.try_get_log_entries({from}..).await";
         /// Saves a vote.
-        fn save_vote(term: u64, node: u64, committed: bool) -> bool => "storage.save_vote(&vote({term}, {node}, {committed})).await";
+        fn save_vote(vote: StoredVote) -> bool => "storage.save_vote(&{vote:?}).await";
         /// The vote last saved.
-        fn read_vote() -> Option<(u64, u64, bool)> => "storage.read_vote().await";
+        fn read_vote() -> Option<StoredVote> => "storage.read_vote().await";
 
-        /// Applies entries that follow those before.
-        fn apply(m: Slot, ops: Vec<Op>) -> Vec<Reply> => "m{m}.apply(entries({ops:?})).await";
+        /// Applies the next entries of the log.
+        fn apply(machine: Slot, ops: Vec<Op>) -> Vec<Reply> => "m{machine}.apply(entries({ops:?})).await";
         /// Reads a key of a machine.
-        fn value(m: Slot, key: String) -> Option<Vec<u8>> => "m{m}.get({key:?}).await";
+        fn value(machine: Slot, key: String) -> Option<Vec<u8>> => "m{machine}.get({key:?}).await";
         /// Returns the machine's applied state.
-        fn applied_state(m: Slot) -> AppliedState => "m{m}.applied_state().await";
+        fn applied_state(machine: Slot) -> AppliedState => "m{machine}.applied_state().await";
         /// Builds a snapshot, if anything was applied.
-        fn build_snapshot(m: Slot, s: Slot) -> AppliedState => "let s{s} = m{m}.get_snapshot_builder().await.build_snapshot().await;";
+        fn build_snapshot(machine: Slot, snapshot: Slot) -> AppliedState => "let s{snapshot} = m{machine}.get_snapshot_builder().await.build_snapshot().await;";
         /// Installs a snapshot that was built before, unless the machine is further.
-        fn install_snapshot(m: Slot, s: Slot) -> bool => "m{m}.install_snapshot(&s{s}.meta, copy(&s{s})).await";
+        fn install_snapshot(machine: Slot, snapshot: Slot) -> bool => "m{machine}.install_snapshot(&s{snapshot}.meta, copy(&s{snapshot})).await";
         /// Like `install_snapshot`, but a build that began before the installation ends after it.
-        fn install_during_build(m: Slot, s: Slot) -> bool => "let mut builder = m{m}.get_snapshot_builder().await; m{m}.install_snapshot(&s{s}.meta, copy(&s{s})).await; builder.build_snapshot().await";
+        fn install_during_build(machine: Slot, snapshot: Slot) -> bool => "let mut builder = m{machine}.get_snapshot_builder().await; m{machine}.install_snapshot(&s{snapshot}.meta, copy(&s{snapshot})).await; builder.build_snapshot().await";
         /// Begins to receive a snapshot that never arrives.
-        fn abandon_transfer(m: Slot) => "drop(m{m}.begin_receiving_snapshot().await);";
+        fn abandon_transfer(machine: Slot) => "drop(m{machine}.begin_receiving_snapshot().await);";
         /// The machine's last snapshot.
-        fn current_snapshot(m: Slot) -> Option<AppliedState> => "m{m}.get_current_snapshot().await";
-        /// Opens a machine again on its storage, and applies what its snapshot does not hold.
-        fn reopen(m: Slot) -> AppliedState => "m{m} = KvStateMachine::open(&storage_of_m{m}).await; m{m}.apply(later entries)";
+        fn current_snapshot(machine: Slot) -> Option<AppliedState> => "m{machine}.get_current_snapshot().await";
+        /// Opens a machine again on its storage, and applies the entries that the machine lacks.
+        fn reopen(machine: Slot) -> AppliedState => "m{machine} = KvStateMachine::open(&storage_of_m{machine}).await; m{machine}.apply(later entries)";
 
-        /// Node `from` asks node `to` for its vote. Nodes 1 to 3 run, without a cluster; one that
-        /// was stopped calls nobody.
+        /// Node `from` asks node `to` for its vote. Nodes 1 to 3 run, without a cluster. A stopped
+        /// node calls nobody.
         fn call(from: u8, to: u8, term: u64) -> RpcOutcome => "router.connect({from}).new_client({to}, ..).await.vote(of_term({term}), ..).await";
         /// Cuts a node off.
-        fn cut(n: u64) => "router.isolate({n});";
-        /// Ends that.
-        fn reconnect(n: u64) => "router.reconnect({n});";
+        fn cut(node: u64) => "router.isolate({node});";
+        /// Ends the isolation of a node.
+        fn reconnect(node: u64) => "router.reconnect({node});";
         /// Stops a node.
-        fn halt(n: u8) => "node{n}.shutdown().await;";
+        fn halt(node: u8) => "node{node}.shutdown().await;";
 
-        /// Starts a cluster of nodes 1 to `size`. It takes a snapshot after `every` entries, or
-        /// never if that is 0.
-        fn start_cluster(size: u8, every: u8) => { format!("let cluster = start_cluster(/* nodes */ 1..={size}, {}).await;", snapshot_policy(*every)) };
+        /// Starts a cluster of nodes 1 to `size`. Each node takes a snapshot every
+        /// `snapshot_interval` entries, unless that is [`NO_SNAPSHOTS`].
+        fn start_cluster(size: u8, snapshot_interval: u8) => { format!("let cluster = start_cluster(/* nodes */ 1..={size}, {}).await;", snapshot_policy(*snapshot_interval)) };
         /// Creates a node with `new` and returns its metrics once it leads.
         fn lone(id: u64) -> Metrics => "let node = RaftNode::new({id}, Config::default()).await?; wait_for_leader(); node.metrics()";
-        /// A request to a lone node, answered and read back.
+        /// Writes at a node made by `new`, and reads the key there and at an unrelated node.
         fn lone_write(key: String, value: Vec<u8>) -> Vec<Reply> => "[node.client_write(set({key:?}, {value:?})), node.client_read({key:?}), another_node.client_read({key:?})]";
         /// Starts a node outside any cluster. Returns its metrics and its answers to a write and a
         /// read.
-        fn uninitialized(id: u64) -> (Metrics, [Reply; 2]) => "let node = RaftNode::start({id}, ..).await?; sleep(3 s); (node.metrics(), node.client_write(..), node.client_read(..))";
+        fn uninitialized(id: u64) -> UninitializedNode => "let node = RaftNode::start({id}, ..).await?; sleep(3 s); (node.metrics(), node.client_write(..), node.client_read(..))";
         /// Whether the default configuration is accepted.
         fn configure() -> bool => "RaftNode::new(1, Config::default()).await.is_ok()";
         /// Whether a configuration that cannot work is accepted.
-        fn misconfigure(how: InvalidConfig) -> bool => "RaftNode::new(1, {how:?}).await.is_ok()";
+        fn misconfigure(config: InvalidConfig) -> bool => "RaftNode::new(1, {config:?}).await.is_ok()";
         /// Returns the answers of a stopped node to a write and a read.
         fn ask_stopped() -> Vec<Reply> => "node.shutdown().await?; [node.client_write(..), node.client_read(..)]";
 
@@ -369,14 +458,16 @@ runner::protocol! {
         fn get(key: String) -> Reply => "leader.client_read({key:?}).await";
         /// Writes to ten keys in turn and returns the number of acknowledged writes.
         fn fill(count: u8) -> u8 => "for n in 0..{count} {{ leader.client_write(set(n % 10, n)).await }}";
-        /// Cuts a node off, the leader if it is 0, and waits until the others have a leader.
-        fn isolate(n: u8) -> bool => { format!("router.isolate({}); others_elect_a_leader()", node_name(*n)) };
-        /// Stops a node, the leader if it is 0, and waits until the others have a leader.
-        fn stop(n: u8) -> bool => { format!("nodes[{}].shutdown().await; others_elect_a_leader()", node_name(*n)) };
+        /// Isolates a node or the [`LEADER`], and waits until the others have a leader.
+        fn isolate(node: u8) -> bool => { format!("router.isolate({}); others_elect_a_leader()", node_name(*node)) };
+        /// Stops a node or the [`LEADER`], and waits until the others have a leader.
+        fn stop(node: u8) -> bool => { format!("nodes[{}].shutdown().await; others_elect_a_leader()", node_name(*node)) };
         /// Brings the node that is away back and waits until it follows.
         fn rejoin() -> bool => "reconnect_or_restart(absent_node); cluster_has_a_leader()";
         /// Stops all nodes and starts them again on their storages.
         fn reboot() -> bool => "for node in cluster {{ shutdown(node); start(node, its_storage) }}";
+        /// Lets three seconds pass without a request.
+        fn idle() => "sleep(Duration::from_secs(3)).await;";
         /// A read at the isolated node.
         fn get_isolated(key: String) -> Reply => "isolated.client_read({key:?}).await";
         /// A write at the isolated node.
@@ -388,7 +479,7 @@ runner::protocol! {
         /// A read at a node that follows.
         fn get_at_follower(key: String) -> Reply => "follower.client_read({key:?}).await";
         /// Changes the voters, and stops the nodes that were removed.
-        fn change(named: Vec<u8>) -> Reply => { format!("leader.change_membership(vec!{:?}).await", voters(named)) };
+        fn change(voters: Vec<u8>) -> Reply => { format!("leader.change_membership(vec!{:?}).await", valid_voters(voters)) };
         /// Asks a node that follows to change the voters to the nodes there are.
         fn change_at_follower() -> Reply => "follower.change_membership(members).await";
         /// Asks for no voters at all.
@@ -413,9 +504,9 @@ runner::protocol! {
         fn last_index_matches() -> bool => "nodes.all(|node| node.metrics().last_log_index == last_index(its_storage))";
         /// Reads at a new leader that holds `writes` entries of its predecessor but has not applied
         /// them.
-        fn get_at_new_leader(writes: u8) -> Reply => "/* leader 3 wrote a = [1] to [{writes}] to node 1, then failed */ node1.client_read(\"a\").await /* as soon as node 1 leads */";
+        fn get_at_new_leader(writes: u8) -> Reply => "storage1.append(/* from leader 3, which then fails: a = [1] to [{writes}] */); start(node2); start(node1); wait_until_node1_leads(); node1.client_read(\"a\").await";
         /// Whether `start` accepts an invalid configuration.
-        fn start_misconfigured(how: InvalidConfig) -> bool => "RaftNode::start(1, {how:?}, ..).await.is_ok()";
+        fn start_misconfigured(config: InvalidConfig) -> bool => "RaftNode::start(1, {config:?}, ..).await.is_ok()";
 
         /// Makes 0 the index of the first entry.
         fn start_at_zero() => "// The log starts at index 0.";
@@ -426,7 +517,7 @@ runner::protocol! {
         /// Reads a range with an included end by the course's method.
         fn entries_through(index: u64) -> Vec<Record> => "storage.try_get_log_entries(..={index}).await";
         /// Keeps the machine's current snapshot, if any, for a later installation.
-        fn fetch_snapshot(m: Slot, s: Slot) -> Option<AppliedState> => "let s{s} = m{m}.get_current_snapshot().await;";
+        fn fetch_snapshot(machine: Slot, snapshot: Slot) -> Option<AppliedState> => "let s{snapshot} = m{machine}.get_current_snapshot().await;";
         /// Applies an entry between creating a builder and using it. Returns the snapshot's index
         /// and its value of `a`.
         fn build_after_apply() -> Contents => "m.apply(1: a = [1]); let builder = m.get_snapshot_builder(); m.apply(2: a = [2]); builder.build_snapshot()";
@@ -435,9 +526,9 @@ runner::protocol! {
         /// Sends a heartbeat and the first chunk of a snapshot.
         fn replicate(from: u64, to: u64) -> [RpcOutcome; 2] => "let client = router.connect({from}).new_client({to}, ..).await; [client.append_entries(..), client.install_snapshot(..)]";
         /// Stops a node and starts it on empty storage.
-        fn replace_node(n: u8) => "node{n}.shutdown().await; node{n} = RaftNode::start({n}, .., MemStorage::new()).await?;";
+        fn replace_node(node: u8) => "node{node}.shutdown().await; node{node} = RaftNode::start({node}, .., MemStorage::new()).await?;";
         /// Stops a node and starts it on its storage.
-        fn restart_node(n: u8) => "node{n}.shutdown().await; node{n} = RaftNode::start({n}, .., storage{n}.clone()).await?;";
+        fn restart_node(node: u8) => "node{node}.shutdown().await; node{node} = RaftNode::start({node}, .., storage{node}.clone()).await?;";
         /// The sorted voters in the leader's metrics.
         fn reported_voters() -> Vec<u64> => "leader.metrics().membership";
         /// Asks to add a voter that runs but is isolated.

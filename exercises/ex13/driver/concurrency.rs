@@ -1,93 +1,121 @@
 //! Concurrent clients, while nodes are isolated and reconnected.
 //!
-//! A client asks one node for the leader, and tries that one once. Only a success says what
-//! happened: an error or silence may hide a write that was carried out, or will be.
+//! A client asks one node for the leader, and sends its request there once. Only a success says
+//! what happened: an error or silence may hide a write that was carried out, or will be.
 
-use super::cluster::{Cluster, set_request};
-use super::{Driver, answered};
-use ex13::{RaftNode, Request};
-use ex13_protocol::{Action, Completed, Reply, TimedAction};
-use runner::aio::{Call, Operation as Task};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
+
+use ex13::{RaftNode, Request};
+use ex13_protocol::{Action, Completed, LEADER, NO_SNAPSHOTS, Reply, TimedAction};
+use runner::aio::{Call, Operation};
 use tokio::time::{sleep, timeout};
 
-/// How long a client waits, in virtual time: less than a failover, so that it comes back in time.
-const ATTEMPT: Duration = Duration::from_millis(400);
+use super::cluster::Cluster;
+use super::replies::{from_response, set_request};
+use super::{DEFAULT_SIZE, Driver};
 
-/// A cluster that several tasks use, and the node that is cut off.
-struct Shared {
+/// The time that a client waits for a reply. It is shorter than a failover, so that the client is
+/// back in time to see the new leader's first moments.
+const CLIENT_TIMEOUT: Duration = Duration::from_millis(400);
+
+/// A cluster that several tasks use.
+struct SharedCluster {
     cluster: Cluster,
     isolated: Mutex<Option<u64>>,
 }
 
-impl Shared {
-    /// The node that this one takes for the leader.
-    async fn target(&self, via: u8) -> Option<Arc<RaftNode>> {
-        let asked = u64::from(via % 3) + 1;
-        let leader = self.cluster.leader_known_to(asked).await;
-        self.cluster.nodes().get(&leader.unwrap_or(asked)).cloned()
+impl SharedCluster {
+    /// Locks the ID of the isolated node.
+    fn isolated_id(&self) -> MutexGuard<'_, Option<u64>> {
+        self.isolated.lock().expect("an earlier task has panicked")
     }
 
-    fn reconnect(&self) {
-        if let Some(id) = self.isolated.lock().ok().and_then(|mut isolated| isolated.take()) {
-            self.cluster.router().reconnect(id);
+    /// Returns the node that `asked_node` takes for the leader, or else `asked_node` itself.
+    async fn presumed_leader(&self, asked_node: u64) -> Option<&RaftNode> {
+        let leader = self.cluster.leader_known_to(asked_node).await;
+        let target = leader.unwrap_or(asked_node);
+        self.cluster.nodes.get(&target).map(Arc::as_ref)
+    }
+
+    /// Reconnects the isolated node, if any.
+    fn end_isolation(&self) {
+        let isolated = self.isolated_id().take();
+        if let Some(id) = isolated {
+            self.cluster.router.reconnect(id);
         }
     }
 
-    async fn isolate(&self, n: u8) {
-        let is_first_isolated = self.isolated.lock().is_ok_and(|isolated| *isolated == Some(1));
-        let id = match n {
-            0 => {
-                self.cluster
-                    .leader_known_to(if is_first_isolated { 2 } else { 1 })
-                    .await
-            }
-            n => Some(u64::from(n % 3) + 1),
+    /// Ends the previous isolation, and isolates `node`. If `node` is [`LEADER`] and no leader is
+    /// known, all nodes stay connected.
+    async fn move_isolation(&self, node: u8) {
+        let target = if node == LEADER {
+            let connected_node = if *self.isolated_id() == Some(1) { 2 } else { 1 };
+            self.cluster.leader_known_to(connected_node).await
+        } else {
+            Some(node.into())
         };
-        self.reconnect();
-        if let (Some(id), Ok(mut isolated)) = (id, self.isolated.lock()) {
-            *isolated = Some(id);
-            self.cluster.router().isolate(id);
+
+        self.end_isolation();
+        if let Some(id) = target {
+            *self.isolated_id() = Some(id);
+            self.cluster.router.isolate(id);
         }
+    }
+
+    /// Waits for the action's delay, and then performs the action once.
+    async fn perform(&self, timed: TimedAction) -> Completed {
+        sleep(Duration::from_millis(timed.delay_ms.into())).await;
+
+        let action = timed.action;
+        match action {
+            Action::Isolate(node) => self.move_isolation(node).await,
+            Action::Reconnect => self.end_isolation(),
+            _ => {}
+        }
+
+        let mut reply = None;
+        if let Some(node) = self.presumed_leader(timed.asked_node.into()).await {
+            let request = send_request(node, action.clone());
+            reply = timeout(CLIENT_TIMEOUT, request).await.unwrap_or(None);
+        }
+        Completed { action, reply }
     }
 }
 
-async fn attempt(node: &RaftNode, action: Action) -> Option<Reply> {
-    let written = match action {
-        Action::Set(key, value) => node.client_write(set_request(&key, vec![value])).await,
-        Action::Delete(key) => node.client_write(Request::Delete { key }).await,
+/// Sends the request of `action` to `node`. Returns `None` after an error. A network fault has no
+/// request, and always succeeds.
+async fn send_request(node: &RaftNode, action: Action) -> Option<Reply> {
+    let write = match action {
+        Action::Set(key, value) => set_request(&key, vec![value]),
+        Action::Delete(key) => Request::Delete { key },
         Action::Get(key) => return node.client_read(&key).await.ok().map(Reply::Value),
         Action::Isolate(_) | Action::Reconnect => return Some(Reply::Ok),
     };
-    written.ok().map(answered)
+    node.client_write(write).await.ok().map(from_response)
 }
 
-async fn perform(shared: &Shared, act: TimedAction) -> Completed {
-    let TimedAction { wait, via, action } = act;
-    sleep(Duration::from_millis(wait.into())).await;
-    match &action {
-        Action::Isolate(n) => shared.isolate(*n).await,
-        Action::Reconnect => shared.reconnect(),
-        _ => {}
-    }
-    let reply = match shared.target(via).await {
-        Some(node) => timeout(ATTEMPT, attempt(&node, action.clone())).await.ok().flatten(),
-        None => None,
-    };
-    Completed { action, reply }
+/// Wraps `action` so that the runtime can start the action later, in another task.
+fn to_operation(cluster: Arc<SharedCluster>, action: TimedAction) -> Operation<Completed> {
+    let performing = async move { cluster.perform(action).await };
+    Box::new(move || Box::pin(performing))
 }
 
+/// Starts a new cluster, and runs each of the `programs` in a task of its own. Returns the history.
 pub(super) fn together(driver: &mut Driver, programs: Vec<Vec<TimedAction>>) -> Vec<Call<Completed>> {
-    let cluster = driver.runtime.block_on(Cluster::start_cluster(3, 0));
-    let shared = Arc::new(Shared {
-        cluster,
+    let starting = Cluster::start_cluster(DEFAULT_SIZE, NO_SNAPSHOTS);
+    let cluster = Arc::new(SharedCluster {
+        cluster: driver.runtime.block_on(starting),
         isolated: Mutex::new(None),
     });
-    let task = |act: TimedAction| -> Task<Completed> {
-        let shared = Arc::clone(&shared);
-        Box::new(move || Box::pin(async move { perform(&shared, act).await }))
-    };
-    let tasks = programs.into_iter().map(|acts| acts.into_iter().map(task).collect());
-    driver.runtime.together(tasks.collect())
+
+    let mut tasks = Vec::new();
+    for program in programs {
+        let mut operations = Vec::new();
+        for action in program {
+            operations.push(to_operation(Arc::clone(&cluster), action));
+        }
+        tasks.push(operations);
+    }
+    driver.runtime.together(tasks)
 }

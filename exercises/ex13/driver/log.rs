@@ -1,233 +1,145 @@
 //! Calls to one storage, through the course's methods and through openraft's traits.
+//!
+//! A change returns whether it has succeeded. openraft never makes an empty change, and a storage
+//! may assert that, so an empty change succeeds without a call.
 
-use super::{Driver, TIMEOUT};
-use ex13::{Entry, EntryPayload, LogId, NodeInfo, Request, TypeConfig};
-use ex13_protocol::{EntryId, LogEnds, Op, Record};
-use openraft::storage::{RaftLogReader, RaftLogStorage, RaftLogStorageExt};
-use openraft::{CommittedLeaderId, Membership, Vote};
-use runner::collections::to_btree_map;
-use runner::sorting::sort;
 use std::ops::Bound;
+
+use ex13_protocol::{LogEnds, NO_PROPOSER, Op, Record, StoredVote};
+use openraft::Vote;
+use openraft::storage::{RaftLogReader, RaftLogStorage, RaftLogStorageExt};
 use tokio::time::timeout;
 
-fn local_entry(place: EntryId, op: Op) -> Entry<TypeConfig> {
-    let payload = match op {
-        Op::Set(key, value) => EntryPayload::Normal(Request::Set { key, value }),
-        Op::Delete(key) => EntryPayload::Normal(Request::Delete { key }),
-        Op::Blank => EntryPayload::Blank,
-        Op::Voters(voters) | Op::Joint(voters, ..) => EntryPayload::Membership(voters),
-    };
-    Entry {
-        log_id: local(place),
-        payload,
-    }
-}
+use super::entries::{
+    from_course_entry, from_course_id, from_openraft_entry, from_openraft_id, to_course_entry, to_course_id,
+    to_openraft_entry, to_openraft_id,
+};
+use super::{Driver, TIMEOUT};
 
-pub(super) fn entry(place: EntryId, op: Op) -> openraft::Entry<TypeConfig> {
-    let membership = |sets: Vec<Vec<u64>>, learners: Vec<u64>| {
-        let node = |id| NodeInfo {
-            id,
-            addr: format!("node {id}"),
-        };
-        let ids = sets.concat().into_iter().chain(learners);
-        let nodes = to_btree_map(ids.map(|id| (id, node(id))));
-        let sets = sets.into_iter().map(FromIterator::from_iter).collect();
-        openraft::EntryPayload::Membership(Membership::new(sets, nodes))
-    };
-    let payload = match op {
-        Op::Set(key, value) => openraft::EntryPayload::Normal(Request::Set { key, value }),
-        Op::Delete(key) => openraft::EntryPayload::Normal(Request::Delete { key }),
-        Op::Blank => openraft::EntryPayload::Blank,
-        Op::Voters(voters) => membership(vec![voters], vec![]),
-        Op::Joint(old, new, learners) => membership(vec![old, new], learners),
-    };
-    openraft::Entry {
-        log_id: id(place),
-        payload,
-    }
-}
-
-pub(super) fn voter_sets(membership: &Membership<u64, NodeInfo>) -> Vec<Vec<u64>> {
-    let sets = membership.get_joint_config().iter().filter(|set| !set.is_empty());
-    sets.map(|set| set.iter().copied().collect()).collect()
-}
-
-fn op_of(request: Request) -> Op {
-    match request {
-        Request::Set { key, value } => Op::Set(key, value),
-        Request::Delete { key } => Op::Delete(key),
-    }
-}
-
-/// A log id of the course.
-fn local(EntryId { term, index, .. }: EntryId) -> LogId {
-    LogId { term, index }
-}
-
-/// A log id of the library.
-pub(super) fn id(EntryId { term, node, index }: EntryId) -> openraft::LogId<u64> {
-    openraft::LogId::new(CommittedLeaderId::new(term, node), index)
-}
-
-pub(super) fn place(id: openraft::LogId<u64>) -> EntryId {
-    EntryId {
-        term: id.leader_id.term,
-        node: id.leader_id.node_id,
-        index: id.index,
-    }
-}
-
-fn local_place(id: LogId) -> EntryId {
-    EntryId {
-        term: id.term,
-        node: 0,
-        index: id.index,
-    }
-}
-
-fn local_record(entry: Entry<TypeConfig>) -> Record {
-    let op = match entry.payload {
-        EntryPayload::Normal(request) => op_of(request),
-        EntryPayload::Blank => Op::Blank,
-        EntryPayload::Membership(mut voters) => {
-            sort(&mut voters);
-            voters.dedup();
-            Op::Voters(voters)
-        }
-    };
-    (local_place(entry.log_id), op)
-}
-
-fn record(entry: openraft::Entry<TypeConfig>) -> Record {
-    let op = match entry.payload {
-        openraft::EntryPayload::Normal(request) => op_of(request),
-        openraft::EntryPayload::Blank => Op::Blank,
-        openraft::EntryPayload::Membership(membership) => match &voter_sets(&membership)[..] {
-            [old, new] => Op::Joint(old.clone(), new.clone(), membership.learner_ids().collect()),
-            sets => Op::Voters(sets.concat()),
-        },
-    };
-    (place(entry.log_id), op)
-}
-
-pub(super) fn clone_entry(term: u64, index: u64, op: Op) -> Record {
-    let entry = local_entry(EntryId { term, node: 0, index }, op);
-    local_record(Entry::clone(&entry))
-}
-
+/// Appends `ops` by the course's method.
 pub(super) fn append_to_log(driver: &mut Driver, term: u64, ops: Vec<Op>) -> bool {
-    let places = driver.positions.append(term, 0, ops.len());
-    let entries = places.into_iter().zip(ops).map(|(place, op)| local_entry(place, op));
-    let entries: Vec<Entry<TypeConfig>> = entries.collect();
-    // openraft never appends an empty batch, so a storage may assert that.
-    entries.is_empty() || driver.runtime.block_on(driver.storage.append_to_log(entries)).is_ok()
-}
-
-pub(super) fn delete_conflict_logs(driver: &mut Driver, count: u8) -> bool {
-    match driver.positions.truncate(count) {
-        Some(first) => driver
-            .runtime
-            .block_on(driver.storage.delete_conflict_logs(local(first)))
-            .is_ok(),
-        None => true,
+    if ops.is_empty() {
+        return true;
     }
+
+    let records = driver.positions.append(term, NO_PROPOSER, ops);
+    let entries = records.into_iter().map(to_course_entry).collect();
+    driver.runtime.block_on(driver.storage.append_to_log(entries)).is_ok()
 }
 
+/// Removes the last `count` entries by the course's method.
+pub(super) fn delete_conflict_logs(driver: &mut Driver, count: u8) -> bool {
+    let Some(first_removed) = driver.positions.truncate(count) else {
+        return true;
+    };
+    let deleting = driver.storage.delete_conflict_logs(to_course_id(first_removed));
+    driver.runtime.block_on(deleting).is_ok()
+}
+
+/// Returns the ends of the log by the course's method.
 pub(super) fn get_log_state(driver: &mut Driver) -> LogEnds {
     let state = driver.runtime.block_on(driver.storage.get_log_state());
     let state = state.expect("`get_log_state` fails");
     LogEnds {
-        purged: state.last_purged_log_id.map(local_place),
-        last: state.last_log_id.map(local_place),
+        purged: state.last_purged_log_id.map(from_course_id),
+        last: state.last_log_id.map(from_course_id),
     }
 }
 
+/// Reads `from..to` by the course's method. A reversed range becomes an empty range.
 pub(super) fn try_get_log_entries(driver: &mut Driver, from: u64, to: u64) -> Vec<Record> {
     entries_in(driver, (Bound::Included(from), Bound::Excluded(to.max(from))))
 }
 
+/// Reads `range` by the course's method.
 pub(super) fn entries_in(driver: &mut Driver, range: (Bound<u64>, Bound<u64>)) -> Vec<Record> {
     let entries = driver.runtime.block_on(driver.storage.try_get_log_entries(range));
     let entries = entries.expect("`try_get_log_entries` fails");
-    entries.into_iter().map(local_record).collect()
+    entries.into_iter().map(from_course_entry).collect()
 }
 
+/// Appends `ops` by openraft's trait, and waits for the storage to call `log_io_completed`.
 pub(super) fn append(driver: &mut Driver, term: u64, node: u64, ops: Vec<Op>) -> bool {
-    let places = driver.positions.append(term, node, ops.len());
-    let entries = places.into_iter().zip(ops).map(|(place, op)| entry(place, op));
-    let entries: Vec<openraft::Entry<TypeConfig>> = entries.collect();
-    if entries.is_empty() {
+    if ops.is_empty() {
         return true;
     }
-    // It waits for the storage to call back.
+
+    let records = driver.positions.append(term, node, ops);
+    let entries: Vec<_> = records.into_iter().map(to_openraft_entry).collect();
+
     let appending = driver.storage.blocking_append(entries);
     let appended = driver.runtime.block_on(async { timeout(TIMEOUT, appending).await });
     matches!(appended, Ok(Ok(())))
 }
 
+/// Removes the last `count` entries by openraft's trait.
 pub(super) fn truncate(driver: &mut Driver, count: u8) -> bool {
-    match driver.positions.truncate(count) {
-        Some(first) => {
-            let truncating = RaftLogStorage::truncate(&mut driver.storage, id(first));
-            driver.runtime.block_on(truncating).is_ok()
-        }
-        None => true,
-    }
+    let Some(first_removed) = driver.positions.truncate(count) else {
+        return true;
+    };
+    let truncating = RaftLogStorage::truncate(&mut driver.storage, to_openraft_id(first_removed));
+    driver.runtime.block_on(truncating).is_ok()
 }
 
+/// Purges the first `count` entries.
 pub(super) fn purge(driver: &mut Driver, count: u8) -> bool {
-    match driver.positions.purge(count) {
-        Some(last) => {
-            let purging = RaftLogStorage::purge(&mut driver.storage, id(last));
-            driver.runtime.block_on(purging).is_ok()
-        }
-        None => true,
-    }
-}
-
-pub(super) fn purge_beyond(driver: &mut Driver, gap: u64) -> bool {
-    let purging = RaftLogStorage::purge(&mut driver.storage, id(driver.positions.skip(gap)));
+    let Some(last_purged) = driver.positions.purge(count) else {
+        return true;
+    };
+    let purging = RaftLogStorage::purge(&mut driver.storage, to_openraft_id(last_purged));
     driver.runtime.block_on(purging).is_ok()
 }
 
+/// Purges up to an ID that lies `gap` entries after the last entry.
+pub(super) fn purge_beyond(driver: &mut Driver, gap: u64) -> bool {
+    let last_purged = driver.positions.purge_beyond(gap);
+    let purging = RaftLogStorage::purge(&mut driver.storage, to_openraft_id(last_purged));
+    driver.runtime.block_on(purging).is_ok()
+}
+
+/// Returns the ends of the log by openraft's trait.
 pub(super) fn ends(driver: &mut Driver) -> LogEnds {
-    let state = driver
-        .runtime
-        .block_on(RaftLogStorage::get_log_state(&mut driver.storage));
-    let state = state.expect("`get_log_state` fails");
+    let reading = RaftLogStorage::get_log_state(&mut driver.storage);
+    let state = driver.runtime.block_on(reading).expect("`get_log_state` fails");
     LogEnds {
-        purged: state.last_purged_log_id.map(place),
-        last: state.last_log_id.map(place),
+        purged: state.last_purged_log_id.map(from_openraft_id),
+        last: state.last_log_id.map(from_openraft_id),
     }
 }
 
+/// Reads `from..=to` by openraft's trait. A reversed range becomes `from..=from`.
 pub(super) fn read(driver: &mut Driver, from: u64, to: u64) -> Vec<Record> {
     let reading = RaftLogReader::try_get_log_entries(&mut driver.storage, from..=to.max(from));
     let entries = driver.runtime.block_on(reading).expect("`try_get_log_entries` fails");
-    entries.into_iter().map(record).collect()
+    entries.into_iter().map(from_openraft_entry).collect()
 }
 
+/// Reads `from..` through a new log reader, as replication does.
 pub(super) fn read_with_reader(driver: &mut Driver, from: u64) -> Vec<Record> {
     let entries = driver.runtime.block_on(async {
         let mut reader = RaftLogStorage::get_log_reader(&mut driver.storage).await;
         RaftLogReader::try_get_log_entries(&mut reader, from..).await
     });
     let entries = entries.expect("`try_get_log_entries` fails");
-    entries.into_iter().map(record).collect()
+    entries.into_iter().map(from_openraft_entry).collect()
 }
 
-pub(super) fn save_vote(driver: &mut Driver, term: u64, node: u64, committed: bool) -> bool {
-    let vote = if committed {
-        Vote::new_committed(term, node)
+pub(super) fn save_vote(driver: &mut Driver, vote: StoredVote) -> bool {
+    let vote = if vote.committed {
+        Vote::new_committed(vote.term, vote.node)
     } else {
-        Vote::new(term, node)
+        Vote::new(vote.term, vote.node)
     };
     let saving = RaftLogStorage::save_vote(&mut driver.storage, &vote);
     driver.runtime.block_on(saving).is_ok()
 }
 
-pub(super) fn read_vote(driver: &mut Driver) -> Option<(u64, u64, bool)> {
-    let vote = driver.runtime.block_on(RaftLogStorage::read_vote(&mut driver.storage));
-    let vote = vote.expect("`read_vote` fails")?;
-    Some((vote.leader_id.term, vote.leader_id.node_id, vote.committed))
+pub(super) fn read_vote(driver: &mut Driver) -> Option<StoredVote> {
+    let reading = RaftLogStorage::read_vote(&mut driver.storage);
+    let vote = driver.runtime.block_on(reading).expect("`read_vote` fails")?;
+    Some(StoredVote {
+        term: vote.leader_id.term,
+        node: vote.leader_id.node_id,
+        committed: vote.committed,
+    })
 }

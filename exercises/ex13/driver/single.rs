@@ -1,100 +1,111 @@
 //! Single nodes: a cluster of one, an uninitialized node and a stopped node.
 
-use super::cluster::{STEP, read_metrics, set_request};
-use super::{Driver, TIMEOUT, answered, outcome, set_up};
-use ex13::{MemStorage, RaftNode, Router};
-use ex13_protocol::{InvalidConfig, Metrics, Reply};
-use openraft::Config;
 use std::time::Duration;
+
+use ex13::{MemStorage, RaftNode, Router};
+use ex13_protocol::{InvalidConfig, Metrics, Reply, UninitializedNode};
+use openraft::Config;
 use tokio::time::{Instant, sleep, timeout};
 
+use super::metrics::read_metrics;
+use super::replies::{read_once, set_request, set_up, write_once};
+use super::{IDLE_TIME, POLL_INTERVAL, TIMEOUT};
+
+/// The ID of a node whose ID does not matter.
+const NODE_ID: u64 = 1;
+/// The time within which a stopped node must refuse a write and a read.
+const REFUSAL_TIME: Duration = Duration::from_millis(500);
+
 /// Creates a single-node cluster and waits for its election.
-async fn new(id: u64) -> RaftNode {
+async fn new_leader(id: u64) -> RaftNode {
     let node = set_up("new", RaftNode::new(id, Config::default())).await;
-    let given_up = Instant::now() + TIMEOUT;
-    while !node.is_leader() && Instant::now() < given_up {
-        sleep(STEP).await;
+
+    let deadline = Instant::now() + TIMEOUT;
+    while !node.is_leader() && Instant::now() < deadline {
+        sleep(POLL_INTERVAL).await;
     }
     node
 }
 
-pub(super) fn lone(driver: &mut Driver, id: u64) -> Metrics {
-    driver.runtime.block_on(async {
-        let node = new(id).await;
-        sleep(STEP).await;
-        read_metrics(&node)
-    })
+/// Returns the metrics of a single-node cluster after its election.
+pub(super) async fn lone(id: u64) -> Metrics {
+    let node = new_leader(id).await;
+    sleep(POLL_INTERVAL).await;
+    read_metrics(&node)
 }
 
-pub(super) fn lone_write(driver: &mut Driver, key: &str, value: Vec<u8>) -> Vec<Reply> {
-    driver.runtime.block_on(async {
-        let (node, other) = (new(1).await, new(1).await);
-        let written = outcome(node.client_write(set_request(key, value)), Some(1), answered).await;
-        let read = outcome(node.client_read(key), Some(1), Reply::Value).await;
-        let elsewhere = outcome(other.client_read(key), Some(1), Reply::Value).await;
-        vec![written, read, elsewhere]
-    })
+/// Writes to a single-node cluster, then reads `key` there and in another such cluster.
+pub(super) async fn lone_write(key: &str, value: Vec<u8>) -> Vec<Reply> {
+    let node = new_leader(NODE_ID).await;
+    let unrelated_node = new_leader(NODE_ID).await;
+
+    let write = write_once(&node, set_request(key, value), Some(NODE_ID)).await;
+    let read = read_once(&node, key, Some(NODE_ID)).await;
+    let unrelated_read = read_once(&unrelated_node, key, Some(NODE_ID)).await;
+    vec![write, read, unrelated_read]
 }
 
-pub(super) fn uninitialized(driver: &mut Driver, id: u64) -> (Metrics, [Reply; 2]) {
-    driver.runtime.block_on(async {
-        let started = RaftNode::start(id, Config::default(), &Router::new(), MemStorage::new()).await;
-        let node = started.expect("`start` fails");
-        sleep(Duration::from_secs(3)).await;
-        let write = node.client_write(set_request("key", vec![1]));
-        let reply = outcome(write, None, answered).await;
-        let read = outcome(node.client_read("key"), None, Reply::Value).await;
-        (read_metrics(&node), [reply, read])
-    })
+/// Starts a node outside any cluster, and queries the node after several election timeouts.
+pub(super) async fn uninitialized(id: u64) -> UninitializedNode {
+    let started = RaftNode::start(id, Config::default(), &Router::new(), MemStorage::new()).await;
+    let node = started.expect("`start` fails");
+    sleep(IDLE_TIME).await;
+
+    let write = write_once(&node, set_request("key", vec![1]), None).await;
+    let read = read_once(&node, "key", None).await;
+    let metrics = read_metrics(&node);
+    UninitializedNode { metrics, write, read }
 }
 
-fn invalid_config(how: InvalidConfig) -> Config {
+/// Returns the default configuration with one `mistake`.
+fn invalid_config(mistake: InvalidConfig) -> Config {
     let mut config = Config::default();
-    match how {
-        InvalidConfig::MinElectionTimeoutAboveMax => config.election_timeout_min = config.election_timeout_max + 1,
-        InvalidConfig::HeartbeatAboveElectionTimeout => config.heartbeat_interval = config.election_timeout_max + 1,
-        InvalidConfig::EqualElectionTimeouts => config.election_timeout_min = config.election_timeout_max,
+    let longest_timeout = config.election_timeout_max;
+    match mistake {
+        InvalidConfig::MinElectionTimeoutAboveMax => config.election_timeout_min = longest_timeout + 1,
+        InvalidConfig::HeartbeatAboveElectionTimeout => config.heartbeat_interval = longest_timeout + 1,
+        InvalidConfig::EqualElectionTimeouts => config.election_timeout_min = longest_timeout,
         InvalidConfig::ZeroMaxPayloadEntries => config.max_payload_entries = 0,
     }
     config
 }
 
-pub(super) fn start_misconfigured(driver: &mut Driver, how: InvalidConfig) -> bool {
-    driver.runtime.block_on(async {
-        let router = Router::new();
-        let starting = RaftNode::start(1, invalid_config(how), &router, MemStorage::new());
-        !matches!(timeout(TIMEOUT, starting).await, Ok(Err(_)))
-    })
+/// Returns whether `new` accepts the default configuration.
+pub(super) async fn configure() -> bool {
+    let created = timeout(TIMEOUT, RaftNode::new(NODE_ID, Config::default())).await;
+    matches!(created, Ok(Ok(_)))
 }
 
-pub(super) fn configure(driver: &mut Driver) -> bool {
-    let made = driver
-        .runtime
-        .block_on(async { timeout(TIMEOUT, RaftNode::new(1, Config::default())).await });
-    matches!(made, Ok(Ok(_)))
+/// Returns whether `new` accepts an invalid configuration. A timeout is not a refusal.
+pub(super) async fn misconfigure(mistake: InvalidConfig) -> bool {
+    let creating = RaftNode::new(NODE_ID, invalid_config(mistake));
+    let is_refused = matches!(timeout(TIMEOUT, creating).await, Ok(Err(_)));
+    !is_refused
 }
 
-pub(super) fn misconfigure(driver: &mut Driver, how: InvalidConfig) -> bool {
-    let config = invalid_config(how);
-    let made = driver
-        .runtime
-        .block_on(async { timeout(TIMEOUT, RaftNode::new(1, config)).await });
-    // A timeout is not a refusal.
-    !matches!(made, Ok(Err(_)))
+/// Returns whether `start` accepts an invalid configuration. A timeout is not a refusal.
+pub(super) async fn start_misconfigured(mistake: InvalidConfig) -> bool {
+    let router = Router::new();
+    let starting = RaftNode::start(NODE_ID, invalid_config(mistake), &router, MemStorage::new());
+    let is_refused = matches!(timeout(TIMEOUT, starting).await, Ok(Err(_)));
+    !is_refused
 }
 
-pub(super) fn ask_stopped(driver: &mut Driver) -> Vec<Reply> {
-    driver.runtime.block_on(async {
-        let node = new(1).await;
-        outcome(node.client_write(set_request("key", vec![1])), None, answered).await;
-        outcome(node.client_read("key"), None, Reply::Value).await;
-        let _ = node.shutdown().await;
-        let stopped_at = Instant::now();
-        let written = outcome(node.client_write(set_request("key", vec![1])), None, answered).await;
-        let read = outcome(node.client_read("key"), None, Reply::Value).await;
-        if stopped_at.elapsed() >= Duration::from_millis(500) {
-            return vec![Reply::TimedOut];
-        }
-        vec![written, read]
-    })
+/// Returns the replies of a node to a write and a read after `shutdown`, or only `TimedOut` if the
+/// replies are slow.
+pub(super) async fn ask_stopped() -> Vec<Reply> {
+    // A node that has served the same requests before might answer from a cache.
+    let node = new_leader(NODE_ID).await;
+    write_once(&node, set_request("key", vec![1]), None).await;
+    read_once(&node, "key", None).await;
+
+    let _ = node.shutdown().await;
+    let stopped_at = Instant::now();
+    let write = write_once(&node, set_request("key", vec![1]), None).await;
+    let read = read_once(&node, "key", None).await;
+
+    if stopped_at.elapsed() >= REFUSAL_TIME {
+        return vec![Reply::TimedOut];
+    }
+    vec![write, read]
 }

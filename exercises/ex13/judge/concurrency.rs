@@ -1,24 +1,166 @@
 //! Linearizability of concurrent clients under network partitions.
 
-use ex13_protocol::{Action, Completed, Reply, Response, Script, TimedAction, steps::*};
-use judge::history::{self, Recorded, Sequential};
-use judge::{PropertyRunner, Verdict, shrink};
-use proptest::{collection::vec, prelude::*, sample::select};
-use runner::aio::Call;
 use std::collections::BTreeMap;
 use std::fmt;
+use std::ops::RangeInclusive;
 
-use crate::judge::{LEADER, each_response};
+use ex13_protocol::{Action, Completed, LEADER, Reply, Response, Script, TimedAction, steps::*};
+use judge::history::{self, Recorded, Sequential};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
+use proptest::{collection::vec, prelude::*, sample::select};
+use runner::aio::Call;
 
-/// The number of entries that a new leader holds but has not applied.
-const UNAPPLIED: u8 = 70;
+use crate::judge::{check_each_response, with_rule};
+
 const READ_RULE: &str = "R3: each operation takes effect at one instant between its call and its response.";
 
-/// The sequential model of the store.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
-struct Store(BTreeMap<String, u8>);
+/// The nodes of the cluster that `together` starts.
+const NODES: RangeInclusive<u8> = 1..=3;
+/// Every delay is a multiple of this time. A request takes no virtual time, so requests overlap
+/// with each other and with faults only if they begin at the same instant.
+const BEAT_MS: u16 = 50;
+/// The number of entries that a new leader holds but has not applied.
+const UNAPPLIED_WRITES: u8 = 70;
 
-/// The result of an operation, printed briefly for the timeline.
+/// R3, R11: reads and writes are linearizable, including across changes of leader.
+pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = (vec(client(), 2..5), network_faults()).prop_map(|(mut programs, faults)| {
+        programs.push(faults);
+        vec![together(programs)]
+    });
+    let read_does_not_wait_for_apply = shrink::never([[get_at_new_leader(UNAPPLIED_WRITES)]]);
+
+    property
+        .cases(34)
+        .forall(generated, with_rule(READ_RULE, is_linearizable))
+        .and_then(|| {
+            property.every(
+                read_does_not_wait_for_apply,
+                with_rule(READ_RULE, new_leader_is_current),
+            )
+        })
+}
+
+fn contended_key() -> impl Strategy<Value = String> {
+    select(vec!["x", "y"]).prop_map(str::to_owned)
+}
+
+/// Generates one of `actions`, which waits for a number of beats in `delay_beats`.
+fn delayed(
+    actions: impl Strategy<Value = Action>,
+    delay_beats: RangeInclusive<u16>,
+) -> impl Strategy<Value = TimedAction> {
+    (delay_beats, NODES, actions).prop_map(|(beats, asked_node, action)| TimedAction {
+        delay_ms: beats * BEAT_MS,
+        asked_node,
+        action,
+    })
+}
+
+/// Generates the requests of one client.
+fn client() -> impl Strategy<Value = Vec<TimedAction>> {
+    let request = prop_oneof![
+        3 => (contended_key(), 0..50_u8).prop_map(|(key, value)| Action::Set(key, value)),
+        1 => contended_key().prop_map(Action::Delete),
+        3 => contended_key().prop_map(Action::Get),
+    ];
+    vec(delayed(request, 0..=5), 4..12)
+}
+
+/// Generates network faults, mostly isolating the leader for longer than an election.
+fn network_faults() -> impl Strategy<Value = Vec<TimedAction>> {
+    let fault = prop_oneof![
+        3 => Just(Action::Isolate(LEADER)),
+        1 => NODES.prop_map(Action::Isolate),
+        1 => Just(Action::Reconnect),
+    ];
+    vec(delayed(fault, 1..=18), 1..4)
+}
+
+/// Requires that each concurrent history could have come from one sequential store.
+fn is_linearizable(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::together(calls) = response {
+            let history: Vec<_> = calls.iter().filter_map(to_history_entry).collect();
+            history::check(at, SequentialStore::default(), &history)?;
+        }
+    }
+    Ok(())
+}
+
+/// Requires that a new leader reads the last write of its predecessor, or refuses the read.
+fn new_leader_is_current(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let expected = format!("Value(Some([{UNAPPLIED_WRITES}])), or an error");
+    check_each_response(case, &expected, |response| match response {
+        Response::get_at_new_leader(Reply::Value(value)) => *value == Some(vec![UNAPPLIED_WRITES]),
+        _ => true,
+    })
+}
+
+/// Converts `call` for the linearizability checker. Returns `None` for a failed read or a network
+/// fault, which say nothing about the store.
+fn to_history_entry(call: &Call<Completed>) -> Option<Recorded<Action, Outcome>> {
+    let Completed { action, reply } = call.value.clone();
+    let reply = reply.filter(Reply::is_acknowledged);
+
+    let is_relevant = match action {
+        Action::Set(..) | Action::Delete(_) => true,
+        Action::Get(_) => reply.is_some(),
+        Action::Isolate(_) | Action::Reconnect => false,
+    };
+    if !is_relevant {
+        return None;
+    }
+
+    // A write that was not acknowledged may take effect at any time after its call, or never.
+    let returned_at = if reply.is_some() {
+        call.returned
+    } else {
+        history::UNKNOWN
+    };
+    Some(Recorded {
+        client: call.program,
+        operation: action,
+        called_at: call.called,
+        returned_at,
+        returned: Outcome(reply),
+    })
+}
+
+/// The specification of the store for the linearizability checker.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
+struct SequentialStore {
+    values: BTreeMap<String, u8>,
+}
+
+impl Sequential for SequentialStore {
+    type Operation = Action;
+    type Returned = Outcome;
+
+    /// Returns the store after `action`, or `None` if a read could not have this `outcome`. The
+    /// response to a write is left to other checks, because a wrong response loses no data.
+    fn step(&self, action: &Action, outcome: &Outcome) -> Option<Self> {
+        let mut after = self.clone();
+        match action {
+            Action::Set(key, value) => {
+                after.values.insert(key.clone(), *value);
+            }
+            Action::Delete(key) => {
+                after.values.remove(key);
+            }
+            Action::Get(key) => {
+                let current = self.values.get(key).map(|value| vec![*value]);
+                if outcome.0 != Some(Reply::Value(current)) {
+                    return None;
+                }
+            }
+            Action::Isolate(_) | Action::Reconnect => {}
+        }
+        Some(after)
+    }
+}
+
+/// The reply to an operation, or `None` if the reply is unknown. It prints briefly, for timelines.
 #[derive(Clone, PartialEq)]
 struct Outcome(Option<Reply>);
 
@@ -31,102 +173,4 @@ impl fmt::Debug for Outcome {
             Some(reply) => write!(f, "{reply:?}"),
         }
     }
-}
-
-impl Sequential for Store {
-    type Operation = Action;
-    type Returned = Outcome;
-
-    /// An operation with an unknown outcome may take effect at any time after its call, or never.
-    fn step(&self, action: &Action, Outcome(reply): &Outcome) -> Option<Self> {
-        let mut after = self.clone();
-        // The response to a write is left to other checks: a wrong one loses no data.
-        match action {
-            Action::Set(key, value) => {
-                after.0.insert(key.clone(), *value);
-            }
-            Action::Delete(key) => {
-                after.0.remove(key);
-            }
-            Action::Get(key) if *reply != Some(Reply::Value(self.0.get(key).map(|value| vec![*value]))) => return None,
-            _ => {}
-        }
-        Some(after)
-    }
-}
-
-fn recorded(call: &Call<Completed>) -> Option<Recorded<Action, Outcome>> {
-    let Completed { action, reply } = call.value.clone();
-    let reply = reply.filter(Reply::is_acknowledged);
-    // Failed reads and network faults do not belong in the history of the store.
-    let is_relevant = match action {
-        Action::Set(..) | Action::Delete(_) => true,
-        Action::Get(_) => reply.is_some(),
-        Action::Isolate(_) | Action::Reconnect => false,
-    };
-    is_relevant.then(|| Recorded {
-        client: call.program,
-        operation: action,
-        returned_at: if reply.is_some() {
-            call.returned
-        } else {
-            history::UNKNOWN
-        },
-        returned: Outcome(reply),
-        called_at: call.called,
-    })
-}
-
-fn key() -> impl Strategy<Value = String> {
-    select(vec!["x", "y"]).prop_map(str::to_owned)
-}
-
-fn client() -> impl Strategy<Value = Vec<TimedAction>> {
-    let action = prop_oneof![
-        3 => (key(), 0..50_u8).prop_map(|(key, value)| Action::Set(key, value)),
-        1 => key().prop_map(Action::Delete),
-        3 => key().prop_map(Action::Get),
-    ];
-    let act = (0..250_u16, 0..3_u8, action).prop_map(|(wait, via, action)| TimedAction { wait, via, action });
-    vec(act, 4..12)
-}
-
-/// Generates network faults, mostly isolating the leader for longer than an election.
-fn nemesis() -> impl Strategy<Value = Vec<TimedAction>> {
-    let action = prop_oneof![
-        3 => Just(Action::Isolate(LEADER)),
-        1 => (1..4_u8).prop_map(Action::Isolate),
-        1 => Just(Action::Reconnect),
-    ];
-    let act = (50..900_u16, 0..3_u8, action).prop_map(|(wait, via, action)| TimedAction { wait, via, action });
-    vec(act, 1..4)
-}
-
-/// R3, R11: reads and writes are linearizable, including across changes of leader.
-pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (vec(client(), 2..5), nemesis()).prop_map(|(mut programs, nemesis)| {
-        programs.push(nemesis);
-        vec![together(programs)]
-    });
-    property
-        .cases(34)
-        .forall(scripts, |case| {
-            for (at, _, seen) in case.steps() {
-                let Response::together(calls) = seen else { continue };
-                let history: Vec<_> = calls.iter().filter_map(recorded).collect();
-                history::check(at, Store::default(), &history).map_err(|violation| violation.rule(READ_RULE))?;
-            }
-            Ok(())
-        })
-        .and_then(|| {
-            let is_current = |seen: &Response| match seen {
-                Response::get_at_new_leader(Reply::Value(value)) => *value == Some(vec![UNAPPLIED]),
-                _ => true,
-            };
-            let expected = format!("Value(Some([{UNAPPLIED}])), or an error");
-            let reads_last_write = each_response(is_current, &expected);
-            property.every(shrink::never([[get_at_new_leader(UNAPPLIED)]]), |case| {
-                reads_last_write(case).map_err(|violation| violation.rule(READ_RULE))
-            })
-        })
 }

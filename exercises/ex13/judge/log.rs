@@ -1,22 +1,18 @@
-//! The log and the vote in stable storage.
+//! Checks of the log in stable storage, through the course's methods and openraft's traits.
 
-use std::collections::BTreeMap;
-
-use ex13_protocol::{Op, Response, RpcOutcome, Script, Step, steps::*};
-use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use ex13_protocol::{Op, Response, Script, Step, steps::*};
+use judge::{BURST, Progress, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::invariants::keeps_entries;
-use crate::judge::{MANY, binary_value, script, set_op};
+use crate::judge::generators::{any_op, binary_value, ending_with, joint, query_after_each, set_op};
+use crate::judge::model::keeps_entries;
+use crate::judge::{LARGE_TERM, MANY, QUICK_CASES};
 
-const CASES: u32 = 48;
+/// A distance between two indices that does not fit in 32 bits.
+const HUGE_GAP: u64 = 1 << 32;
 
-fn values() -> impl Strategy<Value = Vec<Op>> {
-    vec(super::state_machine::any_op(), 0..5)
-}
-
-/// Returns one entry of each kind.
-fn each_kind() -> Vec<Op> {
+/// Returns four entries, one of each kind.
+pub fn each_kind() -> Vec<Op> {
     vec![
         Op::Voters(vec![0, 3, u64::MAX]),
         Op::Blank,
@@ -25,39 +21,56 @@ fn each_kind() -> Vec<Op> {
     ]
 }
 
-/// A term that does not fit in 32 bits or in an `f64`.
-const LARGE: u64 = (1 << 53) + 1;
-
-/// Generates appends and deletions through the course's methods.
-fn course_writes() -> impl Strategy<Value = Step> {
+/// Generates an append or a deletion through the course's methods.
+fn course_write() -> impl Strategy<Value = Step> {
     prop_oneof![
-        3 => (1..5_u64, values()).prop_map(|(term, values)| append_to_log(term, values)),
+        3 => (1..5_u64, vec(any_op(), 0..5)).prop_map(|(term, ops)| append_to_log(term, ops)),
         1 => (0..4_u8).prop_map(delete_conflict_logs),
     ]
 }
 
-fn course_reads() -> impl Strategy<Value = Step> {
+/// Generates a query through the course's methods, with any kind of bounds.
+fn course_read() -> impl Strategy<Value = Step> {
     prop_oneof![
-            1 => Just(get_log_state()),
-    1 => (0..12_u64).prop_map(entries_after),
-    1 => (0..12_u64).prop_map(entries_through),
-            1 => (0..12_u64, 0..16_u64).prop_map(|(from, to)| try_get_log_entries(from, to)),
-        ]
+        Just(get_log_state()),
+        (0..12_u64).prop_map(entries_after),
+        (0..12_u64).prop_map(entries_through),
+        (0..12_u64, 0..16_u64).prop_map(|(from, to)| try_get_log_entries(from, to)),
+    ]
 }
 
-fn library_writes() -> impl Strategy<Value = Step> {
+/// Generates an append or a truncation through openraft's traits.
+pub fn openraft_write() -> impl Strategy<Value = Step> {
     prop_oneof![
-        3 => (1..5_u64, 0..3_u64, values()).prop_map(|(term, node, ops)| append(term, node, ops)),
+        3 => (1..5_u64, 0..3_u64, vec(any_op(), 0..5)).prop_map(|(term, node, ops)| append(term, node, ops)),
         1 => (0..4_u8).prop_map(truncate),
     ]
 }
 
-fn library_reads() -> impl Strategy<Value = Step> {
+/// Generates a query through openraft's traits.
+fn openraft_read() -> impl Strategy<Value = Step> {
     prop_oneof![
-        1 => Just(ends()),
-        1 => (0..12_u64, 0..16_u64).prop_map(|(from, to)| read(from, to)),
-        1 => (0..12_u64).prop_map(read_with_reader),
+        Just(ends()),
+        (0..12_u64, 0..16_u64).prop_map(|(from, to)| read(from, to)),
+        (0..12_u64).prop_map(read_with_reader),
     ]
+}
+
+/// Generates a purge of the first few entries, or a purge beyond the last entry.
+fn any_purge() -> impl Strategy<Value = Step> {
+    prop_oneof![2 => (0..6_u8).prop_map(purge), 1 => (1..4_u64).prop_map(purge_beyond)]
+}
+
+/// Compares the submission with the reference on sequences of `step`, and then on `fixed_script`.
+fn compare_with_reference(
+    property: &mut PropertyRunner<Script>,
+    step: impl Strategy<Value = Step>,
+    fixed_script: Vec<Step>,
+) -> Verdict {
+    property
+        .cases(QUICK_CASES)
+        .forall(vec(step, 1..16), matches_reference)
+        .and_then(|| property.every(shrink::by_steps([fixed_script]), matches_reference))
 }
 
 /// R4: the clone of an `Entry` has the same log ID and payload.
@@ -68,283 +81,146 @@ pub fn entry_clone_keeps_its_id_and_payload(property: &mut PropertyRunner<Script
 
 /// R4: the course's methods return the entries that were appended and not deleted.
 pub fn storage_methods_return_the_appended_entries(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![1 => course_writes(), 1 => course_reads()];
-    property
-        .cases(CASES)
-        .forall(script(vec![], steps, 16, vec![]), matches_reference)
-        .and_then(|| {
-            let all = || entries_through(u64::MAX);
-            let script = vec![
-                append_to_log(LARGE, each_kind()),
-                all(),
-                entries_after(1),
-                entries_through(2),
-                delete_conflict_logs(4),
-                get_log_state(),
-                append_to_log(LARGE + 1, vec![set_op("a", 1)]),
-                get_log_state(),
-                all(),
-            ];
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
-        .and_then(|| {
-            let script = [
-                append_to_log(1, vec![Op::Blank; MANY]),
-                get_log_state(),
-                entries_after(0),
-                delete_conflict_logs(u8::MAX),
-                get_log_state(),
-            ];
-            property.every(shrink::never([&script]), matches_reference)
-        })
+    let step = prop_oneof![course_write(), course_read()];
+    let extreme_bound_or_term_overflows = vec![
+        append_to_log(LARGE_TERM, each_kind()),
+        entries_through(u64::MAX),
+        entries_after(1),
+        entries_through(2),
+        delete_conflict_logs(4),
+        get_log_state(),
+        append_to_log(LARGE_TERM + 1, vec![set_op("a", 1)]),
+        get_log_state(),
+        entries_through(u64::MAX),
+    ];
+    let long_batch_is_cut = [
+        append_to_log(1, vec![Op::Blank; MANY]),
+        get_log_state(),
+        entries_after(0),
+        delete_conflict_logs(u8::MAX),
+        get_log_state(),
+    ];
+
+    compare_with_reference(property, step, extreme_bound_or_term_overflows)
+        .and_then(|| property.every(shrink::never([long_batch_is_cut]), matches_reference))
 }
 
 /// R4: openraft's traits return the entries that were appended and not truncated.
 pub fn openraft_traits_return_the_appended_entries(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![1 => library_writes(), 1 => library_reads()];
-    property
-        .cases(CASES)
-        .forall(script(vec![], steps, 16, vec![]), matches_reference)
-        .and_then(|| {
-            let joint = Op::Joint(vec![1, 2], vec![2, 3], vec![4]);
-            let script = vec![
-                start_at_zero(),
-                append(1, 1, vec![joint]),
-                ends(),
-                append(LARGE, u64::MAX, each_kind()),
-                read_with_reader(0),
-                truncate(1),
-                ends(),
-                truncate(4),
-                ends(),
-                append(2, 2, each_kind()),
-                read(0, 9),
-            ];
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+    let step = prop_oneof![openraft_write(), openraft_read()];
+    let index_zero_or_joint_config_is_lost = vec![
+        start_at_zero(),
+        append(1, 1, vec![joint(&[1, 2], &[2, 3], &[4])]),
+        ends(),
+        append(LARGE_TERM, u64::MAX, each_kind()),
+        read_with_reader(0),
+        truncate(1),
+        ends(),
+        truncate(4),
+        ends(),
+        append(2, 2, each_kind()),
+        read(0, 9),
+    ];
+    compare_with_reference(property, step, index_zero_or_joint_config_is_lost)
 }
 
 /// R4: the course's methods and the library's traits are two views of one log.
 pub fn storage_methods_and_openraft_traits_share_one_log(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![1 => course_writes(), 1 => library_writes(), 1 => course_reads(), 1 => library_reads()];
-    property
-        .cases(CASES)
-        .forall(script(vec![], steps, 16, vec![]), matches_reference)
-        .and_then(|| {
-            // A learner is not a voter in the course's view.
-            let learner = Op::Joint(vec![1, 2], vec![1, 2], vec![4]);
-            let script = vec![
-                start_at_zero(),
-                append(1, 3, vec![learner]),
-                get_log_state(),
-                append_to_log(LARGE, each_kind()),
-                entries_through(9),
-                read_with_reader(0),
-                delete_conflict_logs(5),
-                ends(),
-            ];
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+    let step = prop_oneof![course_write(), openraft_write(), course_read(), openraft_read()];
+    let learner_is_listed_as_a_voter = vec![
+        start_at_zero(),
+        append(1, 3, vec![joint(&[1, 2], &[1, 2], &[4])]),
+        get_log_state(),
+        append_to_log(LARGE_TERM, each_kind()),
+        entries_through(9),
+        read_with_reader(0),
+        delete_conflict_logs(5),
+        ends(),
+    ];
+    compare_with_reference(property, step, learner_is_listed_as_a_voter)
 }
 
 /// R4: `purge` removes entries up to the given ID, which stays known as `last_purged_log_id`.
 pub fn purge_records_the_last_purged_log_id(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-            2 => library_writes(),
-            2 => (0..6_u8).prop_map(purge),
-    1 => (1..4_u64).prop_map(purge_beyond),
-            2 => library_reads(),
-            1 => course_reads(),
-        ];
-    property
-        .cases(CASES)
-        .forall(script(vec![], steps, 16, vec![]), matches_reference)
-        .and_then(|| {
-            let more = || append(1, 1, each_kind());
-            let changes = [
-                start_at_zero(),
-                more(),
-                purge(1),
-                purge(3),
-                more(),
-                truncate(4),
-                more(),
-                purge_beyond(1 << 32),
-                more(),
-                purge(1),
-                delete_conflict_logs(3),
-            ];
-            let script = changes
-                .into_iter()
-                .flat_map(|step| [step, ends(), get_log_state(), read_with_reader(0)]);
-            property.every(shrink::by_steps([script.collect()]), matches_reference)
-        })
+    let step = prop_oneof![2 => openraft_write(), 3 => any_purge(), 2 => openraft_read(), 1 => course_read()];
+
+    let mut changes = vec![start_at_zero()];
+    changes.extend(empty_the_log_in_every_way(&append(1, 1, each_kind())));
+    changes.push(delete_conflict_logs(3));
+    let empty_log_loses_its_offset = query_after_each(&changes, &[ends(), get_log_state(), read_with_reader(0)]);
+
+    compare_with_reference(property, step, empty_log_loses_its_offset)
 }
 
-/// R5: the vote that was saved last is read back whole.
-pub fn read_vote_returns_the_last_saved_vote(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-        1 => (0..9_u64, 0..4_u64, any::<bool>()).prop_map(|(term, node, committed)| save_vote(term, node, committed)),
-        1 => Just(read_vote()),
-    ];
-    property
-        .cases(CASES)
-        .forall(script(vec![], steps, 8, vec![]), matches_reference)
-        .and_then(|| {
-            let changes = [
-                save_vote(1, 1, false),
-                save_vote(1, 2, false),
-                save_vote(1, 2, true),
-                append(1, 2, each_kind()),
-                truncate(4),
-                purge_beyond(3),
-                save_vote(LARGE, u64::MAX, false),
-            ];
-            property.every(
-                shrink::by_steps([changes.into_iter().flat_map(|step| [step, read_vote()]).collect()]),
-                matches_reference,
-            )
-        })
+/// Returns changes that empty the log by purges, by a truncation and by a purge beyond the end.
+/// `append_four` fills the log before each of these. Three entries are left at the end.
+fn empty_the_log_in_every_way(append_four: &Step) -> Vec<Step> {
+    vec![
+        append_four.clone(),
+        purge(1),
+        purge(3),
+        append_four.clone(),
+        truncate(4),
+        append_four.clone(),
+        purge_beyond(HUGE_GAP),
+        append_four.clone(),
+        purge(1),
+    ]
 }
 
 /// R4: openraft reads back every entry that was appended and neither truncated nor purged, and
 /// finds where the log begins and ends.
 pub fn log_keeps_its_entries(property: &mut PropertyRunner<Script>) -> Verdict {
+    let append_two = || append(1, 1, vec![Op::Blank; 2]);
+
     // A panic on a range that lies outside the log loses no entry.
-    let two_entries = || append(1, 1, vec![Op::Blank; 2]);
     let reads_outside = [
         vec![read(1, 1)],
-        vec![two_entries(), read(1, 9)],
-        vec![two_entries(), read_with_reader(9)],
-        vec![two_entries(), read_with_reader(0)],
-        vec![two_entries(), purge(1), read(1, 2)],
+        vec![append_two(), read(1, 9)],
+        vec![append_two(), read_with_reader(9)],
+        vec![append_two(), read_with_reader(0)],
+        vec![append_two(), purge(1), read(1, 2)],
     ];
     let verdict = property.tolerating_panics(&reads_outside, check_log_changes);
 
-    let reads_inside = [two_entries(), read(1, 2)];
-    let progress = Progress::new(
-        &reads_inside,
-        "no entry is read back",
-        |seen| matches!(seen, Response::read(entries) if !entries.is_empty()),
-    );
-    property.require_progress(verdict, progress).and_then(|| {
-        let (last, removed) = (u64::from(BURST), u64::from(u8::MAX));
-        let script = [
-            append(1, 1, vec![Op::Blank; BURST.into()]),
-            ends(),
-            read(1, last),
-            truncate(u8::MAX),
-            purge(u8::MAX),
-            read_with_reader(removed + 1),
-        ];
-        property.burst(&script, keeps_entries)
-    })
+    let read_inside = [append_two(), read(1, 2)];
+    let has_entries = |response: &Response| matches!(response, Response::read(entries) if !entries.is_empty());
+    let progress = Progress::new(&read_inside, "no entry is read back", has_entries);
+    let verdict = property.require_progress(verdict, progress);
+
+    let first_after_purge = u64::from(u8::MAX) + 1;
+    let long_range_is_cut = [
+        append(1, 1, vec![Op::Blank; BURST.into()]),
+        ends(),
+        read(1, BURST.into()),
+        truncate(u8::MAX),
+        purge(u8::MAX),
+        read_with_reader(first_after_purge),
+    ];
+    verdict.and_then(|| property.burst(&long_range_is_cut, keeps_entries))
 }
 
 /// Helper: reads the log between appends, truncations and purges.
 fn check_log_changes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-        6 => library_writes(),
-        2 => course_writes(),
-        2 => (0..6_u8).prop_map(purge),
-        1 => (1..4_u64).prop_map(purge_beyond),
-        6 => library_reads(),
-    ];
-    let scripts = (
-        any::<bool>(),
-        script(vec![], steps, 20, vec![ends(), read_with_reader(0)]),
-    );
-    let scripts =
-        scripts.prop_map(|(from_zero, steps)| from_zero.then(start_at_zero).into_iter().chain(steps).collect());
-    property.cases(2 * CASES).forall(scripts, keeps_entries).and_then(|| {
-        let more = || append(LARGE, u64::MAX, each_kind());
-        let changes = [
-            start_at_zero(),
-            append(1, 1, vec![Op::Joint(vec![1, 2], vec![2, 3], vec![4])]),
-            truncate(1),
-            more(),
-            purge(1),
-            purge(3),
-            more(),
-            truncate(4),
-            more(),
-            purge_beyond(1 << 32),
-            more(),
-            purge(1),
-            delete_conflict_logs(2),
-        ];
-        let script = changes.into_iter().flat_map(|step| [step, ends(), read_with_reader(0)]);
-        property.every(shrink::by_steps([script.collect()]), keeps_entries)
-    })
-}
+    let queries = [ends(), read_with_reader(0)];
 
-/// Requires that the last saved vote is read back. It may lose its `committed` flag, but not gain
-/// it.
-fn keeps_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut saved = None;
-    for (at, step, seen) in case.steps() {
-        match (step, seen) {
-            // openraft never saves a lower vote.
-            (Step::save_vote { term, node, committed }, _) if Some((*term, *node, *committed)) < saved => break,
-            (Step::save_vote { term, node, committed }, _) => saved = Some((*term, *node, *committed)),
-            (_, Response::read_vote(found)) => {
-                if let Some((term, node, committed)) = saved
-                    && ![Some((term, node, committed)), Some((term, node, false))].contains(found)
-                {
-                    return Err(Violation::new(
-                        at,
-                        format!("the last vote, {saved:?}"),
-                        format!("{found:?}"),
-                    ));
-                }
-            }
-            _ => {}
+    let step = prop_oneof![6 => openraft_write(), 2 => course_write(), 3 => any_purge(), 6 => openraft_read()];
+    let history = ending_with(vec(step, 1..20), queries.to_vec());
+    let generated = (any::<bool>(), history).prop_map(|(starts_at_zero, mut script)| {
+        if starts_at_zero {
+            script.insert(0, start_at_zero());
         }
-    }
-    Ok(())
-}
-
-/// Requires that no node grants a vote below one that it has granted. openraft orders votes by
-/// term, then by candidate.
-fn grants_no_lower_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut granted = BTreeMap::new();
-    for (at, step, seen) in case.steps() {
-        if let (Step::call { from, to, term }, Response::call(RpcOutcome::Granted)) = (step, seen)
-            && let Some(before) = granted.insert(to, (term, from))
-            && before > (term, from)
-        {
-            let expected = format!(
-                "Refused, because node {to} has voted for node {} in term {}",
-                before.1, before.0
-            );
-            let violation = Violation::new(at, expected, "Granted");
-            return Err(violation.rule("R5: the storage keeps the last vote, also after a restart."));
-        }
-    }
-    Ok(())
-}
-
-/// R5: the term and the candidate of the last saved vote survive changes of the log.
-pub fn saved_vote_survives_log_changes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let change = prop_oneof![3 => library_writes(), 1 => (1..4_u64).prop_map(purge_beyond)];
-    let vote = (prop_oneof![5 => 1..4_u64, 1 => Just(LARGE)], 0..4_u64, any::<bool>());
-    let saves = (vec(vote, 1..6), vec(change, 6)).prop_map(|(mut votes, changes)| {
-        votes.sort_unstable();
-        let round = |((term, node, committed), change)| [save_vote(term, node, committed), change, read_vote()];
-        votes.into_iter().zip(changes).flat_map(round).collect()
+        script
     });
-    property.cases(CASES).forall(saves, keeps_vote)
-}
 
-/// R5, R8: a node never grants a vote below one that it has granted, even after a restart.
-pub fn restarted_node_grants_no_lower_vote(property: &mut PropertyRunner<Script>) -> Verdict {
-    let calls = prop_oneof![3 => super::network::vote_request(), 1 => (1..4_u8).prop_map(restart_node)];
-    let restart = vec![call(3, 2, 5), restart_node(2), call(1, 2, 5), call(3, 2, 4)];
+    let joint_config = joint(&[1, 2], &[2, 3], &[4]);
+    let mut changes = vec![start_at_zero(), append(1, 1, vec![joint_config]), truncate(1)];
+    changes.extend(empty_the_log_in_every_way(&append(LARGE_TERM, u64::MAX, each_kind())));
+    changes.push(delete_conflict_logs(2));
+    let extreme_id_is_lost = query_after_each(&changes, &queries);
+
     property
-        .every(shrink::by_steps([restart]), grants_no_lower_vote)
-        .and_then(|| {
-            property
-                .cases(8)
-                .forall(script(vec![], calls, 16, vec![]), grants_no_lower_vote)
-        })
+        .cases(2 * QUICK_CASES)
+        .forall(generated, keeps_entries)
+        .and_then(|| property.every(shrink::by_steps([extreme_id_is_lost]), keeps_entries))
 }

@@ -1,93 +1,92 @@
 //! Checks of membership changes.
 
-use ex13_protocol::{Reply, Response, Script, Step, UNREACHABLE, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, matches_reference};
-use proptest::{collection::vec, prelude::*};
+use ex13_protocol::{LEADER, NO_SNAPSHOTS, Reply, Response, Script, UNREACHABLE, steps::*};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference};
+use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::invariants::keeps_data;
-use crate::judge::{InCluster, LEADER, NO_SNAPSHOTS, each_response, get_a, operation, read_all, script, set_a};
-
-/// Generates a change to any non-empty set of voters among five nodes.
-fn voter_change() -> impl Strategy<Value = Step> {
-    vec(0..5_u8, 1..5).prop_map(change)
-}
-
-/// Asks for the voters after each step.
-fn with_voters(steps: Vec<Step>) -> Vec<Step> {
-    steps.into_iter().flat_map(|step| [step, reported_voters()]).collect()
-}
+use crate::judge::check_each_response;
+use crate::judge::generators::{ending_with, get_a, leader_request, query_after_each, read_keys, set_a, voter_change};
+use crate::judge::in_cluster::InCluster;
+use crate::judge::model::keeps_data;
 
 /// R10: the voters are exactly those that were asked for.
 pub fn change_membership_sets_the_given_voters(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = vec(voter_change(), 1..5).prop_map(|changes| query_after_each(&changes, &[reported_voters()]));
+
+    let keep_all = change(vec![1, 2, 3]);
+    let replace_one = change(vec![1, 2, 4]);
+    let bring_it_back = change(vec![1, 2, 3]);
+    let add_two = change(vec![1, 2, 3, 4, 5]);
+    let keep_one = change(vec![5]);
+    let changes = [keep_all, replace_one, bring_it_back, add_two, keep_one];
+    let some_kind_of_change_fails = query_after_each(&changes, &[reported_voters()]);
+
     property
         .cases(8)
-        .forall_in_cluster(
-            script(vec![], voter_change(), 5, vec![]).prop_map(with_voters),
-            matches_reference,
-        )
-        .and_then(|| {
-            // Keeps the voters, replaces one, brings it back, adds two at once, then keeps one.
-            let changes = [
-                vec![0, 1, 2],
-                vec![0, 1, 3],
-                vec![0, 1, 2],
-                vec![0, 1, 2, 3, 4],
-                vec![4],
-            ];
-            property.every_in_cluster(vec![with_voters(changes.map(change).to_vec())], matches_reference)
-        })
+        .forall_in_cluster(generated, matches_reference)
+        .and_then(|| property.every_in_cluster(vec![some_kind_of_change_fails], matches_reference))
 }
 
 /// R10: nodes that become voters have everything that was written before.
 pub fn new_voters_receive_earlier_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![8 => operation(), 2 => voter_change(), 1 => Just(isolate(LEADER)), 1 => Just(reboot())];
-    // Replaces all three original voters, then keeps only one of the new ones.
-    let ending = [vec![change(vec![3, 4]), change(vec![4])], read_all()].concat();
-    let verdict = property
-        .cases(8)
-        .forall_in_cluster(script(vec![], steps, 12, ending), keeps_data);
-    let growth = [start_cluster(3, NO_SNAPSHOTS), change(vec![0, 1, 2, 3])];
-    let progress = Progress::new(&growth, "no voter can be added", |seen| {
-        *seen == Response::change(Reply::Ok)
-    });
+    let step = prop_oneof![
+        8 => leader_request(),
+        2 => voter_change(),
+        1 => Just(isolate(LEADER)),
+        1 => Just(reboot()),
+    ];
+
+    // All three original voters are replaced, and then a single new voter must serve the reads.
+    let mut ending = vec![change(vec![4, 5]), change(vec![5])];
+    ending.extend(read_keys(get));
+
+    let scripts = ending_with(vec(step, 1..12), ending);
+    let verdict = property.cases(8).forall_in_cluster(scripts, keeps_data);
+
+    let add_one_voter = [start_cluster(3, NO_SNAPSHOTS), change(vec![1, 2, 3, 4])];
+    let is_changed = |response: &Response| *response == Response::change(Reply::Ok);
+    let progress = Progress::new(&add_one_voter, "no voter can be added", is_changed);
     property.require_progress(verdict, progress)
 }
 
 /// R10: removed voters no longer count towards the majority.
 pub fn majority_excludes_removed_voters(property: &mut PropertyRunner<Script>) -> Verdict {
-    let three = prop_oneof![Just(vec![0, 1, 2]), Just(vec![2, 3, 4]), Just(vec![0, 2, 4])];
-    let scripts = (three, operation()).prop_map(|(three, step)| {
-        let script = [
+    let three_voters = select(vec![vec![1, 2, 3], vec![3, 4, 5], vec![1, 3, 5]]);
+
+    // The two nodes that are left are a majority of three voters, but not of five.
+    let scripts = (three_voters, leader_request()).prop_map(|(voters, request)| {
+        let mut script = vec![
             start_cluster(5, NO_SNAPSHOTS),
-            set("a".to_owned(), vec![1]),
-            change(three),
+            set_a(1),
+            change(voters),
             stop(LEADER),
-            step,
+            request,
         ];
-        [script.to_vec(), read_all()].concat()
+        script.extend(read_keys(get));
+        script
     });
     property.cases(6).forall_in_cluster(scripts, matches_reference)
 }
 
 /// R10: an empty list of voters is refused and has no effect.
 pub fn empty_voter_list_is_rejected(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![2 => operation(), 1 => Just(change_to_nobody())];
-    let ending = [vec![change_to_nobody()], read_all()].concat();
-    property
-        .cases(4)
-        .forall_in_cluster(script(vec![], steps, 8, ending), matches_reference)
+    let step = prop_oneof![2 => leader_request(), 1 => Just(change_to_nobody())];
+    let ending = [vec![change_to_nobody()], read_keys(get)].concat();
+
+    let scripts = ending_with(vec(step, 1..8), ending);
+    property.cases(4).forall_in_cluster(scripts, matches_reference)
 }
 
 /// R8, R10: the membership survives a restart of all nodes.
 pub fn membership_survives_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (voter_change(), vec(0..5_u8, 1..5)).prop_map(|(first, second)| {
+    let scripts = (voter_change(), voter_change()).prop_map(|(first_change, second_change)| {
         vec![
-            first,
-            set("a".to_owned(), vec![1]),
+            first_change,
+            set_a(1),
             reboot(),
             reported_voters(),
-            get("a".to_owned()),
-            change(second),
+            get_a(),
+            second_change,
             reported_voters(),
         ]
     });
@@ -96,24 +95,27 @@ pub fn membership_survives_a_cluster_restart(property: &mut PropertyRunner<Scrip
 
 /// R10: a new node that cannot be reached does not become a voter, and the cluster keeps serving.
 pub fn unreachable_node_does_not_become_a_voter(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = |size| {
-        vec![
-            start_cluster(size, NO_SNAPSHOTS),
+    let mut promotion_does_not_wait = Vec::new();
+    for cluster_size in [3, 1] {
+        promotion_does_not_wait.push(vec![
+            start_cluster(cluster_size, NO_SNAPSHOTS),
             set_a(1),
             add_unreachable(),
             reported_voters(),
             set_a(2),
             get_a(),
-        ]
-    };
-    let is_left_out = |seen: &Response| match seen {
+        ]);
+    }
+    property.every_in_cluster(promotion_does_not_wait, leaves_out_unreachable_node)
+}
+
+/// Requires that the unreachable node never becomes a voter, and that the leader serves requests.
+fn leaves_out_unreachable_node(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let expected = format!("node {UNREACHABLE} is not made a voter, because it has not caught up");
+    check_each_response(case, &expected, |response| match response {
         Response::add_unreachable(reply) => *reply != Reply::Ok,
         Response::reported_voters(voters) => !voters.contains(&UNREACHABLE),
         _ => true,
-    };
-    let expected = format!("node {UNREACHABLE} is not made a voter, because it has not caught up");
-    property.every_in_cluster(vec![script(3), script(1)], |case| {
-        each_response(is_left_out, &expected)(case)?;
-        keeps_data(case)
-    })
+    })?;
+    keeps_data(case)
 }

@@ -1,52 +1,70 @@
-//! The metrics of nodes.
+//! Checks of the metrics of nodes.
 
-use ex13_protocol::{Metrics, Response, Role, Script, Step, steps::*};
+use ex13_protocol::{LEADER, Metrics, Response, Role, Script, Step, steps::*, valid_voters};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{InCluster, LEADER, each_response, operation, script};
+use crate::judge::check_each_response;
+use crate::judge::generators::{beginning_with, ending_with, leader_request, query_after_each, voter_change};
+use crate::judge::in_cluster::InCluster;
 
-/// Iterates over the index and the metrics of each `node_metrics` step.
-fn observations<'c>(case: &'c Case<'_, Script>) -> impl Iterator<Item = (usize, &'c Vec<Metrics>)> {
-    case.steps().filter_map(|(at, _, seen)| match seen {
-        Response::node_metrics(observations) => Some((at, observations)),
-        _ => None,
-    })
+/// R12, R14: `metrics` describes the node, and the nodes of an idle cluster agree.
+pub fn metrics_agree_in_an_idle_cluster(property: &mut PropertyRunner<Script>) -> Verdict {
+    const SNAPSHOT_INTERVAL: u8 = 4;
+
+    let step = prop_oneof![2 => leader_request(), 1 => voter_change(), 2 => Just(node_metrics())];
+    let generated = ending_with(vec(step, 1..8), vec![node_metrics()]);
+
+    // An isolated leader may append a write, but cannot apply the write.
+    let last_and_applied_index_are_confused = shrink::never([[
+        start_cluster(3, SNAPSHOT_INTERVAL),
+        fill(10),
+        last_index_matches(),
+        isolate(LEADER),
+        isolated_metrics(),
+        set_isolated("a".into(), vec![1]),
+        isolated_metrics(),
+        last_index_matches(),
+    ]]);
+
+    property
+        .cases(8)
+        .forall_in_cluster(generated, idle_nodes_agree)
+        .and_then(|| property.every(last_and_applied_index_are_confused, tells_appended_from_applied))
+}
+
+/// Checks each `node_metrics` step of a cluster that starts with three voters.
+fn idle_nodes_agree(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut current_voters = vec![1, 2, 3];
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::change { voters }, _) => current_voters = valid_voters(voters),
+            (_, Response::node_metrics(nodes)) => check_idle_cluster(at, nodes, &current_voters)?,
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// Checks the metrics of an idle cluster. Elections are random, so messages name no leader or term.
-fn check_idle(at: usize, nodes: &[Metrics], voters: &[u64]) -> Result<(), Violation> {
+fn check_idle_cluster(at: usize, nodes: &[Metrics], voters: &[u64]) -> Result<(), Violation> {
     let ids: Vec<u64> = nodes.iter().map(|node| node.id).collect();
-    if ids != voters {
-        return Err(Violation::new(at, format!("the IDs {voters:?}"), format!("{ids:?}")));
-    }
+    ensure!(
+        ids == voters,
+        Violation::new(at, format!("the IDs {voters:?}"), format!("{ids:?}"))
+    );
+
     let leaders: Vec<_> = nodes.iter().filter(|node| node.role == Role::Leader).collect();
     let [leader] = leaders[..] else {
         return Err(Violation::new(at, "1 leader", format!("{} leaders", leaders.len())));
     };
+
     for node in nodes {
         ensure!(
             node.voters == voters,
             Violation::new(at, format!("the membership {voters:?}"), format!("{:?}", node.voters))
         );
-        let conditions = [
-            (node.leader == Some(leader.id), "`current_leader` is the leader's ID"),
-            (
-                is_consistent(node),
-                "`is_leader()` and `current_leader()` match the metrics",
-            ),
-            (node.role != Role::Candidate, "`state` is Leader or Follower"),
-            (
-                node.term == leader.term && node.term > 0,
-                "`current_term` is the leader's, above 0",
-            ),
-            (node.last_log == leader.last_log, "`last_log_index` is the leader's"),
-            (
-                node.last_applied == node.last_log,
-                "`last_applied` equals `last_log_index`",
-            ),
-        ];
-        if let Some((_, expected)) = conditions.iter().find(|(holds, _)| !holds) {
+        if let Some(expected) = unmet_expectation(node, leader) {
             return Err(Violation::new(
                 at,
                 expected,
@@ -57,142 +75,138 @@ fn check_idle(at: usize, nodes: &[Metrics], voters: &[u64]) -> Result<(), Violat
     Ok(())
 }
 
-fn is_consistent(node: &Metrics) -> bool {
-    node.is_leader == (node.role == Role::Leader) && node.current_leader == node.leader
+/// Returns the first statement that should be true of `node` in an idle cluster, but is not.
+fn unmet_expectation(node: &Metrics, leader: &Metrics) -> Option<&'static str> {
+    if node.leader != Some(leader.id) {
+        Some("`current_leader` is the leader's ID")
+    } else if !accessors_match_metrics(node) {
+        Some("`is_leader()` and `current_leader()` match the metrics")
+    } else if node.role == Role::Candidate {
+        Some("`state` is Leader or Follower")
+    } else if node.term != leader.term || node.term == 0 {
+        Some("`current_term` is the leader's, above 0")
+    } else if node.last_log != leader.last_log {
+        Some("`last_log_index` is the leader's")
+    } else if node.last_applied != node.last_log {
+        Some("`last_applied` equals `last_log_index`")
+    } else {
+        None
+    }
 }
 
-/// Helper: an isolated leader may append a write, but cannot apply it.
-fn uncommitted_entries_are_not_applied(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = [
-        start_cluster(3, 4),
-        fill(10),
-        last_index_matches(),
-        isolate(LEADER),
-        isolated_metrics(),
-        set_isolated("a".into(), vec![1]),
-        isolated_metrics(),
-        last_index_matches(),
-    ];
-    property.every(shrink::never([&script]), |case| {
-        let mut first = None;
-        for (at, _, seen) in case.steps() {
-            match seen {
-                Response::last_index_matches(false) => return Err(Violation::wrong_value(at, true, false)),
-                Response::isolated_metrics(Some(node))
-                    if *first.get_or_insert(node.last_applied) != node.last_applied =>
-                {
-                    return Err(Violation::new(
-                        at,
-                        "`last_applied` is unchanged",
-                        "it counts an uncommitted write",
-                    ));
-                }
-                _ => {}
+/// Returns whether `is_leader()` and `current_leader()` say the same as `metrics()`.
+fn accessors_match_metrics(node: &Metrics) -> bool {
+    let has_leader_role = node.role == Role::Leader;
+    node.is_leader == has_leader_role && node.current_leader == node.leader
+}
+
+/// Requires that `last_log_index` follows the storage, and that `last_applied` of the isolated node
+/// does not move.
+fn tells_appended_from_applied(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut applied_when_isolated = None;
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::last_index_matches(false) => return Err(Violation::wrong_value(at, true, false)),
+            Response::isolated_metrics(Some(node)) => {
+                let first_reported = *applied_when_isolated.get_or_insert(node.last_applied);
+                ensure!(
+                    node.last_applied == first_reported,
+                    Violation::new(at, "`last_applied` is unchanged", "it counts an uncommitted write")
+                );
             }
+            _ => {}
         }
-        Ok(())
-    })
-}
-
-/// R12, R14: `metrics` describes the node, and the nodes of an idle cluster agree.
-pub fn metrics_agree_in_an_idle_cluster(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![
-        2 => operation(),
-        1 => vec(0..5_u8, 1..5).prop_map(change),
-        2 => Just(node_metrics()),
-    ];
-    property
-        .cases(8)
-        .forall_in_cluster(script(vec![], steps, 8, vec![node_metrics()]), |case| {
-            let mut voters = vec![1, 2, 3];
-            for (at, step, seen) in case.steps() {
-                match (step, seen) {
-                    (Step::change { named }, _) => voters = ex13_protocol::voters(named),
-                    (_, Response::node_metrics(nodes)) => check_idle(at, nodes, &voters)?,
-                    _ => {}
-                }
-            }
-            Ok(())
-        })
-        .and_then(|| uncommitted_entries_are_not_applied(property))
+    }
+    Ok(())
 }
 
 /// R12, R14: a new leader has a higher term than the previous one.
 pub fn terms_rise_with_each_election(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (1..4_usize).prop_map(|times| {
-        let rounds = (0..times).flat_map(|_| [node_metrics(), stop(LEADER)]);
-        rounds.chain([node_metrics()]).collect::<Vec<_>>()
-    });
-    property.cases(6).forall_in_cluster(scripts, |case| {
-        let mut before: Option<(u64, Option<u64>)> = None;
-        for (at, observations) in observations(case) {
-            let now = observations
-                .first()
-                .map(|node_metrics| (node_metrics.term, node_metrics.leader));
-            if let (Some((old, led)), Some((term, leads))) = (before, now)
-                && (term < old || (term == old && leads != led))
-            {
-                return Err(Violation::new(
-                    at,
-                    format!("a term above {old}, or the same term and leader"),
-                    format!("term {term}"),
-                ));
+    let failures = vec(Just(stop(LEADER)), 1..4);
+    property.cases(6).forall_in_cluster(observed(failures), terms_rise)
+}
+
+/// Generates `changes`, with a query of the metrics before the first change and after each change.
+fn observed(changes: impl Strategy<Value = Vec<Step>>) -> impl Strategy<Value = Vec<Step>> {
+    let scripts = changes.prop_map(|changes| query_after_each(&changes, &[node_metrics()]));
+    beginning_with(vec![node_metrics()], scripts)
+}
+
+/// Requires that the reported term never falls, and that it rises whenever the leader changes.
+fn terms_rise(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut previous: Option<&Metrics> = None;
+    for (at, _, response) in case.steps() {
+        let Response::node_metrics(nodes) = response else {
+            continue;
+        };
+
+        let current = nodes.first();
+        if let (Some(before), Some(now)) = (previous, current) {
+            let is_same_leadership = now.term == before.term && now.leader == before.leader;
+            if now.term <= before.term && !is_same_leadership {
+                let expected = format!("a term above {}, or the same term and leader", before.term);
+                return Err(Violation::new(at, expected, format!("term {}", now.term)));
             }
-            before = now;
         }
-        Ok(())
-    })
+        previous = current;
+    }
+    Ok(())
 }
 
 /// R12, R14: each write makes the log longer, and is applied.
 pub fn metrics_indices_grow_with_each_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = vec(1..20_u8, 1..4).prop_map(|counts| {
-        let rounds = counts.into_iter().flat_map(|count| [fill(count), node_metrics()]);
-        [node_metrics()].into_iter().chain(rounds).collect::<Vec<_>>()
-    });
-    property.cases(6).forall_in_cluster(scripts, |case| {
-        let (mut least, mut written) = (None, 0);
-        for (at, _, seen) in case.steps() {
-            match seen {
-                Response::fill(count) => written += u64::from(*count),
-                Response::node_metrics(observations) => {
-                    let end = observations
-                        .iter()
-                        .map(|node_metrics| node_metrics.last_log.min(node_metrics.last_applied))
-                        .min();
-                    if let (Some(least), Some(end)) = (least, end)
-                        && end < least + written
-                    {
-                        return Err(Violation::new(
-                            at,
-                            format!("the last and applied indices grow by at least {written}"),
-                            format!("they go from {least} to {end}"),
-                        ));
-                    }
-                    (least, written) = (end, 0);
+    let batches = vec((1..20_u8).prop_map(fill), 1..4);
+    property.cases(6).forall_in_cluster(observed(batches), indices_grow)
+}
+
+/// Requires that between two queries, the lowest reported index grows by at least the number of
+/// acknowledged writes. It may grow by more, because a design may add entries of its own.
+fn indices_grow(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut previous_index = None;
+    let mut writes_since = 0;
+
+    for (at, _, response) in case.steps() {
+        match response {
+            Response::fill(count) => writes_since += u64::from(*count),
+            Response::node_metrics(nodes) => {
+                let lowest_index = nodes.iter().map(|node| node.last_log.min(node.last_applied)).min();
+                if let (Some(before), Some(now)) = (previous_index, lowest_index)
+                    && now < before + writes_since
+                {
+                    let expected = format!("the last and applied indices grow by at least {writes_since}");
+                    return Err(Violation::new(at, expected, format!("they go from {before} to {now}")));
                 }
-                _ => {}
+
+                previous_index = lowest_index;
+                writes_since = 0;
             }
+            _ => {}
         }
-        Ok(())
-    })
+    }
+    Ok(())
 }
 
 /// R12, R14: an isolated follower becomes a candidate and reports that role.
 pub fn isolated_follower_becomes_a_candidate(property: &mut PropertyRunner<Script>) -> Verdict {
     // At least one of these nodes is almost certainly a follower.
-    let scripts = (1..4).map(|n| vec![isolate(n), isolated_metrics()]).collect();
-    let is_right = |seen: &Response| match seen {
-        Response::isolated_metrics(Some(node)) => {
-            is_consistent(node)
-                && match node.role {
-                    Role::Follower => false,
-                    Role::Candidate => node.leader.is_none(),
-                    Role::Leader => node.leader == Some(node.id),
-                }
-        }
-        _ => true,
-    };
+    let scripts = (1..=3).map(|node| vec![isolate(node), isolated_metrics()]).collect();
+
     let expected = "a candidate that knows no leader, with `is_leader()` false (or the former leader)";
-    property.every_in_cluster(scripts, each_response(is_right, expected))
+    property.every_in_cluster(scripts, |case| {
+        check_each_response(case, expected, has_stopped_following)
+    })
+}
+
+/// Returns false if `response` shows an isolated node that still follows or names another leader.
+fn has_stopped_following(response: &Response) -> bool {
+    let Response::isolated_metrics(Some(node)) = response else {
+        return true;
+    };
+
+    let is_role_right = match node.role {
+        Role::Follower => false,
+        Role::Candidate => node.leader.is_none(),
+        Role::Leader => node.leader == Some(node.id),
+    };
+    is_role_right && accessors_match_metrics(node)
 }

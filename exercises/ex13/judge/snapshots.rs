@@ -1,106 +1,245 @@
-//! Log compaction and snapshot transfer in clusters.
+//! Checks of the snapshots that state machines build, exchange and resume from.
 
-use ex13_protocol::{Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use ex13_protocol::{Contents, Op, Response, Script, Slot, Step, steps::*};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
+use runner::schedule::Schedule;
 
-use crate::judge::invariants::keeps_data;
-use crate::judge::{InCluster, NO_SNAPSHOTS, each_response, operation, with_rule};
+use crate::judge::generators::{KEYS, any_op, binary_value, ending_with, set_op};
+use crate::judge::model::keeps_state;
+use crate::judge::state_machine::{
+    SOURCE, TARGET, any_machine, apply_batch, matches_except_apply, read_related_keys, similar_memberships,
+    write_related_keys,
+};
+use crate::judge::{LONG_VALUE, QUICK_CASES, check_each_response, with_rule};
 
-/// The number of entries between snapshots.
-const EVERY: u8 = 8;
-const SNAPSHOT_RULE: &str = "R7: a snapshot takes the place of the purged entries, without loss.";
+/// The machine that gets a snapshot from another machine's storage.
+const THIRD_MACHINE: Slot = 2;
+/// The slot of a snapshot that was just built.
+const BUILT: Slot = 0;
+/// The slot of a snapshot that `get_current_snapshot` has returned.
+const FETCHED: Slot = 1;
 
-/// Reads what `fill` and the operations wrote.
-fn read_filled() -> Vec<Step> {
-    let filled = (0..10).map(|n| get(format!("k{n}")));
-    filled.chain(crate::judge::read_all()).collect()
+const RESUME_RULE: &str = "R8: `open` resumes from the newest snapshot, built or installed.";
+
+/// Reads every generated key on both machines.
+fn read_both_machines() -> Vec<Step> {
+    let mut reads = Vec::new();
+    for machine in [SOURCE, TARGET] {
+        reads.extend(KEYS.map(|key| value(machine, key.to_owned())));
+    }
+    reads
 }
 
-/// Generates enough writes for several snapshots, and a deletion.
-fn many_writes() -> impl Strategy<Value = Vec<Step>> {
-    (20..40_u8, 0..10_u8, vec(operation(), 0..4)).prop_map(|(count, removed, more)| {
-        let writes = vec![fill(count), delete(format!("k{removed}"))];
-        [writes, more].concat()
+fn other_machine(machine: Slot) -> Slot {
+    if machine == SOURCE { TARGET } else { SOURCE }
+}
+
+/// Returns a script that runs `change`, and then sends a snapshot from [`SOURCE`] to [`TARGET`].
+fn transfer_after(change: Step) -> Vec<Step> {
+    vec![change, build_snapshot(SOURCE, BUILT), install_snapshot(TARGET, BUILT)]
+}
+
+/// Transfers a snapshot after each of several changes, and runs `query` on both machines. The
+/// changes keep the size of the map, change only the metadata, and empty the map.
+fn repeated_transfers(query: fn(Slot) -> Step) -> Vec<Step> {
+    let mut changes = vec![
+        Op::Set("a".into(), binary_value(1)),
+        set_op("a", 2),
+        set_op("a", 3),
+        Op::Blank,
+        Op::Delete("a".into()),
+    ];
+    changes.extend(similar_memberships());
+
+    let mut script = Vec::new();
+    for op in changes {
+        script.extend(transfer_after(apply(SOURCE, vec![op])));
+        script.extend([query(SOURCE), query(TARGET)]);
+    }
+    script
+}
+
+/// Generates steps in which one machine applies entries and sends a new snapshot to the other.
+fn any_transfer() -> impl Strategy<Value = Vec<Step>> {
+    (any_machine(), vec(any_op(), 1..6), any::<bool>()).prop_map(|(sender, ops, is_receiver_building)| {
+        let install = if is_receiver_building {
+            install_during_build
+        } else {
+            install_snapshot
+        };
+
+        // Only a machine that is behind installs a snapshot, so the sender applies two batches.
+        vec![
+            apply(sender, ops.clone()),
+            apply(sender, ops),
+            build_snapshot(sender, BUILT),
+            install(other_machine(sender), BUILT),
+        ]
     })
 }
 
-/// R7: every node takes snapshots and purges its log as the configured policy says.
-pub fn log_is_compacted_by_the_snapshot_policy(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts =
-        (1..4_u8, 30..60_u8).prop_map(|(size, count)| vec![start_cluster(size, EVERY), fill(count), purged()]);
-    let all_purged = |seen: &Response| match seen {
-        Response::purged(purged) => !purged.is_empty() && purged.iter().all(|purged| *purged),
+/// Returns steps that send the stored snapshot of `sender` to the other machine.
+fn send_stored_snapshot(sender: Slot) -> Vec<Step> {
+    vec![
+        fetch_snapshot(sender, FETCHED),
+        install_snapshot(other_machine(sender), FETCHED),
+    ]
+}
+
+/// Generates scripts in which two machines apply entries, exchange snapshots and run `query`.
+fn snapshot_exchanges(query: fn(Slot) -> Step) -> impl Strategy<Value = Vec<Step>> {
+    let round = prop_oneof![
+        2 => apply_batch(any_op()).prop_map(|step| vec![step]),
+        1 => any_machine().prop_map(|machine| vec![build_snapshot(machine, BUILT)]),
+        2 => any_transfer(),
+        1 => any_machine().prop_map(|machine| vec![abandon_transfer(machine)]),
+        1 => any_machine().prop_map(send_stored_snapshot),
+        3 => any_machine().prop_map(move |machine| vec![query(machine)]),
+    ];
+    vec(round, 1..10).prop_map(|rounds| rounds.concat())
+}
+
+/// R7: a snapshot carries the whole map, the last entry and the voters to an empty machine.
+pub fn snapshot_holds_data_last_entry_and_voters(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = vec(any_op(), 1..12).prop_map(|ops| {
+        let mut script = transfer_after(apply(SOURCE, ops));
+        script.push(applied_state(TARGET));
+        script.extend(read_both_machines());
+        script
+    });
+
+    let installed_metadata_is_outdated = repeated_transfers(applied_state);
+    let stored_metadata_is_outdated = repeated_transfers(|machine| fetch_snapshot(machine, FETCHED));
+    let fixed = [
+        installed_metadata_is_outdated,
+        stored_metadata_is_outdated,
+        stored_snapshot_changes(SOURCE),
+        stored_snapshot_changes(TARGET),
+    ];
+
+    let long_write = Op::Set("a".into(), vec![7; LONG_VALUE]);
+    let mut long_value_is_cut = transfer_after(apply(SOURCE, vec![long_write]));
+    long_value_is_cut.push(value(TARGET, "a".into()));
+
+    property
+        .cases(QUICK_CASES)
+        .forall(generated, keeps_state)
+        .and_then(|| property.every(fixed, keeps_state))
+        .and_then(|| property.burst(&large_map_is_cut(), keeps_state))
+        .and_then(|| property.every(shrink::never([long_value_is_cut]), keeps_state))
+}
+
+/// Returns a script in which `holder` applies an entry after its snapshot, and then sends the
+/// snapshot on. Neither that entry nor an earlier fetch may change the stored snapshot.
+fn stored_snapshot_changes(holder: Slot) -> Vec<Step> {
+    let mut script = transfer_after(write_related_keys());
+    script.extend([
+        apply(holder, vec![set_op("a", 9)]),
+        fetch_snapshot(holder, FETCHED),
+        fetch_snapshot(holder, FETCHED),
+        install_snapshot(THIRD_MACHINE, FETCHED),
+        applied_state(THIRD_MACHINE),
+    ]);
+    script.extend(read_related_keys(THIRD_MACHINE));
+    script
+}
+
+/// Returns a script that transfers a snapshot of very many keys, and reads a sample of the keys.
+fn large_map_is_cut() -> Vec<Step> {
+    const SAMPLING_INTERVAL: usize = 47;
+
+    let keys: Vec<String> = (0..BURST).map(|number| format!("k{number}")).collect();
+    let writes = keys.iter().map(|key| set_op(key, 1)).collect();
+
+    let mut script = transfer_after(apply(SOURCE, writes));
+    for key in keys.into_iter().step_by(SAMPLING_INTERVAL) {
+        script.push(value(TARGET, key));
+    }
+    script
+}
+
+/// R7: installing a snapshot replaces the whole state of the machine.
+pub fn install_snapshot_replaces_the_whole_state(property: &mut PropertyRunner<Script>) -> Verdict {
+    let generated = ending_with(snapshot_exchanges(applied_state), read_both_machines());
+    let similar_or_empty_snapshot_is_ignored = repeated_transfers(|machine| value(machine, "a".into()));
+
+    property
+        .cases(QUICK_CASES)
+        .forall(generated, keeps_state)
+        .and_then(|| property.every(shrink::by_steps([similar_or_empty_snapshot_is_ignored]), keeps_state))
+}
+
+/// R7: the snapshot that was built or installed last is the current one.
+pub fn current_snapshot_is_the_last_built_or_installed(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut open_takes_the_snapshot_away = repeated_transfers(current_snapshot);
+    open_takes_the_snapshot_away.extend([reopen(TARGET), reopen(TARGET), current_snapshot(TARGET)]);
+    let learners_are_lost = repeated_transfers(applied_state);
+
+    property
+        .cases(QUICK_CASES)
+        .forall(snapshot_exchanges(current_snapshot), matches_except_apply)
+        .and_then(|| property.every([open_takes_the_snapshot_away, learners_are_lost], matches_except_apply))
+}
+
+/// R8, R7: `KvStateMachine::open` resumes at least from the last snapshot in the storage.
+pub fn open_resumes_from_the_last_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
+    let resumes = with_rule(RESUME_RULE, keeps_state);
+    let generated = ending_with(snapshot_exchanges(reopen), read_both_machines());
+
+    let late_build_replaces_a_newer_snapshot = vec![
+        apply(TARGET, vec![set_op("a", 1)]),
+        apply(SOURCE, vec![set_op("a", 1), set_op("a", 2)]),
+        build_snapshot(SOURCE, BUILT),
+        install_during_build(TARGET, BUILT),
+        fetch_snapshot(TARGET, FETCHED),
+        reopen(TARGET),
+        value(TARGET, "a".into()),
+    ];
+    let similar_snapshot_is_not_stored = repeated_transfers(reopen);
+
+    let mut second_open_finds_nothing = transfer_after(write_related_keys());
+    second_open_finds_nothing.extend([reopen(TARGET), reopen(TARGET)]);
+    second_open_finds_nothing.extend(read_related_keys(TARGET));
+
+    let fixed = [
+        late_build_replaces_a_newer_snapshot,
+        similar_snapshot_is_not_stored,
+        second_open_finds_nothing,
+    ];
+    property
+        .cases(QUICK_CASES)
+        .forall(generated, resumes)
+        .and_then(|| property.every(fixed, resumes))
+}
+
+/// R7: a snapshot holds the data of the entry that it names, even if another entry is applied
+/// before or while it is built.
+pub fn snapshot_is_consistent_with_a_concurrent_apply(property: &mut PropertyRunner<Script>) -> Verdict {
+    let builder_copies_only_a_part = [build_after_apply()];
+    let build_reads_the_state_twice = vec![build_during_apply(Schedule::default())];
+
+    property
+        .every(shrink::never([builder_copies_only_a_part]), snapshots_are_consistent)
+        .and_then(|| property.races(vec![build_reads_the_state_twice], snapshots_are_consistent))
+}
+
+/// Requires that each snapshot holds the data and the index of the same instant.
+fn snapshots_are_consistent(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let expected = "index 1 with a = [1], or index 2 with a = [2]";
+    check_each_response(case, expected, |response| match response {
+        Response::build_after_apply(contents) => value_matches_index(contents),
+        Response::build_during_apply(raced) => raced.results.iter().flatten().all(value_matches_index),
         _ => true,
-    };
-    let predicate = each_response(all_purged, "true for every node");
-    property
-        .cases(4)
-        .forall(scripts, move |case| {
-            // Shrinking may remove the writes or the snapshot policy.
-            let filled = case
-                .steps()
-                .any(|(_, step, _)| matches!(step, Step::fill { count } if *count >= 30));
-            let set_up = case
-                .steps()
-                .next()
-                .is_some_and(|(_, step, _)| matches!(step, Step::start_cluster { every: EVERY, .. }));
-            if filled && set_up { predicate(case) } else { Ok(()) }
-        })
-        .and_then(|| {
-            property.every(
-                shrink::never([[start_cluster(1, NO_SNAPSHOTS), fill(110), purged()]]),
-                matches_reference,
-            )
-        })
+    })
 }
 
-/// R7, R10: a node that joins after the log was purged receives all the data.
-pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (many_writes(), 1..5_u8).prop_map(|(writes, new)| {
-        let beginning = vec![start_cluster(1, EVERY)];
-        let replace_voter = vec![change(vec![0, new]), change(vec![new])];
-        [beginning, writes, replace_voter, read_filled()].concat()
-    });
-    property
-        .cases(6)
-        .forall_in_cluster(scripts, with_rule(SNAPSHOT_RULE, keeps_data))
-}
-
-/// R7, R11: a node that missed purged entries catches up with all writes and deletions.
-pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (many_writes(), many_writes(), 1..4_u8, any::<bool>()).prop_map(|(before, after, late, is_cut)| {
-        let failure = if is_cut { isolate(late) } else { stop(late) };
-        let recovery = vec![rejoin(), change(vec![late - 1])];
-        [
-            vec![start_cluster(3, EVERY)],
-            before,
-            vec![failure],
-            after,
-            recovery,
-            read_filled(),
-        ]
-        .concat()
-    });
-    property
-        .cases(6)
-        .forall_in_cluster(scripts, with_rule(SNAPSHOT_RULE, keeps_data))
-}
-
-/// R7, R8: a cluster with purged logs keeps its data when all nodes restart.
-pub fn compacted_data_survives_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = (many_writes(), 1..4_u8, vec(operation(), 1..4)).prop_map(|(writes, size, more)| {
-        [
-            vec![start_cluster(size, EVERY)],
-            writes,
-            vec![reboot()],
-            more,
-            vec![reboot()],
-            read_filled(),
-        ]
-        .concat()
-    });
-    property
-        .cases(6)
-        .forall_in_cluster(scripts, with_rule(SNAPSHOT_RULE, keeps_data))
+/// Returns whether a snapshot holds the value of `a` that its last entry has written. Entry 1
+/// writes `[1]`, and entry 2 writes `[2]`.
+fn value_matches_index(snapshot: &Contents) -> bool {
+    match snapshot.last_index {
+        Some(1) => snapshot.value_of_a == Some(vec![1]),
+        Some(2) => snapshot.value_of_a == Some(vec![2]),
+        _ => false,
+    }
 }

@@ -1,0 +1,143 @@
+//! Inspects the metrics and the storages of a cluster's nodes.
+
+use ex13::{MemStorage, RaftNode, RaftState};
+use ex13_protocol::{Metrics, Role};
+use openraft::storage::RaftLogStorage;
+use runner::collections::VecSet;
+use runner::sorting::sort;
+use tokio::time::{Instant, sleep};
+
+use super::cluster::Cluster;
+use super::{IDLE_TIME, POLL_INTERVAL, TIMEOUT};
+
+/// Returns the metrics of `node`, with the results of `is_leader` and `current_leader`.
+pub(super) fn read_metrics(node: &RaftNode) -> Metrics {
+    let metrics = node.metrics();
+    let role = match metrics.state {
+        RaftState::Follower => Role::Follower,
+        RaftState::Candidate => Role::Candidate,
+        RaftState::Leader => Role::Leader,
+    };
+
+    let mut voters = metrics.membership;
+    sort(&mut voters);
+
+    Metrics {
+        id: metrics.id,
+        role,
+        term: metrics.current_term,
+        leader: metrics.current_leader,
+        last_log: metrics.last_log_index,
+        last_applied: metrics.last_applied,
+        voters,
+        is_leader: node.is_leader(),
+        current_leader: node.current_leader(),
+    }
+}
+
+/// Returns whether any entry of the log was purged.
+async fn is_purged(mut storage: MemStorage) -> bool {
+    let state = storage.get_log_state().await;
+    state.is_ok_and(|state| state.last_purged_log_id.is_some())
+}
+
+impl Cluster {
+    /// Returns whether the metrics show that all present nodes have applied the same, whole log.
+    fn is_all_applied(&self) -> bool {
+        let mut indices = VecSet::new();
+        for node in self.present_nodes() {
+            let metrics = node.metrics();
+            indices.insert(metrics.last_log_index);
+            indices.insert(metrics.last_applied);
+        }
+        indices.len() == 1
+    }
+
+    /// Settles, then waits for a while until the metrics show that all nodes have applied the log.
+    async fn settle_metrics(&self) {
+        self.settle().await;
+
+        let deadline = Instant::now() + IDLE_TIME;
+        sleep(POLL_INTERVAL).await;
+        while !self.is_all_applied() && Instant::now() < deadline {
+            sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// Returns the metrics of the present nodes once the cluster is idle.
+    pub(super) async fn node_metrics(&self) -> Vec<Metrics> {
+        self.settle_metrics().await;
+        self.present_nodes().into_iter().map(read_metrics).collect()
+    }
+
+    /// Returns the metrics of the isolated node, after the node has had time to miss its leader.
+    pub(super) async fn isolated_metrics(&self) -> Option<Metrics> {
+        let node = self.isolated_node()?;
+        sleep(IDLE_TIME).await;
+        Some(read_metrics(node))
+    }
+
+    /// Returns the voters in the leader's metrics, or no voters if there is no leader.
+    pub(super) async fn reported_voters(&self) -> Vec<u64> {
+        match self.settle().await {
+            Some(leader) => read_metrics(&self.nodes[&leader]).voters,
+            None => Vec::new(),
+        }
+    }
+
+    /// Waits for a while until every member has purged its log. Returns which members have.
+    pub(super) async fn purged(&mut self) -> Vec<bool> {
+        self.bring_back().await;
+
+        let deadline = Instant::now() + TIMEOUT;
+        loop {
+            let mut has_purged = Vec::new();
+            for id in &self.members {
+                has_purged.push(is_purged(self.storages[id].clone()).await);
+            }
+
+            if !has_purged.contains(&false) || Instant::now() > deadline {
+                return has_purged;
+            }
+            sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// Returns the term of the vote in the storage of node `id`.
+    async fn stored_term(&self, id: u64) -> Option<u64> {
+        let mut storage = self.storages.get(&id)?.clone();
+        let vote = RaftLogStorage::read_vote(&mut storage).await.ok()?;
+        Some(vote?.leader_id.term)
+    }
+
+    /// Returns, for each present node, whether its storage holds a vote of the term in its metrics.
+    pub(super) async fn votes_kept(&self) -> Vec<bool> {
+        self.settle_metrics().await;
+
+        let mut is_kept = Vec::new();
+        for node in self.present_nodes() {
+            let metrics = node.metrics();
+            let stored_term = self.stored_term(metrics.id).await;
+            is_kept.push(stored_term == Some(metrics.current_term));
+        }
+        is_kept
+    }
+
+    /// Returns whether each running node's metrics give the last index in its storage.
+    pub(super) async fn last_index_matches(&self) -> bool {
+        self.settle().await;
+        sleep(POLL_INTERVAL).await;
+
+        for (id, node) in &self.nodes {
+            let mut storage = self.storages[id].clone();
+            let state = RaftLogStorage::get_log_state(&mut storage).await;
+            let last_entry = state.expect("`get_log_state` fails").last_log_id;
+
+            let stored_index = last_entry.map_or(0, |entry| entry.index);
+            if node.metrics().last_log_index != stored_index {
+                return false;
+            }
+        }
+        true
+    }
+}

@@ -1,0 +1,122 @@
+//! Checks of log compaction and snapshot transfer in clusters.
+
+use ex13_protocol::{FILLED_KEYS, NO_SNAPSHOTS, Response, Script, Step, filled_key, steps::*};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use proptest::{collection::vec, prelude::*};
+
+use crate::judge::generators::{ending_with, leader_request, read_keys};
+use crate::judge::in_cluster::InCluster;
+use crate::judge::model::keeps_data;
+use crate::judge::{check_each_response, with_rule};
+
+/// The number of entries between snapshots.
+const SNAPSHOT_INTERVAL: u8 = 8;
+/// The number of writes after which every node has certainly purged its log.
+const WRITES_FOR_PURGE: u8 = 30;
+/// More writes than a hard-coded snapshot interval is likely to allow.
+const PAST_USUAL_INTERVAL: u8 = 110;
+
+const SNAPSHOT_RULE: &str = "R7: a snapshot takes the place of the purged entries, without loss.";
+
+/// Generates enough writes for several snapshots, a deletion, and a few more requests.
+fn many_writes() -> impl Strategy<Value = Vec<Step>> {
+    let deleted_key = (0..FILLED_KEYS).prop_map(filled_key);
+    let later_requests = vec(leader_request(), 0..4);
+
+    (20..40_u8, deleted_key, later_requests).prop_map(|(count, deleted_key, later_requests)| {
+        let mut script = vec![fill(count), delete(deleted_key)];
+        script.extend(later_requests);
+        script
+    })
+}
+
+/// Runs `histories`, and requires that every key can then be read with its last value.
+fn check_all_keys_after(property: &mut PropertyRunner<Script>, histories: impl Strategy<Value = Vec<Step>>) -> Verdict {
+    let mut reads: Vec<Step> = (0..FILLED_KEYS).map(filled_key).map(get).collect();
+    reads.extend(read_keys(get));
+
+    let scripts = ending_with(histories, reads);
+    property
+        .cases(6)
+        .forall_in_cluster(scripts, with_rule(SNAPSHOT_RULE, keeps_data))
+}
+
+/// R7: every node takes snapshots and purges its log as the configured policy says.
+pub fn log_is_compacted_by_the_snapshot_policy(property: &mut PropertyRunner<Script>) -> Verdict {
+    let size_and_writes = (1..=3_u8, WRITES_FOR_PURGE..2 * WRITES_FOR_PURGE);
+    let generated =
+        size_and_writes.prop_map(|(size, writes)| vec![start_cluster(size, SNAPSHOT_INTERVAL), fill(writes), purged()]);
+    let policy_is_hard_coded = [start_cluster(1, NO_SNAPSHOTS), fill(PAST_USUAL_INTERVAL), purged()];
+
+    property
+        .cases(4)
+        .forall(generated, every_node_purges)
+        .and_then(|| property.every(shrink::never([policy_is_hard_coded]), matches_reference))
+}
+
+/// Requires that every node has purged its log, unless shrinking has removed the writes or the
+/// snapshot policy from the script.
+fn every_node_purges(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut takes_snapshots = false;
+    let mut has_enough_writes = false;
+    for (_, step, _) in case.steps() {
+        match step {
+            Step::start_cluster { snapshot_interval, .. } => takes_snapshots = *snapshot_interval == SNAPSHOT_INTERVAL,
+            Step::fill { count } => has_enough_writes = *count >= WRITES_FOR_PURGE,
+            _ => {}
+        }
+    }
+    if !takes_snapshots || !has_enough_writes {
+        return Ok(());
+    }
+
+    check_each_response(case, "true for every node", |response| match response {
+        Response::purged(has_purged) => !has_purged.is_empty() && !has_purged.contains(&false),
+        _ => true,
+    })
+}
+
+/// R7, R10: a node that joins after the log was purged receives all the data.
+pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
+    let histories = (many_writes(), 2..=5_u8).prop_map(|(writes, new_node)| {
+        let mut script = vec![start_cluster(1, SNAPSHOT_INTERVAL)];
+        script.extend(writes);
+
+        // The new node joins and then becomes the only voter, so the reads show its data.
+        script.extend([change(vec![1, new_node]), change(vec![new_node])]);
+        script
+    });
+    check_all_keys_after(property, histories)
+}
+
+/// R7, R11: a node that missed purged entries catches up with all writes and deletions.
+pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
+    let choices = (many_writes(), 1..=3_u8, any::<bool>(), many_writes());
+    let histories = choices.prop_map(|(earlier_writes, lagging_node, keeps_running, missed_writes)| {
+        let leave = if keeps_running { isolate } else { stop };
+
+        let mut script = vec![start_cluster(3, SNAPSHOT_INTERVAL)];
+        script.extend(earlier_writes);
+        script.push(leave(lagging_node));
+        script.extend(missed_writes);
+
+        // The node returns and then becomes the only voter, so the reads show its data.
+        script.extend([rejoin(), change(vec![lagging_node])]);
+        script
+    });
+    check_all_keys_after(property, histories)
+}
+
+/// R7, R8: a cluster with purged logs keeps its data when all nodes restart.
+pub fn compacted_data_survives_a_cluster_restart(property: &mut PropertyRunner<Script>) -> Verdict {
+    let choices = (1..=3_u8, many_writes(), vec(leader_request(), 1..4));
+    let histories = choices.prop_map(|(size, writes, requests_between_restarts)| {
+        let mut script = vec![start_cluster(size, SNAPSHOT_INTERVAL)];
+        script.extend(writes);
+        script.push(reboot());
+        script.extend(requests_between_restarts);
+        script.push(reboot());
+        script
+    });
+    check_all_keys_after(property, histories)
+}

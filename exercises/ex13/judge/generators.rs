@@ -1,0 +1,126 @@
+//! The keys, values, entries and steps from which checks build their scripts.
+
+use ex13_protocol::{MAX_NODES, Op, Step, steps::*};
+use judge::generators::related_names;
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::LONG_KEY;
+
+/// The keys of generated requests. They are few, so that requests conflict.
+pub const KEYS: [&str; 3] = ["a", "b", "c"];
+
+pub fn any_key() -> impl Strategy<Value = String> {
+    select(&KEYS).prop_map(str::to_owned)
+}
+
+/// Generates short values. Some are empty, which must not count as absent.
+pub fn any_value() -> impl Strategy<Value = Vec<u8>> {
+    vec(0..4_u8, 0..3)
+}
+
+/// Generates a write with the step `write`, such as `set` or `set_isolated`.
+pub fn any_write(write: fn(String, Vec<u8>) -> Step) -> impl Strategy<Value = Step> {
+    (any_key(), any_value()).prop_map(move |(key, value)| write(key, value))
+}
+
+/// Generates a client's request to the leader.
+pub fn leader_request() -> impl Strategy<Value = Step> {
+    prop_oneof![
+        3 => any_write(set),
+        1 => any_key().prop_map(delete),
+        2 => any_key().prop_map(get),
+    ]
+}
+
+/// Generates a step that isolates or stops one of `nodes`, which may include `LEADER`.
+pub fn node_failure(nodes: impl Strategy<Value = u8>) -> impl Strategy<Value = Step> {
+    (nodes, any::<bool>()).prop_map(|(node, keeps_running)| if keeps_running { isolate(node) } else { stop(node) })
+}
+
+/// Generates a change to between one and four voters.
+pub fn voter_change() -> impl Strategy<Value = Step> {
+    vec(1..=MAX_NODES, 1..=4).prop_map(change)
+}
+
+/// Generates the payload of an entry that holds a client's request.
+pub fn request_op() -> impl Strategy<Value = Op> {
+    prop_oneof![
+        3 => (any_key(), any_value()).prop_map(|(key, value)| Op::Set(key, value)),
+        2 => any_key().prop_map(Op::Delete),
+    ]
+}
+
+/// Generates the payload of a request, of a blank entry or of a membership entry.
+pub fn any_op() -> impl Strategy<Value = Op> {
+    let membership = vec(1..=u64::from(MAX_NODES), 1..4).prop_map(|mut voters| {
+        voters.sort_unstable();
+        voters.dedup();
+        Op::Voters(voters)
+    });
+    prop_oneof![3 => request_op(), 1 => Just(Op::Blank), 1 => membership]
+}
+
+/// Generates scripts that begin with `beginning` and go on with a script of `scripts`.
+pub fn beginning_with(
+    beginning: Vec<Step>,
+    scripts: impl Strategy<Value = Vec<Step>>,
+) -> impl Strategy<Value = Vec<Step>> {
+    scripts.prop_map(move |script| [beginning.clone(), script].concat())
+}
+
+/// Generates a script of `scripts`, followed by `ending`.
+pub fn ending_with(scripts: impl Strategy<Value = Vec<Step>>, ending: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
+    scripts.prop_map(move |script| [script, ending.clone()].concat())
+}
+
+/// Returns a script that runs all `queries` after each of `changes`.
+pub fn query_after_each(changes: &[Step], queries: &[Step]) -> Vec<Step> {
+    let mut script = Vec::new();
+    for change in changes {
+        script.push(change.clone());
+        script.extend_from_slice(queries);
+    }
+    script
+}
+
+/// Reads each of [`KEYS`] with the step `read`, such as `get` or `get_isolated`.
+pub fn read_keys(read: fn(String) -> Step) -> Vec<Step> {
+    KEYS.iter().map(|key| read(key.to_string())).collect()
+}
+
+/// Returns distinct keys that an inexact comparison or a text encoding would confuse.
+pub fn related_keys() -> Vec<String> {
+    let hard_to_encode = ["", "/a", "a/", "a=b", "a:b,c", "a\n\"", "a\0", "é", "è", "__a"];
+    let long_prefix = "k".repeat(LONG_KEY);
+
+    let mut keys = related_names("a");
+    keys.extend(hard_to_encode.map(String::from));
+    keys.push(format!("{long_prefix}1"));
+    keys.push(format!("{long_prefix}2"));
+    keys
+}
+
+/// Returns a value that is not UTF-8 and contains common separators. `tag` tells values apart.
+pub fn binary_value(tag: u8) -> Vec<u8> {
+    vec![b' ', tag, 0xff, b'\n', b'=', 0]
+}
+
+pub fn set_op(key: &str, byte: u8) -> Op {
+    Op::Set(key.to_owned(), vec![byte])
+}
+
+pub fn joint(old: &[u64], new: &[u64], learners: &[u64]) -> Op {
+    Op::Joint {
+        old: old.to_vec(),
+        new: new.to_vec(),
+        learners: learners.to_vec(),
+    }
+}
+
+pub fn set_a(byte: u8) -> Step {
+    set("a".to_owned(), vec![byte])
+}
+
+pub fn get_a() -> Step {
+    get("a".to_owned())
+}

@@ -1,0 +1,74 @@
+//! Runs scripts on a cluster.
+
+use ex13_protocol::{NO_SNAPSHOTS, Script, Step, steps::*};
+use judge::{Case, Epilogue, PropertyRunner, Verdict, Violation};
+use proptest::prelude::*;
+
+/// After each history the cluster runs on without requests, and then every read is repeated. This
+/// shows the harm of a timer or a background task that a request or a shutdown has left behind.
+pub const CLUSTER_RUNS_ON: Epilogue<Step> = Epilogue {
+    pass_time: |_| vec![idle()],
+    is_query: |step| {
+        matches!(
+            step,
+            Step::get { .. } | Step::get_at_follower { .. } | Step::get_isolated { .. } | Step::get_stopped { .. }
+        )
+    },
+};
+
+/// Like `forall` and `every`, but a script that starts no cluster gets a cluster of three nodes.
+/// Shrinking keeps that first step, so that every counterexample shows its set-up.
+pub trait InCluster {
+    fn forall_in_cluster(
+        &mut self,
+        scripts: impl Strategy<Value = Vec<Step>>,
+        property: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    ) -> Verdict;
+
+    fn every_in_cluster(
+        &mut self,
+        scripts: Vec<Vec<Step>>,
+        property: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    ) -> Verdict;
+}
+
+impl InCluster for PropertyRunner<'_, Script> {
+    fn forall_in_cluster(
+        &mut self,
+        scripts: impl Strategy<Value = Vec<Step>>,
+        property: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    ) -> Verdict {
+        let scripts = scripts.prop_map(with_cluster);
+        self.forall(scripts, |case| check_if_started(case, &property))
+    }
+
+    fn every_in_cluster(
+        &mut self,
+        scripts: Vec<Vec<Step>>,
+        property: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
+    ) -> Verdict {
+        let scripts: Vec<_> = scripts.into_iter().map(with_cluster).collect();
+        self.every(scripts, |case| check_if_started(case, &property))
+    }
+}
+
+/// Makes `script` begin with the start of a three-node cluster, unless it starts its own cluster.
+fn with_cluster(mut script: Vec<Step>) -> Vec<Step> {
+    let starts_cluster = matches!(script.first(), Some(Step::start_cluster { .. }));
+    if !starts_cluster {
+        script.insert(0, start_cluster(3, NO_SNAPSHOTS));
+    }
+    script
+}
+
+/// Checks `property`, but passes a script from which shrinking has removed `start_cluster`. The
+/// shrinker then keeps that step.
+fn check_if_started(
+    case: &Case<'_, Script>,
+    property: &dyn Fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> Result<(), Violation> {
+    match case.steps().next() {
+        Some((_, Step::start_cluster { .. }, _)) => property(case),
+        _ => Ok(()),
+    }
+}
