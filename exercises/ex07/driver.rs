@@ -2,26 +2,30 @@
 
 mod backlog;
 mod contexts;
+mod conversions;
 mod exporting;
 mod failures;
 mod overlap;
 mod propagation;
 mod recorder;
 mod sampling;
-mod spans;
+mod slots;
+mod timestamps;
 
-use ex07::{ActiveSpan, Baggage, CompositePropagator, Span, SpanBuilder, SpanId, TraceContext, Tracer};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::Arc;
+
+use ex07::{ActiveSpan, Baggage, CompositePropagator, Span, SpanBuilder, SpanId, TraceContext, TraceId, Tracer};
 use ex07_protocol::{
-    Attributes, Event, ExportCall, Ids, Kind, Overlap, PropagatorKind, Remote, SamplerKind, Slot, Status, Times,
-    Tracing, Value,
+    Attributes, Event, ExportCall, FixedContext, Ids, Kind, Overlap, PropagatorKind, Remote, SamplerCall, SamplerKind,
+    Slot, Status, Tally, TraceBits, Tracing, Value, WrongTime, name,
 };
-use propagation::Headers;
+use propagation::{Headers, members};
 use recorder::Recorder;
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort;
-use sampling::Switch;
-use std::sync::Arc;
+use sampling::ScriptedSampler;
 
 /// The state of one script.
 #[derive(Default)]
@@ -31,316 +35,356 @@ pub struct Driver {
     baggage: VecMap<Slot, Baggage>,
     builders: VecMap<Slot, SpanBuilder>,
     active: VecMap<Slot, ActiveSpan>,
-    /// Data that `end` returned.
+    /// The data that `end` returned.
     ended: VecMap<Slot, Span>,
     tracer: Option<Tracer>,
     /// Reused, so that state wrongly kept between extractions shows.
     composites: VecMap<Vec<PropagatorKind>, CompositePropagator>,
-    switch: Arc<Switch>,
+    scripted_sampler: Arc<ScriptedSampler>,
     recorder: Arc<Recorder>,
 }
 
-impl Driver {
-    /// The baggage in a slot.
-    #[expect(clippy::unwrap_or_default, reason = "what a submission has is `new`")]
-    fn bag(&mut self, b: Slot) -> &mut Baggage {
-        self.baggage.entry(b).or_insert_with(Baggage::new)
-    }
-}
-
 impl Tracing for Driver {
-    fn trace_to_hex(&mut self, high: u64, low: u64) -> String {
-        contexts::trace_to_hex(high, low)
+    fn trace_to_hex(&mut self, trace: TraceBits) -> String {
+        TraceId(trace.id()).to_hex()
     }
 
     fn span_to_hex(&mut self, id: u64) -> String {
-        contexts::span_to_hex(id)
+        SpanId(id).to_hex()
     }
 
     fn trace_from_hex(&mut self, text: String) -> Option<String> {
-        contexts::trace_from_hex(&text)
+        let id = TraceId::from_hex(&text)?;
+        Some(contexts::trace_text(&id))
     }
 
     fn span_from_hex(&mut self, text: String) -> Option<String> {
-        contexts::span_from_hex(&text)
+        let id = SpanId::from_hex(&text)?;
+        Some(contexts::span_text(&id))
     }
 
-    fn generate_traces(&mut self, threads: u8, count: u16) -> Vec<(u64, u64)> {
-        contexts::generate_traces(threads, count)
+    fn generate_traces(&mut self, threads: u8, count: u16) -> Vec<TraceBits> {
+        contexts::generate_on_threads(threads, count, || TraceBits::of(TraceId::generate().0))
     }
 
     fn generate_spans(&mut self, threads: u8, count: u16) -> Vec<u64> {
-        contexts::generate_spans(threads, count)
+        contexts::generate_on_threads(threads, count, || SpanId::generate().0)
     }
 
     fn count_repeated_ids(&mut self, count: u32) -> usize {
         contexts::count_repeated_ids(count)
     }
 
-    fn new_root(&mut self, c: Slot) {
-        self.contexts.insert(c, TraceContext::new_root());
+    fn race_ids(&mut self, schedule: Schedule) -> Raced<Ids> {
+        contexts::race_ids(schedule)
     }
 
-    fn child(&mut self, c: Slot, of: Slot) {
-        let child = contexts::known(self, of).child();
-        self.contexts.insert(c, child);
+    fn new_root(&mut self, context: Slot) {
+        self.contexts.insert(context, TraceContext::new_root());
     }
 
-    fn context(&mut self, c: Slot, high: u64, low: u64, span: u64, sampled: bool) {
-        self.contexts.insert(c, contexts::made(high, low, span, sampled));
+    fn child(&mut self, context: Slot, parent: Slot) {
+        let child = slots::context(self, parent).child();
+        self.contexts.insert(context, child);
     }
 
-    fn set_state(&mut self, c: Slot, state: String) {
-        contexts::known(self, c).trace_state = state;
+    fn set_context(&mut self, context: Slot, fields: FixedContext) {
+        self.contexts.insert(context, contexts::with_fields(fields));
     }
 
-    fn ids(&mut self, c: Slot) -> Ids {
-        contexts::ids(contexts::known(self, c))
+    fn set_state(&mut self, context: Slot, state: String) {
+        slots::context(self, context).trace_state = state;
     }
 
-    fn sampled(&mut self, c: Slot) -> bool {
-        contexts::known(self, c).flags.is_sampled()
+    fn ids(&mut self, context: Slot) -> Ids {
+        contexts::ids(slots::context(self, context))
     }
 
-    fn state(&mut self, c: Slot) -> Vec<String> {
-        propagation::members(&contexts::known(self, c).trace_state)
+    fn sampled(&mut self, context: Slot) -> bool {
+        slots::context(self, context).flags.is_sampled()
     }
 
-    fn traceparent(&mut self, c: Slot) -> String {
-        contexts::known(self, c).to_traceparent()
+    fn state(&mut self, context: Slot) -> Vec<String> {
+        members(&slots::context(self, context).trace_state)
     }
 
-    fn read(&mut self, header: String) -> Option<Remote> {
-        contexts::read(&header)
+    fn format_traceparent(&mut self, context: Slot) -> String {
+        slots::context(self, context).to_traceparent()
     }
 
-    fn reread(&mut self, c: Slot) -> Option<Remote> {
-        contexts::read(&contexts::known(self, c).to_traceparent())
+    fn parse_traceparent(&mut self, header: String) -> Option<Remote> {
+        contexts::parse(&header)
     }
 
-    fn header(&mut self, k: Slot, key: String, value: String) {
-        propagation::carrier(self, k).put(&key, value);
+    fn round_trip(&mut self, context: Slot) -> Option<Remote> {
+        let header = slots::context(self, context).to_traceparent();
+        contexts::parse(&header)
     }
 
-    fn sent(&mut self, k: Slot, key: String) -> Option<String> {
-        propagation::carrier(self, k).find(&key)
+    fn set_header(&mut self, carrier: Slot, key: String, value: String) {
+        slots::carrier(self, carrier).put(&key, value);
     }
 
-    fn sent_state(&mut self, k: Slot) -> Vec<String> {
-        let sent = propagation::carrier(self, k).find("tracestate");
-        propagation::members(&sent.unwrap_or_default())
+    fn get_header(&mut self, carrier: Slot, key: String) -> Option<String> {
+        slots::carrier(self, carrier).find(&key)
     }
 
-    fn inject(&mut self, k: Slot, c: Slot) {
-        propagation::inject(self, k, c);
+    fn header_state(&mut self, carrier: Slot) -> Vec<String> {
+        let header = slots::carrier(self, carrier).find("tracestate");
+        members(&header.unwrap_or_default())
     }
 
-    fn extract(&mut self, k: Slot) -> Option<Remote> {
-        propagation::extract(self, k).as_ref().map(contexts::remote)
+    fn inject(&mut self, carrier: Slot, context: Slot) {
+        let context = slots::context(self, context).clone();
+        propagation::inject(&context, slots::carrier(self, carrier));
     }
 
-    fn extract_state(&mut self, k: Slot) -> Option<Vec<String>> {
-        propagation::extract(self, k).map(|context| propagation::members(&context.trace_state))
+    fn extract(&mut self, carrier: Slot) -> Option<Remote> {
+        let context = propagation::extract(slots::carrier(self, carrier))?;
+        Some(contexts::remote(&context))
     }
 
-    fn receive(&mut self, c: Slot, k: Slot) {
-        if let Some(context) = propagation::extract(self, k) {
-            self.contexts.insert(c, context);
+    fn extract_state(&mut self, carrier: Slot) -> Option<Vec<String>> {
+        let context = propagation::extract(slots::carrier(self, carrier))?;
+        Some(members(&context.trace_state))
+    }
+
+    fn receive(&mut self, context: Slot, carrier: Slot) {
+        if let Some(extracted) = propagation::extract(slots::carrier(self, carrier)) {
+            self.contexts.insert(context, extracted);
         }
     }
 
-    fn inject_all(&mut self, k: Slot, c: Slot, kinds: Vec<PropagatorKind>) {
-        propagation::inject_all(self, k, c, &kinds);
+    fn composite_inject(&mut self, carrier: Slot, context: Slot, kinds: Vec<PropagatorKind>) {
+        let context = slots::context(self, context).clone();
+        propagation::composite_inject(&kinds, &context, slots::carrier(self, carrier));
     }
 
-    fn extract_any(&mut self, k: Slot, kinds: Vec<PropagatorKind>) -> Option<(Remote, Vec<String>)> {
-        propagation::extract_any(self, k, &kinds)
+    fn composite_extract(&mut self, carrier: Slot, kinds: Vec<PropagatorKind>) -> Option<(Remote, Vec<String>)> {
+        let context = propagation::composite_extract(self, &kinds, carrier)?;
+        Some((contexts::remote(&context), members(&context.trace_state)))
     }
 
-    fn set_item(&mut self, b: Slot, key: String, value: String) {
-        self.bag(b).set(key, value);
+    fn set_item(&mut self, bag: Slot, key: String, value: String) {
+        slots::baggage(self, bag).set(key, value);
     }
 
-    fn item(&mut self, b: Slot, key: String) -> Option<String> {
-        let item: Option<&str> = self.bag(b).get(&key);
-        item.map(str::to_owned)
+    fn get_item(&mut self, bag: Slot, key: String) -> Option<String> {
+        let value: Option<&str> = slots::baggage(self, bag).get(&key);
+        value.map(str::to_owned)
     }
 
-    fn remove_item(&mut self, b: Slot, key: String) {
-        self.bag(b).remove(&key);
+    fn remove_item(&mut self, bag: Slot, key: String) {
+        slots::baggage(self, bag).remove(&key);
     }
 
-    fn items(&mut self, b: Slot) -> Vec<(String, String)> {
+    fn items(&mut self, bag: Slot) -> Vec<(String, String)> {
         let mut items: Vec<(String, String)> = Vec::new();
-        for (key, value) in self.bag(b).iter() {
+        for (key, value) in slots::baggage(self, bag).iter() {
             items.push((str::to_owned(key), str::to_owned(value)));
         }
         sort(&mut items);
         items
     }
 
-    fn copy_baggage(&mut self, b: Slot, copy: Slot) {
-        let copied = self.bag(b).clone();
-        self.baggage.insert(copy, copied);
+    fn clone_baggage(&mut self, bag: Slot, copy: Slot) {
+        let clone = slots::baggage(self, bag).clone();
+        self.baggage.insert(copy, clone);
     }
 
-    fn trace_with(&mut self, decider: SamplerKind) {
-        sampling::trace_with(self, decider);
+    fn new_tracer(&mut self, sampler: SamplerKind) {
+        self.active.clear();
+        self.builders.clear();
+        self.ended.clear();
+
+        self.recorder = Arc::new(Recorder::default());
+        let sampler = sampling::sampler(self, sampler);
+        self.tracer = Some(Tracer::new("service", sampler, self.recorder.clone()));
     }
 
-    fn build(&mut self, s: Slot) {
-        spans::build(self, s);
+    fn drop_tracer(&mut self) {
+        self.tracer = None;
     }
 
-    fn build_alone(&mut self, s: Slot) {
-        spans::build_alone(self, s);
+    fn build(&mut self, span: Slot) {
+        let builder = slots::tracer(self).span(name(span));
+        self.builders.insert(span, builder);
     }
 
-    fn build_under(&mut self, s: Slot, c: Slot) {
-        spans::build_under(self, s, c);
+    fn build_alone(&mut self, span: Slot) {
+        self.builders.insert(span, SpanBuilder::new(name(span)));
     }
 
-    fn with_kind(&mut self, s: Slot, kind: Kind) {
-        spans::with_kind(self, s, kind);
+    fn build_under(&mut self, span: Slot, parent: Slot) {
+        let parent = slots::context(self, parent).clone();
+        let builder = slots::tracer(self).span_with_parent(name(span), &parent);
+        self.builders.insert(span, builder);
     }
 
-    fn with_attribute(&mut self, s: Slot, key: String, value: Value) {
-        spans::with_attribute(self, s, key, value);
+    fn with_kind(&mut self, span: Slot, kind: Kind) {
+        let builder = slots::take_builder(self, span).with_kind(conversions::to_kind(kind));
+        self.builders.insert(span, builder);
     }
 
-    fn with_link(&mut self, s: Slot, c: Slot) {
-        let context = contexts::known(self, c).clone();
-        let builder = spans::builder(self, s).with_link(context);
-        self.builders.insert(s, builder);
+    fn with_attribute(&mut self, span: Slot, key: String, value: Value) {
+        let builder = slots::take_builder(self, span).with_attribute(key, conversions::to_value(value));
+        self.builders.insert(span, builder);
     }
 
-    fn with_parent(&mut self, s: Slot, c: Slot) {
-        let parent = contexts::known(self, c).clone();
-        let builder = spans::builder(self, s).with_parent(&parent);
-        self.builders.insert(s, builder);
+    fn with_link(&mut self, span: Slot, context: Slot) {
+        let context = slots::context(self, context).clone();
+        let builder = slots::take_builder(self, span).with_link(context);
+        self.builders.insert(span, builder);
     }
 
-    fn start(&mut self, s: Slot) {
-        spans::start(self, s);
+    fn with_parent(&mut self, span: Slot, parent: Slot) {
+        let parent = slots::context(self, parent).clone();
+        let builder = slots::take_builder(self, span).with_parent(&parent);
+        self.builders.insert(span, builder);
     }
 
-    fn note(&mut self, c: Slot, s: Slot) {
-        if let Some(span) = self.active.get(&s) {
-            let context: &TraceContext = span.context();
-            self.contexts.insert(c, context.clone());
+    fn start(&mut self, span: Slot) {
+        drop(self.active.remove(&span));
+
+        let started = slots::take_builder(self, span).start();
+        self.active.insert(span, started);
+    }
+
+    fn keep_context(&mut self, context: Slot, span: Slot) {
+        if let Some(active) = self.active.get(&span) {
+            let of_span: &TraceContext = active.context();
+            self.contexts.insert(context, of_span.clone());
         }
     }
 
-    fn set_attribute(&mut self, s: Slot, key: String, value: Value) {
-        spans::set_attribute(self, s, key, value);
-    }
-
-    fn add_event(&mut self, s: Slot, event: String) {
-        if let Some(span) = self.active.get_mut(&s) {
-            span.add_event(event);
+    fn set_attribute(&mut self, span: Slot, key: String, value: Value) {
+        if let Some(active) = self.active.get_mut(&span) {
+            active.set_attribute(key, conversions::to_value(value));
         }
     }
 
-    fn add_event_with(&mut self, s: Slot, event: String, attributes: Attributes) {
-        spans::add_event_with(self, s, event, attributes);
-    }
-
-    fn set_status(&mut self, s: Slot, to: Status) {
-        spans::set_status(self, s, to);
-    }
-
-    fn set_error(&mut self, s: Slot, message: String) {
-        if let Some(span) = self.active.get_mut(&s) {
-            span.set_error(message);
+    fn add_event(&mut self, span: Slot, event: String) {
+        if let Some(active) = self.active.get_mut(&span) {
+            active.add_event(event);
         }
     }
 
-    fn finish(&mut self, s: Slot) {
-        drop(self.active.remove(&s));
-    }
-
-    fn end(&mut self, s: Slot) {
-        if let Some(span) = self.active.remove(&s) {
-            let data: Span = span.end();
-            self.ended.insert(s, data);
+    fn add_event_with(&mut self, span: Slot, event: String, attributes: Attributes) {
+        if let Some(active) = self.active.get_mut(&span) {
+            active.add_event_with_attrs(event, conversions::to_attributes(attributes));
         }
     }
 
-    fn panic_with(&mut self, s: Slot) {
-        spans::panic_with(self, s);
+    fn set_status(&mut self, span: Slot, status: Status) {
+        if let Some(active) = self.active.get_mut(&span) {
+            active.set_status(conversions::to_status(status));
+        }
+    }
+
+    fn set_error(&mut self, span: Slot, message: String) {
+        if let Some(active) = self.active.get_mut(&span) {
+            active.set_error(message);
+        }
+    }
+
+    fn drop_span(&mut self, span: Slot) {
+        drop(self.active.remove(&span));
+    }
+
+    fn end(&mut self, span: Slot) {
+        if let Some(active) = self.active.remove(&span) {
+            let data: Span = active.end();
+            self.ended.insert(span, data);
+        }
+    }
+
+    fn panic_with(&mut self, span: Slot) {
+        let active = self.active.remove(&span);
+
+        // Unlike `panic!`, `resume_unwind` does not run the hook that reports panics to the judge.
+        let unwind = move || {
+            let _dropped_while_unwinding = active;
+            resume_unwind(Box::new("a panic of the script"))
+        };
+        let _: Result<(), _> = catch_unwind(AssertUnwindSafe(unwind));
     }
 
     fn flush(&mut self) -> Vec<String> {
-        exporting::flush(self);
+        slots::tracer(self).flush();
         self.recorder.names()
     }
 
-    fn span_name(&mut self, s: Slot) -> Option<String> {
-        self.ended.get(&s).map(|span| span.name.clone())
+    fn span_name(&mut self, span: Slot) -> Option<String> {
+        self.ended.get(&span).map(|data| data.name.clone())
     }
 
-    fn kind(&mut self, s: Slot) -> Option<Kind> {
-        spans::kind(self, s)
+    fn kind(&mut self, span: Slot) -> Option<Kind> {
+        let data = slots::span_data(self, span)?;
+        Some(conversions::kind_of(&data))
     }
 
-    fn attributes(&mut self, s: Slot) -> Option<Attributes> {
-        spans::attributes(self, s)
+    fn attributes(&mut self, span: Slot) -> Option<Attributes> {
+        let data = slots::span_data(self, span)?;
+        Some(conversions::from_attributes(&data.attributes))
     }
 
-    fn events(&mut self, s: Slot) -> Option<Vec<Event>> {
-        spans::events(self, s)
+    fn events(&mut self, span: Slot) -> Option<Vec<Event>> {
+        let data = slots::span_data(self, span)?;
+        Some(conversions::events_of(&data))
     }
 
-    fn status(&mut self, s: Slot) -> Option<Status> {
-        spans::status(self, s)
+    fn status(&mut self, span: Slot) -> Option<Status> {
+        let data = slots::span_data(self, span)?;
+        Some(conversions::status_of(data))
     }
 
-    fn links(&mut self, s: Slot) -> Option<Vec<(Remote, String)>> {
-        spans::links(self, s)
+    fn links(&mut self, span: Slot) -> Option<Vec<(Remote, String)>> {
+        let data = slots::span_data(self, span)?;
+
+        let mut links = Vec::new();
+        for link in &data.links {
+            links.push((contexts::remote(&link.context), link.context.trace_state.clone()));
+        }
+        Some(links)
     }
 
-    fn span_ids(&mut self, s: Slot) -> Option<Ids> {
-        spans::found(self, s).map(|span| contexts::ids(&span.context))
+    fn span_ids(&mut self, span: Slot) -> Option<Ids> {
+        let data = slots::span_data(self, span)?;
+        Some(contexts::ids(&data.context))
     }
 
-    fn times(&mut self, by_drop: bool) -> Times {
-        spans::times(by_drop)
+    fn span_state(&mut self, span: Slot) -> Option<(bool, Vec<String>)> {
+        let context = slots::span_data(self, span)?.context;
+        Some((context.flags.is_sampled(), members(&context.trace_state)))
     }
 
-    fn should_sample(&mut self, decider: SamplerKind, high: u64, low: u64, span: u64, called: String) -> bool {
-        let mut context = contexts::made(high, low, span, span & 1 == 1);
-        context.parent_span_id = (span & 2 == 2).then_some(SpanId(7));
-        sampling::should_sample(self, decider, &context, &called)
+    fn find_wrong_time(&mut self, is_dropped: bool) -> Option<WrongTime> {
+        timestamps::find_wrong_time(is_dropped)
+    }
+
+    fn should_sample(&mut self, sampler: SamplerKind, context: FixedContext, name: String) -> bool {
+        let context = contexts::with_fields(context);
+        sampling::sampler(self, sampler).should_sample(&context, &name)
     }
 
     fn count_sampled(&mut self, per_mille: i16, seed: u64, count: u16) -> u32 {
         sampling::count_sampled(per_mille, seed, count)
     }
 
-    fn count_recorded(&mut self, per_mille: i16, count: u16) -> u32 {
-        sampling::count_recorded(per_mille, count)
+    fn count_exported_roots(&mut self, per_mille: i16, count: u16) -> u32 {
+        sampling::count_exported_roots(per_mille, count)
     }
 
-    fn set_decision(&mut self, sample: bool) {
-        self.switch.set(sample);
+    fn set_decision(&mut self, decision: bool) {
+        self.scripted_sampler.answer_with(decision);
     }
 
-    fn asked(&mut self) -> Vec<(String, String)> {
-        self.switch.asked()
+    fn sampler_calls(&mut self) -> Vec<SamplerCall> {
+        self.scripted_sampler.take_calls()
     }
 
     fn exporter_works(&mut self, works: bool) {
         self.recorder.set_working(works);
-    }
-
-    fn count_exports(&mut self, spans: u16) -> u32 {
-        exporting::count_exports(spans)
-    }
-
-    fn outlive(&mut self) {
-        self.tracer = None;
-        self.end(0);
-        self.active.clear();
     }
 
     fn print_span(&mut self) -> bool {
@@ -351,32 +395,32 @@ impl Tracing for Driver {
         exporting::send_span(&endpoint);
     }
 
+    fn race_exports(&mut self, first: ExportCall, second: ExportCall, schedule: Schedule) -> Raced<Vec<String>> {
+        exporting::race(self, first, second, schedule)
+    }
+
+    fn count_exports(&mut self, spans: u16) -> u32 {
+        exporting::count_exports(spans)
+    }
+
     fn overlap(&mut self, spans: u16, flushes: bool) -> Overlap {
-        overlap::run(spans, flushes)
-    }
-
-    fn race_ids(&mut self, schedule: Schedule) -> Raced<(String, u64)> {
-        contexts::race_ids(schedule)
-    }
-
-    fn race_exports(&mut self, a: ExportCall, b: ExportCall, schedule: Schedule) -> Raced<Vec<String>> {
-        exporting::race(self, a, b, schedule)
+        overlap::use_tracer_during_export(spans, flushes)
     }
 
     fn export_backlog(&mut self, spans: u32) -> u32 {
-        backlog::run(spans)
+        backlog::export_backlog(spans)
     }
 
-    fn export_burst(&mut self, spans: u16) -> (usize, usize) {
-        exporting::export_burst(spans)
+    fn export_many(&mut self, spans: u16) -> Tally {
+        exporting::export_many(spans)
     }
 
     fn export_after_outage(&mut self, spans: u16, flushes: u8) -> usize {
-        exporting::export_after_outage(spans, flushes)
+        failures::export_after_outage(spans, flushes)
     }
 
-    fn export_with_failures(&mut self, spans: u16, failures: Vec<u32>) -> (usize, usize) {
-        failures::run(spans, failures)
+    fn export_with_failures(&mut self, spans: u16, failures: Vec<u32>) -> Tally {
+        failures::export_with_failures(spans, failures)
     }
 
     fn export_active_spans(&mut self, traces: u16, depth: u16) -> usize {
@@ -389,18 +433,5 @@ impl Tracing for Driver {
 
     fn two_tracers(&mut self) -> [Vec<String>; 2] {
         exporting::two_tracers()
-    }
-
-    fn set_parent(&mut self, c: Slot) {
-        contexts::known(self, c).parent_span_id = Some(SpanId(7));
-    }
-
-    fn span_state(&mut self, s: Slot) -> Option<(bool, Vec<String>)> {
-        spans::found(self, s).map(|span| {
-            (
-                span.context.flags.is_sampled(),
-                propagation::members(&span.context.trace_state),
-            )
-        })
     }
 }

@@ -17,45 +17,55 @@ const IDLE_PAUSES: u32 = 20;
 
 /// An exporter that counts spans. Its first batch waits for as long as other spans end.
 #[derive(Default)]
-struct Slow {
+struct SlowExporter {
     has_begun: AtomicBool,
     is_released: AtomicBool,
     ended: AtomicU32,
     exported: AtomicU32,
 }
 
-impl Slow {
+impl SlowExporter {
+    /// Blocks until the export is released, or until spans have stopped ending.
     fn wait_for_backlog(&self) {
-        let mut idle = 0;
-        while idle < IDLE_PAUSES && !self.is_released.load(SeqCst) {
-            let before = self.ended.load(SeqCst);
+        let mut idle_pauses = 0;
+        while idle_pauses < IDLE_PAUSES && !self.is_released.load(SeqCst) {
+            let ended_before = self.ended.load(SeqCst);
             thread::sleep(PAUSE);
-            idle = if self.ended.load(SeqCst) == before { idle + 1 } else { 0 };
+
+            if self.ended.load(SeqCst) == ended_before {
+                idle_pauses += 1;
+            } else {
+                idle_pauses = 0;
+            }
         }
     }
 }
 
-impl SpanExporter for Slow {
+impl SpanExporter for SlowExporter {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
-        if !spans.is_empty() && !self.has_begun.swap(true, SeqCst) {
+        let is_first_batch = !spans.is_empty() && !self.has_begun.swap(true, SeqCst);
+        if is_first_batch {
             self.wait_for_backlog();
         }
+
         let queued = spans.iter().filter(|span| span.name == "queued").count();
         self.exported.fetch_add(queued as u32, SeqCst);
         Ok(())
     }
 }
 
-pub(super) fn run(spans: u32) -> u32 {
-    let exporter = Arc::new(Slow::default());
+/// Lets a worker thread start a slow export, drops `spans` spans meanwhile, and flushes. Returns
+/// the number of exports of those spans.
+pub(super) fn export_backlog(spans: u32) -> u32 {
+    let exporter = Arc::new(SlowExporter::default());
     let tracer = Tracer::new("service", Arc::new(AlwaysOnSampler), exporter.clone());
     thread::scope(|scope| {
-        let first = scope.spawn(|| {
+        let worker = scope.spawn(|| {
             drop(tracer.span("first").start());
             tracer.flush();
         });
         // A faulty tracer may never call the exporter.
-        while !exporter.has_begun.load(SeqCst) && !first.is_finished() {
+        while !exporter.has_begun.load(SeqCst) && !worker.is_finished() {
             thread::sleep(PAUSE);
         }
 
@@ -64,7 +74,7 @@ pub(super) fn run(spans: u32) -> u32 {
             exporter.ended.fetch_add(1, SeqCst);
         }
         exporter.is_released.store(true, SeqCst);
-        first.join().unwrap_or_else(|panic| resume_unwind(panic));
+        worker.join().unwrap_or_else(|panic| resume_unwind(panic));
     });
 
     tracer.flush();

@@ -1,137 +1,148 @@
-//! Exporters, and tracers that several threads share.
+//! Sends spans to the built-in exporters, and through tracers that export to a [`Recorder`].
 
-use super::recorder::Recorder;
-use super::{Driver, sampling};
+use std::sync::Arc;
+
 use ex07::{
     ActiveSpan, AlwaysOnSampler, AttributeValue, JaegerExporter, Span, SpanBuilder, SpanExporter, StdoutExporter,
     Tracer,
 };
-use ex07_protocol::{ExportCall, name};
+use ex07_protocol::{ExportCall, Tally, name};
 use runner::schedule::{self, Raced, Schedule};
-use std::sync::Arc;
 
-/// An outage ends early when its failed batches add up to this many spans. Retrying the whole queue
-/// whenever a span ends is correct, but takes quadratic time.
-const MAX_REFUSED: usize = 1_000_000;
+use super::recorder::Recorder;
+use super::{Driver, slots};
 
-pub(super) fn flush(driver: &mut Driver) {
-    sampling::tracer(driver).flush();
-}
-
-/// A tracer that samples everything, and its exporter.
-fn recording() -> (Tracer, Arc<Recorder>) {
+/// Returns a tracer that samples everything, and its exporter.
+pub(super) fn recording_tracer() -> (Tracer, Arc<Recorder>) {
     let recorder = Arc::new(Recorder::default());
     let tracer = Tracer::new("service", Arc::new(AlwaysOnSampler), recorder.clone());
     (tracer, recorder)
 }
 
+/// Starts and drops `count` spans with distinct names.
+pub(super) fn drop_spans(tracer: &Tracer, count: u16) {
+    for number in 0..count {
+        drop(tracer.span(number.to_string()).start());
+    }
+}
+
+/// Drops `spans` spans and flushes, in several rounds. Returns the most calls of `export` in a
+/// round.
 pub(super) fn count_exports(spans: u16) -> u32 {
-    let (tracer, recorder) = recording();
-    let round = |_| {
-        let before = recorder.calls();
-        drop_and_flush(&tracer, spans);
-        recorder.calls() - before
-    };
-    (0..3).map(round).max().unwrap_or_default()
-}
+    const ROUNDS: usize = 3;
 
-fn drop_and_flush(tracer: &Tracer, spans: u16) {
-    for n in 0..spans {
-        drop(tracer.span(n.to_string()).start());
-    }
-    tracer.flush();
-}
-
-pub(super) fn export_burst(spans: u16) -> (usize, usize) {
-    let (tracer, recorder) = recording();
-    drop_and_flush(&tracer, spans);
-    let mut names = recorder.names();
-    let exported = names.len();
-    names.dedup();
-    (exported, names.len())
-}
-
-pub(super) fn export_after_outage(spans: u16, flushes: u8) -> usize {
-    let (tracer, recorder) = recording();
-    recorder.set_working(false);
-    for _ in 0..flushes {
-        for n in (0..spans).take_while(|_| recorder.refused() < MAX_REFUSED) {
-            drop(tracer.span(n.to_string()).start());
-        }
+    let (tracer, recorder) = recording_tracer();
+    let mut most_calls = 0;
+    for _ in 0..ROUNDS {
+        let calls_before = recorder.calls();
+        drop_spans(&tracer, spans);
         tracer.flush();
+        most_calls = most_calls.max(recorder.calls() - calls_before);
     }
-    recorder.set_working(true);
-    drop(tracer.span("later").start());
-    tracer.flush();
-    recorder.names().iter().filter(|name| *name == "later").count()
+    most_calls
 }
 
+/// Drops `spans` spans, flushes, and counts the lost and duplicated spans.
+pub(super) fn export_many(spans: u16) -> Tally {
+    let (tracer, recorder) = recording_tracer();
+    drop_spans(&tracer, spans);
+    tracer.flush();
+    recorder.tally(spans.into())
+}
+
+/// Starts `traces` chains of `depth` nested spans, and only then drops them. Returns the number of
+/// exported spans.
 pub(super) fn export_active_spans(traces: u16, depth: u16) -> usize {
-    let (tracer, recorder) = recording();
-    let mut active: Vec<ActiveSpan> = (0..traces).map(|_| tracer.span("root").start()).collect();
-    for parent in 0..usize::from(traces) * usize::from(depth.saturating_sub(1)) {
-        let context = active[parent].context().clone();
-        active.push(tracer.span_with_parent("child", &context).start());
+    let (tracer, recorder) = recording_tracer();
+
+    let mut active: Vec<ActiveSpan> = Vec::new();
+    for _ in 0..traces {
+        let mut innermost = tracer.span("root").start();
+        for _ in 1..depth {
+            let parent = innermost.context().clone();
+            active.push(innermost);
+            innermost = tracer.span_with_parent("child", &parent).start();
+        }
+        active.push(innermost);
     }
 
     // Children end before their parents.
-    active.into_iter().rev().for_each(drop);
+    while let Some(span) = active.pop() {
+        drop(span);
+    }
     tracer.flush();
     recorder.spans().len()
 }
 
+/// Gives a span `count` attributes, and returns how many of them reach the exporter.
 pub(super) fn export_attributes(count: u16) -> usize {
-    let (tracer, recorder) = recording();
+    let (tracer, recorder) = recording_tracer();
     let mut span = tracer.span("any").start();
-    for n in 0..count {
-        span.set_attribute(format!("key-{n}"), AttributeValue::Int(n.into()));
+    for number in 0..count {
+        span.set_attribute(format!("key-{number}"), AttributeValue::Int(number.into()));
     }
     drop(span);
     tracer.flush();
 
-    let exported = recorder.spans().pop();
-    exported.map_or(0, |span| {
-        span.attributes.keys().filter(|key| key.starts_with("key-")).count()
-    })
+    let Some(exported) = recorder.spans().pop() else {
+        return 0;
+    };
+    exported.attributes.keys().filter(|key| key.starts_with("key-")).count()
 }
 
+/// Drops a span of each of two tracers, and returns the names that each tracer exports.
 pub(super) fn two_tracers() -> [Vec<String>; 2] {
-    let both = [recording(), recording()];
-    drop(both[0].0.span("a").start());
-    drop(both[1].0.span("b").start());
-    both.each_ref().map(|(tracer, recorder)| {
-        tracer.flush();
-        recorder.names()
-    })
+    let (tracer_a, recorder_a) = recording_tracer();
+    let (tracer_b, recorder_b) = recording_tracer();
+
+    drop(tracer_a.span("a").start());
+    drop(tracer_b.span("b").start());
+    tracer_a.flush();
+    let names_a = recorder_a.names();
+    tracer_b.flush();
+
+    [names_a, recorder_b.names()]
 }
 
-fn some_span() -> Span {
-    let mut span = SpanBuilder::new(format!("a \"b\"\n.{}", "é".repeat(200))).start();
+/// Returns a failed span with an event, whose long name needs escaping.
+fn awkward_span() -> Span {
+    let name = format!("a \"b\"\n.{}", "é".repeat(200));
+    let mut span = SpanBuilder::new(name).start();
     span.add_event("event");
     span.set_error("no");
     span.end()
 }
 
+/// Returns whether `StdoutExporter` accepts a span, and also an empty batch.
 pub(super) fn print_span() -> bool {
-    StdoutExporter.export(vec![some_span()]).is_ok() && StdoutExporter.export(Vec::new()).is_ok()
+    StdoutExporter.export(vec![awkward_span()]).is_ok() && StdoutExporter.export(Vec::new()).is_ok()
 }
 
+/// Passes a span to a `JaegerExporter`. The statement allows any result.
 pub(super) fn send_span(endpoint: &str) {
-    let _ = JaegerExporter::new(endpoint).export(vec![some_span()]);
+    let _ = JaegerExporter::new(endpoint).export(vec![awkward_span()]);
 }
 
-pub(super) fn race(driver: &mut Driver, a: ExportCall, b: ExportCall, schedule: Schedule) -> Raced<Vec<String>> {
+/// Makes two calls on the script's tracer, on two threads. A thread that flushes returns the names
+/// exported by then.
+pub(super) fn race(
+    driver: &mut Driver,
+    first: ExportCall,
+    second: ExportCall,
+    schedule: Schedule,
+) -> Raced<Vec<String>> {
     let recorder = Arc::clone(&driver.recorder);
-    let tracer = sampling::tracer(driver);
-    let perform = |call| {
-        if let ExportCall::Finish(s) | ExportCall::FinishAndFlush(s) = call {
-            drop(tracer.span(name(s)).start());
+    let tracer = slots::tracer(driver);
+
+    let perform = |call: ExportCall| {
+        if let Some(span) = call.dropped_span() {
+            drop(tracer.span(name(span)).start());
         }
-        if matches!(call, ExportCall::Finish(_)) {
+        if !call.flushes() {
             return Vec::new();
         }
         tracer.flush();
         recorder.names()
     };
-    schedule::race(schedule, || perform(a), || perform(b))
+    schedule::race(schedule, || perform(first), || perform(second))
 }

@@ -1,73 +1,91 @@
 //! Holds up an export while another thread uses the tracer. Unlike a controlled schedule, this
 //! reaches an export that a full batch starts, or that runs on the submission's own thread.
 
-use super::recorder::Recorder;
-use ex07::{AlwaysOnSampler, ExportError, Span, SpanExporter, Tracer};
-use ex07_protocol::Overlap;
 use std::panic::resume_unwind;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-/// The longest that an export is held up. A design may block the other thread until it is over, so
-/// both outcomes of the wait are correct, and load cannot fail a correct submission.
+use ex07::{AlwaysOnSampler, ExportError, Span, SpanExporter, Tracer};
+use ex07_protocol::Overlap;
+
+use super::exporting::drop_spans;
+use super::recorder::Recorder;
+
+/// The longest that an export is held up. A design may block the other thread until the export is
+/// over, so both outcomes of the wait are correct, and load cannot fail a correct submission.
 const HOLD: Duration = Duration::from_millis(25);
 
-/// An exporter whose first batch waits for the other thread.
-struct Slow {
-    recorder: Recorder,
-    /// Announces the first batch, and receives the signal to go on.
-    gate: Mutex<Option<(Sender<()>, Receiver<()>)>>,
+/// The exporter's ends of the channels that hold up an export.
+struct Gate {
+    announce_export: Sender<()>,
+    resumption: Receiver<()>,
 }
 
-impl SpanExporter for Slow {
+/// An exporter whose first batch waits for the other thread.
+struct GatedExporter {
+    recorder: Recorder,
+    /// The first batch that is not empty takes the gate.
+    gate: Mutex<Option<Gate>>,
+}
+
+impl GatedExporter {
+    fn take_gate(&self) -> Option<Gate> {
+        self.gate.lock().unwrap_or_else(PoisonError::into_inner).take()
+    }
+}
+
+impl SpanExporter for GatedExporter {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
-        let gate = self
-            .gate
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .take_if(|_| !spans.is_empty());
-        if let Some((begins, resumed)) = gate {
-            let _ = begins.send(());
-            let _ = resumed.recv_timeout(HOLD);
+        if !spans.is_empty()
+            && let Some(gate) = self.take_gate()
+        {
+            let _ = gate.announce_export.send(());
+            let _ = gate.resumption.recv_timeout(HOLD);
         }
         self.recorder.export(spans)
     }
 }
 
-pub(super) fn run(spans: u16, flushes: bool) -> Overlap {
-    let ((begins, begun), (resumes, resumed)) = (channel(), channel());
-    let exporter = Arc::new(Slow {
+/// Lets a worker thread drop `spans` spans and flush. During the first export, the calling thread
+/// flushes if `flushes`, and drops one more span.
+pub(super) fn use_tracer_during_export(spans: u16, flushes: bool) -> Overlap {
+    let (announce_export, announcement) = channel();
+    let (resume_export, resumption) = channel();
+    let exporter = Arc::new(GatedExporter {
         recorder: Recorder::default(),
-        gate: Mutex::new(Some((begins, resumed))),
+        gate: Mutex::new(Some(Gate {
+            announce_export,
+            resumption,
+        })),
     });
     let tracer = Tracer::new("service", Arc::new(AlwaysOnSampler), exporter.clone());
-    let flush_returned_early = thread::scope(|scope| {
-        let first = scope.spawn(|| {
-            for span in 0..spans {
-                drop(tracer.span(span.to_string()).start());
-            }
+
+    let mut flush_returned_early = false;
+    thread::scope(|scope| {
+        let worker = scope.spawn(|| {
+            drop_spans(&tracer, spans);
             tracer.flush();
         });
-        // A faulty tracer may never call the exporter.
-        while begun.recv_timeout(HOLD).is_err() && !first.is_finished() {}
+
+        // Wait for the first export. A faulty tracer may finish without calling the exporter.
+        while announcement.recv_timeout(HOLD).is_err() && !worker.is_finished() {}
+
         if flushes {
             tracer.flush();
+            flush_returned_early = exporter.recorder.spans().is_empty();
         }
-        let is_early = flushes && exporter.recorder.spans().is_empty();
         drop(tracer.span("late").start());
-        let _ = resumes.send(());
-        first.join().unwrap_or_else(|panic| resume_unwind(panic));
-        is_early
+
+        let _ = resume_export.send(());
+        worker.join().unwrap_or_else(|panic| resume_unwind(panic));
     });
     tracer.flush();
-    let mut names = exporter.recorder.names();
-    let exported = names.len();
-    names.dedup();
+
+    let ended_spans = usize::from(spans) + 1;
     Overlap {
-        lost: (u32::from(spans) + 1).saturating_sub(names.len() as u32),
-        duplicated: (exported - names.len()) as u32,
+        tally: exporter.recorder.tally(ended_spans),
         flush_returned_early,
     }
 }

@@ -1,8 +1,8 @@
 //! Carriers and propagators.
 
-use super::{Driver, contexts};
+use super::Driver;
 use ex07::{Carrier, CompositePropagator, Propagator, TraceContext, W3CTraceContextPropagator};
-use ex07_protocol::{PropagatorKind, Remote, Slot, own_header};
+use ex07_protocol::{PropagatorKind, Slot};
 use runner::collections::VecMap;
 use std::sync::Arc;
 
@@ -36,57 +36,56 @@ impl Carrier for Headers {
 }
 
 /// A custom propagator that puts the `traceparent` value in a header with another name.
-struct Own(String);
+struct CustomPropagator {
+    header: String,
+}
 
-impl Propagator for Own {
+impl Propagator for CustomPropagator {
     fn inject(&self, context: &TraceContext, carrier: &mut dyn Carrier) {
-        carrier.set(&self.0, context.to_traceparent());
+        carrier.set(&self.header, context.to_traceparent());
     }
 
     fn extract(&self, carrier: &dyn Carrier) -> Option<TraceContext> {
-        carrier.get(&self.0).and_then(TraceContext::from_traceparent)
+        carrier.get(&self.header).and_then(TraceContext::from_traceparent)
     }
 }
 
+/// Creates the submission's composite of these propagators.
 fn composite(kinds: &[PropagatorKind]) -> CompositePropagator {
-    let way = |way: &PropagatorKind| -> Arc<dyn Propagator> {
-        match way {
-            PropagatorKind::W3C => Arc::new(W3CTraceContextPropagator),
-            PropagatorKind::Own(number) => Arc::new(Own(own_header(*number))),
+    let mut propagators: Vec<Arc<dyn Propagator>> = Vec::new();
+    for kind in kinds {
+        match kind {
+            PropagatorKind::W3C => propagators.push(Arc::new(W3CTraceContextPropagator)),
+            PropagatorKind::Custom(_) => propagators.push(Arc::new(CustomPropagator { header: kind.header() })),
         }
-    };
-    CompositePropagator::new(kinds.iter().map(way).collect())
+    }
+    CompositePropagator::new(propagators)
 }
 
-/// Returns the members of a `tracestate`, trimmed.
+/// Returns the members of a `tracestate` that are not empty, without surrounding whitespace.
 pub(super) fn members(list: &str) -> Vec<String> {
     let members = list.split(',').map(|member| member.trim_matches([' ', '\t']));
     members.filter(|member| !member.is_empty()).map(str::to_owned).collect()
 }
 
-pub(super) fn carrier(driver: &mut Driver, k: Slot) -> &mut Headers {
-    driver.carriers.entry(k).or_default()
+pub(super) fn inject(context: &TraceContext, headers: &mut Headers) {
+    W3CTraceContextPropagator.inject(context, headers);
 }
 
-pub(super) fn inject(driver: &mut Driver, k: Slot, c: Slot) {
-    let context = contexts::known(driver, c).clone();
-    W3CTraceContextPropagator.inject(&context, carrier(driver, k));
+pub(super) fn extract(headers: &Headers) -> Option<TraceContext> {
+    W3CTraceContextPropagator.extract(headers)
 }
 
-pub(super) fn extract(driver: &mut Driver, k: Slot) -> Option<TraceContext> {
-    W3CTraceContextPropagator.extract(carrier(driver, k))
+pub(super) fn composite_inject(kinds: &[PropagatorKind], context: &TraceContext, headers: &mut Headers) {
+    composite(kinds).inject(context, headers);
 }
 
-pub(super) fn inject_all(driver: &mut Driver, k: Slot, c: Slot, kinds: &[PropagatorKind]) {
-    let context = contexts::known(driver, c).clone();
-    composite(kinds).inject(&context, carrier(driver, k));
-}
-
-pub(super) fn extract_any(driver: &mut Driver, k: Slot, kinds: &[PropagatorKind]) -> Option<(Remote, Vec<String>)> {
+/// Extracts a context from a carrier. A script has one composite for each list of propagators.
+pub(super) fn composite_extract(driver: &mut Driver, kinds: &[PropagatorKind], carrier: Slot) -> Option<TraceContext> {
     let propagator = driver
         .composites
         .entry(kinds.to_vec())
         .or_insert_with(|| composite(kinds));
-    let context = propagator.extract(driver.carriers.entry(k).or_default())?;
-    Some((contexts::remote(&context), members(&context.trace_state)))
+    let headers = driver.carriers.entry(carrier).or_default();
+    propagator.extract(headers)
 }

@@ -1,15 +1,16 @@
 //! The tracer's exporter, which stores spans and can be made to fail.
 
 use ex07::{ExportError, Span, SpanExporter};
+use ex07_protocol::Tally;
 use runner::sorting::sort;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering::SeqCst};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Spans that were exported.
+/// An exporter that stores the spans that it accepts.
 #[derive(Default)]
 pub(super) struct Recorder {
     spans: Mutex<Vec<Span>>,
-    /// Calls with at least one span.
+    /// The number of successful calls with at least one span.
     calls: AtomicU32,
     broken: AtomicBool,
     /// The total size of the batches that failed.
@@ -21,17 +22,32 @@ impl Recorder {
         self.spans.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The names of all spans, in alphabetical order.
+    /// Returns the names of all stored spans, in alphabetical order.
     pub(super) fn names(&self) -> Vec<String> {
         let mut names: Vec<String> = self.spans().iter().map(|span| span.name.clone()).collect();
         sort(&mut names);
         names
     }
 
+    /// Counts the lost and duplicated spans, given that `ended` spans with distinct names ended.
+    pub(super) fn tally(&self, ended: usize) -> Tally {
+        let mut names = self.names();
+        let exported = names.len();
+        names.dedup();
+        let distinct = names.len();
+
+        Tally {
+            lost: ended.saturating_sub(distinct),
+            duplicated: exported - distinct,
+        }
+    }
+
+    /// Returns the number of successful calls of `export` with at least one span.
     pub(super) fn calls(&self) -> u32 {
         self.calls.load(SeqCst)
     }
 
+    /// Returns the total size of the batches that failed.
     pub(super) fn refused(&self) -> usize {
         self.refused.load(SeqCst)
     }

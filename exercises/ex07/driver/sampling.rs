@@ -1,86 +1,102 @@
-//! Samplers, and tracers that use them.
+//! Creates samplers, and measures the fraction that a `RatioSampler` samples.
 
-use super::recorder::Recorder;
-use super::{Driver, contexts};
-use ex07::{AlwaysOffSampler, AlwaysOnSampler, RatioSampler, Sampler, TraceContext, Tracer};
-use ex07_protocol::{SamplerKind, drawn_traces, ratio};
 use std::mem;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// A sampler with a scripted answer, which records its calls.
+use ex07::{AlwaysOffSampler, AlwaysOnSampler, RatioSampler, Sampler, TraceContext, Tracer};
+use ex07_protocol::{FixedContext, SamplerCall, SamplerKind, TraceBits, ratio};
+
+use super::recorder::Recorder;
+use super::{Driver, contexts};
+
+/// A sampler whose answer the script sets, and which records its calls. At first it samples.
 #[derive(Debug, Default)]
-pub(super) struct Switch {
+pub(super) struct ScriptedSampler {
     refuses: AtomicBool,
-    questions: Mutex<Vec<(String, String)>>,
+    calls: Mutex<Vec<SamplerCall>>,
 }
 
-impl Switch {
-    pub(super) fn set(&self, sample: bool) {
-        self.refuses.store(!sample, SeqCst);
+impl ScriptedSampler {
+    /// Sets the answer to all later calls.
+    pub(super) fn answer_with(&self, decision: bool) {
+        self.refuses.store(!decision, SeqCst);
     }
 
-    /// Takes the recorded calls.
-    pub(super) fn asked(&self) -> Vec<(String, String)> {
-        mem::take(&mut *self.questions.lock().unwrap_or_else(PoisonError::into_inner))
+    /// Returns and forgets the recorded calls.
+    pub(super) fn take_calls(&self) -> Vec<SamplerCall> {
+        let mut calls = self.calls.lock().unwrap_or_else(PoisonError::into_inner);
+        mem::take(&mut *calls)
     }
 }
 
-impl Sampler for Switch {
+impl Sampler for ScriptedSampler {
     fn should_sample(&self, context: &TraceContext, name: &str) -> bool {
-        let mut questions = self.questions.lock().unwrap_or_else(PoisonError::into_inner);
-        questions.push((format!("{:032x}", context.trace_id.0), name.to_owned()));
+        let mut calls = self.calls.lock().unwrap_or_else(PoisonError::into_inner);
+        calls.push(SamplerCall {
+            trace: contexts::trace_text(&context.trace_id),
+            name: name.to_owned(),
+        });
         !self.refuses.load(SeqCst)
     }
 }
 
-fn sampler(driver: &Driver, decider: SamplerKind) -> Arc<dyn Sampler> {
-    match decider {
+/// Returns a new sampler of the submission, or the script's scripted sampler.
+pub(super) fn sampler(driver: &Driver, kind: SamplerKind) -> Arc<dyn Sampler> {
+    match kind {
         SamplerKind::On => Arc::new(AlwaysOnSampler),
         SamplerKind::Off => always_off(),
         SamplerKind::Ratio(per_mille) => Arc::new(RatioSampler::new(ratio(per_mille))),
-        SamplerKind::Scripted => Arc::clone(&driver.switch) as Arc<dyn Sampler>,
+        SamplerKind::Scripted => Arc::clone(&driver.scripted_sampler) as Arc<dyn Sampler>,
     }
 }
 
-/// Separate from `sampler`, so that the other samplers compile without this one.
+/// Separate from `sampler`, so that the other samplers compile without `AlwaysOffSampler`.
 fn always_off() -> Arc<dyn Sampler> {
     Arc::new(AlwaysOffSampler)
 }
 
-/// Replaces the tracer, after ending the spans of the previous one.
-pub(super) fn trace_with(driver: &mut Driver, decider: SamplerKind) {
-    driver.active.clear();
-    driver.builders.clear();
-    driver.ended.clear();
-    driver.recorder = Arc::new(Recorder::default());
-    let exporter = Arc::clone(&driver.recorder);
-    driver.tracer = Some(Tracer::new("service", sampler(driver, decider), exporter));
+/// Advances `state`, and returns 64 uniform bits (SplitMix64; Steele et al. 2014).
+fn next_random(state: &mut u64) -> u64 {
+    *state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
+
+    let mut bits = *state;
+    bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+    bits ^ (bits >> 31)
 }
 
-/// Unless the script chose a sampler, its tracer samples everything.
-pub(super) fn tracer(driver: &mut Driver) -> &Tracer {
-    let exporter = Arc::clone(&driver.recorder);
-    driver
-        .tracer
-        .get_or_insert_with(|| Tracer::new("service", Arc::new(AlwaysOnSampler), exporter))
-}
-
-pub(super) fn should_sample(driver: &Driver, decider: SamplerKind, context: &TraceContext, called: &str) -> bool {
-    sampler(driver, decider).should_sample(context, called)
-}
-
+/// Counts the traces that a ratio samples, among `count` uniform traces that depend on `seed`.
 pub(super) fn count_sampled(per_mille: i16, seed: u64, count: u16) -> u32 {
     let sampler = RatioSampler::new(ratio(per_mille));
-    let traces = drawn_traces(seed, count).map(contexts::of_trace);
-    let sampled = traces.filter(|context| sampler.should_sample(context, "any"));
-    sampled.count() as u32
+    let mut random_state = seed;
+
+    let mut sampled = 0;
+    for _ in 0..count {
+        let trace = TraceBits {
+            high: next_random(&mut random_state),
+            low: next_random(&mut random_state),
+        };
+        let context = contexts::with_fields(FixedContext {
+            trace,
+            span: 1,
+            sampled: false,
+            has_parent: false,
+        });
+
+        if sampler.should_sample(&context, "any") {
+            sampled += 1;
+        }
+    }
+    sampled
 }
 
-pub(super) fn count_recorded(per_mille: i16, count: u16) -> u32 {
+/// Drops `count` root spans of a tracer with a ratio, and counts the exported spans.
+pub(super) fn count_exported_roots(per_mille: i16, count: u16) -> u32 {
     let exporter = Arc::new(Recorder::default());
     let sampler = Arc::new(RatioSampler::new(ratio(per_mille)));
     let tracer = Tracer::new("service", sampler, exporter.clone());
+
     for _ in 0..count {
         drop(tracer.span("any").start());
     }

@@ -1,0 +1,97 @@
+//! Converts the contents of spans between the protocol's types and the submission's types.
+
+use std::collections::HashMap;
+
+use ex07::{AttributeValue, Span, SpanKind, SpanStatus};
+use ex07_protocol::{Attributes, Event, KEYS, Kind, Status, Value};
+use runner::collections::to_btree_map;
+
+pub(super) fn to_kind(kind: Kind) -> SpanKind {
+    match kind {
+        Kind::Internal => SpanKind::Internal,
+        Kind::Server => SpanKind::Server,
+        Kind::Client => SpanKind::Client,
+        Kind::Producer => SpanKind::Producer,
+        Kind::Consumer => SpanKind::Consumer,
+    }
+}
+
+pub(super) fn to_value(value: Value) -> AttributeValue {
+    match value {
+        Value::String(text) => AttributeValue::String(text),
+        Value::Int(number) => AttributeValue::Int(number),
+        Value::Float(number) => AttributeValue::Float(number),
+        Value::Bool(flag) => AttributeValue::Bool(flag),
+        Value::StringArray(texts) => AttributeValue::StringArray(texts),
+        Value::IntArray(numbers) => AttributeValue::IntArray(numbers),
+    }
+}
+
+fn from_value(value: &AttributeValue) -> Value {
+    match value {
+        AttributeValue::String(text) => Value::String(text.clone()),
+        AttributeValue::Int(number) => Value::Int(*number),
+        AttributeValue::Float(number) => Value::Float(*number),
+        AttributeValue::Bool(flag) => Value::Bool(*flag),
+        AttributeValue::StringArray(texts) => Value::StringArray(texts.clone()),
+        AttributeValue::IntArray(numbers) => Value::IntArray(numbers.clone()),
+    }
+}
+
+pub(super) fn to_attributes(attributes: Attributes) -> HashMap<String, AttributeValue> {
+    let mut converted = HashMap::new();
+    for (key, value) in attributes {
+        converted.insert(key, to_value(value));
+    }
+    converted
+}
+
+/// Returns the attributes whose keys scripts use. A submission may add other attributes.
+pub(super) fn from_attributes(attributes: &HashMap<String, AttributeValue>) -> Attributes {
+    let mut converted = Vec::new();
+    for (key, value) in attributes {
+        let is_from_script = KEYS.contains(&key.as_str()) || key.starts_with("key-");
+        if is_from_script {
+            converted.push((key.clone(), from_value(value)));
+        }
+    }
+    to_btree_map(converted)
+}
+
+pub(super) fn to_status(status: Status) -> SpanStatus {
+    match status {
+        Status::Unset => SpanStatus::Unset,
+        Status::Ok => SpanStatus::Ok,
+        Status::Error(message) => SpanStatus::Error { message },
+    }
+}
+
+pub(super) fn status_of(span: Span) -> Status {
+    match span.status {
+        SpanStatus::Unset => Status::Unset,
+        SpanStatus::Ok => Status::Ok,
+        SpanStatus::Error { message } => Status::Error(message),
+    }
+}
+
+pub(super) fn kind_of(span: &Span) -> Kind {
+    match span.kind {
+        SpanKind::Internal => Kind::Internal,
+        SpanKind::Server => Kind::Server,
+        SpanKind::Client => Kind::Client,
+        SpanKind::Producer => Kind::Producer,
+        SpanKind::Consumer => Kind::Consumer,
+    }
+}
+
+/// Returns the name and the attributes of each event of a span.
+pub(super) fn events_of(span: &Span) -> Vec<Event> {
+    let mut events = Vec::new();
+    for event in &span.events {
+        events.push(Event {
+            name: event.name.clone(),
+            attributes: from_attributes(&event.attributes),
+        });
+    }
+    events
+}

@@ -1,0 +1,291 @@
+//! The rules that a check can enforce, and their comparison of responses with the model.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ex07_protocol::{Attributes, Ids, Response, SamplerCall, Script, Slot, Step, name};
+use judge::{Case, Violation, ensure};
+
+use super::{ContextId, Export, Model, Origin};
+
+/// A rule that a check can enforce.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Rule {
+    /// A child is in its parent's trace and names that parent, and a root starts a new trace.
+    Lineage,
+    /// The sampled flag is the decision on the root.
+    SampledFlag,
+    /// Each dropped, sampled span is exported once, and no active or unsampled span is exported.
+    Exports,
+    /// A span keeps each key, with one of the values that the key was given.
+    KeptAttributes,
+    /// All or none of the dropped spans of a trace are exported.
+    WholeTraces,
+    /// The sampler is called once at each start. Scripts with this rule must have no children.
+    SamplerCalls,
+}
+
+/// Returns the property that all responses of a script obey `rules`.
+pub fn obeys(rules: &'static [Rule]) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
+    move |case| {
+        let mut model = Model::default();
+        for (at, step, response) in case.steps() {
+            model.apply_to_contexts(step);
+            model.apply_to_spans(step);
+            model.apply_to_tracer(step);
+
+            for rule in rules {
+                model.check(*rule, at, step, response)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Model {
+    /// Checks one rule on the response to the step with the index `at`.
+    fn check(&mut self, rule: Rule, at: usize, step: &Step, response: &Response) -> Result<(), Violation> {
+        match (rule, step, response) {
+            (Rule::Lineage, Step::ids { context }, Response::ids(ids)) => self.check_context_ids(at, *context, ids),
+            (Rule::Lineage, Step::span_ids { span }, Response::span_ids(ids)) => {
+                self.check_span_ids(at, *span, ids.as_ref())
+            }
+            (Rule::SampledFlag, Step::sampled { context }, Response::sampled(flag)) => {
+                self.check_flag(at, *context, *flag)
+            }
+            (Rule::KeptAttributes, Step::attributes { span }, Response::attributes(Some(kept))) => {
+                self.check_attributes(at, *span, kept)
+            }
+            (Rule::Exports, _, Response::flush(exported)) => self.check_exports(at, exported),
+            (Rule::WholeTraces, _, Response::flush(exported)) => self.check_whole_traces(at, exported),
+            (Rule::SamplerCalls, _, Response::sampler_calls(calls)) => self.check_sampler_calls(at, calls),
+            _ => Ok(()),
+        }
+    }
+
+    /// Records and checks the IDs of the context in a slot.
+    fn check_context_ids(&mut self, at: usize, slot: Slot, ids: &Ids) -> Result<(), Violation> {
+        let held = self.context_in(slot);
+        self.record_ids(at, held.id, ids)?;
+
+        if !held.is_extracted {
+            self.check_parent(at, held.id, ids)?;
+        }
+        self.check_ids_are_new(at, held.id, ids)
+    }
+
+    /// Checks the IDs in the data of an ended span. The data of an unsampled span is open.
+    fn check_span_ids(&mut self, at: usize, slot: Slot, ids: Option<&Ids>) -> Result<(), Violation> {
+        let Some(span) = self.only_span_in(slot) else {
+            return Ok(());
+        };
+        let context = span.context;
+        if self.contexts[context].sampled != Some(true) {
+            return Ok(());
+        }
+
+        let Some(ids) = ids else {
+            let expected = "the dropped span has been exported";
+            ensure!(
+                !span.is_dropped,
+                Violation::new(at, expected, "it is missing after the flush")
+            );
+            return Ok(());
+        };
+        self.record_ids(at, context, ids)?;
+        self.check_parent(at, context, ids)?;
+        self.check_ids_are_new(at, context, ids)
+    }
+
+    /// Stores the IDs of a context. Fails if they have changed or are zero.
+    fn record_ids(&mut self, at: usize, context: ContextId, ids: &Ids) -> Result<(), Violation> {
+        if let Some(earlier) = self.contexts[context].ids.replace(ids.clone()) {
+            let is_unchanged = earlier.trace == ids.trace && earlier.span == ids.span;
+            ensure!(
+                is_unchanged,
+                Violation::new(at, "the IDs that this span had earlier", "other IDs")
+            );
+        }
+
+        ensure!(
+            !has_zero_id(&ids.trace, &ids.span),
+            Violation::new(at, "non-zero IDs", "an ID is zero")
+        );
+        Ok(())
+    }
+
+    /// Checks that a root has no parent, and that a child has the trace and the ID of its parent.
+    fn check_parent(&self, at: usize, context: ContextId, ids: &Ids) -> Result<(), Violation> {
+        let parent = match self.contexts[context].origin {
+            Origin::ChildOf(parent) => parent,
+            Origin::Root if ids.parent.is_some() => {
+                return Err(Violation::new(
+                    at,
+                    "no parent, since this is a root",
+                    "`parent_span_id` is set",
+                ));
+            }
+            Origin::Root | Origin::Fixed => return Ok(()),
+        };
+        let Some(parent_ids) = &self.contexts[parent].ids else {
+            return Ok(());
+        };
+
+        let has_same_trace = ids.trace == parent_ids.trace;
+        ensure!(
+            has_same_trace,
+            Violation::new(at, "the `trace_id` of the parent", "another `trace_id`")
+        );
+
+        let names_parent = ids.parent.as_ref() == Some(&parent_ids.span);
+        let actual = if ids.parent.is_some() { "another ID" } else { "None" };
+        ensure!(
+            names_parent,
+            Violation::new(at, "`parent_span_id` is the parent's `span_id`", actual)
+        );
+        Ok(())
+    }
+
+    /// Checks that no other context has the same span ID, and that a root's trace ID is used only
+    /// by the root's descendants.
+    fn check_ids_are_new(&self, at: usize, context: ContextId, ids: &Ids) -> Result<(), Violation> {
+        let origin = self.contexts[context].origin;
+        if origin == Origin::Fixed {
+            return Ok(());
+        }
+
+        for other in 0..self.contexts.len() {
+            let Some(other_ids) = &self.contexts[other].ids else {
+                continue;
+            };
+            let repeats_span = other != context && other_ids.span == ids.span;
+            let repeats_trace =
+                origin == Origin::Root && self.root_of(other) != context && other_ids.trace == ids.trace;
+
+            let expected = "a new `span_id`, and for a root a new `trace_id`";
+            ensure!(
+                !repeats_span && !repeats_trace,
+                Violation::new(at, expected, "an ID of another span")
+            );
+        }
+        Ok(())
+    }
+
+    /// Checks the sampled flag of the context in a slot, unless the statement leaves the flag open.
+    fn check_flag(&mut self, at: usize, slot: Slot, flag: bool) -> Result<(), Violation> {
+        let context = self.context_in(slot).id;
+        match self.contexts[context].sampled {
+            Some(expected) if flag != expected => Err(Violation::wrong_value(at, expected, flag)),
+            _ => Ok(()),
+        }
+    }
+
+    /// Checks that a sampled span has each of its keys, with a value that the key was given.
+    fn check_attributes(&self, at: usize, slot: Slot, kept: &Attributes) -> Result<(), Violation> {
+        let Some(span) = self.only_span_in(slot) else {
+            return Ok(());
+        };
+        if self.contexts[span.context].sampled != Some(true) {
+            return Ok(());
+        }
+
+        for (key, given_values) in &span.attributes {
+            let is_kept = kept.get(key).is_some_and(|value| given_values.contains(value));
+            if !is_kept {
+                let violation = Violation::new(at, format!("the attribute {key:?}, as given"), format!("{kept:?}"));
+                return Err(violation.rule("R6: a span keeps its attributes."));
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks how often each name is among the `exported` names.
+    fn check_exports(&self, at: usize, exported: &[String]) -> Result<(), Violation> {
+        let slots: BTreeSet<Slot> = self.spans.iter().map(|span| span.slot).collect();
+
+        let mut explained_exports = 0;
+        for slot in slots {
+            let span_name = name(slot);
+            let actual = exported.iter().filter(|name| **name == span_name).count();
+            explained_exports += actual;
+
+            let least = self.count_spans(slot, Export::Required);
+            let most = least + self.count_spans(slot, Export::Optional);
+            if !(least..=most).contains(&actual) {
+                let range = if least == most {
+                    least.to_string()
+                } else {
+                    format!("{least} to {most}")
+                };
+                return Err(Violation::new(at, format!("exports of {span_name:?}: {range}"), actual));
+            }
+        }
+
+        let has_unknown_name = explained_exports < exported.len();
+        ensure!(
+            !has_unknown_name,
+            Violation::new(at, "only the script's spans", format!("{exported:?}"))
+        );
+        Ok(())
+    }
+
+    /// Counts the spans of a slot that have this demand on their export.
+    fn count_spans(&self, slot: Slot, export: Export) -> usize {
+        self.spans
+            .iter()
+            .filter(|span| span.slot == slot && span.export == export)
+            .count()
+    }
+
+    /// Checks that all or none of the dropped spans of each trace are among the `exported` names.
+    fn check_whole_traces(&self, at: usize, exported: &[String]) -> Result<(), Violation> {
+        let mut names_by_root = BTreeMap::<ContextId, Vec<String>>::new();
+        for span in &self.spans {
+            if span.is_dropped && self.only_span_in(span.slot).is_some() {
+                let root = self.root_of(span.context);
+                names_by_root.entry(root).or_default().push(name(span.slot));
+            }
+        }
+
+        for names in names_by_root.values() {
+            let exported_names: Vec<&String> = names.iter().filter(|name| exported.contains(name)).collect();
+            let is_whole = exported_names.is_empty() || exported_names.len() == names.len();
+
+            let expected = format!("all or none of {names:?}, which are in one trace");
+            ensure!(
+                is_whole,
+                Violation::new(at, expected, format!("only {exported_names:?}"))
+            );
+        }
+        Ok(())
+    }
+
+    /// Checks that `calls` has one call for each span that was started since the last such check,
+    /// with the span's name and trace ID.
+    fn check_sampler_calls(&mut self, at: usize, calls: &[SamplerCall]) -> Result<(), Violation> {
+        let started = std::mem::take(&mut self.due_sampler_calls);
+        let started_names: Vec<String> = started.iter().map(|span| name(self.spans[*span].slot)).collect();
+        let expected = format!("one call for each of {started_names:?}, with its `trace_id`");
+
+        let called_names: Vec<String> = calls.iter().map(|call| call.name.clone()).collect();
+        ensure!(
+            called_names == started_names,
+            Violation::new(at, expected, format!("calls for {called_names:?}"))
+        );
+
+        for (span, call) in started.into_iter().zip(calls) {
+            if let Some(ids) = &self.contexts[self.spans[span].context].ids {
+                ensure!(
+                    call.trace == ids.trace,
+                    Violation::new(at, expected, "a call with another `trace_id`")
+                );
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns whether a trace ID or a span ID, both in hexadecimal, is zero.
+pub fn has_zero_id(trace: &str, span: &str) -> bool {
+    let is_zero = |id: &str| id.bytes().all(|digit| digit == b'0');
+    is_zero(trace) || is_zero(span)
+}

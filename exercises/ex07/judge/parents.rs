@@ -1,0 +1,149 @@
+//! Checks of the traces and parents of spans.
+
+use ex07_protocol::{SamplerKind, Script, Slot, Step, steps::*};
+use judge::{Case, PropertyRunner, Verdict, matches_reference, shrink};
+use proptest::prelude::*;
+
+use crate::judge::generators::{UNSAMPLED, VALID_STATES, longest_state, one_of, receive_unknown_flag};
+use crate::judge::histories::{Shape, histories, working_calls};
+use crate::judge::model::{Rule, obeys};
+use crate::judge::{CTX_A, CTX_B, CTX_C, LINKED, SPAN_A, SPAN_B, SPAN_C};
+
+/// R7: a child span has its parent's trace ID, records its parent's span ID and gets a new span ID.
+/// A span without a parent starts a new trace.
+pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
+    let shape = Shape {
+        calls: working_calls(property),
+        context_queries: &[ids],
+        ..Shape::default()
+    };
+
+    // The sampler and the parent disagree, which no generated history tries.
+    let sampled_child_leaves_an_unsampled_trace = [
+        set_context(CTX_A, UNSAMPLED),
+        ids(CTX_A),
+        build_under(SPAN_B, CTX_A),
+        start(SPAN_B),
+        keep_context(CTX_B, SPAN_B),
+        ids(CTX_B),
+    ];
+    let fixed = shrink::never([&sampled_child_leaves_an_unsampled_trace]);
+
+    property
+        .cases(64)
+        .forall(histories(shape), obeys(&[Rule::Lineage]))
+        .and_then(|| property.every(fixed, obeys(&[Rule::Lineage])))
+}
+
+/// R7: a link is not a parent, and a span without a tracer can have a parent.
+pub fn links_are_not_parents(property: &mut PropertyRunner<Script>) -> Verdict {
+    let root_joins_its_link = vec![
+        ids(LINKED),
+        build(SPAN_B),
+        with_link(SPAN_B, LINKED),
+        start(SPAN_B),
+        keep_context(CTX_B, SPAN_B),
+        ids(CTX_B),
+    ];
+    let parent_needs_a_tracer = vec![
+        ids(CTX_A),
+        build_alone(SPAN_C),
+        with_parent(SPAN_C, CTX_A),
+        with_link(SPAN_C, LINKED),
+        start(SPAN_C),
+        keep_context(CTX_C, SPAN_C),
+        ids(CTX_C),
+    ];
+
+    let scripts = shrink::never([root_joins_its_link, parent_needs_a_tracer]);
+    property.every(scripts, obeys(&[Rule::Lineage]))
+}
+
+/// R7: an exported span has the IDs that `context` returned.
+pub fn exported_span_has_the_ids_of_its_context(property: &mut PropertyRunner<Script>) -> Verdict {
+    let shape = Shape {
+        sampler: SamplerKind::On,
+        endings: &[drop_span, end, panic_with],
+        context_queries: &[ids],
+        span_queries: &[span_ids],
+        ..Shape::default()
+    };
+    property.cases(64).forall(histories(shape), obeys(&[Rule::Lineage]))
+}
+
+/// Returns a script in which a request passes through `services` services. Each service has a
+/// tracer of its own, which starts one span and gives the answer `decision`.
+fn request_through_services(services: Slot, decision: bool) -> Vec<Step> {
+    let mut script = vec![set_decision(decision)];
+    for service in 0..services {
+        script.push(new_tracer(SamplerKind::Scripted));
+
+        if service > 0 {
+            let carrier = service;
+            let caller = service - 1;
+            let received = services + service;
+            script.extend([
+                inject(carrier, caller),
+                receive(received, carrier),
+                build_under(SPAN_A, received),
+            ]);
+        } else {
+            script.push(build(SPAN_A));
+        }
+        script.extend([start(SPAN_A), keep_context(service, SPAN_A), ids(service)]);
+    }
+    script
+}
+
+/// R7, R5: a span started under an extracted context continues the trace that was injected.
+pub fn span_under_an_extracted_context_continues_the_trace(property: &mut PropertyRunner<Script>) -> Verdict {
+    const RULE: &str = "R7: a span whose parent is in another service is in that parent's trace, and names it.";
+
+    let requests =
+        (2..8_u8, any::<bool>()).prop_map(|(services, decision)| request_through_services(services, decision));
+    let has_right_lineage = obeys(&[Rule::Lineage]);
+
+    property.cases(24).forall(requests, |case: &Case<'_, Script>| {
+        has_right_lineage(case).map_err(|violation| violation.rule(RULE))
+    })
+}
+
+/// Returns a script that reads the `trace_state` of a span whose parent has the state `list`.
+fn read_inherited_state(list: String, uses_with_parent: bool) -> Vec<Step> {
+    let mut script = vec![set_state(CTX_A, list)];
+    if uses_with_parent {
+        script.extend([build(SPAN_B), with_parent(SPAN_B, CTX_A)]);
+    } else {
+        script.push(build_under(SPAN_B, CTX_A));
+    }
+    script.extend([start(SPAN_B), keep_context(CTX_B, SPAN_B), state(CTX_B)]);
+    script
+}
+
+/// R7: a span has the `tracestate` of its parent, so that the next service gets it too.
+pub fn span_inherits_the_tracestate_of_its_parent(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = (one_of(&VALID_STATES), any::<bool>())
+        .prop_map(|(list, uses_with_parent)| read_inherited_state(list, uses_with_parent));
+
+    let mut export_loses_a_long_state = receive_unknown_flag();
+    export_loses_a_long_state.extend([
+        set_state(CTX_A, longest_state()),
+        build_under(SPAN_B, CTX_A),
+        start(SPAN_B),
+        drop_span(SPAN_B),
+        span_state(SPAN_B),
+        // A later root must not get the state.
+        start(SPAN_C),
+        keep_context(CTX_C, SPAN_C),
+        state(CTX_C),
+    ]);
+
+    let mut unsampled_span_loses_the_state = vec![new_tracer(SamplerKind::Off), set_context(CTX_A, UNSAMPLED)];
+    unsampled_span_loses_the_state.extend(read_inherited_state("a=1".into(), false));
+
+    property
+        .cases(64)
+        .forall(scripts, matches_reference)
+        .and_then(|| property.every(shrink::never([&export_loses_a_long_state]), matches_reference))
+        .and_then(|| property.every(shrink::by_steps([unsampled_span_loses_the_state]), matches_reference))
+}
