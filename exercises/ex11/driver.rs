@@ -2,7 +2,7 @@
 
 use ex11::{CapClassification, CapError, CapProperty, CapSimulator, ClientSession, ConsistencyLevel};
 use ex11::{PacelcBehavior, QuorumConfig, SessionGuarantees};
-use ex11_protocol::{Kind, Level, Refusal, ReplicaVersion, Systems, name_of};
+use ex11_protocol::{Guarantees, Kind, Level, Listing, Quorums, Refusal, ReplicaVersion, Systems, name_of};
 use runner::aio::{Flavor, Runtime};
 use runner::collections::{VecMap, VecSet};
 use runner::trace;
@@ -15,10 +15,18 @@ fn block_on<T>(future: impl Future<Output = T>) -> T {
     RUNTIME.block_on(future)
 }
 
+/// A write that the submission has acknowledged.
+#[derive(Clone, Copy)]
+struct Acknowledged {
+    acks: u32,
+    version: u64,
+}
+
 /// The simulator and sessions of one script.
 #[derive(Default)]
 pub struct Driver {
     system: Option<CapSimulator>,
+    /// The number of nodes.
     size: u32,
     /// The node that the client is connected to, for diagrams.
     client: u32,
@@ -30,16 +38,23 @@ pub struct Driver {
 }
 
 impl Driver {
-    /// Requires an explicit setup step, so that counterexamples show the configuration.
+    /// Returns the simulator. There is no default, so that counterexamples show the configuration.
     fn system(&mut self) -> Result<&mut CapSimulator, Refusal> {
         self.system.as_mut().ok_or(Refusal::NotCreated)
     }
 
-    fn session_of(&mut self, s: u8) -> Result<(&mut ClientSession, &mut CapSimulator), Refusal> {
-        let session = self.sessions.get_mut(&s).ok_or(Refusal::NotCreated)?;
-        Ok((session, self.system.as_mut().ok_or(Refusal::NotCreated)?))
+    /// Returns the session in `slot` together with the simulator, which its calls need.
+    fn session_of(&mut self, slot: u8) -> Result<(&mut ClientSession, &mut CapSimulator), Refusal> {
+        let session = self.sessions.get_mut(&slot).ok_or(Refusal::NotCreated)?;
+        let system = self.system.as_mut().ok_or(Refusal::NotCreated)?;
+        Ok((session, system))
     }
 
+    fn has_node(&self, node: u32) -> bool {
+        (1..=self.size).contains(&node)
+    }
+
+    /// Replaces the simulator by `system`, of `size` nodes, and forgets all sessions and writes.
     fn start(&mut self, system: CapSimulator, size: u32) {
         self.system = Some(system);
         self.size = size;
@@ -50,12 +65,16 @@ impl Driver {
         self.written.clear();
     }
 
-    /// Records an acknowledged write. Returns whether its version exceeds all earlier ones.
-    fn record_write(&mut self, key: String, value: Vec<u8>, version: u64) -> bool {
-        let is_newest = version > self.newest;
-        self.newest = self.newest.max(version);
-        self.written.insert((key, version), value);
-        is_newest
+    /// Translates a `version` that a replica lists for `key` into the write that it identifies.
+    fn identify_version(&self, key: &str, version: Option<u64>) -> ReplicaVersion {
+        match version {
+            None => ReplicaVersion::Unlisted,
+            Some(0) => ReplicaVersion::Zero,
+            Some(version) => match self.written.get(&(key.to_owned(), version)) {
+                Some(value) => ReplicaVersion::VersionOf(value.clone()),
+                None => ReplicaVersion::Unknown,
+            },
+        }
     }
 
     /// Draws an operation on the client's node.
@@ -66,20 +85,26 @@ impl Driver {
         );
     }
 
-    /// Draws a write and records it if it succeeded. Returns `acks` and whether its version is new.
-    fn finish_write(
-        &mut self,
-        key: String,
-        value: Vec<u8>,
-        result: Result<(u32, u64), Refusal>,
-    ) -> Result<(u32, bool), Refusal> {
+    /// Draws a write, and records its version if the write was acknowledged.
+    fn record_write(&mut self, key: String, value: Vec<u8>, result: Result<Acknowledged, Refusal>) {
         self.trace_call("write", &key, &result.map(|_| &value));
-        result.map(|(acks, version)| (acks, self.record_write(key, value, version)))
+
+        if let Ok(Acknowledged { version, .. }) = result {
+            self.newest = self.newest.max(version);
+            self.written.insert((key, version), value);
+        }
     }
 
-    fn write_directly(&mut self, key: String, value: Vec<u8>) -> Result<(u32, bool), Refusal> {
-        let result = block_on(self.system()?.write(&key, value.clone())).map_err(refusal);
-        self.finish_write(key, value, result.map(|done| (done.acks, done.version)))
+    /// Writes without a session, and records the write.
+    fn write_directly(&mut self, key: String, value: Vec<u8>) -> Result<Acknowledged, Refusal> {
+        let answer = block_on(self.system()?.write(&key, value.clone()));
+        let result = answer.map_err(refusal).map(|done| Acknowledged {
+            acks: done.acks,
+            version: done.version,
+        });
+
+        self.record_write(key, value, result);
+        result
     }
 }
 
@@ -87,6 +112,14 @@ fn refusal(error: CapError) -> Refusal {
     match error {
         CapError::QuorumNotMet { needed, got } => Refusal::QuorumNotMet { needed, got },
         _ => Refusal::PartitionUnavailable,
+    }
+}
+
+fn quorums_of(config: QuorumConfig) -> Quorums {
+    Quorums {
+        n: config.n,
+        w: config.w,
+        r: config.r,
     }
 }
 
@@ -119,20 +152,26 @@ impl Systems for Driver {
     }
 
     fn partition(&mut self, nodes: Vec<u32>) {
-        let others: Vec<u32> = (1..=self.size).filter(|node| !nodes.contains(node)).collect();
-        if let Some(&first) = nodes.first()
-            && !others.is_empty()
-            && nodes.iter().all(|node| (1..=self.size).contains(node))
-            && let Ok(system) = self.system()
-        {
-            block_on(system.create_partition(nodes.iter().copied().map(name_of).collect()));
-            self.client = first;
-            trace::partition([nodes, others].map(|side| VecSet::from_iter(side).into_iter().map(name_of)));
+        let others = Vec::from_iter((1..=self.size).filter(|node| !nodes.contains(node)));
+        let has_two_sides = !nodes.is_empty() && !others.is_empty();
+        let are_all_known = nodes.iter().all(|node| self.has_node(*node));
+        if !has_two_sides || !are_all_known {
+            return;
         }
+        let Ok(system) = self.system() else {
+            return;
+        };
+
+        let names = nodes.iter().copied().map(name_of).collect();
+        block_on(system.create_partition(names));
+        self.client = nodes[0];
+
+        let sorted_names = |side: Vec<u32>| VecSet::from_iter(side).into_iter().map(name_of);
+        trace::partition([sorted_names(nodes), sorted_names(others)]);
     }
 
     fn connect(&mut self, node: u32) {
-        if (1..=self.size).contains(&node)
+        if self.has_node(node)
             && let Ok(system) = self.system()
         {
             system.connect(&name_of(node));
@@ -148,7 +187,7 @@ impl Systems for Driver {
     }
 
     fn write(&mut self, key: String, value: Vec<u8>) -> Result<u32, Refusal> {
-        self.write_directly(key, value).map(|(acks, _)| acks)
+        self.write_directly(key, value).map(|write| write.acks)
     }
 
     fn write_many(&mut self, count: u32) -> u32 {
@@ -179,46 +218,54 @@ impl Systems for Driver {
     }
 
     fn write_version(&mut self, key: String, value: Vec<u8>) -> Result<bool, Refusal> {
-        self.write_directly(key, value).map(|(_, is_newest)| is_newest)
+        let highest_before = self.newest;
+        let write = self.write_directly(key, value)?;
+        Ok(write.version > highest_before)
     }
 
     fn read(&mut self, key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> {
-        let found = block_on(self.system()?.read(&key, level_of(level))).map_err(|_| Refusal::Refused);
-        let value = found.map(|found| found.value);
+        let answer = block_on(self.system()?.read(&key, level_of(level)));
+        let value = answer.map(|found| found.value).map_err(|_| Refusal::Refused);
+
         self.trace_call("read", &key, &value);
         value
     }
 
     fn read_version(&mut self, key: String, level: Level) -> Result<bool, Refusal> {
-        let found = block_on(self.system()?.read(&key, level_of(level))).map_err(|_| Refusal::Refused)?;
-        Ok(match found.value {
-            Some(value) => self.written.get(&(key, found.version)) == Some(&value),
-            None => found.version == 0,
-        })
+        let answer = block_on(self.system()?.read(&key, level_of(level)));
+        let found = answer.map_err(|_| Refusal::Refused)?;
+
+        let Some(value) = found.value else {
+            return Ok(found.version == 0);
+        };
+        let value_of_that_version = self.written.get(&(key, found.version));
+        Ok(value_of_that_version == Some(&value))
     }
 
-    fn check(&mut self, key: String) -> bool {
-        self.system()
-            .is_ok_and(|system| block_on(system.check_consistency(&key)).consistent)
-    }
-
-    fn versions(&mut self, key: String) -> (u32, Vec<ReplicaVersion>) {
+    fn is_consistent(&mut self, key: String) -> bool {
         let Ok(system) = self.system() else {
-            return (0, Vec::new());
+            return false;
         };
-        let versions = block_on(system.check_consistency(&key)).versions;
-        let version_at = |node: u32| match versions.get(&name_of(node)) {
-            None => ReplicaVersion::Unlisted,
-            Some(0) => ReplicaVersion::Zero,
-            Some(version) => match self.written.get(&(key.clone(), *version)) {
-                Some(value) => ReplicaVersion::VersionOf(value.clone()),
-                None => ReplicaVersion::Unknown,
-            },
+        block_on(system.check_consistency(&key)).consistent
+    }
+
+    fn versions(&mut self, key: String) -> Listing {
+        let Ok(system) = self.system() else {
+            return Listing::default();
         };
+        let listed = block_on(system.check_consistency(&key)).versions;
+
+        let mut versions = Vec::new();
         for node in 1..=self.size {
-            trace::state(format_args!("node-{node}"), format_args!("{:?}", version_at(node)));
+            let name = name_of(node);
+            let version = self.identify_version(&key, listed.get(&name).copied());
+            trace::state(&name, format_args!("{version:?}"));
+            versions.push(version);
         }
-        (versions.len() as u32, (1..=self.size).map(version_at).collect())
+        Listing {
+            replicas: listed.len(),
+            versions,
+        }
     }
 
     fn pacelc(&mut self) -> String {
@@ -234,32 +281,38 @@ impl Systems for Driver {
         text.to_owned()
     }
 
-    fn session(&mut self, s: u8, own: bool, reads: bool, writes: bool) {
+    fn new_session(&mut self, slot: u8, guarantees: Guarantees) {
         let session = ClientSession::new(SessionGuarantees {
-            read_your_writes: own,
-            monotonic_reads: reads,
-            monotonic_writes: writes,
+            read_your_writes: guarantees.read_your_writes,
+            monotonic_reads: guarantees.monotonic_reads,
+            monotonic_writes: guarantees.monotonic_writes,
         });
-        self.sessions.insert(s, session);
+        self.sessions.insert(slot, session);
     }
 
-    fn session_write(&mut self, s: u8, key: String, value: Vec<u8>) -> Result<u32, Refusal> {
-        let (session, system) = self.session_of(s)?;
-        let result = block_on(session.write(system, &key, value.clone())).map_err(refusal);
-        self.finish_write(key, value, result.map(|done| (done.acks, done.version)))
-            .map(|(acks, _)| acks)
+    fn session_write(&mut self, slot: u8, key: String, value: Vec<u8>) -> Result<u32, Refusal> {
+        let (session, system) = self.session_of(slot)?;
+        let answer = block_on(session.write(system, &key, value.clone()));
+        let result = answer.map_err(refusal).map(|done| Acknowledged {
+            acks: done.acks,
+            version: done.version,
+        });
+
+        self.record_write(key, value, result);
+        result.map(|write| write.acks)
     }
 
-    fn session_read(&mut self, s: u8, key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> {
-        let (session, system) = self.session_of(s)?;
-        let found = block_on(session.read(system, &key, level_of(level))).map_err(|_| Refusal::Refused);
-        let value = found.map(|found| found.value);
+    fn session_read(&mut self, slot: u8, key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> {
+        let (session, system) = self.session_of(slot)?;
+        let answer = block_on(session.read(system, &key, level_of(level)));
+        let value = answer.map(|found| found.value).map_err(|_| Refusal::Refused);
+
         self.trace_call("read", &key, &value);
         value
     }
 
-    fn session_use_keys(&mut self, s: u8, count: u32) {
-        let Ok((session, system)) = self.session_of(s) else {
+    fn session_use_keys(&mut self, slot: u8, count: u32) {
+        let Ok((session, system)) = self.session_of(slot) else {
             return;
         };
         block_on(async {
@@ -274,14 +327,12 @@ impl Systems for Driver {
         QuorumConfig { n, w, r }.is_strongly_consistent()
     }
 
-    fn strong(&mut self, n: u32) -> (u32, u32, u32) {
-        let quorum = QuorumConfig::strong(n);
-        (quorum.n, quorum.w, quorum.r)
+    fn strong(&mut self, n: u32) -> Quorums {
+        quorums_of(QuorumConfig::strong(n))
     }
 
-    fn available(&mut self, n: u32) -> (u32, u32, u32) {
-        let quorum = QuorumConfig::available(n);
-        (quorum.n, quorum.w, quorum.r)
+    fn available(&mut self, n: u32) -> Quorums {
+        quorums_of(QuorumConfig::available(n))
     }
 
     fn properties(&mut self, kind: Kind) -> String {

@@ -62,6 +62,37 @@ pub enum ReplicaVersion {
     Unknown,
 }
 
+/// The `versions` of a `ConsistencyCheck`.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Listing {
+    /// The number of listed replicas, whatever their names.
+    pub replicas: usize,
+    /// The version at each node, from node 1 on.
+    pub versions: Vec<ReplicaVersion>,
+}
+
+/// Mirrors `QuorumConfig`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Quorums {
+    /// The number of nodes.
+    pub n: u32,
+    /// The size of a write quorum.
+    pub w: u32,
+    /// The size of a read quorum.
+    pub r: u32,
+}
+
+/// Mirrors `SessionGuarantees`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Guarantees {
+    /// No read is older than the session's last write of that key.
+    pub read_your_writes: bool,
+    /// No read is older than the session's earlier reads of that key.
+    pub monotonic_reads: bool,
+    /// No write is made on a side that lacks an earlier write of the session.
+    pub monotonic_writes: bool,
+}
+
 /// Returns the name of a node.
 pub fn name_of(node: u32) -> String {
     format!("node-{node}")
@@ -69,8 +100,11 @@ pub fn name_of(node: u32) -> String {
 
 /// Formats node names as Rust expressions.
 fn names(nodes: &[u32]) -> String {
-    let names = nodes.iter().map(|node| format!("{:?}.into()", name_of(*node)));
-    names.collect::<Vec<_>>().join(", ")
+    let mut expressions = Vec::new();
+    for node in nodes {
+        expressions.push(format!("{:?}.into()", name_of(*node)));
+    }
+    expressions.join(", ")
 }
 
 runner::protocol! {
@@ -98,31 +132,31 @@ runner::protocol! {
         fn read(key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> => "sim.read({key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
         /// Returns whether a read reports the version of its value, or 0 without a value.
         fn read_version(key: String, level: Level) -> Result<bool, Refusal> => "sim.read({key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.version == version_of(found.value))";
-        /// Whether the replicas agree.
-        fn check(key: String) -> bool => "sim.check_consistency({key:?}).await.consistent";
-        /// Returns the number of listed replicas and their versions, in node order.
-        fn versions(key: String) -> (u32, Vec<ReplicaVersion>) => "sim.check_consistency({key:?}).await.versions";
+        /// Returns whether all replicas have the same version of a key.
+        fn is_consistent(key: String) -> bool => "sim.check_consistency({key:?}).await.consistent";
+        /// Returns the version of a key at each replica.
+        fn versions(key: String) -> Listing => "sim.check_consistency({key:?}).await.versions";
         /// Returns the PACELC class.
         fn pacelc() -> String => "sim.pacelc()";
 
-        /// Creates a session.
-        fn session(s: u8, own: bool, reads: bool, writes: bool) => "let mut s{s} = ClientSession::new(SessionGuarantees {{ read_your_writes: {own}, monotonic_reads: {reads}, monotonic_writes: {writes} }});";
+        /// Creates a session, which later steps name by its slot.
+        fn new_session(slot: u8, guarantees: Guarantees) => "let mut s{slot} = ClientSession::new(Session{guarantees:?});";
         /// Writes through a session and returns `acks`.
-        fn session_write(s: u8, key: String, value: Vec<u8>) -> Result<u32, Refusal> => "s{s}.write(&mut sim, {key:?}, vec!{value:?}).await.map(|done| done.acks)";
+        fn session_write(slot: u8, key: String, value: Vec<u8>) -> Result<u32, Refusal> => "s{slot}.write(&mut sim, {key:?}, vec!{value:?}).await.map(|done| done.acks)";
         /// Reads through a session.
-        fn session_read(s: u8, key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> => "s{s}.read(&mut sim, {key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
-
+        fn session_read(slot: u8, key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> => "s{slot}.read(&mut sim, {key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
         /// Writes and reads many numbered keys through a session, and ignores the results.
-        fn session_use_keys(s: u8, count: u32) => "for key in (0..{count}).map(|i| i.to_string()) {{ let _ = s{s}.write(&mut sim, &key, vec![0]).await; let _ = s{s}.read(&mut sim, &key, ConsistencyLevel::Eventual).await; }}";
+        fn session_use_keys(slot: u8, count: u32) => "for key in (0..{count}).map(|i| i.to_string()) {{ let _ = s{slot}.write(&mut sim, &key, vec![0]).await; let _ = s{slot}.read(&mut sim, &key, ConsistencyLevel::Eventual).await; }}";
+
         /// Returns whether the quorums overlap.
         fn overlaps(n: u32, w: u32, r: u32) -> bool => "QuorumConfig {{ n: {n}, w: {w}, r: {r} }}.is_strongly_consistent()";
-        /// The strong quorums: n, w and r.
-        fn strong(n: u32) -> (u32, u32, u32) => "QuorumConfig::strong({n})";
-        /// The available quorums: n, w and r.
-        fn available(n: u32) -> (u32, u32, u32) => "QuorumConfig::available({n})";
-        /// The properties of a system, sorted: `A`, `C`, `P`.
+        /// Returns the strong quorums of `n` nodes.
+        fn strong(n: u32) -> Quorums => "QuorumConfig::strong({n})";
+        /// Returns the available quorums of `n` nodes.
+        fn available(n: u32) -> Quorums => "QuorumConfig::available({n})";
+        /// Returns the initials of a classification's properties, in alphabetical order.
         fn properties(kind: Kind) -> String => "CapClassification::{kind:?}.properties()";
-        /// Whether a level is below another one.
+        /// Returns whether the level `a` is below the level `b`.
         fn is_weaker(a: Level, b: Level) -> bool => "ConsistencyLevel::{a:?} < ConsistencyLevel::{b:?}";
     }
 }

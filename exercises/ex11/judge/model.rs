@@ -1,184 +1,191 @@
-//! A model of the replicas, which follows the writes that the submission has acknowledged.
+//! The safety property of histories. It accepts every refusal, and every read that is recent
+//! enough.
 //!
-//! Versions count the writes of one key, from 1. Version 0 is the absence of a value.
+//! The model follows the writes that the submission has acknowledged. Its versions count the writes
+//! of one key, from 1. Version 0 is the absence of a value.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod cluster;
+mod reads;
 
-use ex11_protocol::{Kind, Response, Step};
+use std::collections::BTreeMap;
 
-/// The writes of one key, and the nodes that hold them.
+use ex11_protocol::{Guarantees, Kind, Level, Response, Step};
+use judge::Violation;
+
+use crate::judge::{Case, STRONG_LEVELS};
+pub use cluster::Cluster;
+use reads::{Floor, matching_versions};
+
+pub const HEALING_RULE: &str = "R7: after healing, all nodes have the last write of each key.";
+
+type Version = usize;
+
+/// The property that only a quorum accepts a write, that reads return acknowledged values that are
+/// recent enough, and that sessions keep their guarantees.
+pub fn is_safe(case: &Case<'_>) -> Result<(), Violation> {
+    let mut steps = case.steps();
+    let Some(cluster) = steps.find_map(|(_, step, _)| Cluster::created_by(step)) else {
+        return Ok(());
+    };
+
+    let mut model = Model {
+        cluster,
+        sessions: BTreeMap::new(),
+        shown: BTreeMap::new(),
+    };
+    for (at, step, response) in steps {
+        model.check(at, step, response)?;
+        model.cluster.apply(step, response);
+    }
+    Ok(())
+}
+
 #[derive(Default)]
-pub struct History {
-    /// The acknowledged values, oldest first.
-    pub values: Vec<Vec<u8>>,
-    /// The version at each node, if no read writes back and if every read does.
-    bounds: BTreeMap<u32, [usize; 2]>,
-    /// The latest version at the last healing.
-    healed: usize,
-    /// The latest version written on each side since the network last changed.
-    written: [usize; 2],
+struct Session<'s> {
+    guarantees: Guarantees,
+    /// The version of each key that the session last wrote.
+    written: BTreeMap<&'s str, Version>,
+    /// The earliest version of each key that the session's last read can have shown.
+    read: BTreeMap<&'s str, Version>,
 }
 
-/// A simulated system.
-pub struct Cluster {
-    /// The classification.
-    pub kind: Kind,
-    /// The number of nodes.
-    pub size: u32,
-    /// The fewest reachable nodes with which a write may succeed.
-    pub write_quorum: u32,
-    /// Whether strong reads must return the latest write.
-    pub is_consistent: bool,
-    /// One side of the partition. Empty without one.
-    listed: BTreeSet<u32>,
-    client: u32,
-    keys: BTreeMap<String, History>,
+struct Model<'s> {
+    cluster: Cluster,
+    sessions: BTreeMap<u8, Session<'s>>,
+    /// The latest version of each key that a read can have shown since the client last moved.
+    shown: BTreeMap<&'s str, Version>,
 }
 
-impl Cluster {
-    /// Returns the cluster that `step` creates, if any.
-    pub fn created_by(step: &Step) -> Option<Self> {
-        let (kind, size, w, overlaps) = match *step {
-            Step::simulate { kind, n, w, r } => (kind, n, w, w + r > n),
-            Step::simulate_plain { kind, n } => (kind, n, n / 2 + 1, true),
-            _ => return None,
-        };
-        let (write_quorum, is_consistent) = match kind {
-            Kind::CP => (w, overlaps),
-            Kind::AP => (1, false),
-            Kind::CA => (size, true),
-        };
-        Some(Self {
-            kind,
-            size,
-            write_quorum,
-            is_consistent,
-            listed: BTreeSet::new(),
-            client: 1,
-            keys: BTreeMap::new(),
-        })
-    }
-
-    /// Returns the nodes on the client's side.
-    pub fn reachable(&self) -> Vec<u32> {
-        let side = self.listed.contains(&self.client);
-        (1..=self.size)
-            .filter(|node| self.listed.contains(node) == side)
-            .collect()
-    }
-
-    fn side(&self) -> usize {
-        usize::from(self.listed.contains(&self.client))
-    }
-
-    /// Returns the acknowledged values of `key`, oldest first.
-    pub fn values(&self, key: &str) -> &[Vec<u8>] {
-        self.keys.get(key).map_or(&[], |history| &history.values)
-    }
-
-    /// Returns the version of `key` that even the weakest read must show: the one from the last
-    /// healing, or from the last write on this side of the current partition.
-    pub fn settled(&self, key: &str) -> usize {
-        self.keys
-            .get(key)
-            .map_or(0, |history| history.healed.max(history.written[self.side()]))
-    }
-
-    /// Returns the version that `key` had at the last healing.
-    pub fn healed(&self, key: &str) -> usize {
-        self.keys.get(key).map_or(0, |history| history.healed)
-    }
-
-    /// Returns the latest reachable version of `key`, if no read writes back and if every read does.
-    pub fn latest_reachable(&self, key: &str) -> [usize; 2] {
-        self.keys
-            .get(key)
-            .map_or([0; 2], |history| history.latest_among(&self.reachable()))
-    }
-
-    /// Returns whether the response to `step` depends on whether earlier reads wrote back.
-    pub fn depends_on_write_back(&self, step: &Step) -> bool {
-        let differ = |[without, with]: [usize; 2]| without != with;
-        match step {
-            Step::read { key, .. } | Step::read_version { key, .. } | Step::session_read { key, .. } => {
-                differ(self.latest_reachable(key))
+impl<'s> Model<'s> {
+    /// Checks the `response` to the step at the index `at`, and records what clients have seen.
+    fn check(&mut self, at: usize, step: &'s Step, response: &Response) -> Result<(), Violation> {
+        match (step, response) {
+            (Step::partition { .. } | Step::connect { .. } | Step::heal {}, _) => self.shown.clear(),
+            (Step::new_session { slot, guarantees }, _) => {
+                let session = Session {
+                    guarantees: *guarantees,
+                    ..Session::default()
+                };
+                self.sessions.insert(*slot, session);
             }
-            Step::session_write { .. } => self.keys.keys().any(|key| differ(self.latest_reachable(key))),
-            Step::check { key } | Step::versions { key } => self
-                .keys
-                .get(key)
-                .is_some_and(|history| history.bounds.values().copied().any(differ)),
-            _ => false,
-        }
-    }
-
-    /// Records a step. Like the driver, it skips invalid partitions and unknown nodes.
-    pub fn apply(&mut self, step: &Step, response: &Response) {
-        let exists = |node: &u32| (1..=self.size).contains(node);
-        match step {
-            Step::partition { nodes } if nodes.iter().all(exists) => {
-                let listed = BTreeSet::from_iter(nodes.iter().copied());
-                if (1..self.size as usize).contains(&listed.len()) {
-                    (self.listed, self.client) = (listed, nodes[0]);
-                    self.keys.values_mut().for_each(|history| history.written = [0; 2]);
-                }
+            (Step::write { .. }, Response::write(Ok(_))) => self.check_quorum(at)?,
+            (Step::read { key, level }, Response::read(Ok(value))) => {
+                self.check_read(at, key, *level, value.as_deref())?
             }
-            Step::connect { node } if exists(node) => self.client = *node,
-            Step::heal {} => {
-                self.listed.clear();
-                for history in self.keys.values_mut() {
-                    history.healed = history.values.len();
-                    history.bounds = (1..=self.size).map(|node| (node, [history.healed; 2])).collect();
-                }
+            (Step::session_write { slot, key, .. }, Response::session_write(Ok(_))) => {
+                self.check_quorum(at)?;
+                self.check_session_write(at, *slot, key)?;
             }
-            Step::read { key, .. } | Step::read_version { key, .. } | Step::session_read { key, .. } => {
-                let reachable = self.reachable();
-                if let Some(history) = self.keys.get_mut(key) {
-                    history.write_back(&reachable);
-                }
-            }
-            Step::write { key, value } | Step::write_version { key, value } => self.write(key, value, response),
-            Step::session_write { key, value, .. } => {
-                // A session may read any key to check its guarantees.
-                let reachable = self.reachable();
-                self.keys
-                    .values_mut()
-                    .for_each(|history| history.write_back(&reachable));
-                self.write(key, value, response);
+            (Step::session_read { slot, key, level }, Response::session_read(Ok(value))) => {
+                self.check_session_read(at, *slot, key, *level, value.as_deref())?;
             }
             _ => {}
         }
+        Ok(())
     }
 
-    fn write(&mut self, key: &str, value: &[u8], response: &Response) {
-        if matches!(
-            response,
-            Response::write(Ok(_)) | Response::write_version(Ok(_)) | Response::session_write(Ok(_))
-        ) {
-            let (reachable, side) = (self.reachable(), self.side());
-            let history = self.keys.entry(key.to_owned()).or_default();
-            history.values.push(value.to_vec());
-            let version = history.values.len();
-            history.written[side] = version;
-            history
-                .bounds
-                .extend(reachable.into_iter().map(|node| (node, [version; 2])));
+    /// Requires that the client reaches enough nodes for the write that was just acknowledged.
+    fn check_quorum(&self, at: usize) -> Result<(), Violation> {
+        let reachable = self.cluster.reachable().len();
+        if reachable >= self.cluster.write_quorum as usize {
+            return Ok(());
+        }
+
+        let Cluster { kind, size, .. } = &self.cluster;
+        let expected =
+            format!("an error, because the client reaches {reachable} of the {size} nodes of this {kind:?} system");
+        let violation = Violation::new(at, expected, "the write is acknowledged");
+        match kind {
+            Kind::CP => Err(violation.rule("R4: a CP system acknowledges a write only with its quorum.")),
+            Kind::AP | Kind::CA => Err(violation),
         }
     }
-}
 
-impl History {
-    fn latest_among(&self, nodes: &[u32]) -> [usize; 2] {
-        let held = nodes.iter().filter_map(|node| self.bounds.get(node));
-        held.fold([0; 2], |latest, bounds| {
-            [latest[0].max(bounds[0]), latest[1].max(bounds[1])]
-        })
+    /// Requires that a read without a session has returned a `value` that is recent enough.
+    fn check_read(&mut self, at: usize, key: &'s str, level: Level, value: Option<&[u8]>) -> Result<(), Violation> {
+        let floor = self.floor_of_level(key, level);
+        match matching_versions(at, self.cluster.values(key), floor, value) {
+            Ok(versions) => {
+                self.shown.insert(key, *versions.end());
+                Ok(())
+            }
+            Err(violation) => Err(violation.rule(self.rule_of_stale_read(key, floor))),
+        }
     }
 
-    fn write_back(&mut self, nodes: &[u32]) {
-        let [_, latest] = self.latest_among(nodes);
-        for node in nodes {
-            self.bounds.entry(*node).or_default()[1] = latest;
+    /// Returns the oldest version of `key` that any read at this `level` may return.
+    fn floor_of_level(&self, key: &str, level: Level) -> Floor {
+        if self.cluster.is_consistent && STRONG_LEVELS.contains(&level) {
+            Floor {
+                version: self.cluster.values(key).len(),
+                reason: "is the latest acknowledged write",
+            }
+        } else {
+            Floor {
+                version: self.cluster.settled_version(key),
+                reason: "was written on this side, or before healing",
+            }
         }
+    }
+
+    /// Returns the requirement that a read of `key` below `floor` breaks.
+    fn rule_of_stale_read(&self, key: &str, floor: Floor) -> &'static str {
+        let is_from_healing = floor.version > 0 && floor.version == self.cluster.healed_version(key);
+        match self.cluster.kind {
+            _ if is_from_healing => HEALING_RULE,
+            Kind::AP => "R6: an AP system answers from the reachable nodes.",
+            Kind::CP | Kind::CA => "R5: a read returns the most recent version among the reachable nodes.",
+        }
+    }
+
+    /// Requires that `monotonic_writes` allows the session's acknowledged write, and records it.
+    ///
+    /// An earlier write counts as missing only if a read on this side has shown an older version,
+    /// and no write-back can have brought the write here since.
+    fn check_session_write(&mut self, at: usize, slot: u8, key: &'s str) -> Result<(), Violation> {
+        let session = self.sessions.entry(slot).or_default();
+
+        if session.guarantees.monotonic_writes {
+            for (earlier_key, &version) in &session.written {
+                let was_shown_older = self.shown.get(earlier_key).is_some_and(|shown| *shown < version);
+                if was_shown_older && self.cluster.latest_reachable(earlier_key).with_write_back < version {
+                    let expected = format!("an error, because this side lacks the session's write of {earlier_key:?}");
+                    return Err(Violation::new(at, expected, "the write is acknowledged"));
+                }
+            }
+        }
+
+        let new_version = self.cluster.values(key).len() + 1;
+        session.written.insert(key, new_version);
+        Ok(())
+    }
+
+    /// Requires that a session's read has returned a `value` that is recent enough for the `level`
+    /// and for the session's guarantees, and records the read.
+    fn check_session_read(
+        &mut self,
+        at: usize,
+        slot: u8,
+        key: &'s str,
+        level: Level,
+        value: Option<&[u8]>,
+    ) -> Result<(), Violation> {
+        let mut floor = self.floor_of_level(key, level);
+
+        let session = self.sessions.entry(slot).or_default();
+        if session.guarantees.read_your_writes
+            && let Some(&version) = session.written.get(key)
+        {
+            floor.raise_to(version, "the session has written");
+        }
+        if session.guarantees.monotonic_reads
+            && let Some(&version) = session.read.get(key)
+        {
+            floor.raise_to(version, "the session has read");
+        }
+
+        let versions = matching_versions(at, self.cluster.values(key), floor, value)?;
+        session.read.insert(key, *versions.start());
+        Ok(())
     }
 }

@@ -1,198 +1,134 @@
-//! The safety property of histories. It accepts every refusal, and every read that is recent enough.
+//! Runs the scripts of the critical checks.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
-use ex11_protocol::{Kind, Level, Response, Script, Step, steps::*};
-use judge::{Generated, Progress, PropertyRunner, Verdict, Violation};
+use ex11_protocol::{Kind, Response, Script, Step, steps::*};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, with_suffix};
+use proptest::prelude::*;
 
 use crate::judge::Case;
-use crate::judge::fixed::{edge_inputs, get, isolate, put, three_nodes};
-use crate::judge::model::Cluster;
+use crate::judge::calls::{get, get_strongly, isolate, put, three_nodes};
+use crate::judge::generators::{KEYS, MAX_NODES};
+use crate::judge::model::{HEALING_RULE, is_safe};
+use crate::judge::scenarios::edge_inputs;
 
-const HEALING_RULE: &str = "R7: after healing, all nodes have the last write of each key.";
+/// More writes than a bounded queue of missed writes is likely to keep.
+const MISSED_WRITES: u32 = 20_000;
 
-/// The guarantees of a session, and the version of each key that it last wrote and read.
-#[derive(Default)]
-struct Session<'a> {
-    reads_own_writes: bool,
-    has_monotonic_reads: bool,
-    has_monotonic_writes: bool,
-    written: BTreeMap<&'a str, usize>,
-    read: BTreeMap<&'a str, usize>,
-}
+/// Adds the calls to `script` that the model needs to judge it fairly.
+pub fn prepare(script: Vec<Step>) -> Vec<Step> {
+    let has_monotonic_writes =
+        |step: &Step| matches!(step, Step::new_session { guarantees, .. } if guarantees.monotonic_writes);
 
-/// The oldest version that a read may return, and the reason.
-type Floor = (usize, &'static str);
-
-/// The property that only a quorum accepts a write, that reads return acknowledged values that are
-/// recent enough, and that sessions keep their guarantees.
-pub fn is_safe(case: &Case<'_>) -> Result<(), Violation> {
-    let mut steps = case.steps();
-    let Some(mut cluster) = steps.find_map(|(_, step, _)| Cluster::created_by(step)) else {
-        return Ok(());
-    };
-    let mut sessions = BTreeMap::<u8, Session<'_>>::new();
-    // The latest version of each key that a read can have shown since the client last moved.
-    let mut shown = BTreeMap::<&str, usize>::new();
-    for (at, step, response) in steps {
-        match (step, response) {
-            (Step::partition { .. } | Step::connect { .. } | Step::heal {}, _) => shown.clear(),
-            (Step::session { s, own, reads, writes }, _) => {
-                let session = Session {
-                    reads_own_writes: *own,
-                    has_monotonic_reads: *reads,
-                    has_monotonic_writes: *writes,
-                    ..Session::default()
-                };
-                sessions.insert(*s, session);
-            }
-            (Step::write { .. }, Response::write(Ok(_))) => check_quorum(at, &cluster)?,
-            (Step::read { key, level }, Response::read(Ok(value))) => {
-                let floor = floor(&cluster, key, *level);
-                let [_, latest] = check_read(at, cluster.values(key), floor, value.as_ref())
-                    .map_err(|violation| violation.rule(read_rule(&cluster, key, floor)))?;
-                shown.insert(key, latest);
-            }
-            (Step::session_write { s, key, .. }, Response::session_write(Ok(_))) => {
-                check_quorum(at, &cluster)?;
-                let session = sessions.entry(*s).or_default();
-                let is_missing = |(key, version): &(&&str, &usize)| {
-                    shown.get(**key).is_some_and(|shown| shown < *version)
-                        && cluster.latest_reachable(key)[1] < **version
-                };
-                if session.has_monotonic_writes
-                    && let Some((missing, _)) = session.written.iter().find(is_missing)
-                {
-                    let expected = format!("an error, because this side lacks the session's write of {missing:?}");
-                    return Err(Violation::new(at, expected, "the write is acknowledged"));
-                }
-                session.written.insert(key, cluster.values(key).len() + 1);
-            }
-            (Step::session_read { s, key, level }, Response::session_read(Ok(value))) => {
-                let session = sessions.entry(*s).or_default();
-                let known = |versions: &BTreeMap<&str, usize>, is_wanted: bool| {
-                    versions.get(key.as_str()).copied().filter(|_| is_wanted).unwrap_or(0)
-                };
-                let own = (
-                    known(&session.written, session.reads_own_writes),
-                    "the session has written",
-                );
-                let earlier = (
-                    known(&session.read, session.has_monotonic_reads),
-                    "the session has read",
-                );
-                let floor = floor(&cluster, key, *level).max(own).max(earlier);
-                let [earliest, _] = check_read(at, cluster.values(key), floor, value.as_ref())?;
-                session.read.insert(key, earliest);
-            }
-            _ => {}
-        }
-        cluster.apply(step, response);
-    }
-    Ok(())
-}
-
-fn check_quorum(at: usize, cluster: &Cluster) -> Result<(), Violation> {
-    let reachable = cluster.reachable().len();
-    if reachable >= cluster.write_quorum as usize {
-        return Ok(());
-    }
-    let Cluster { kind, size, .. } = cluster;
-    let expected =
-        format!("an error, because the client reaches {reachable} of the {size} nodes of this {kind:?} system");
-    let violation = Violation::new(at, expected, "the write is acknowledged");
-    match kind {
-        Kind::CP => Err(violation.rule("R4: a CP system acknowledges a write only with its quorum.")),
-        Kind::AP | Kind::CA => Err(violation),
-    }
-}
-
-fn floor(cluster: &Cluster, key: &str, level: Level) -> Floor {
-    if cluster.is_consistent && matches!(level, Level::Sequential | Level::Linearizable) {
-        (cluster.values(key).len(), "is the latest acknowledged write")
+    let script = connect_after_each_partition(script);
+    if script.iter().any(has_monotonic_writes) {
+        read_before_session_writes(script)
     } else {
-        (cluster.settled(key), "was written on this side, or before healing")
+        script
     }
 }
 
-/// Returns the requirement that a read of `key` below `floor` breaks.
-fn read_rule(cluster: &Cluster, key: &str, (version, _): Floor) -> &'static str {
-    if version > 0 && version == cluster.healed(key) {
-        return HEALING_RULE;
-    }
-    match cluster.kind {
-        Kind::AP => "R6: an AP system answers from the reachable nodes.",
-        Kind::CP | Kind::CA => "R5: a read returns the most recent version among the reachable nodes.",
-    }
-}
-
-/// Returns the earliest and the latest version that a read of `value` can have shown.
-fn check_read(at: usize, values: &[Vec<u8>], floor: Floor, value: Option<&Vec<u8>>) -> Result<[usize; 2], Violation> {
-    let value_of = |version: usize| version.checked_sub(1).map(|index| &values[index]);
-    let mut versions = (floor.0..=values.len()).filter(|version| value_of(*version) == value);
-    if let Some(earliest) = versions.next() {
-        return Ok([earliest, versions.next_back().unwrap_or(earliest)]);
-    }
-    let expected = match value_of(floor.0) {
-        Some(least) if value.is_none_or(|value| values.contains(value)) => {
-            format!("an error, or nothing older than {least:?}, which {}", floor.1)
-        }
-        _ => "no value that was not acknowledged for this key".to_owned(),
-    };
-    Err(Violation::new(at, expected, format!("{value:?}")))
-}
-
-/// Makes the client's position explicit after each partition, and reads the keys that sessions have
-/// written before a session with monotonic writes writes again.
-pub fn observe(script: Vec<Step>) -> Vec<Step> {
-    let is_needed = script
-        .iter()
-        .any(|step| matches!(step, Step::session { writes: true, .. }));
-    let (mut observed, mut written, mut unread) = (Vec::new(), Vec::<String>::new(), Vec::new());
+/// Connects the client to the first listed node after each partition. A partition that leaves the
+/// client where it was then does not cap the mark.
+fn connect_after_each_partition(script: Vec<Step>) -> Vec<Step> {
+    let mut result = Vec::new();
     for step in script {
-        let mut after = None;
+        result.push(step.clone());
+        if let Step::partition { nodes } = step {
+            result.push(connect(nodes[0]));
+        }
+    }
+    result
+}
+
+/// Reads the keys that sessions have written, before the first session write after each move of the
+/// client. These reads show whether the client's side lacks an earlier write.
+fn read_before_session_writes(script: Vec<Step>) -> Vec<Step> {
+    let mut written_keys = BTreeSet::<String>::new();
+    let mut has_moved = false;
+
+    let mut result = Vec::new();
+    for step in script {
         match &step {
-            Step::partition { nodes } => {
-                after = nodes.first().copied().map(connect);
-                unread.clone_from(&written);
-            }
-            Step::connect { .. } => unread.clone_from(&written),
-            Step::session_write { key, .. } if is_needed => {
-                observed.extend(unread.drain(..).map(|key| get(&key)));
-                if !written.contains(key) {
-                    written.push(key.clone());
+            Step::connect { .. } => has_moved = true,
+            Step::session_write { key, .. } => {
+                if has_moved {
+                    result.extend(written_keys.iter().map(|key| get(key)));
+                    has_moved = false;
                 }
+                written_keys.insert(key.clone());
             }
             _ => {}
         }
-        observed.push(step);
-        observed.extend(after);
+        result.push(step);
     }
-    observed
+    result
 }
 
-/// Checks the safety property on each of `scripts`.
-pub fn check_each(property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>>) -> Verdict {
+/// Returns the steps that heal the network, and then read each generated key from each node alone.
+/// The driver skips the nodes that a system does not have.
+pub fn heal_and_read_every_node() -> Vec<Step> {
+    let mut steps = vec![heal()];
+    for node in 1..=MAX_NODES {
+        steps.push(isolate(node));
+        steps.extend(KEYS.map(get));
+    }
+
+    // The strong reads come last, because their write-back could repair a node that healing missed.
+    steps.push(heal());
+    steps.extend(KEYS.map(get_strongly));
+    steps
+}
+
+/// Checks the safety property on each of the fixed `scripts`.
+pub fn check_fixed(property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>>) -> Verdict {
     property.tolerating_panics(&edge_inputs(), |property| {
-        property.every(scripts.into_iter().map(observe), is_safe)
+        property.every(scripts.into_iter().map(prepare), is_safe)
     })
 }
 
-/// Checks the safety property on generated scripts.
-pub fn check_all<'s>(property: &mut PropertyRunner<Script>, scripts: impl Into<Generated<'s, Step>>) -> Verdict {
+/// Checks the safety property on generated `histories`, each followed by `ending`.
+pub fn check_generated(
+    property: &mut PropertyRunner<Script>,
+    histories: impl Strategy<Value = Vec<Step>>,
+    ending: Vec<Step>,
+) -> Verdict {
+    let ending = prepare(ending);
+    let scripts = with_suffix(histories.prop_map(prepare), &ending);
     property.tolerating_panics(&edge_inputs(), |property| property.forall(scripts, is_safe))
 }
 
-/// Checks the safety property, and that all the keys of a burst are found after healing.
-pub fn keeps_the_burst(case: &Case<'_>) -> Result<(), Violation> {
+/// Lets node 1 of a system of this `kind` miss a burst of writes, and requires that the node has
+/// them all after healing.
+pub fn check_missed_burst(property: &mut PropertyRunner<Script>, kind: Kind) -> Verdict {
+    let script = prepare(vec![
+        three_nodes(kind),
+        partition(vec![2, 3]),
+        put("x", 1),
+        write_many(MISSED_WRITES),
+        put("y", 1),
+        heal(),
+        isolate(1),
+        get("x"),
+        get("y"),
+        count_absent(MISSED_WRITES),
+    ]);
+    property.burst(&script, keeps_the_burst)
+}
+
+/// Checks the safety property, and that only the refused writes of a burst are absent afterwards.
+fn keeps_the_burst(case: &Case<'_>) -> Result<(), Violation> {
     let mut refused = 0;
     for (at, step, response) in case.steps() {
         match (step, response) {
             (Step::write_many { count }, Response::write_many(acknowledged)) => refused = count - acknowledged,
-            (_, Response::count_absent(absent)) if *absent > refused => {
-                let actual = format!("{} of these keys have no value", absent - refused);
-                let violation = Violation::new(at, "a value for each acknowledged write", actual);
-                return Err(violation.rule(HEALING_RULE));
+            (_, Response::count_absent(absent)) => {
+                let lost = absent.saturating_sub(refused);
+                let actual = format!("{lost} of these keys have no value");
+                ensure!(
+                    lost == 0,
+                    Violation::new(at, "a value for each acknowledged write", actual).rule(HEALING_RULE)
+                );
             }
             _ => {}
         }
@@ -200,7 +136,8 @@ pub fn keeps_the_burst(case: &Case<'_>) -> Result<(), Violation> {
     is_safe(case)
 }
 
-/// Returns the requirement that a system of this kind can store a value once a partition has healed.
+/// Returns the requirement that a system of this kind can store a value once a partition has
+/// healed.
 pub fn stores_a_value(kind: Kind) -> Progress<'static, Script> {
     let script = [
         three_nodes(kind),
@@ -208,9 +145,8 @@ pub fn stores_a_value(kind: Kind) -> Progress<'static, Script> {
         connect(1),
         heal(),
         put("x", 1),
-        read("x".into(), Level::Linearizable),
+        get_strongly("x"),
     ];
-    Progress::new(&script, "the value cannot be written and read back", |response| {
-        matches!(response, Response::read(Ok(Some(_))))
-    })
+    let has_a_value = |response: &Response| matches!(response, Response::read(Ok(Some(_))));
+    Progress::new(&script, "the value cannot be written and read back", has_a_value)
 }
