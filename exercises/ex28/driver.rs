@@ -6,10 +6,15 @@ mod merges;
 
 use ex28::fault_injection::{DatabaseService, FailPoint, FailPointError, FailPointRegistry};
 use ex28::{CRDTCounter, TestingChallenges};
-use ex28_protocol::{Cluster, Container, DatabaseOp, Defect, Law, Merge, NODES, PointOp, Slot, Testing};
+use ex28_protocol::{
+    Cluster, Container, DatabaseOp, DatabaseResult, Defect, Law, Merge, NODES, PointOp, Runs, Slot, Testing, Topics,
+};
 use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
 use runner::trace;
+
+/// The slot of the handle on which threads race.
+const RACED_HANDLE: Slot = 0;
 
 /// The counters, the registry and the database of a script.
 #[derive(Default)]
@@ -20,89 +25,99 @@ pub struct Driver {
     database: Option<DatabaseService>,
 }
 
-/// The name of the point that failed.
-fn point(error: FailPointError) -> String {
+/// Returns the name of the point that caused an error.
+fn point_name(error: FailPointError) -> String {
     match error {
         FailPointError::Triggered(name) => name,
     }
 }
 
-fn lowercase(words: Vec<&'static str>) -> Vec<String> {
-    words.into_iter().map(str::to_lowercase).collect()
+fn lowercase(texts: Vec<&'static str>) -> Vec<String> {
+    texts.into_iter().map(str::to_lowercase).collect()
 }
 
 impl Testing for Driver {
-    fn words(&mut self) -> (Vec<String>, Vec<String>) {
-        (
-            lowercase(TestingChallenges::challenges()),
-            lowercase(TestingChallenges::strategies()),
-        )
-    }
-
-    fn count(&mut self, c: Slot, node: u64) {
-        CRDTCounter::increment(self.counter(c), node);
-        trace::local(format_args!("c{c}"), format_args!("increment {node}"));
-        if trace::is_on() {
-            self.trace_value(c);
+    fn topics(&mut self) -> Topics {
+        Topics {
+            challenges: lowercase(TestingChallenges::challenges()),
+            strategies: lowercase(TestingChallenges::strategies()),
         }
     }
 
-    fn count_many(&mut self, c: Slot, nodes: u64, times: u32) {
-        let counter = self.counter(c);
+    fn increment(&mut self, counter: Slot, node: u64) {
+        CRDTCounter::increment(self.counter(counter), node);
+
+        trace::local(format_args!("c{counter}"), format_args!("increment {node}"));
+        if trace::is_on() {
+            self.trace_value(counter);
+        }
+    }
+
+    fn increment_many(&mut self, counter: Slot, nodes: u64, times: u32) {
+        let target = self.counter(counter);
         for node in 0..nodes {
             for _ in 0..times {
-                CRDTCounter::increment(counter, node);
+                CRDTCounter::increment(target, node);
             }
         }
-        trace::local(format_args!("c{c}"), format_args!("increment {nodes} nodes x{times}"));
+
+        trace::local(
+            format_args!("c{counter}"),
+            format_args!("increment {nodes} nodes x{times}"),
+        );
         if trace::is_on() {
-            self.trace_value(c);
+            self.trace_value(counter);
         }
     }
 
-    fn count_of(&mut self, c: Slot, node: u64) -> u64 {
-        CRDTCounter::count(self.counter(c), node)
+    fn count(&mut self, counter: Slot, node: u64) -> u64 {
+        CRDTCounter::count(self.counter(counter), node)
     }
 
     fn copy(&mut self, from: Slot, to: Slot) {
         let copy = self.counter(from).clone();
         self.counters.insert(to, copy);
+
         trace::message(format_args!("c{from}"), format_args!("c{to}"), "clone");
         if trace::is_on() {
             self.trace_value(to);
         }
     }
 
-    fn merge(&mut self, c: Slot, other: Slot) {
-        trace::message(format_args!("c{other}"), format_args!("c{c}"), "merge");
-        let other = self.counter(other).clone();
-        CRDTCounter::merge(self.counter(c), &other);
+    fn merge(&mut self, counter: Slot, other: Slot) {
+        trace::message(format_args!("c{other}"), format_args!("c{counter}"), "merge");
+
+        let incoming = self.counter(other).clone();
+        CRDTCounter::merge(self.counter(counter), &incoming);
+
         if trace::is_on() {
-            self.trace_value(c);
+            self.trace_value(counter);
         }
     }
 
-    fn merge_by_trait(&mut self, c: Slot, other: Slot) {
-        trace::message(format_args!("c{other}"), format_args!("c{c}"), "merge");
-        let other = self.counter(other).clone();
-        ex28::properties::Mergeable::merge(self.counter(c), &other);
+    fn merge_by_trait(&mut self, counter: Slot, other: Slot) {
+        trace::message(format_args!("c{other}"), format_args!("c{counter}"), "merge");
+
+        let incoming = self.counter(other).clone();
+        ex28::properties::Mergeable::merge(self.counter(counter), &incoming);
+
         if trace::is_on() {
-            self.trace_value(c);
+            self.trace_value(counter);
         }
     }
 
-    fn value(&mut self, c: Slot) -> u64 {
-        CRDTCounter::value(self.counter(c))
+    fn value(&mut self, counter: Slot) -> u64 {
+        CRDTCounter::value(self.counter(counter))
     }
 
-    fn counts(&mut self, c: Slot) -> Vec<u64> {
-        let counter = self.counter(c);
+    fn counts(&mut self, counter: Slot) -> Vec<u64> {
+        let counter = self.counter(counter);
         (0..NODES).map(|node| CRDTCounter::count(counter, node)).collect()
     }
 
-    fn equal(&mut self, c: Slot, other: Slot) -> bool {
+    fn equal(&mut self, counter: Slot, other: Slot) -> bool {
         let other = self.counter(other).clone();
-        *self.counter(c) == other
+        *self.counter(counter) == other
     }
 
     fn laws(&mut self, kind: Merge, cases: u32) -> Vec<Law> {
@@ -110,7 +125,7 @@ impl Testing for Driver {
     }
 
     fn laws_of_counters(&mut self, cases: u32) -> Vec<Law> {
-        merges::of_counters(cases)
+        merges::laws_of_counters(cases)
     }
 
     fn states_drawn(&mut self, cases: u32) -> u32 {
@@ -121,109 +136,102 @@ impl Testing for Driver {
         FailPointRegistry::cfg(self.registry(), &name, enabled);
     }
 
-    fn times(&mut self, name: String, times: u32) {
+    fn cfg_times(&mut self, name: String, times: u32) {
         FailPointRegistry::cfg_times(self.registry(), &name, times);
     }
 
-    fn enabled(&mut self, name: String) -> Option<bool> {
-        let point = FailPointRegistry::get(self.registry(), &name);
-        point.map(|point| FailPoint::is_enabled(&point))
+    fn cfg_chance(&mut self, name: String, probability: f64) {
+        FailPointRegistry::cfg_chance(self.registry(), &name, probability);
     }
 
-    fn hold(&mut self, name: String, handle: Slot) {
+    fn is_enabled(&mut self, name: String) -> Option<bool> {
+        let point = FailPointRegistry::get(self.registry(), &name)?;
+        Some(FailPoint::is_enabled(&point))
+    }
+
+    fn fires(&mut self, name: String) -> Option<bool> {
+        let point = FailPointRegistry::get(self.registry(), &name)?;
+        Some(FailPoint::fires(&point))
+    }
+
+    fn keep_handle(&mut self, name: String, handle: Slot) {
         let point = FailPointRegistry::get(self.registry(), &name);
         // Cloned, so that the step also covers `Clone`.
         self.handles.insert(handle, point.as_ref().cloned());
     }
 
-    fn held(&mut self, handle: Slot) -> Option<bool> {
-        let point = self.handles.get(&handle)?.as_ref();
-        point.map(FailPoint::is_enabled)
-    }
-
-    fn fires(&mut self, name: String) -> Option<bool> {
-        let point = FailPointRegistry::get(self.registry(), &name);
-        point.map(|point| FailPoint::fires(&point))
-    }
-
-    fn chance(&mut self, name: String, probability: f64) {
-        FailPointRegistry::cfg_chance(self.registry(), &name, probability);
+    fn handle_is_enabled(&mut self, handle: Slot) -> Option<bool> {
+        self.handle(handle).map(FailPoint::is_enabled)
     }
 
     fn firings(&mut self, handle: Slot, calls: u32) -> u32 {
-        let Some(Some(point)) = self.handles.get(&handle) else {
+        let Some(point) = self.handle(handle) else {
             return 0;
         };
         (0..calls).filter(|_| FailPoint::fires(point)).count() as u32
     }
 
     fn double_firings(&mut self, name: String, pairs: u32) -> u32 {
-        let registry = &*self.registry();
-        let fires = || FailPointRegistry::get(registry, &name).is_some_and(|point| FailPoint::fires(&point));
-        (0..pairs).filter(|_| [fires(), fires()] == [true; 2]).count() as u32
+        fail_points::count_double_firings(self.registry(), &name, pairs)
     }
 
-    fn race_point(&mut self, a: PointOp, b: PointOp, schedule: Schedule) -> Raced<Option<bool>> {
-        fail_points::race_point(self.handles.get(&0).and_then(Option::as_ref), a, b, schedule)
+    fn race_point(&mut self, first: PointOp, second: PointOp, schedule: Schedule) -> Raced<Option<bool>> {
+        fail_points::race_point(self.handle(RACED_HANDLE), first, second, schedule)
     }
 
-    fn across(&mut self, name: String) -> bool {
-        fail_points::across(&name)
+    fn enable_on_another_thread(&mut self, name: String) -> bool {
+        fail_points::enable_on_another_thread(name)
     }
 
-    fn guarded(&mut self, name: String) -> Result<u32, String> {
-        fail_points::guarded(self.registry(), &name)
+    fn macro_with_return(&mut self, name: String) -> Result<u32, String> {
+        fail_points::macro_with_return(self.registry(), &name).map_err(point_name)
     }
 
-    fn with_action(&mut self, name: String) -> (u32, u32) {
-        fail_points::with_action(self.registry(), &name)
+    fn macro_with_action(&mut self, name: String) -> Runs {
+        fail_points::macro_with_action(self.registry(), &name)
     }
 
-    fn database(&mut self) {
+    fn new_database(&mut self) {
         let registry = std::mem::replace(self.registry(), FailPointRegistry::new());
         self.database = Some(DatabaseService::new(registry));
     }
 
     fn write(&mut self, key: String, value: String) -> Result<(), String> {
-        DatabaseService::write(self.db(), &key, &value).map_err(point)
+        DatabaseService::write(self.database(), &key, &value).map_err(point_name)
     }
 
     fn read(&mut self, key: String) -> Result<String, String> {
-        DatabaseService::read(self.db(), &key).map_err(point)
+        DatabaseService::read(self.database(), &key).map_err(point_name)
     }
 
-    fn enable(&mut self, name: String) {
-        DatabaseService::enable_fail(self.db(), &name);
+    fn enable_fail(&mut self, name: String) {
+        DatabaseService::enable_fail(self.database(), &name);
     }
 
-    fn disable(&mut self, name: String) {
-        DatabaseService::disable_fail(self.db(), &name);
+    fn disable_fail(&mut self, name: String) {
+        DatabaseService::disable_fail(self.database(), &name);
     }
 
-    fn knows(&mut self, name: String) -> Option<bool> {
-        let point = FailPointRegistry::get(DatabaseService::registry(self.db()), &name);
-        point.map(|point| FailPoint::is_enabled(&point))
+    fn is_enabled_in_database(&mut self, name: String) -> Option<bool> {
+        let registry = DatabaseService::registry(self.database());
+        let point = FailPointRegistry::get(registry, &name)?;
+        Some(FailPoint::is_enabled(&point))
     }
 
-    fn race_database(
-        &mut self,
-        a: DatabaseOp,
-        b: DatabaseOp,
-        schedule: Schedule,
-    ) -> Raced<Result<Option<String>, String>> {
-        fail_points::race_database(self.db(), a, b, schedule)
+    fn race_database(&mut self, first: DatabaseOp, second: DatabaseOp, schedule: Schedule) -> Raced<DatabaseResult> {
+        fail_points::race_database(self.database(), first, second, schedule)
     }
 
-    fn args(&mut self, container: Container, network: String) -> Vec<String> {
-        clusters::args(container, &network)
+    fn run_args(&mut self, container: Container, network: String) -> Vec<String> {
+        clusters::run_args(container, &network)
     }
 
-    fn raft(&mut self) -> Cluster {
-        clusters::raft()
+    fn raft_cluster(&mut self) -> Cluster {
+        clusters::raft_cluster()
     }
 
-    fn kafka(&mut self) -> Cluster {
-        clusters::kafka()
+    fn kafka_cluster(&mut self) -> Cluster {
+        clusters::kafka_cluster()
     }
 
     fn validate(&mut self, cluster: Cluster) -> Result<(), Defect> {
@@ -232,22 +240,31 @@ impl Testing for Driver {
 }
 
 impl Driver {
-    fn trace_value(&mut self, c: Slot) {
-        let value = CRDTCounter::value(self.counter(c));
-        trace::state(format_args!("c{c}"), format_args!("value {value}"));
+    /// Records the value of a counter for the diagram.
+    fn trace_value(&mut self, counter: Slot) {
+        let value = CRDTCounter::value(self.counter(counter));
+        trace::state(format_args!("c{counter}"), format_args!("value {value}"));
     }
 
-    fn counter(&mut self, c: Slot) -> &mut CRDTCounter {
+    /// Returns the counter in a slot, which is created on first use.
+    fn counter(&mut self, slot: Slot) -> &mut CRDTCounter {
         // The API does not require `Default`.
-        let fresh = CRDTCounter::new;
-        self.counters.entry(c).or_insert_with(fresh)
+        let create = CRDTCounter::new;
+        self.counters.entry(slot).or_insert_with(create)
     }
 
+    /// Returns the handle in a slot, unless the slot is empty or the point was unknown.
+    fn handle(&self, slot: Slot) -> Option<&FailPoint> {
+        self.handles.get(&slot)?.as_ref()
+    }
+
+    /// Returns the script's registry, which is created on first use.
     fn registry(&mut self) -> &mut FailPointRegistry {
         self.registry.get_or_insert_with(FailPointRegistry::new)
     }
 
-    fn db(&mut self) -> &mut DatabaseService {
+    /// Returns the script's database. The default database has a new registry of its own.
+    fn database(&mut self) -> &mut DatabaseService {
         self.database
             .get_or_insert_with(|| DatabaseService::new(FailPointRegistry::new()))
     }

@@ -1,16 +1,22 @@
 //! Sample states for `broken_laws`, with correct and faulty merges.
 
 use ex28::CRDTCounter;
-use ex28::properties::{Law as Found, Mergeable, broken_laws};
+use ex28::properties::{Law as ReportedLaw, Mergeable, broken_laws};
 use ex28_protocol::{Law, Merge, NODES};
 use proptest::{collection::vec, prelude::*};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 use std::fmt;
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
-/// A number with a note that merging leaves unchanged.
+/// The numbers from which states are built. Zero is left out, because it equals its own double.
+const NUMBERS: Range<u64> = 1..1000;
+/// The number of different notes.
+const NOTES: u64 = 9;
+
+/// A number that is merged as `kind` says, with a note that merging leaves unchanged.
 #[derive(Clone)]
 struct Number {
     kind: Merge,
@@ -20,7 +26,8 @@ struct Number {
 
 impl PartialEq for Number {
     fn eq(&self, other: &Self) -> bool {
-        self.value == other.value && (self.kind != Merge::Noted || self.note == other.note)
+        let compares_notes = self.kind == Merge::Noted;
+        self.value == other.value && (!compares_notes || self.note == other.note)
     }
 }
 
@@ -35,7 +42,9 @@ impl fmt::Debug for Number {
 
 impl Mergeable for Number {
     fn merge(&mut self, other: &Self) {
-        let (own, their) = (self.value, other.value);
+        let own = self.value;
+        let their = other.value;
+
         self.value = match self.kind {
             Merge::Sum => own.wrapping_add(their),
             Merge::KeepOwn => own,
@@ -46,7 +55,10 @@ impl Mergeable for Number {
             Merge::Zero => 0,
             Merge::RockPaperScissors if their == (own + 1) % 3 => their,
             Merge::RockPaperScissors => own,
-            Merge::Maximum | Merge::IgnoredNote | Merge::Union | Merge::Noted => own.max(their),
+            Merge::GrowsForRemainder(remainder) if own == their && own % 3 == u64::from(remainder) => own + 1,
+            Merge::GrowsForRemainder(_) | Merge::Maximum | Merge::IgnoredNote | Merge::Union | Merge::Noted => {
+                own.max(their)
+            }
         };
     }
 }
@@ -62,47 +74,55 @@ impl Mergeable for Set {
 }
 
 /// Converts and sorts laws. A repeated law is kept at most twice.
-fn plain(found: Vec<Found>) -> Vec<Law> {
-    let law = |law: &Found| match law {
-        Found::Commutativity => Law::Commutativity,
-        Found::Associativity => Law::Associativity,
-        Found::Idempotence => Law::Idempotence,
-        Found::Inflation => Law::Inflation,
-    };
-    let mut laws: Vec<Law> = found.iter().map(law).collect();
+fn convert_laws(reported: Vec<ReportedLaw>) -> Vec<Law> {
+    const MAX_COPIES: usize = 2;
+
+    let mut laws = Vec::new();
+    for reported_law in &reported {
+        let law = match reported_law {
+            ReportedLaw::Commutativity => Law::Commutativity,
+            ReportedLaw::Associativity => Law::Associativity,
+            ReportedLaw::Idempotence => Law::Idempotence,
+            ReportedLaw::Inflation => Law::Inflation,
+        };
+
+        let copies = laws.iter().filter(|kept| **kept == law).count();
+        if copies < MAX_COPIES {
+            laws.push(law);
+        }
+    }
     sort(&mut laws);
-    laws.chunk_by(Law::eq)
-        .flat_map(|same| same.iter().take(2).copied())
-        .collect()
+    laws
 }
 
-/// Runs `broken_laws` on states built from the numbers 1 to 999.
+/// Runs `broken_laws` on random sets or numbers that have this `kind` of merge.
 pub(super) fn laws(kind: Merge, cases: u32) -> Vec<Law> {
-    plain(if kind == Merge::Union {
-        let sets = vec(1..1000_u64, 0..6).prop_map(|numbers| Set(numbers.into_iter().collect()));
+    let reported = if kind == Merge::Union {
+        let sets = vec(NUMBERS, 0..6).prop_map(|numbers| Set(numbers.into_iter().collect()));
         broken_laws(sets, cases)
     } else {
         broken_laws(numbers_of(kind, Arc::default()), cases)
-    })
+    };
+    convert_laws(reported)
 }
 
 /// Runs `broken_laws` on the submission's counters.
-pub(super) fn of_counters(cases: u32) -> Vec<Law> {
+pub(super) fn laws_of_counters(cases: u32) -> Vec<Law> {
     let counters = vec(0..NODES, 0..8).prop_map(|nodes| {
         let mut counter = CRDTCounter::new();
-        nodes
-            .into_iter()
-            .for_each(|node| CRDTCounter::increment(&mut counter, node));
+        for node in nodes {
+            CRDTCounter::increment(&mut counter, node);
+        }
         counter
     });
-    plain(broken_laws(counters, cases))
+    convert_laws(broken_laws(counters, cases))
 }
 
-/// Generates numbers, and counts them in `drawn`.
+/// Generates numbers that have this `kind` of merge, and counts the numbers in `drawn`.
 fn numbers_of(kind: Merge, drawn: Arc<AtomicU32>) -> impl Strategy<Value = Number> + Clone {
-    // Never 0, so that no number is its own double.
-    (1..1000_u64).prop_map(move |number| {
+    NUMBERS.prop_map(move |number| {
         drawn.fetch_add(1, Relaxed);
+
         let value = match kind {
             Merge::RockPaperScissors => number % 3,
             _ => number,
@@ -110,11 +130,12 @@ fn numbers_of(kind: Merge, drawn: Arc<AtomicU32>) -> impl Strategy<Value = Numbe
         Number {
             kind,
             value,
-            note: number % 9,
+            note: number % NOTES,
         }
     })
 }
 
+/// Counts the states that `broken_laws` draws for a correct merge.
 pub(super) fn states_drawn(cases: u32) -> u32 {
     let drawn = Arc::default();
     let _ = broken_laws(numbers_of(Merge::Maximum, Arc::clone(&drawn)), cases);

@@ -1,45 +1,18 @@
-//! `broken_laws`, run on merges whose violations are known.
+//! Checks of `broken_laws`, on merges whose violations are known.
+
+use std::collections::BTreeSet;
 
 use ex28_protocol::{Law, Merge, Response, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
-use std::collections::BTreeSet;
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 
 /// The number of cases in which the statement requires a frequent violation to be found.
 const CASES: u32 = 200;
+/// The number of cases for a violation that may occur in only two cases out of nine.
+const MORE_CASES: u32 = 256;
+/// A number of cases that is enough to provoke a false alarm.
+const FEW_CASES: u32 = 20;
 
-/// R1: `challenges` and `strategies` contain the terms that the statement lists.
-pub fn challenges_and_strategies_contain_the_listed_terms(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every([vec![words()]], |case| {
-        for (at, _, seen) in case.steps() {
-            let Response::words((challenges, strategies)) = seen else {
-                continue;
-            };
-            let wanted = [
-                (
-                    challenges,
-                    "challenges",
-                    ["non-determinism", "race conditions", "partial failures", "time"].as_slice(),
-                ),
-                (
-                    strategies,
-                    "strategies",
-                    ["simulation", "property", "fault injection", "testcontainers"].as_slice(),
-                ),
-            ];
-            for (found, name, words) in wanted {
-                let lacks = |word: &&&str| !found.iter().any(|text| text.contains(**word));
-                if let Some(word) = words.iter().find(lacks) {
-                    return Err(Violation::new(
-                        at,
-                        format!("one of the {name} contains {word:?}, ignoring case"),
-                        format!("{found:?}"),
-                    ));
-                }
-            }
-        }
-        Ok(())
-    })
-}
+const ALL_LAWS: [Law; 4] = [Law::Commutativity, Law::Associativity, Law::Idempotence, Law::Inflation];
 
 /// Merges that break each of their broken laws in over a third of the cases.
 const FAULTY: [Merge; 7] = [
@@ -52,6 +25,7 @@ const FAULTY: [Merge; 7] = [
     Merge::Zero,
 ];
 
+/// Returns the laws that a merge breaks often.
 fn broken_by(kind: Merge) -> &'static [Law] {
     use Law::{Associativity, Commutativity, Idempotence, Inflation};
     match kind {
@@ -62,106 +36,134 @@ fn broken_by(kind: Merge) -> &'static [Law] {
         Merge::TakeOther => &[Commutativity, Inflation],
         Merge::Step => &[Commutativity, Associativity, Inflation],
         Merge::Average => &[Associativity, Inflation],
-        Merge::Difference => &[Commutativity, Associativity, Idempotence, Inflation],
+        Merge::Difference => &ALL_LAWS,
         Merge::Zero => &[Idempotence],
         Merge::RockPaperScissors => &[Associativity],
+        Merge::GrowsForRemainder(_) => &[Idempotence, Inflation],
     }
 }
 
-/// Checks `accepts(found, broken)` for each merge. Shrinking is off because it would lower `cases`.
-fn check(
-    property: &mut PropertyRunner<Script>,
-    kinds: &[Merge],
-    cases: u32,
-    accepts: fn(&[Law], &[Law]) -> bool,
-) -> Verdict {
-    kinds.iter().fold(Verdict::Passed, |verdict, kind| {
-        let broken = if cases == 0 { &[] } else { broken_by(*kind) };
-        verdict.and_then(|| {
-            property.every(shrink::never([[laws(*kind, cases)]]), |case| {
-                match case.steps().next() {
-                    Some((at, _, Response::laws(found))) if !accepts(found, broken) => {
-                        Err(Violation::wrong_value(at, broken, found))
-                    }
-                    _ => Ok(()),
-                }
-            })
-        })
-    })
+/// A demand on the laws that `broken_laws` reports.
+#[derive(Clone, Copy)]
+enum Demand {
+    EveryBrokenLaw,
+    OnlyBrokenLaws,
+    NoLawTwice,
 }
 
-fn finds_all(found: &[Law], broken: &[Law]) -> bool {
-    broken.iter().all(|law| found.contains(law))
-}
-
-fn finds_no_other(found: &[Law], broken: &[Law]) -> bool {
-    found.iter().all(|law| broken.contains(law))
-}
-
-/// Returns the requirement that some law is reported for a merge that breaks all four.
-fn reports_some_law() -> Progress<'static, Script> {
-    Progress::checked_by(&[laws(Merge::Difference, CASES)], |case| match case.steps().next() {
-        Some((at, _, Response::laws(found))) if found.is_empty() => {
-            Err(Violation::wrong_value(at, broken_by(Merge::Difference), found)
-                .rule("`broken_laws` reports the violated laws."))
+impl Demand {
+    /// Returns whether the sorted `reported` laws meet the demand, given the `broken` laws.
+    fn is_met(self, reported: &[Law], broken: &[Law]) -> bool {
+        match self {
+            Self::EveryBrokenLaw => broken.iter().all(|law| reported.contains(law)),
+            Self::OnlyBrokenLaws => reported.iter().all(|law| broken.contains(law)),
+            Self::NoLawTwice => reported.windows(2).all(|pair| pair[0] != pair[1]),
         }
-        _ => Ok(()),
+    }
+}
+
+/// Runs `broken_laws` with `cases` cases on each of the merges `kinds`, and enforces `demand`.
+fn check(property: &mut PropertyRunner<Script>, kinds: &[Merge], cases: u32, demand: Demand) -> Verdict {
+    // Shrinking would lower `cases`, and a violation could then rightly be missed.
+    let scripts = shrink::never(kinds.iter().map(|kind| [laws(*kind, cases)]));
+
+    property.every(scripts, |case| {
+        for (at, step, response) in case.steps() {
+            if let (Step::laws { kind, .. }, Response::laws(reported)) = (step, response) {
+                let broken = if cases == 0 { &[] } else { broken_by(*kind) };
+                ensure!(
+                    demand.is_met(reported, broken),
+                    Violation::wrong_value(at, broken, reported)
+                );
+            }
+        }
+        Ok(())
     })
+}
+
+/// Turns a passing `verdict` into a failure if no law is reported for a merge that breaks all four.
+fn require_some_law(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let progress = Progress::checked_by(&[laws(Merge::Difference, CASES)], |case| {
+        for (at, _, response) in case.steps() {
+            if let Response::laws(reported) = response {
+                let violation = Violation::wrong_value(at, ALL_LAWS, reported);
+                ensure!(
+                    !reported.is_empty(),
+                    violation.rule("`broken_laws` reports the violated laws.")
+                );
+            }
+        }
+        Ok(())
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R4: `broken_laws` reports no law that holds.
 pub fn broken_laws_reports_no_law_that_holds(property: &mut PropertyRunner<Script>) -> Verdict {
-    let kinds = [
-        &[Merge::Maximum, Merge::Union, Merge::Noted, Merge::RockPaperScissors],
-        &FAULTY[..],
-    ]
-    .concat();
-    let verdict = check(property, &kinds, CASES / 2, finds_no_other)
-        .and_then(|| property.every(shrink::never([[laws_of_counters(CASES / 2)]]), judge::matches_reference));
-    property.require_progress(verdict, reports_some_law())
+    let mut kinds = vec![Merge::Maximum, Merge::Union, Merge::Noted, Merge::RockPaperScissors];
+    kinds.extend(FAULTY);
+
+    let verdict = check(property, &kinds, CASES / 2, Demand::OnlyBrokenLaws)
+        .and_then(|| property.every(shrink::never([[laws_of_counters(CASES / 2)]]), matches_reference));
+    require_some_law(property, verdict)
 }
 
 /// R4: `broken_laws` reports every law that fails in many of the cases, but does not report all
 /// laws for every merge.
 pub fn broken_laws_reports_every_violated_law(property: &mut PropertyRunner<Script>) -> Verdict {
     // Rock, paper, scissors breaks associativity only with three distinct states.
-    let verdict = check(property, &FAULTY, CASES, finds_all)
-        .and_then(|| check(property, &[Merge::Noted, Merge::RockPaperScissors], 256, finds_all));
-    let text = "all four laws are reported for a correct merge";
-    let progress = Progress::new(
-        &[laws(Merge::Maximum, 20)],
-        text,
-        |response| matches!(response, Response::laws(found) if BTreeSet::from_iter(found).len() < 4),
-    );
+    let mut rarely_faulty = vec![Merge::Noted, Merge::RockPaperScissors];
+    // A state breaks idempotence for only one remainder, so one case cannot expose all three merges.
+    rarely_faulty.extend([0, 1, 2].map(Merge::GrowsForRemainder));
+
+    let verdict = check(property, &FAULTY, CASES, Demand::EveryBrokenLaw)
+        .and_then(|| check(property, &rarely_faulty, MORE_CASES, Demand::EveryBrokenLaw));
+
+    let omits_a_law = |response: &Response| match response {
+        Response::laws(reported) => BTreeSet::from_iter(reported).len() < ALL_LAWS.len(),
+        _ => false,
+    };
+    let script = [laws(Merge::Maximum, FEW_CASES)];
+    let progress = Progress::new(&script, "all four laws are reported for a correct merge", omits_a_law);
     property.require_progress(verdict, progress)
 }
 
 /// R4: `broken_laws` compares whole states with `==`.
 pub fn broken_laws_compares_whole_states(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, &[Merge::Noted], CASES, finds_all)
-        .and_then(|| check(property, &[Merge::IgnoredNote], 20, finds_no_other))
+    check(property, &[Merge::Noted], CASES, Demand::EveryBrokenLaw)
+        .and_then(|| check(property, &[Merge::IgnoredNote], FEW_CASES, Demand::OnlyBrokenLaws))
 }
 
 /// R4: `broken_laws` reports a law once, however many cases break it, and none for a correct merge.
 pub fn broken_laws_reports_each_law_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check(property, &[Merge::Difference, Merge::Step], CASES, |found, _| {
-        found.is_sorted_by(|a, b| a < b)
-    });
-    // A constant list must not pass.
-    let verdict = verdict.and_then(|| check(property, &[Merge::Maximum], 20, finds_no_other));
-    property.require_progress(verdict, reports_some_law())
+    // The correct merge is there so that a constant list does not pass.
+    let verdict = check(property, &[Merge::Difference, Merge::Step], CASES, Demand::NoLawTwice)
+        .and_then(|| check(property, &[Merge::Maximum], FEW_CASES, Demand::OnlyBrokenLaws));
+    require_some_law(property, verdict)
 }
 
 /// R4: `broken_laws` draws three states `cases` times and checks the laws on them.
 pub fn broken_laws_runs_the_requested_number_of_cases(property: &mut PropertyRunner<Script>) -> Verdict {
-    let draws_enough = |case: &Case<'_, Script>| match case.steps().next() {
-        Some((at, Step::states_drawn { cases }, Response::states_drawn(drawn))) if *drawn < 3 * cases => Err(
-            Violation::new(at, format!("at least {} states drawn", 3 * cases), drawn),
-        ),
-        _ => Ok(()),
-    };
-    // A sum breaks its laws in every case.
-    check(property, &[Merge::Sum], 0, finds_no_other)
-        .and_then(|| check(property, &[Merge::Sum], 1, finds_all))
-        .and_then(|| property.every(shrink::never([[states_drawn(1100)]]), draws_enough))
+    // A sum breaks its laws in every case, so no case shows nothing and one case shows everything.
+    check(property, &[Merge::Sum], 0, Demand::OnlyBrokenLaws)
+        .and_then(|| check(property, &[Merge::Sum], 1, Demand::EveryBrokenLaw))
+        .and_then(|| check_states_drawn(property))
+}
+
+/// Helper: requires three states for each case, with more cases than proptest runs by default.
+fn check_states_drawn(property: &mut PropertyRunner<Script>) -> Verdict {
+    const MANY_CASES: u32 = 1100;
+    const MIN_STATES: u32 = 3 * MANY_CASES;
+
+    property.every(shrink::never([[states_drawn(MANY_CASES)]]), |case| {
+        for (at, _, response) in case.steps() {
+            if let Response::states_drawn(drawn) = response {
+                ensure!(
+                    *drawn >= MIN_STATES,
+                    Violation::new(at, format!("at least {MIN_STATES} states drawn"), drawn)
+                );
+            }
+        }
+        Ok(())
+    })
 }
