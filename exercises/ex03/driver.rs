@@ -1,15 +1,18 @@
 //! Executes protocol steps on the submission.
 
-use ex03::{CRDT, GCounter, LWWMap, LWWRegister, ORSet, PNCounter, Timestamp};
-use ex03_protocol::{Order, Registry, Slot, counting, replica};
-use runner::collections::{VecMap, VecSet};
-use runner::sorting::sort;
+mod slots;
+
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
 use std::mem;
 use std::ops::Range;
 use std::thread::sleep;
 use std::time::Duration;
+
+use ex03::{CRDT, GCounter, LWWMap, LWWRegister, ORSet, PNCounter, Timestamp};
+use ex03_protocol::{Order, PAUSE_MS, Registry, Slot, Stamp, Turns, counter_id, replica_id};
+use runner::sorting::sort;
+use slots::Slots;
 
 /// The replicas of one script.
 #[derive(Default)]
@@ -32,43 +35,6 @@ impl Hash for Key {
     }
 }
 
-/// The replicas of one type.
-struct Slots<T> {
-    made: VecMap<Slot, T>,
-    /// The slots that hold copies, which never write.
-    copies: VecSet<Slot>,
-}
-
-impl<T> Default for Slots<T> {
-    fn default() -> Self {
-        Self {
-            made: VecMap::new(),
-            copies: VecSet::new(),
-        }
-    }
-}
-
-impl<T> Slots<T> {
-    fn get(&mut self, slot: Slot, new: fn(String) -> T) -> &mut T {
-        self.made.entry(slot).or_insert_with(|| new(replica(slot)))
-    }
-
-    /// The replica, if it may write.
-    fn writer(&mut self, slot: Slot, new: fn(String) -> T) -> Option<&mut T> {
-        if self.copies.contains(&slot) {
-            return None;
-        }
-        Some(self.get(slot, new))
-    }
-
-    fn fill(&mut self, slot: Slot, from: Slot, copy: T) {
-        if slot != from {
-            self.made.insert(slot, copy);
-            self.copies.insert(slot);
-        }
-    }
-}
-
 fn new_gcounter(_: String) -> GCounter {
     GCounter::new()
 }
@@ -77,8 +43,22 @@ fn new_pncounter(_: String) -> PNCounter {
     PNCounter::new()
 }
 
-/// Returns the merge of the numbered replicas, each of which has inserted `"0"`. It merges halves,
-/// because one replica at a time would take quadratic time.
+fn to_timestamp(stamp: Stamp) -> Timestamp {
+    Timestamp {
+        time: stamp.time,
+        replica: stamp.replica,
+    }
+}
+
+fn to_stamp(timestamp: &Timestamp) -> Stamp {
+    Stamp {
+        time: timestamp.time,
+        replica: timestamp.replica.clone(),
+    }
+}
+
+/// Returns the merge of the replicas with the numbers `writers`, each of which has inserted `"0"`.
+/// The function merges halves, because one replica at a time would take quadratic time.
 fn merge_writers(writers: Range<u32>) -> ORSet<Key> {
     if writers.len() <= 1 {
         let mut set = ORSet::new(format!("writer-{}", writers.start));
@@ -97,340 +77,348 @@ impl Registry for Driver {
         Timestamp::new(replica).replica
     }
 
-    fn stamp_increment(&mut self, time: u64, replica: String) -> (u64, String) {
-        let mut stamp = Timestamp { time, replica };
-        stamp.increment();
-        (stamp.time, stamp.replica)
+    fn stamp_increment(&mut self, stamp: Stamp) -> Stamp {
+        let mut timestamp = to_timestamp(stamp);
+        timestamp.increment();
+        to_stamp(&timestamp)
     }
 
-    fn stamp_compare(&mut self, time: u64, replica: String, other_time: u64, other_replica: String) -> Order {
-        let stamp = Timestamp { time, replica };
-        let other = Timestamp {
-            time: other_time,
-            replica: other_replica,
-        };
-        match stamp.cmp(&other) {
+    fn stamp_compare(&mut self, left: Stamp, right: Stamp) -> Order {
+        match to_timestamp(left).cmp(&to_timestamp(right)) {
             Ordering::Less => Order::Less,
             Ordering::Equal => Order::Equal,
             Ordering::Greater => Order::Greater,
         }
     }
 
-    fn gcounter_increment(&mut self, c: Slot, name: u8) {
-        if let Some(counter) = self.gcounters.writer(c, new_gcounter) {
-            counter.increment(&counting(c, name));
+    fn stamp_is_less(&mut self, left: Stamp, right: Stamp) -> bool {
+        to_timestamp(left) < to_timestamp(right)
+    }
+
+    fn stamp_is_equal(&mut self, left: Stamp, right: Stamp) -> bool {
+        to_timestamp(left) == to_timestamp(right)
+    }
+
+    fn gcounter_increment(&mut self, slot: Slot, id: u8) {
+        if let Some(counter) = self.gcounters.writer(slot, new_gcounter) {
+            counter.increment(&counter_id(slot, id));
         }
     }
 
-    fn gcounter_increment_by(&mut self, c: Slot, name: u8, n: u64) {
-        if let Some(counter) = self.gcounters.writer(c, new_gcounter) {
-            counter.increment_by(&counting(c, name), n);
+    fn gcounter_increment_by(&mut self, slot: Slot, id: u8, amount: u64) {
+        if let Some(counter) = self.gcounters.writer(slot, new_gcounter) {
+            counter.increment_by(&counter_id(slot, id), amount);
         }
     }
 
-    fn gcounter_merge(&mut self, c: Slot, other: Slot) {
+    fn gcounter_merge(&mut self, slot: Slot, other: Slot) {
         let other = self.gcounters.get(other, new_gcounter).clone();
-        self.gcounters.get(c, new_gcounter).merge(&other);
+        self.gcounters.get(slot, new_gcounter).merge(&other);
     }
 
-    fn gcounter_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.gcounters.get(c, new_gcounter).clone();
-        self.gcounters.fill(copy, c, state);
+    fn gcounter_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.gcounters.get(slot, new_gcounter).clone();
+        self.gcounters.store_copy(copy, slot, state);
     }
 
-    fn gcounter_value(&mut self, c: Slot) -> u64 {
-        self.gcounters.get(c, new_gcounter).value()
+    fn gcounter_value(&mut self, slot: Slot) -> u64 {
+        self.gcounters.get(slot, new_gcounter).value()
     }
 
-    fn gcounter_replica_value(&mut self, c: Slot, of: Slot, name: u8) -> u64 {
-        self.gcounters.get(c, new_gcounter).replica_value(&counting(of, name))
+    fn gcounter_replica_value(&mut self, slot: Slot, owner: Slot, id: u8) -> u64 {
+        self.gcounters
+            .get(slot, new_gcounter)
+            .replica_value(&counter_id(owner, id))
     }
 
-    fn pncounter_increment(&mut self, c: Slot, name: u8) {
-        if let Some(counter) = self.pncounters.writer(c, new_pncounter) {
-            counter.increment(&counting(c, name));
+    fn pncounter_increment(&mut self, slot: Slot, id: u8) {
+        if let Some(counter) = self.pncounters.writer(slot, new_pncounter) {
+            counter.increment(&counter_id(slot, id));
         }
     }
 
-    fn pncounter_decrement(&mut self, c: Slot, name: u8) {
-        if let Some(counter) = self.pncounters.writer(c, new_pncounter) {
-            counter.decrement(&counting(c, name));
+    fn pncounter_decrement(&mut self, slot: Slot, id: u8) {
+        if let Some(counter) = self.pncounters.writer(slot, new_pncounter) {
+            counter.decrement(&counter_id(slot, id));
         }
     }
 
-    fn pncounter_increment_by(&mut self, c: Slot, name: u8, n: u64) {
-        if let Some(counter) = self.pncounters.writer(c, new_pncounter) {
-            counter.increment_by(&counting(c, name), n);
+    fn pncounter_increment_by(&mut self, slot: Slot, id: u8, amount: u64) {
+        if let Some(counter) = self.pncounters.writer(slot, new_pncounter) {
+            counter.increment_by(&counter_id(slot, id), amount);
         }
     }
 
-    fn pncounter_decrement_by(&mut self, c: Slot, name: u8, n: u64) {
-        if let Some(counter) = self.pncounters.writer(c, new_pncounter) {
-            counter.decrement_by(&counting(c, name), n);
+    fn pncounter_decrement_by(&mut self, slot: Slot, id: u8, amount: u64) {
+        if let Some(counter) = self.pncounters.writer(slot, new_pncounter) {
+            counter.decrement_by(&counter_id(slot, id), amount);
         }
     }
 
-    fn pncounter_merge(&mut self, c: Slot, other: Slot) {
+    fn pncounter_merge(&mut self, slot: Slot, other: Slot) {
         let other = self.pncounters.get(other, new_pncounter).clone();
-        self.pncounters.get(c, new_pncounter).merge(&other);
+        self.pncounters.get(slot, new_pncounter).merge(&other);
     }
 
-    fn pncounter_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.pncounters.get(c, new_pncounter).clone();
-        self.pncounters.fill(copy, c, state);
+    fn pncounter_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.pncounters.get(slot, new_pncounter).clone();
+        self.pncounters.store_copy(copy, slot, state);
     }
 
-    fn pncounter_value(&mut self, c: Slot) -> i64 {
-        self.pncounters.get(c, new_pncounter).value()
+    fn pncounter_value(&mut self, slot: Slot) -> i64 {
+        self.pncounters.get(slot, new_pncounter).value()
     }
 
     fn pause(&mut self) {
-        sleep(Duration::from_millis(2));
+        sleep(Duration::from_millis(PAUSE_MS));
     }
 
-    fn register_set(&mut self, c: Slot, value: u32) {
-        if let Some(register) = self.registers.writer(c, LWWRegister::new) {
+    fn register_set(&mut self, slot: Slot, value: u32) {
+        if let Some(register) = self.registers.writer(slot, LWWRegister::new) {
             register.set(value);
         }
     }
 
-    fn register_get(&mut self, c: Slot) -> Option<u32> {
-        self.registers.get(c, LWWRegister::new).get().copied()
+    fn register_get(&mut self, slot: Slot) -> Option<u32> {
+        self.registers.get(slot, LWWRegister::new).get().copied()
     }
 
-    fn register_timestamp(&mut self, c: Slot) -> (u64, String) {
-        let stamp: &Timestamp = self.registers.get(c, LWWRegister::new).timestamp();
-        (stamp.time, stamp.replica.clone())
+    fn register_timestamp(&mut self, slot: Slot) -> Stamp {
+        to_stamp(self.registers.get(slot, LWWRegister::new).timestamp())
     }
 
-    fn register_merge(&mut self, c: Slot, other: Slot) {
+    fn register_merge(&mut self, slot: Slot, other: Slot) {
         let other = self.registers.get(other, LWWRegister::new).clone();
-        self.registers.get(c, LWWRegister::new).merge(&other);
+        self.registers.get(slot, LWWRegister::new).merge(&other);
     }
 
-    fn register_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.registers.get(c, LWWRegister::new).clone();
-        self.registers.fill(copy, c, state);
+    fn register_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.registers.get(slot, LWWRegister::new).clone();
+        self.registers.store_copy(copy, slot, state);
     }
 
-    fn register_follow(&mut self, rounds: u16) -> u16 {
-        let (mut a, mut b) = (LWWRegister::new(replica(1)), LWWRegister::new(replica(0)));
-        let mut seen = 0;
+    fn register_rounds(&mut self, rounds: u16, turns: Turns) -> bool {
+        // The writer starts with the larger ID. After a swap, the writer loses a tie.
+        let mut writer = LWWRegister::new("B".to_owned());
+        let mut reader = LWWRegister::new("A".to_owned());
+
         for round in 0..rounds {
-            a.set(round);
-            b.merge(&a);
-            seen += u16::from(b.get() == Some(&round));
+            if turns == Turns::Alternating {
+                mem::swap(&mut writer, &mut reader);
+            }
+
+            writer.set(round);
+            reader.merge(&writer);
+            if reader.get() != Some(&round) {
+                return false;
+            }
         }
-        seen
+        true
     }
 
-    fn register_relay(&mut self, rounds: u16) -> u16 {
-        let (mut a, mut b) = (LWWRegister::new(replica(1)), LWWRegister::new(replica(0)));
-        let mut seen = 0;
-        for round in 0..rounds {
-            mem::swap(&mut a, &mut b);
-            a.set(round);
-            b.merge(&a);
-            seen += u16::from(b.get() == Some(&round));
-        }
-        seen
-    }
-
-    fn set_insert(&mut self, c: Slot, value: String) {
-        if let Some(set) = self.sets.writer(c, ORSet::new) {
+    fn set_insert(&mut self, slot: Slot, value: String) {
+        if let Some(set) = self.sets.writer(slot, ORSet::new) {
             set.insert(Key(value));
         }
     }
 
-    fn set_remove(&mut self, c: Slot, value: String) -> bool {
-        match self.sets.writer(c, ORSet::new) {
+    fn set_remove(&mut self, slot: Slot, value: String) -> bool {
+        match self.sets.writer(slot, ORSet::new) {
             Some(set) => set.remove(&Key(value)),
             None => false,
         }
     }
 
-    fn set_remove_present(&mut self, c: Slot, value: String) {
-        if self.set_contains(c, value.clone()) {
-            self.set_remove(c, value);
+    fn set_remove_present(&mut self, slot: Slot, value: String) {
+        if self.set_contains(slot, value.clone()) {
+            self.set_remove(slot, value);
         }
     }
 
-    fn set_contains(&mut self, c: Slot, value: String) -> bool {
-        self.sets.get(c, ORSet::new).contains(&Key(value))
+    fn set_contains(&mut self, slot: Slot, value: String) -> bool {
+        self.sets.get(slot, ORSet::new).contains(&Key(value))
     }
 
-    fn set_values(&mut self, c: Slot) -> Vec<String> {
-        let mut values: Vec<String> = self
-            .sets
-            .get(c, ORSet::new)
-            .values()
-            .into_iter()
-            .map(|key| key.0)
-            .collect();
+    fn set_values(&mut self, slot: Slot) -> Vec<String> {
+        let set = self.sets.get(slot, ORSet::new);
+        let mut values: Vec<String> = set.values().into_iter().map(|key| key.0).collect();
         sort(&mut values);
         values
     }
 
-    fn set_len(&mut self, c: Slot) -> u64 {
-        let len: usize = self.sets.get(c, ORSet::new).len();
+    fn set_len(&mut self, slot: Slot) -> u64 {
+        let len: usize = self.sets.get(slot, ORSet::new).len();
         len as u64
     }
 
-    fn set_is_empty(&mut self, c: Slot) -> bool {
-        self.sets.get(c, ORSet::new).is_empty()
+    fn set_is_empty(&mut self, slot: Slot) -> bool {
+        self.sets.get(slot, ORSet::new).is_empty()
     }
 
-    fn set_merge(&mut self, c: Slot, other: Slot) {
+    fn set_merge(&mut self, slot: Slot, other: Slot) {
         let other = self.sets.get(other, ORSet::new).clone();
-        self.sets.get(c, ORSet::new).merge(&other);
+        self.sets.get(slot, ORSet::new).merge(&other);
     }
 
-    fn set_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.sets.get(c, ORSet::new).clone();
-        self.sets.fill(copy, c, state);
+    fn set_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.sets.get(slot, ORSet::new).clone();
+        self.sets.store_copy(copy, slot, state);
     }
 
-    fn map_insert(&mut self, c: Slot, key: String, value: u32) {
-        if let Some(map) = self.maps.writer(c, LWWMap::new) {
+    fn map_insert(&mut self, slot: Slot, key: String, value: u32) {
+        if let Some(map) = self.maps.writer(slot, LWWMap::new) {
             map.insert(Key(key), value);
         }
     }
 
-    fn map_remove(&mut self, c: Slot, key: String) {
-        if let Some(map) = self.maps.writer(c, LWWMap::new) {
+    fn map_remove(&mut self, slot: Slot, key: String) {
+        if let Some(map) = self.maps.writer(slot, LWWMap::new) {
             map.remove(&Key(key));
         }
     }
 
-    fn map_remove_present(&mut self, c: Slot, key: String) {
-        if self.map_get(c, key.clone()).is_some() {
-            self.map_remove(c, key);
+    fn map_remove_present(&mut self, slot: Slot, key: String) {
+        if self.map_get(slot, key.clone()).is_some() {
+            self.map_remove(slot, key);
         }
     }
 
-    fn map_get(&mut self, c: Slot, key: String) -> Option<u32> {
-        self.maps.get(c, LWWMap::new).get(&Key(key)).copied()
+    fn map_get(&mut self, slot: Slot, key: String) -> Option<u32> {
+        self.maps.get(slot, LWWMap::new).get(&Key(key)).copied()
     }
 
-    fn map_contains_key(&mut self, c: Slot, key: String) -> bool {
-        self.maps.get(c, LWWMap::new).contains_key(&Key(key))
+    fn map_contains_key(&mut self, slot: Slot, key: String) -> bool {
+        self.maps.get(slot, LWWMap::new).contains_key(&Key(key))
     }
 
-    fn map_keys(&mut self, c: Slot) -> Vec<String> {
-        let mut keys: Vec<String> = self
-            .maps
-            .get(c, LWWMap::new)
-            .keys()
-            .into_iter()
-            .map(|key| key.0.clone())
-            .collect();
+    fn map_keys(&mut self, slot: Slot) -> Vec<String> {
+        let map = self.maps.get(slot, LWWMap::new);
+        let mut keys: Vec<String> = map.keys().into_iter().map(|key| key.0.clone()).collect();
         sort(&mut keys);
         keys
     }
 
-    fn map_merge(&mut self, c: Slot, other: Slot) {
+    fn map_merge(&mut self, slot: Slot, other: Slot) {
         let other = self.maps.get(other, LWWMap::new).clone();
-        self.maps.get(c, LWWMap::new).merge(&other);
+        self.maps.get(slot, LWWMap::new).merge(&other);
     }
 
-    fn map_copy(&mut self, c: Slot, copy: Slot) {
-        let state = self.maps.get(c, LWWMap::new).clone();
-        self.maps.fill(copy, c, state);
+    fn map_copy(&mut self, slot: Slot, copy: Slot) {
+        let state = self.maps.get(slot, LWWMap::new).clone();
+        self.maps.store_copy(copy, slot, state);
     }
 
-    fn stamp_operators(&mut self, left: (u64, String), right: (u64, String)) -> (bool, bool) {
-        let [left, right] = [left, right].map(|(time, replica)| Timestamp { time, replica });
-        (left < right, left == right)
-    }
-
-    fn gcounter_increment_many(&mut self, c: Slot, count: u32) {
-        if let Some(counter) = self.gcounters.writer(c, new_gcounter) {
-            (0..count).for_each(|i| counter.increment(&format!("{c}-{i}")));
+    fn gcounter_increment_many(&mut self, slot: Slot, count: u32) {
+        if let Some(counter) = self.gcounters.writer(slot, new_gcounter) {
+            for number in 0..count {
+                counter.increment(&format!("{slot}-{number}"));
+            }
         }
     }
 
-    fn pncounter_decrement_many(&mut self, c: Slot, count: u32) {
-        if let Some(counter) = self.pncounters.writer(c, new_pncounter) {
-            (0..count).for_each(|i| counter.decrement(&format!("{c}-{i}")));
+    fn pncounter_decrement_many(&mut self, slot: Slot, count: u32) {
+        if let Some(counter) = self.pncounters.writer(slot, new_pncounter) {
+            for number in 0..count {
+                counter.decrement(&format!("{slot}-{number}"));
+            }
         }
     }
 
-    fn pncounter_repeat(&mut self, c: Slot, count: u32) {
-        if let Some(counter) = self.pncounters.writer(c, new_pncounter) {
-            let id = replica(c);
-            (0..count).for_each(|_| counter.increment(&id));
+    fn pncounter_repeat(&mut self, slot: Slot, count: u32) {
+        if let Some(counter) = self.pncounters.writer(slot, new_pncounter) {
+            let id = replica_id(slot);
+            for _ in 0..count {
+                counter.increment(&id);
+            }
         }
     }
 
-    fn register_set_many(&mut self, c: Slot, count: u32) {
-        if let Some(register) = self.registers.writer(c, LWWRegister::new) {
-            (0..count).for_each(|i| register.set(i));
+    fn register_set_many(&mut self, slot: Slot, count: u32) {
+        if let Some(register) = self.registers.writer(slot, LWWRegister::new) {
+            for number in 0..count {
+                register.set(number);
+            }
         }
     }
 
-    fn set_insert_many(&mut self, c: Slot, count: u32) {
-        (0..count).for_each(|i| self.set_insert(c, i.to_string()));
-    }
-
-    fn set_remove_many(&mut self, c: Slot, count: u32) {
-        for i in 0..count {
-            self.set_remove(c, i.to_string());
+    fn set_insert_many(&mut self, slot: Slot, count: u32) {
+        for number in 0..count {
+            self.set_insert(slot, number.to_string());
         }
     }
 
-    fn set_count(&mut self, c: Slot, count: u32) -> usize {
-        (0..count).filter(|i| self.set_contains(c, i.to_string())).count()
+    fn set_remove_many(&mut self, slot: Slot, count: u32) {
+        for number in 0..count {
+            self.set_remove(slot, number.to_string());
+        }
     }
 
-    fn set_contains_many(&mut self, c: Slot, count: u32, stride: usize) -> bool {
+    fn set_count(&mut self, slot: Slot, count: u32) -> usize {
+        let is_present = |number: &u32| self.set_contains(slot, number.to_string());
+        (0..count).filter(is_present).count()
+    }
+
+    fn set_contains_many(&mut self, slot: Slot, count: u32, stride: usize) -> bool {
         let mut values = (0..count).step_by(stride.max(1));
-        values.all(|i| self.set_contains(c, i.to_string()))
+        values.all(|number| self.set_contains(slot, number.to_string()))
     }
 
-    fn set_repeat(&mut self, c: Slot, count: u32) {
-        (0..count).for_each(|_| self.set_insert(c, 0.to_string()));
+    fn set_repeat(&mut self, slot: Slot, count: u32) {
+        for _ in 0..count {
+            self.set_insert(slot, 0.to_string());
+        }
     }
 
-    fn set_merge_writers(&mut self, c: Slot, count: u32) {
+    fn set_merge_writers(&mut self, slot: Slot, count: u32) {
         let writers = merge_writers(0..count);
-        self.sets.get(c, ORSet::new).merge(&writers);
+        self.sets.get(slot, ORSet::new).merge(&writers);
     }
 
-    fn set_merge_many(&mut self, c: Slot, other: Slot, count: u32) {
-        (0..count).for_each(|_| self.set_merge(c, other));
+    fn set_merge_many(&mut self, slot: Slot, other: Slot, count: u32) {
+        for _ in 0..count {
+            self.set_merge(slot, other);
+        }
     }
 
-    fn map_merge_many(&mut self, c: Slot, other: Slot, count: u32) {
-        (0..count).for_each(|_| self.map_merge(c, other));
+    fn map_merge_many(&mut self, slot: Slot, other: Slot, count: u32) {
+        for _ in 0..count {
+            self.map_merge(slot, other);
+        }
     }
 
-    fn map_insert_many(&mut self, c: Slot, count: u32, keys: u32) {
-        (0..count).for_each(|i| self.map_insert(c, (i % keys.max(1)).to_string(), i));
+    fn map_insert_many(&mut self, slot: Slot, count: u32, keys: u32) {
+        for value in 0..count {
+            let key = value % keys.max(1);
+            self.map_insert(slot, key.to_string(), value);
+        }
     }
 
-    fn map_remove_many(&mut self, c: Slot, count: u32) {
-        (0..count).for_each(|i| self.map_remove(c, i.to_string()));
+    fn map_remove_many(&mut self, slot: Slot, count: u32) {
+        for number in 0..count {
+            self.map_remove(slot, number.to_string());
+        }
     }
 
-    fn map_count(&mut self, c: Slot, count: u32) -> usize {
-        (0..count).filter_map(|i| self.map_get(c, i.to_string())).count()
+    fn map_count(&mut self, slot: Slot, count: u32) -> usize {
+        let has_value = |number: &u32| self.map_get(slot, number.to_string()).is_some();
+        (0..count).filter(has_value).count()
     }
 
-    fn set_churn(&mut self, c: Slot, count: u32) {
-        if let Some(set) = self.sets.writer(c, ORSet::new) {
-            for i in 0..count {
-                let value = Key(format!("t{i}"));
+    fn set_churn(&mut self, slot: Slot, count: u32) {
+        if let Some(set) = self.sets.writer(slot, ORSet::new) {
+            for number in 0..count {
+                let value = Key(format!("t{number}"));
                 set.insert(value.clone());
                 set.remove(&value);
             }
         }
     }
 
-    fn map_churn(&mut self, c: Slot, count: u32) {
-        if let Some(map) = self.maps.writer(c, LWWMap::new) {
-            for i in 0..count {
-                let key = Key(format!("t{i}"));
-                map.insert(key.clone(), i);
+    fn map_churn(&mut self, slot: Slot, count: u32) {
+        if let Some(map) = self.maps.writer(slot, LWWMap::new) {
+            for number in 0..count {
+                let key = Key(format!("t{number}"));
+                map.insert(key.clone(), number);
                 map.remove(&key);
             }
         }

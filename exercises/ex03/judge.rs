@@ -7,13 +7,21 @@
 //!
 //! `notes.md` lists the designs that must pass.
 
-mod counters;
+mod amounts;
+mod causality;
+mod gcounter;
 mod map;
+mod map_scripts;
+mod pncounter;
 mod progress;
 mod register;
+mod register_timestamps;
 mod set;
+mod set_scripts;
 mod timestamps;
 mod tombstones;
+
+use std::ops::Range;
 
 use ex03_protocol::{EMPTY_ID, SIMILAR, Script, Slot, Step};
 use judge::PropertyRunner;
@@ -21,16 +29,23 @@ use judge::replicas::histories::Histories;
 
 judge::main!(crate::driver::Driver);
 
+/// The input of a property: a script and the submission's responses.
+type Case<'a> = judge::Case<'a, Script>;
+
 const HISTORIES: Histories = Histories { similar: SIMILAR };
 
 // The replicas of fixed scripts, by their IDs.
 const A: Slot = 0;
 const B: Slot = 1;
 const C: Slot = 2;
+/// A replica that generated scripts leave unused, so that an epilogue can create it.
+const NEWCOMER: Slot = 3;
 
-// The two IDs under which a counter counts.
-const OWN_ID: u8 = 0;
-const SECOND_ID: u8 = 1;
+/// The replicas of scripts without merges. With two replicas, shared state shows.
+const UNMERGED: Range<Slot> = A..C;
+
+/// A value that no generated write has.
+const LATE_VALUE: u32 = 1000;
 
 /// More entries than a buffer of 1024 holds.
 const MANY: u32 = 1030;
@@ -45,7 +60,7 @@ const PAST_8_BITS: u32 = 260;
 const PAST_16_BITS: u32 = 66_000;
 
 /// Returns the histories of a critical check. They leave out the empty replica ID if `write` panics
-/// for it, because such a refusal loses no write.
+/// for that ID, because such a refusal loses no write.
 fn critical_histories(property: &mut PropertyRunner<Script>, write: fn(Slot) -> Step) -> Histories {
     if property.returns(&[write(EMPTY_ID)]) {
         return HISTORIES;
@@ -53,4 +68,19 @@ fn critical_histories(property: &mut PropertyRunner<Script>, write: fn(Slot) -> 
     Histories {
         similar: SIMILAR.start..EMPTY_ID,
     }
+}
+
+/// Returns the other slot of a pair in [`SIMILAR`]. Each pair starts at an even slot.
+fn similar_to(slot: Slot) -> Slot {
+    slot ^ 1
+}
+
+/// Gives each write of a register or a map a distinct value, so that a read identifies the write.
+fn with_distinct_values(mut script: Vec<Step>) -> Vec<Step> {
+    for (step, number) in script.iter_mut().zip(1..) {
+        if let Step::register_set { value, .. } | Step::map_insert { value, .. } = step {
+            *value = number;
+        }
+    }
+    script
 }

@@ -5,8 +5,9 @@ use runner::Work;
 
 runner::workloads! { merge_sets, merge_counters }
 
-/// A replica merges the state of another. Each has inserted `size` values, half of them in both;
-/// each has observed the other before, and removed something since.
+/// A replica merges the state of another replica. Each has inserted `size` values, and half of the
+/// values are common. The sender has observed the receiver's insertions, and both have since
+/// removed some values.
 fn merge_sets(size: usize) -> Work {
     let mut receiver = ORSet::new("receiver".to_owned());
     let mut sender = ORSet::new("sender".to_owned());
@@ -14,6 +15,7 @@ fn merge_sets(size: usize) -> Work {
         receiver.insert(value);
     }
     sender.merge(&receiver);
+
     for value in 0..size / 2 {
         match value % 4 {
             0 => receiver.remove(&value),
@@ -24,20 +26,29 @@ fn merge_sets(size: usize) -> Work {
     for value in size / 2..size * 3 / 2 {
         sender.insert(value);
     }
-    let asked = [0, 1, 2, size / 2, size, size * 3 / 2 - 1];
+
+    let probes = [0, 1, 2, size / 2, size, size * 3 / 2 - 1];
     runner::work(move || {
         let mut receiver = receiver.clone();
         receiver.merge(&sender);
-        asked.iter().map(|value| u64::from(receiver.contains(value))).sum()
+        probes.iter().map(|value| u64::from(receiver.contains(value))).sum()
     })
 }
 
 /// A counter merges another; each knows two thirds of `size` replicas.
 fn merge_counters(size: usize) -> Work {
     let names: Vec<String> = (0..size).map(|number| format!("replica-{number}")).collect();
-    let (mut receiver, mut sender) = (GCounter::new(), GCounter::new());
-    names[..size * 2 / 3].iter().for_each(|name| receiver.increment(name));
-    names[size / 3..].iter().for_each(|name| sender.increment_by(name, 2));
+
+    let mut receiver = GCounter::new();
+    for name in &names[..size * 2 / 3] {
+        receiver.increment(name);
+    }
+
+    let mut sender = GCounter::new();
+    for name in &names[size / 3..] {
+        sender.increment_by(name, 2);
+    }
+
     runner::work(move || {
         let mut receiver = receiver.clone();
         receiver.merge(&sender);

@@ -1,320 +1,176 @@
-//! Checks of `LWWRegister`.
+//! Checks of the values of `LWWRegister`.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
-use ex03_protocol::{Response, Script, Slot, Step, replica, steps::*};
+use ex03_protocol::{Response, Script, Slot, Step, Turns, steps::*};
 use judge::replicas::histories::{OLD, illustrated};
-use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
-use judge::replicas::{self, Replicas, Writes};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
-use proptest::prelude::*;
+use judge::replicas::traffic::{MESSAGES, REPLICAS, some, some_meetings};
+use judge::replicas::{self, Replicas};
+use judge::{Epilogue, PropertyRunner, Verdict, Violation, matches_reference};
+use proptest::{collection::vec, prelude::*};
 
-use crate::judge::progress::non_empty_after;
-use crate::judge::{A, B, C, HISTORIES, PAST_8_BITS, PAST_16_BITS, critical_histories};
-
-const REGISTER: Replicas<Script> = Replicas {
-    copy: register_copy,
-    merge: register_merge,
-    look: |c| vec![register_get(c)],
+use crate::judge::causality::one_order_explains_all_reads;
+use crate::judge::progress::require_content;
+use crate::judge::{
+    A, B, C, Case, LATE_VALUE, NEWCOMER, PAST_8_BITS, PAST_16_BITS, UNMERGED, critical_histories, with_distinct_values,
 };
 
-fn write(registers: Range<Slot>) -> impl Strategy<Value = Step> {
-    registers.prop_map(|c| register_set(c, 0))
-}
+pub const REGISTER: Replicas<Script> = Replicas {
+    copy: register_copy,
+    merge: register_merge,
+    look: |slot| vec![register_get(slot)],
+};
 
-/// Gives each write a distinct value.
-fn numbered(mut script: Vec<Step>) -> Vec<Step> {
-    for (step, number) in script.iter_mut().zip(1..) {
-        if let Step::register_set { value, .. } = step {
-            *value = number;
+/// After a history, the wall clock overtakes its writes. A new replica then receives every state,
+/// and makes a write that must win everywhere.
+const CLOCK_MOVES_ON: Epilogue<Step> = Epilogue {
+    pass_time: |_| {
+        let mut steps = vec![pause(), pause()];
+        for sender in MESSAGES.chain(REPLICAS) {
+            steps.extend([register_merge(NEWCOMER, sender), register_get(NEWCOMER)]);
         }
-    }
-    script
+
+        steps.push(register_set(NEWCOMER, LATE_VALUE));
+        for receiver in REPLICAS {
+            steps.extend([register_merge(receiver, NEWCOMER), register_get(receiver)]);
+        }
+        steps
+    },
+    is_query: |step| matches!(step, Step::register_get { .. }),
+};
+
+/// Generates a write to one of the `registers`. [`with_distinct_values`] chooses the value.
+pub fn write(registers: Range<Slot>) -> impl Strategy<Value = Step> {
+    registers.prop_map(|slot| register_set(slot, 0))
 }
 
-fn updates(registers: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
-    some(REGISTER.among(registers.clone(), write(registers))).prop_map(numbered)
+/// Builds a write of the shared histories. A register has no keys, and a removal is a write too.
+pub fn history_write(slot: Slot, _key: usize, value: u32) -> Step {
+    register_set(slot, value)
+}
+
+/// Generates writes, merges and messages among `registers`.
+pub fn updates(registers: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
+    let update = REGISTER.among(registers.clone(), write(registers));
+    some(update).prop_map(with_distinct_values)
+}
+
+/// Generates updates of three registers, with reads of the registers and of messages.
+fn updates_and_reads() -> impl Strategy<Value = Vec<Step>> {
+    let read = prop_oneof![3 => REPLICAS, 1 => MESSAGES].prop_map(register_get);
+    let step = prop_oneof![3 => REGISTER.among(REPLICAS, write(REPLICAS)), 1 => read];
+    some_meetings(step, REGISTER.meeting(REPLICAS, register_get)).prop_map(with_distinct_values)
 }
 
 /// R5: `get` returns the last value set, or `None` for a new register.
 pub fn register_get_returns_the_last_value_set(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = some(prop_oneof![write(0..2), (0..2_u8).prop_map(register_get)]).prop_map(numbered);
-    property.cases(128).forall(script, matches_reference)
-}
-
-/// R5: each `set` has a larger timestamp than the previous one, with the register's own replica ID.
-pub fn timestamps_grow_with_each_set(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = some(prop_oneof![2 => write(0..2), 1 => (0..2_u8).prop_map(register_timestamp)]);
-    property.cases(128).forall(script, timestamps)
-}
-
-/// R6: a merge keeps the write with the larger timestamp, and a later `set` has a still larger one
-/// with its own replica ID.
-pub fn register_merge_keeps_the_larger_timestamp(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Read after every change, so that the timestamp of each write is known.
-    let script = some(REGISTER.among(REPLICAS, write(REPLICAS))).prop_map(|script| {
-        let observed = script.into_iter().flat_map(|step| {
-            let look = match step {
-                Step::register_set { c, .. } | Step::register_merge { c, .. } => Some(register_timestamp(c)),
-                _ => None,
-            };
-            [step].into_iter().chain(look)
-        });
-        observed.collect::<Vec<Step>>()
-    });
+    let step = prop_oneof![write(UNMERGED), UNMERGED.prop_map(register_get)];
     property
         .cases(128)
-        .forall(script, illustrated(REGISTER, timestamps))
-        .and_then(|| {
-            HISTORIES.check(
-                property,
-                Replicas {
-                    look: |c| vec![register_timestamp(c), register_get(c)],
-                    ..REGISTER
-                },
-                [
-                    |c, _, value| register_set(c, value),
-                    |c, _, value| register_set(c, value),
-                ],
-                |case| timestamps(case).and_then(|()| values_follow_timestamps(case)),
-            )
-        })
-}
-
-/// Checks that a timestamp always comes with the same value.
-fn values_follow_timestamps(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut values = BTreeMap::new();
-    for ((_, first, stamp), (at, second, value)) in case.steps().zip(case.steps().skip(1)) {
-        if let (Step::register_timestamp { c }, Response::register_timestamp(stamp)) = (first, stamp)
-            && *second == register_get(*c)
-            && let Response::register_get(Some(value)) = value
-        {
-            let expected = *values.entry(stamp).or_insert(value);
-            ensure!(
-                expected == value,
-                Violation::new(at, format!("{expected}, which was read with the same timestamp"), value)
-            );
-        }
-    }
-    Ok(())
-}
-
-type Stamp = (u64, String);
-
-/// The constraints on a register's timestamp.
-#[derive(Debug, Clone, Default)]
-struct Stamped {
-    /// The largest timestamp read so far among the writes that the register has observed.
-    largest: Option<Stamp>,
-    /// Whether the timestamp must equal `largest`.
-    is_known: bool,
-    /// Whether the register has written since the last merge or read.
-    is_fresh: bool,
-    /// Whether the register has observed a write. Until then its timestamp is unspecified.
-    is_written: bool,
-}
-
-/// Compares each timestamp read with those of the writes that the register has observed.
-fn timestamps(case: &Case<'_, Script>) -> Result<(), Violation> {
-    if !follows_the_rules(case) {
-        return Ok(());
-    }
-    let mut registers = BTreeMap::<Slot, Stamped>::new();
-    let of = |registers: &BTreeMap<Slot, Stamped>, c: &Slot| {
-        let new = Stamped {
-            is_known: true,
-            ..Stamped::default()
-        };
-        registers.get(c).cloned().unwrap_or(new)
-    };
-    for (at, step, response) in case.steps() {
-        match (step, response) {
-            (Step::register_set { c, .. }, _) => {
-                let mut register = of(&registers, c);
-                (register.is_fresh, register.is_written, register.is_known) = (true, true, false);
-                registers.insert(*c, register);
-            }
-            (Step::register_merge { c, other }, _) => {
-                let (mut mine, theirs) = (of(&registers, c), of(&registers, other));
-                mine.largest = mine.largest.max(theirs.largest);
-                mine.is_known &= theirs.is_known;
-                mine.is_written |= theirs.is_written;
-                mine.is_fresh = false;
-                registers.insert(*c, mine);
-            }
-            (Step::register_copy { c, copy }, _) => {
-                let mut register = of(&registers, c);
-                register.is_fresh = false;
-                registers.insert(*copy, register);
-            }
-            (Step::register_timestamp { c }, Response::register_timestamp(stamp)) => {
-                let mut register = of(&registers, c);
-                if !register.is_written {
-                    continue;
-                }
-                check_timestamp(at, *c, &register, stamp)?;
-                register.largest = Some(stamp.clone());
-                (register.is_known, register.is_fresh) = (true, false);
-                registers.insert(*c, register);
-            }
-            _ => {}
-        }
-    }
-    Ok(())
-}
-
-fn check_timestamp(at: usize, c: Slot, register: &Stamped, stamp: &Stamp) -> Result<(), Violation> {
-    let largest = register.largest.as_ref();
-    if register.is_fresh && stamp.1 != replica(c) {
-        return Err(Violation::new(
-            at,
-            format!("replica ID {:?}", replica(c)),
-            format!("{:?}", stamp.1),
-        ));
-    }
-    if register.is_fresh
-        && let Some(largest) = largest
-        && stamp <= largest
-    {
-        // Times may come from the wall clock, so messages do not quote them.
-        let expected = format!("a larger timestamp than the observed write of {:?}", largest.1);
-        return Err(Violation::new(at, expected, "an equal or smaller timestamp"));
-    }
-    if register.is_known
-        && let Some(largest) = largest
-        && stamp != largest
-    {
-        let expected = format!("the largest observed timestamp, written by {:?}", largest.1);
-        return Err(Violation::new(
-            at,
-            expected,
-            format!("another timestamp, with replica ID {:?}", stamp.1),
-        ));
-    }
-    Ok(())
-}
-
-/// Returns whether the script never writes to a copy.
-fn follows_the_rules(case: &Case<'_, Script>) -> bool {
-    plays_by_the_rules(
-        |step| match step {
-            Step::register_set { c, .. } => Some((*c, false)),
-            Step::register_copy { copy, .. } => Some((*copy, true)),
-            _ => None,
-        },
-        case.steps().map(|(_, step, _)| step),
-    )
+        .forall(some(step).prop_map(with_distinct_values), matches_reference)
 }
 
 /// R6: a write overrides the writes that its register has observed, and all replicas pick the same
 /// winner.
 pub fn register_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Script>) -> Verdict {
-    let histories = critical_histories(property, |c| register_set(c, 1));
-    let register = prop_oneof![3 => REPLICAS, 1 => MESSAGES];
-    let step = prop_oneof![
-        3 => REGISTER.among(REPLICAS, write(REPLICAS)),
-        1 => register.prop_map(register_get),
-    ];
-    let script = some_meetings(step, REGISTER.meeting(REPLICAS, register_get));
+    let histories = critical_histories(property, |slot| register_set(slot, 1));
+    let predicate = illustrated(REGISTER, one_order_explains_all_reads);
+
     property
-        .cases(256)
-        .forall(script.prop_map(numbered), illustrated(REGISTER, explained_by_one_order))
+        .cases(240)
+        .forall(updates_and_reads(), &predicate)
         .and_then(|| {
             histories.check(
                 property,
                 REGISTER,
-                [
-                    |c, _, value| register_set(c, value),
-                    |c, _, value| register_set(c, value),
-                ],
-                explained_by_one_order,
+                [history_write, history_write],
+                one_order_explains_all_reads,
             )
+        })
+        .and_then(|| {
+            property
+                .epilogue(CLOCK_MOVES_ON)
+                .cases(8)
+                .forall(updates_and_reads(), &predicate)
         })
 }
 
-fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
-    if !follows_the_rules(case) {
-        return Ok(());
+/// R6: a register that was never written does not override a write.
+pub fn merging_an_empty_register_keeps_the_value(property: &mut PropertyRunner<Script>) -> Verdict {
+    // The other register is created on first use, after the pause.
+    let mut scripts = Vec::new();
+    for writer in [A, B] {
+        for merge in [register_merge(A, B), register_merge(B, A)] {
+            scripts.push(vec![
+                register_set(writer, 1),
+                pause(),
+                merge,
+                register_get(A),
+                register_get(B),
+            ]);
+        }
     }
-    let mut writes = Writes::default();
-    for (at, step, response) in case.steps() {
-        match (step, response) {
-            (Step::register_set { c, value }, _) => {
-                let is_unique = writes.value(at, *c, "", *value);
-                if !is_unique {
-                    return Ok(());
-                }
-            }
-            (Step::register_merge { c, other }, _) => writes.merge(*c, *other),
-            (Step::register_copy { c, copy }, _) => writes.copy(*c, *copy),
-            (Step::register_get { c }, Response::register_get(shown)) => writes.read(at, *c, "", *shown)?,
-            _ => {}
+    property.every(scripts, one_order_explains_all_reads)
+}
+
+/// R5, R6: a later write wins even if writes come faster than the clock advances.
+pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunner<Script>) -> Verdict {
+    let turns = prop_oneof![Just(Turns::SameWriter), Just(Turns::Alternating)];
+    let tight_loops = (1..400_u16, turns).prop_map(|(rounds, turns)| vec![register_rounds(rounds, turns)]);
+
+    property
+        .cases(8)
+        .forall(successive_writes(), illustrated(REGISTER, one_order_explains_all_reads))
+        .and_then(|| property.cases(24).forall(tight_loops, every_round_is_won))
+        .and_then(|| property.burst(&clock_wraps_around(), illustrated(REGISTER, shows_the_latest_write)))
+}
+
+/// Generates writes of two registers, each of which the other register merges and reads at once.
+fn successive_writes() -> impl Strategy<Value = Vec<Step>> {
+    vec(A..=B, 4..12).prop_map(|writers| {
+        let mut script = Vec::new();
+        for (value, writer) in (1..).zip(writers) {
+            let reader = if writer == A { B } else { A };
+            script.extend([
+                register_set(writer, value),
+                register_merge(reader, writer),
+                register_get(reader),
+            ]);
+        }
+        script
+    })
+}
+
+/// Checks that the latest write has won in each round of the step `register_rounds`.
+fn every_round_is_won(case: &Case<'_>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if *response == Response::register_rounds(false) {
+            let rule =
+                "R5: a write gets a greater timestamp than all that its register has seen, even within one clock tick.";
+            let actual = "an earlier value remains in some round";
+            return Err(Violation::new(at, "the latest write wins in every round", actual).rule(rule));
         }
     }
     Ok(())
 }
 
-/// R6: a register that was never written does not override a write.
-pub fn merging_an_empty_register_keeps_the_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = |(written, into)| {
-        vec![
-            register_set(written, 1),
-            pause(),
-            register_merge(into, 1 - into),
-            register_get(A),
-            register_get(B),
-        ]
-    };
-    property.every(
-        [(A, A), (A, B), (B, A), (B, B)].map(script).to_vec(),
-        explained_by_one_order,
-    )
+/// Returns a script in which B writes more often than 8 and then 16 bits can count, and A then
+/// overwrites B's value. No two writes are concurrent, so the reads are determined as long as the
+/// script is not shrunk.
+fn clock_wraps_around() -> Vec<Step> {
+    let mut script = Vec::new();
+    for writes in [PAST_8_BITS, PAST_16_BITS] {
+        script.extend([register_set_many(B, writes), register_copy(B, OLD)]);
+        script.extend([register_merge(C, B), register_merge(A, C), register_get(A)]);
+
+        script.extend([register_set(A, LATE_VALUE), register_merge(A, OLD)]);
+        script.extend([register_merge(B, A), register_get(B)]);
+    }
+    script
 }
 
-/// R5, R6: a later write wins even if writes come faster than the clock advances.
-pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rule = "R5: a write gets a greater timestamp than all that its register has seen, even within one clock tick.";
-    let rounds = || 1..400_u16;
-    let script = prop_oneof![rounds().prop_map(register_follow), rounds().prop_map(register_relay)];
-    property
-        .cases(24)
-        .forall(script.prop_map(|step| vec![step]), |case| {
-            for (at, step, response) in case.steps() {
-                if let (Step::register_follow { rounds }, Response::register_follow(response))
-                | (Step::register_relay { rounds }, Response::register_relay(response)) = (step, response)
-                    && response < rounds
-                {
-                    let expected = format!("the latest write wins in all {rounds} rounds");
-                    let violation = Violation::new(at, expected, "an earlier value remains in some rounds");
-                    return Err(violation.rule(rule));
-                }
-            }
-            Ok(())
-        })
-        .and_then(|| {
-            // No two writes are concurrent, so the reads are determined. Shrinking would change
-            // that.
-            let round = |count| {
-                [
-                    register_set_many(B, count),
-                    register_copy(B, OLD),
-                    register_merge(C, B),
-                    register_merge(A, C),
-                    register_get(A),
-                    register_set(A, 7),
-                    register_merge(A, OLD),
-                    register_merge(B, A),
-                    register_get(B),
-                ]
-            };
-            let script = [PAST_8_BITS, PAST_16_BITS].map(round).concat();
-            property.burst(&script, illustrated(REGISTER, shows_the_latest_write))
-        })
-}
-
-/// The property of scripts in which each write has observed all earlier ones.
-fn shows_the_latest_write(case: &Case<'_, Script>) -> Result<(), Violation> {
+/// Compares with the reference a script in which each write has observed all earlier writes.
+fn shows_the_latest_write(case: &Case<'_>) -> Result<(), Violation> {
     let rule = "R6: a write wins over every write that its register had observed.";
     matches_reference(case).map_err(|violation| violation.rule(rule))
 }
@@ -322,11 +178,11 @@ fn shows_the_latest_write(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R11: the merge of two `LWWRegister` is commutative, associative and idempotent.
 pub fn register_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::laws(property.cases(96), &REGISTER, updates(REPLICAS));
-    property.require_progress(verdict, non_empty_after(&REGISTER, &[register_set(A, 1)]))
+    require_content(property, verdict, register_set(A, 1), register_get(A))
 }
 
 /// R11: `LWWRegister` replicas that have observed each other's writes hold the same value.
 pub fn registers_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::converges(property.cases(96), &REGISTER, |count| updates(0..count));
-    property.require_progress(verdict, non_empty_after(&REGISTER, &[register_set(A, 1)]))
+    require_content(property, verdict, register_set(A, 1), register_get(A))
 }

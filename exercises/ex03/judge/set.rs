@@ -1,335 +1,155 @@
 //! Checks of `ORSet`. The causal history determines every answer, so tags are never inspected.
 
-use std::ops::Range;
+use ex03_protocol::{Script, Slot, Step, steps::*};
+use judge::replicas::histories::{KEYS, Writer, illustrated};
+use judge::replicas::traffic::{REPLICAS, some, some_meetings};
+use judge::replicas::{self, Replicas};
+use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use proptest::prelude::*;
 
-use ex03_protocol::{Response, Script, Slot, Step, steps::*};
-use judge::replicas::histories::{KEYS, OLD, Writer, illustrated};
-use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
-use judge::replicas::{self, Presence, Replicas};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
-use proptest::{prelude::*, sample::select};
+use crate::judge::causality::sets_show_unremoved_insertions;
+use crate::judge::progress::require_content;
+use crate::judge::set_scripts::{
+    COMMON, Removals, SET, large_set_loses_removals, listing, lookup, meeting, merge_drops_insertions,
+    merges_from_both, removals_are_forgotten, replica_or_message, tag_wraps_around, update, write,
+};
+use crate::judge::tombstones::require_none_restored;
+use crate::judge::{A, HISTORIES, MANY, UNMERGED, critical_histories};
 
-use crate::judge::progress::non_empty_after;
-use crate::judge::tombstones::{CHURN, REMOVED, require_none_restored};
-use crate::judge::{A, B, BURST, C, HISTORIES, MANY, PAST_8_BITS, critical_histories};
-
-const SET: Replicas<Script> = Replicas {
-    copy: set_copy,
-    merge: set_merge,
-    look: |c| ["x", "y"].map(|value| set_contains(c, value.into())).to_vec(),
+/// Sets that are read by looking up the two values of the shared histories, which have one hash.
+const LOOKED_UP_SET: Replicas<Script> = Replicas {
+    look: |slot| KEYS.map(|value| set_contains(slot, value.into())).to_vec(),
+    ..SET
 };
 
-/// The distance between the values that a burst looks up. A lookup may take linear time.
-const SAMPLE_STRIDE: usize = 47;
+/// Sets that are read as a whole.
+const LISTED_SET: Replicas<Script> = Replicas {
+    look: |slot| vec![set_values(slot), set_len(slot), set_is_empty(slot)],
+    ..SET
+};
 
-/// Builds the step that removes a value.
-type Remove = fn(Slot, String) -> Step;
-
-/// Returns whether removing an absent value returns. A panic there loses no insertion, so the
-/// critical checks then leave such removals out.
-fn removes_absent_values(property: &mut PropertyRunner<Script>) -> bool {
-    let remove = || set_remove(A, "x".into());
-    let script = [remove(), set_insert(A, "x".into()), remove(), remove()];
-    property.returns(&script)
+/// Builds an insertion of the shared histories. `key` is the index of the inserted value.
+fn history_insert(slot: Slot, key: usize, _number: u32) -> Step {
+    set_insert(slot, KEYS[key].into())
 }
 
-fn removal(of_absent_values: bool) -> Remove {
-    if of_absent_values {
-        set_remove
-    } else {
-        set_remove_present
+/// Returns the function that builds a removal of the shared histories.
+fn history_remove(removals: Removals) -> Writer<Script> {
+    match removals {
+        Removals::Any => |slot, key, _number| set_remove(slot, KEYS[key].into()),
+        Removals::OnlyPresent => |slot, key, _number| set_remove_present(slot, KEYS[key].into()),
     }
 }
 
-/// Generates mostly the same value, so that replicas insert and remove it concurrently.
-fn value() -> impl Strategy<Value = String> {
-    select(vec!["x", "x", "x", "y"]).prop_map(str::to_owned)
-}
-
-/// Generates a two-way merge followed by a query of both replicas.
-fn meetings() -> impl Strategy<Value = Vec<Step>> {
-    SET.meeting(REPLICAS, |c| set_contains(c, "x".to_owned()))
-}
-
-fn inserting(sets: Range<Slot>) -> impl Strategy<Value = Step> {
-    (sets, value()).prop_map(|(c, value)| set_insert(c, value))
-}
-
-fn removing(sets: Range<Slot>, remove: Remove) -> impl Strategy<Value = Step> {
-    (sets, value()).prop_map(move |(c, value)| remove(c, value))
-}
-
-fn writing(sets: Range<Slot>, remove: Remove) -> impl Strategy<Value = Step> {
-    prop_oneof![3 => inserting(sets.clone()), 2 => removing(sets, remove)]
-}
-
-/// Generates merges from both other replicas, followed by a query.
-fn merges_from_both() -> impl Strategy<Value = Vec<Step>> {
-    (REPLICAS, 1..3_u8).prop_map(|(c, further)| {
-        let [first, second] = [further, 3 - further].map(|further| (c + further) % REPLICAS.end);
-        vec![
-            set_merge(c, first),
-            set_merge(c, second),
-            set_contains(c, "x".to_owned()),
-        ]
-    })
-}
-
-/// Generates the slot of a replica or of a message in transit.
-fn observed() -> impl Strategy<Value = Slot> {
-    prop_oneof![4 => REPLICAS, 1 => MESSAGES]
+/// Checks `contains` in the shared histories of a critical check.
+fn check_histories(property: &mut PropertyRunner<Script>, removals: Removals) -> Verdict {
+    let histories = critical_histories(property, |slot| set_insert(slot, COMMON.into()));
+    let writers = [history_insert, history_remove(removals)];
+    histories.check(property, LOOKED_UP_SET, writers, sets_show_unremoved_insertions)
 }
 
 /// R7: a set contains exactly the values that were inserted and not removed since.
 pub fn a_set_contains_what_was_inserted(property: &mut PropertyRunner<Script>) -> Verdict {
-    let read = (0..2_u8, value()).prop_map(|(c, value)| set_contains(c, value));
-    property
-        .cases(128)
-        .forall(some(prop_oneof![writing(0..2, set_remove), read]), matches_reference)
+    let step = prop_oneof![write(UNMERGED, Removals::Any), lookup(UNMERGED)];
+    property.cases(128).forall(some(step), matches_reference)
 }
 
 /// R7: `remove` returns true exactly if the value was present.
 pub fn set_remove_returns_whether_the_value_was_present(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(128)
-        .forall(some(writing(0..2, set_remove)), matches_reference)
+        .forall(some(write(UNMERGED, Removals::Any)), matches_reference)
 }
 
 /// R7: `values`, `len` and `is_empty` count each value once, however often it was inserted.
 pub fn a_set_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    let read = prop_oneof![
-        (0..2_u8).prop_map(set_values),
-        (0..2_u8).prop_map(set_len),
-        (0..2_u8).prop_map(set_is_empty),
+    let step = prop_oneof![write(UNMERGED, Removals::Any), listing(UNMERGED)];
+    let large_set_has_duplicates = vec![
+        set_insert_many(A, 300),
+        set_insert_many(A, 70),
+        set_len(A),
+        set_values(A),
     ];
+
     property
         .cases(128)
-        .forall(some(prop_oneof![writing(0..2, set_remove), read]), matches_reference)
-        .and_then(|| {
-            property.every(
-                shrink::never([[
-                    set_insert_many(A, 300),
-                    set_insert_many(A, 70),
-                    set_len(A),
-                    set_values(A),
-                ]]),
-                matches_reference,
-            )
-        })
+        .forall(some(step), matches_reference)
+        .and_then(|| property.every(shrink::never([large_set_has_duplicates]), matches_reference))
 }
 
 /// R8: a removal deletes exactly the insertions that its replica has observed, so a concurrent
 /// insertion wins.
 pub fn set_insert_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Script>) -> Verdict {
-    let of_absent_values = removes_absent_values(property);
+    let removals = Removals::tolerated_by(property);
     let step = prop_oneof![
-        3 => writing(REPLICAS, removal(of_absent_values)),
-        2 => SET.merging(REPLICAS),
-        1 => (REPLICAS, value()).prop_map(|(c, value)| set_contains(c, value)),
+        5 => write(REPLICAS, removals),
+        1 => write(REPLICAS, Removals::OnlyPresent),
+        4 => SET.merging(REPLICAS),
+        2 => lookup(REPLICAS),
     ];
+
+    let predicate = illustrated(SET, sets_show_unremoved_insertions);
     property
         .cases(256)
-        .forall(some_meetings(step, meetings()), illustrated(SET, observed_remove))
-        .and_then(|| check_histories(property, of_absent_values))
-        .and_then(|| {
-            let mut script = vec![insert_key(A, 0, 0); PAST_8_BITS as usize];
-            script.extend([
-                set_merge(B, A),
-                remove_key(B, 0, 0),
-                set_merge(B, A),
-                set_contains(B, "x".into()),
-                insert_key(A, 0, 0),
-                set_merge(B, A),
-                set_contains(B, "x".into()),
-            ]);
-            property.every(vec![script], illustrated(SET, observed_remove))
-        })
-        .and_then(|| {
-            let script = [
-                set_insert_many(A, BURST),
-                set_merge(B, A),
-                set_contains_many(B, BURST, SAMPLE_STRIDE),
-            ];
-            property.burst(&script, matches_reference)
-        })
-}
-
-/// Checks `contains` in the histories of a critical check.
-fn check_histories(property: &mut PropertyRunner<Script>, of_absent_values: bool) -> Verdict {
-    let remove: Writer<Script> = if of_absent_values {
-        remove_key
-    } else {
-        |c, key, _| set_remove_present(c, KEYS[key].into())
-    };
-    let histories = critical_histories(property, |c| insert_key(c, 0, 0));
-    histories.check(property, MEMBERSHIP, [insert_key, remove], observed_remove)
+        .forall(some_meetings(step, meeting()), &predicate)
+        .and_then(|| check_histories(property, removals))
+        .and_then(|| property.every([tag_wraps_around()], &predicate))
+        .and_then(|| property.burst(&merge_drops_insertions(), matches_reference))
 }
 
 /// R8: merging an old state does not restore a removed value.
 pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut PropertyRunner<Script>) -> Verdict {
-    let of_absent_values = removes_absent_values(property);
+    let removals = Removals::tolerated_by(property);
     let step = prop_oneof![
-        4 => SET.among(REPLICAS, writing(REPLICAS, removal(of_absent_values))),
+        4 => update(REPLICAS, removals),
         1 => SET.messages(REPLICAS),
-        1 => (observed(), value()).prop_map(|(c, value)| set_contains(c, value)),
+        1 => lookup(replica_or_message()),
     ];
+    let scripts = some_meetings(step, prop_oneof![meeting(), merges_from_both()]);
+    let large_set = shrink::never([large_set_loses_removals(|slot| set_count(slot, MANY))]);
+
     property
         .cases(256)
-        .forall(
-            some_meetings(step, prop_oneof![meetings(), merges_from_both()]),
-            illustrated(SET, observed_remove),
-        )
-        .and_then(|| check_histories(property, of_absent_values))
-        .and_then(|| {
-            let script = long_history(|c| set_count(c, MANY));
-            property.every(shrink::never([&script]), illustrated(SET, matches_reference))
-        })
-        .and_then(|| require_none_restored(property, &late_messages()))
-}
-
-/// Returns scripts in which a removal is separated from an old state by very many removals, merges
-/// or insertions, or deletes the insertions of very many replicas.
-fn late_messages() -> [Vec<Step>; 4] {
-    // Tombstones may be collected in a removal or in a merge, or left out of a merge.
-    let many_removals = vec![
-        set_insert_many(A, REMOVED),
-        set_copy(A, OLD),
-        set_remove_many(A, REMOVED),
-        set_churn(A, CHURN),
-        set_merge(A, B),
-        set_merge(C, A),
-        set_merge(C, OLD),
-        set_count(C, REMOVED),
-    ];
-
-    let insert = || set_insert_many(A, 1);
-    let save = || set_copy(A, OLD);
-    let remove = || set_remove_many(A, 1);
-    let deliver = |mut script: Vec<Step>| {
-        script.extend([set_merge(A, OLD), set_count(A, 1)]);
-        script
-    };
-    [
-        many_removals,
-        deliver(vec![insert(), save(), remove(), set_merge_many(A, B, BURST)]),
-        deliver(vec![insert(), save(), set_repeat(A, BURST), remove()]),
-        deliver(vec![set_merge_writers(A, MANY), save(), remove()]),
-    ]
+        .forall(scripts, illustrated(SET, sets_show_unremoved_insertions))
+        .and_then(|| check_histories(property, removals))
+        .and_then(|| property.every(large_set, illustrated(SET, matches_reference)))
+        .and_then(|| require_none_restored(property, &removals_are_forgotten()))
 }
 
 /// R8: after a merge, `values`, `len`, `is_empty` and `remove` agree with the observed insertions
 /// and removals.
 pub fn set_queries_are_correct_after_merges(property: &mut PropertyRunner<Script>) -> Verdict {
-    let read = (observed(), 0..3_u8).prop_map(|(c, read)| match read {
-        0 => set_values(c),
-        1 => set_len(c),
-        _ => set_is_empty(c),
-    });
-    let step = prop_oneof![3 => SET.among(REPLICAS, writing(REPLICAS, set_remove)), 2 => read];
+    let step = prop_oneof![3 => update(REPLICAS, Removals::Any), 2 => listing(replica_or_message())];
+    let writers = [history_insert, history_remove(Removals::Any)];
+    let large_set = shrink::never([large_set_loses_removals(set_values)]);
+
     property
         .cases(256)
-        .forall(some(step), illustrated(SET, observed_remove))
-        .and_then(|| {
-            HISTORIES.check(
-                property,
-                Replicas {
-                    look: |c| vec![set_values(c), set_len(c), set_is_empty(c)],
-                    ..SET
-                },
-                [insert_key, remove_key],
-                matches_reference,
-            )
-        })
-        .and_then(|| {
-            property.every(
-                shrink::never([long_history(set_values)]),
-                illustrated(SET, matches_reference),
-            )
-        })
-}
-
-/// Returns a script in which an old state arrives after the removal of many values.
-fn long_history(read: fn(Slot) -> Step) -> Vec<Step> {
-    vec![
-        set_insert_many(A, MANY),
-        set_copy(A, OLD),
-        set_merge(B, A),
-        read(B),
-        set_remove_many(B, MANY - 2),
-        set_merge(C, B),
-        set_merge(C, OLD),
-        read(C),
-        set_insert_many(A, 2),
-        set_merge(A, C),
-        set_merge(A, OLD),
-        read(A),
-    ]
-}
-
-/// Compares each query with a model of the observed insertions and removals.
-fn observed_remove(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let written = |step: &Step| match step {
-        Step::set_insert { c, .. } | Step::set_remove { c, .. } | Step::set_remove_present { c, .. } => {
-            Some((*c, false))
-        }
-        Step::set_copy { copy, .. } => Some((*copy, true)),
-        _ => None,
-    };
-    if !plays_by_the_rules(written, case.steps().map(|(_, step, _)| step)) {
-        return Ok(());
-    }
-    let mut sets = Presence::default();
-    for (at, step, response) in case.steps() {
-        match (step, response) {
-            (Step::set_insert { c, value }, _) => sets.insert(at, *c, value),
-            (Step::set_remove { c, value } | Step::set_remove_present { c, value }, _) => sets.remove(at, *c, value),
-            (Step::set_merge { c, other }, _) => sets.merge(*c, *other),
-            (Step::set_copy { c, copy }, _) => sets.copy(*c, *copy),
-            (Step::set_contains { c, value }, Response::set_contains(answer)) => {
-                sets.contains(at, *c, value, *answer)?
-            }
-            (Step::set_values { c }, Response::set_values(values)) => {
-                sets.all(at, *c, values, |there| values.iter().eq(there.iter()))?;
-            }
-            (Step::set_len { c }, Response::set_len(len)) => {
-                sets.all(at, *c, len, |there| *len == there.len() as u64)?
-            }
-            (Step::set_is_empty { c }, Response::set_is_empty(is_empty)) => {
-                sets.all(at, *c, is_empty, |there| *is_empty == there.is_empty())?;
-            }
-            _ => {}
-        }
-    }
-    Ok(())
+        .forall(some(step), illustrated(SET, sets_show_unremoved_insertions))
+        .and_then(|| HISTORIES.check(property, LISTED_SET, writers, matches_reference))
+        .and_then(|| property.every(large_set, illustrated(SET, matches_reference)))
 }
 
 /// R11: the merge of two `ORSet` is commutative, associative and idempotent.
 pub fn set_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let remove = removal(removes_absent_values(property));
-    let scripts = some(SET.among(REPLICAS, writing(REPLICAS, remove)));
-    let verdict = replicas::laws(property.cases(96), &SET, scripts);
-    property.require_progress(verdict, non_empty_after(&SET, &[set_insert(A, "x".to_owned())]))
+    let removals = Removals::tolerated_by(property);
+    let verdict = replicas::laws(property.cases(96), &SET, some(update(REPLICAS, removals)));
+    require_content(
+        property,
+        verdict,
+        set_insert(A, COMMON.into()),
+        set_contains(A, COMMON.into()),
+    )
 }
 
 /// R11: `ORSet` replicas that have observed each other's changes have the same values.
 pub fn sets_converge(property: &mut PropertyRunner<Script>) -> Verdict {
-    let remove = removal(removes_absent_values(property));
-    let verdict = replicas::converges(property.cases(96), &SET, |count| {
-        some(SET.among(0..count, writing(0..count, remove)))
-    });
-    property.require_progress(verdict, non_empty_after(&SET, &[set_insert(A, "x".to_owned())]))
+    let removals = Removals::tolerated_by(property);
+    let verdict = replicas::converges(property.cases(96), &SET, |count| some(update(0..count, removals)));
+    require_content(
+        property,
+        verdict,
+        set_insert(A, COMMON.into()),
+        set_contains(A, COMMON.into()),
+    )
 }
-
-fn insert_key(c: Slot, key: usize, _: u32) -> Step {
-    set_insert(c, KEYS[key].into())
-}
-
-fn remove_key(c: Slot, key: usize, _: u32) -> Step {
-    set_remove(c, KEYS[key].into())
-}
-
-/// Reads the two values that have the same hash.
-const MEMBERSHIP: Replicas<Script> = Replicas {
-    look: |c| KEYS.map(|key| set_contains(c, key.into())).to_vec(),
-    ..SET
-};
