@@ -1,14 +1,16 @@
 //! Executes protocol steps on the submission.
 
+mod clock;
 mod failpoints;
 mod faults;
+mod invariants;
 mod network;
 mod scenarios;
 
 use ex10::{ChaosConfig, ChaosRunner, ClockSimulator, FailpointRegistry, NetworkSimulator, SimulationMode};
 use ex10_protocol::{
-    Action, Chaos, Condition, Delay, Event, EventKind, Kind, Lifetime, Node, Op, Outcome, Plan, Reading, Report, Sent,
-    ViolationFields,
+    Action, ActionCounts, Chaos, ConcurrentHits, Condition, Delay, Event, Kind, Lifetime, Node, Op, Outcome, Plan,
+    Reading, Report, Sent, ViolationFields,
 };
 use runner::aio::{Flavor, Runtime};
 use runner::schedule::{Raced, Schedule};
@@ -20,6 +22,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+/// The seed of the network and of the runner, unless a step sets another seed.
+const DEFAULT_SEED: u64 = 1;
+
+/// The lifetime of the partition that must not end early: a little less than a second.
+const SHORT_PARTITION_MS: u64 = 900;
+/// The time for which that partition is certainly active.
+const SHORT_PARTITION_HOLDS: Duration = Duration::from_millis(SHORT_PARTITION_MS - 10);
+
 /// The registry, network, clock and runner of one script.
 pub struct Driver {
     runtime: Runtime,
@@ -28,6 +38,7 @@ pub struct Driver {
     clock: Arc<ClockSimulator>,
     /// Created on first use, so that other scripts work if the submission has no runner.
     runner: OnceCell<Box<dyn Any>>,
+    /// The number of calls of all callbacks.
     calls: Arc<AtomicU64>,
 }
 
@@ -36,7 +47,7 @@ impl Default for Driver {
         // Sleeping takes no real time on a paused runtime.
         let runtime = Runtime::new(Flavor::Paused);
         let registry = Arc::new(FailpointRegistry::new());
-        let network = Arc::new(network::network(1, 0, 0, 0));
+        let network = Arc::new(network::create(DEFAULT_SEED, 0, 0, 0));
         let clock = Arc::new(ClockSimulator::new(0.0));
         Self {
             runtime,
@@ -49,55 +60,81 @@ impl Default for Driver {
     }
 }
 
-fn runner(
-    seed: u64,
-    (enable_tracing, check_invariants): (bool, bool),
-    network: &Arc<NetworkSimulator>,
-    clock: &Arc<ClockSimulator>,
-    registry: &Arc<FailpointRegistry>,
-) -> ChaosRunner {
-    let config = ChaosConfig {
+/// Returns the configuration of a runner in simulated time, which traces and checks invariants.
+fn runner_config(seed: u64) -> ChaosConfig {
+    ChaosConfig {
         seed: Some(seed),
         mode: SimulationMode::Simulated,
-        enable_tracing,
-        check_invariants,
-    };
-    ChaosRunner::new(config, Arc::clone(network), Arc::clone(clock), Arc::clone(registry))
+        enable_tracing: true,
+        check_invariants: true,
+    }
 }
 
 impl Driver {
-    fn runner(&self) -> &ChaosRunner {
-        let make = || -> Box<dyn Any> { Box::new(runner(1, (true, true), &self.network, &self.clock, &self.registry)) };
-        let runner = self.runner.get_or_init(make).downcast_ref();
-        runner.expect("nothing else is put there")
+    /// Creates a `ChaosRunner` over the current network, clock and registry, and hides its type.
+    fn create_runner(&self, config: ChaosConfig) -> Box<dyn Any> {
+        let network = Arc::clone(&self.network);
+        let clock = Arc::clone(&self.clock);
+        let registry = Arc::clone(&self.registry);
+        Box::new(ChaosRunner::new(config, network, clock, registry))
     }
 
-    /// The virtual time of the runtime.
+    /// Separates nodes 0 and 1 for a short time, and calls `heal_expired` at once.
+    fn start_short_partition(&mut self) {
+        let lifetime = Lifetime::Millis(SHORT_PARTITION_MS);
+        self.partition(vec![0], vec![1], Kind::Bidirectional, lifetime);
+        self.heal_expired();
+    }
+
+    /// Returns the script's runner, which is created with the default settings on first use.
+    fn runner(&self) -> &ChaosRunner {
+        let create = || self.create_runner(runner_config(DEFAULT_SEED));
+        let runner = self.runner.get_or_init(create);
+        runner.downcast_ref().expect("the cell holds only runners")
+    }
+
+    /// Returns the virtual time of the runtime.
     fn tokio_now(&self) -> tokio::time::Instant {
         self.runtime.block_on(async { tokio::time::Instant::now() })
     }
 }
 
-fn millis(time: Duration) -> u64 {
+fn whole_millis(time: Duration) -> u64 {
     time.as_millis() as u64
 }
 
-/// Makes the call and returns whether it gave an error.
-async fn perform((registry, links, clock): (&FailpointRegistry, &NetworkSimulator, &ClockSimulator), op: Op) -> bool {
+fn millis(count: u32) -> Duration {
+    Duration::from_millis(count.into())
+}
+
+/// Converts a percentage to a probability from 0 to 1.
+fn probability(percent: u8) -> f64 {
+    f64::from(percent) / 100.0
+}
+
+/// The objects that the two threads of a race share.
+#[derive(Clone, Copy)]
+struct Shared<'d> {
+    registry: &'d FailpointRegistry,
+    network: &'d NetworkSimulator,
+    clock: &'d ClockSimulator,
+}
+
+/// Makes one call of a race, and returns whether the call gave an error.
+async fn perform(shared: Shared<'_>, op: Op) -> bool {
     match op {
-        Op::Check => return registry.check("disk").await.is_err(),
-        Op::Disable => registry.disable("disk").await,
-        Op::Advance => clock.advance(Duration::from_millis(1)).await,
+        Op::Check => return shared.registry.check("disk").await.is_err(),
+        Op::Disable => shared.registry.disable("disk").await,
+        Op::Advance => shared.clock.advance(Duration::from_millis(1)).await,
         Op::Separate(node) => {
             let partition = network::partition(vec![0], vec![node], Kind::Bidirectional, Lifetime::Forever);
-            links.partition(partition).await;
+            shared.network.partition(partition).await;
         }
-        Op::HealExpired => links.heal_expired().await,
+        Op::HealExpired => shared.network.heal_expired().await,
         Op::Send(node) => {
-            return links
-                .send(&network::name(0), &network::name(node), 0_u16)
-                .await
-                .is_err();
+            let from = network::name(0);
+            let to = network::name(node);
+            return shared.network.send(&from, &to, 0_u16).await.is_err();
         }
     }
     false
@@ -109,8 +146,8 @@ impl Chaos for Driver {
     }
 
     fn set(&mut self, name: String, action: Action) {
-        self.runtime
-            .block_on(self.registry.set(&name, failpoints::action(&self.calls, action)));
+        let action = failpoints::convert_action(&self.calls, action);
+        self.runtime.block_on(self.registry.set(&name, action));
     }
 
     fn set_others(&mut self, count: u16) {
@@ -143,7 +180,7 @@ impl Chaos for Driver {
         failpoints::check_on(self, thread, name)
     }
 
-    fn check_together(&mut self, name: String, tasks: u8) -> (u32, u64) {
+    fn check_together(&mut self, name: String, tasks: u8) -> ConcurrentHits {
         failpoints::check_together(self, &name, tasks)
     }
 
@@ -157,44 +194,47 @@ impl Chaos for Driver {
 
     fn heals_early(&mut self) -> bool {
         let start = Instant::now();
-        self.partition(vec![0], vec![1], Kind::Bidirectional, Lifetime::Millis(900));
-        self.heal_expired();
-        self.blocked_links().is_empty() && start.elapsed() < Duration::from_millis(890)
+        self.start_short_partition();
+
+        let has_healed = self.blocked_links().is_empty();
+        has_healed && start.elapsed() < SHORT_PARTITION_HOLDS
     }
 
     fn leaks_early(&mut self) -> bool {
         let start = Instant::now();
-        self.partition(vec![0], vec![1], Kind::Bidirectional, Lifetime::Millis(900));
-        self.heal_expired();
-        self.traffic(0, 1, 1) == [Sent::Arrived] && start.elapsed() < Duration::from_millis(890)
+        self.start_short_partition();
+
+        let has_arrived = self.send(0, 1, 1) == [Sent::Arrived];
+        has_arrived && start.elapsed() < SHORT_PARTITION_HOLDS
     }
 
-    fn failures(&mut self, name: String, times: u16) -> u32 {
-        failpoints::failures(self, &name, times)
+    fn count_errors(&mut self, name: String, times: u16) -> u32 {
+        failpoints::count_errors(self, &name, times)
     }
 
-    fn hits(&mut self, name: String) -> u64 {
+    fn hit_count(&mut self, name: String) -> u64 {
         self.runtime.block_on(self.registry.hit_count(&name))
     }
 
-    fn reset(&mut self) {
+    fn reset_counts(&mut self) {
         self.runtime.block_on(self.registry.reset_counts());
     }
 
-    fn calls(&mut self) -> u64 {
+    fn callback_calls(&mut self) -> u64 {
         self.calls.load(Ordering::Relaxed)
     }
 
-    fn network(&mut self, seed: u64, loss: u8, latency: u32, jitter: u32) {
-        self.network = Arc::new(network::network(seed, loss, latency, jitter));
+    fn new_network(&mut self, seed: u64, loss: u8, latency: u32, jitter: u32) {
+        self.network = Arc::new(network::create(seed, loss, latency, jitter));
         self.runner = OnceCell::new();
     }
 
     fn partition(&mut self, a: Vec<Node>, b: Vec<Node>, kind: Kind, life: Lifetime) {
         // Partitions here can be one-way and overlap, which `trace::partition` cannot show.
         trace::note(format_args!("{kind:?} {a:?} | {b:?}, {life:?}"));
-        self.runtime
-            .block_on(self.network.partition(network::partition(a, b, kind, life)));
+
+        let partition = network::partition(a, b, kind, life);
+        self.runtime.block_on(self.network.partition(partition));
     }
 
     fn partition_others(&mut self, count: u16) {
@@ -214,24 +254,24 @@ impl Chaos for Driver {
         network::blocked_links(self)
     }
 
-    fn delay(&mut self, from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) {
-        network::delay(self, from, to, delay, percent);
+    fn add_latency(&mut self, from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) {
+        network::add_latency(self, from, to, delay, percent);
     }
 
-    fn lose(&mut self, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
-        network::lose(self, from, to, dropped, corrupted);
+    fn add_drop_rule(&mut self, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
+        network::add_drop_rule(self, from, to, dropped, corrupted);
     }
 
-    fn lose_from_others(&mut self, count: u16) {
-        network::lose_from_others(self, count);
+    fn drop_from_others(&mut self, count: u16) {
+        network::drop_from_others(self, count);
     }
 
     fn latencies(&mut self, from: Node, to: Node, times: u16) -> Vec<u64> {
         network::latencies(self, from, to, times)
     }
 
-    fn traffic(&mut self, from: Node, to: Node, times: u16) -> Vec<Sent> {
-        network::traffic(self, from, to, times)
+    fn send(&mut self, from: Node, to: Node, times: u16) -> Vec<Sent> {
+        network::send(self, from, to, times)
     }
 
     fn advance(&mut self, nanos: u64) {
@@ -248,65 +288,46 @@ impl Chaos for Driver {
         self.runtime.block_on(self.clock.now())
     }
 
-    fn skew(&mut self, node: Node, millis: i64) {
+    fn set_skew(&mut self, node: Node, millis: i64) {
         trace::local(format_args!("n{node}"), format_args!("skew {millis} ms"));
         self.runtime
             .block_on(self.clock.set_clock_skew(&network::name(node), millis));
     }
 
-    fn now_of(&mut self, node: Node) -> Duration {
+    fn now_for_node(&mut self, node: Node) -> Duration {
         let now = self.runtime.block_on(self.clock.now_for_node(&network::name(node)));
         trace::local(format_args!("n{node}"), format_args!("now {now:?}"));
         now
     }
 
-    fn scaled(&mut self, percent: u32) -> Reading {
-        let scale = f64::from(percent) / 100.0;
-        let before = Instant::now();
-        self.clock = Arc::new(ClockSimulator::new(scale));
-        let after = Instant::now();
-        std::thread::sleep(Duration::from_millis(8));
-        let least = 20.0 + after.elapsed().as_secs_f64() * scale;
-        self.advance(10_000_000_000);
-        self.sleep(10_000_000_000);
-        let of_node = self.runtime.block_on(self.clock.now_for_node(&network::name(0)));
-        let readings = [of_node, self.now()].map(|time| time.as_secs_f64());
-        let most = 20.0 + before.elapsed().as_secs_f64() * scale;
-        if readings.iter().any(|now| now + 0.001 < least) {
-            Reading::Behind
-        } else if readings.iter().any(|now| now - 0.001 > most) {
-            Reading::Ahead
-        } else {
-            Reading::OnTime
-        }
+    fn read_scaled_clock(&mut self, percent: u32) -> Reading {
+        clock::read_scaled(self, percent)
     }
 
     fn configure(&mut self, tracing: bool, invariants: bool) {
-        let runner: Box<dyn Any> = Box::new(runner(
-            1,
-            (tracing, invariants),
-            &self.network,
-            &self.clock,
-            &self.registry,
-        ));
-        self.runner = OnceCell::from(runner);
+        let config = ChaosConfig {
+            enable_tracing: tracing,
+            check_invariants: invariants,
+            ..runner_config(DEFAULT_SEED)
+        };
+        self.runner = OnceCell::from(self.create_runner(config));
     }
 
     fn run_built(&mut self, plan: Vec<Plan>) -> Option<Report> {
         scenarios::run_built(self, plan)
     }
 
-    fn invariant(&mut self, name: String, answers: Vec<bool>) {
-        scenarios::invariant(self, name, answers);
+    fn register_invariant(&mut self, name: String, answers: Vec<bool>) {
+        invariants::register_scripted(self, name, answers);
     }
 
     fn blocking_invariant(&mut self, name: String, holds: bool) {
-        scenarios::blocking_invariant(self, name, holds);
+        invariants::register_blocking(self, name, holds);
     }
 
     fn check_all(&mut self) -> Option<ViolationFields> {
         let checked = self.runtime.block_on(self.runner().check_all_invariants());
-        checked.err().map(scenarios::fields)
+        checked.err().map(invariants::fields)
     }
 
     fn run(&mut self, name: String, plan: Vec<Plan>) -> Option<Report> {
@@ -318,27 +339,31 @@ impl Chaos for Driver {
         let _ = catch_unwind(AssertUnwindSafe(|| scenarios::run(self, "removes".into(), plan)));
     }
 
-    fn count_actions(&mut self, times: u32) -> Option<(usize, usize)> {
+    fn count_actions(&mut self, times: u32) -> Option<ActionCounts> {
         let plan = vec![Plan::Loop(times, vec![Plan::Action("act1".into())])];
         let report = scenarios::run(self, "repeats".into(), plan)?;
-        let count = |events: &[Event]| events.iter().filter(|event| event.0 == EventKind::StepExecuted).count();
-        Some((count(&report.events), count(&scenarios::log(self))))
+
+        Some(ActionCounts {
+            in_report: scenarios::count_actions(&report.events),
+            in_log: scenarios::count_actions(&scenarios::event_log(self)),
+        })
     }
 
     fn run_seeded(&mut self, seed: u64, plan: Vec<Plan>) -> Option<Report> {
-        let runner: Box<dyn Any> = Box::new(runner(seed, (true, true), &self.network, &self.clock, &self.registry));
-        self.runner = OnceCell::from(runner);
+        self.runner = OnceCell::from(self.create_runner(runner_config(seed)));
         scenarios::run(self, "seeded".to_owned(), plan)
     }
 
     fn time_run(&mut self, plan: Vec<Plan>) -> Option<u64> {
         let before = self.tokio_now();
         scenarios::run(self, "timed".to_owned(), plan)?;
-        Some(millis(self.tokio_now().saturating_duration_since(before)))
+
+        let waited = self.tokio_now().saturating_duration_since(before);
+        Some(whole_millis(waited))
     }
 
-    fn log(&mut self) -> Vec<Event> {
-        scenarios::log(self)
+    fn event_log(&mut self) -> Vec<Event> {
+        scenarios::event_log(self)
     }
 
     fn build(&mut self, plan: Vec<Plan>) -> Vec<String> {
@@ -346,7 +371,11 @@ impl Chaos for Driver {
     }
 
     fn race(&mut self, a: Op, b: Op, schedule: Schedule) -> Raced<bool> {
-        let shared = (&*self.registry, &*self.network, &*self.clock);
+        let shared = Shared {
+            registry: &self.registry,
+            network: &self.network,
+            clock: &self.clock,
+        };
         self.runtime
             .race(schedule, || perform(shared, a), || perform(shared, b))
     }

@@ -12,6 +12,9 @@ use serde::{Deserialize, Serialize};
 /// The number of a node: node 2 is called `n2`.
 pub type Node = u8;
 
+/// The number of nodes, from node 0 on, whose links `blocked_links` tests.
+pub const NODES: Node = 5;
+
 /// Mirrors `FailpointAction`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Action {
@@ -105,9 +108,9 @@ pub enum Lifetime {
 pub enum Delay {
     /// `Fixed`.
     Fixed(u32),
-    /// `Uniform`.
+    /// `Uniform`, with its minimum and maximum.
     Uniform(u32, u32),
-    /// `Normal`.
+    /// `Normal`, with its mean and standard deviation.
     Normal(u32, u32),
     /// `Exponential`.
     Exponential(u32),
@@ -153,6 +156,19 @@ pub enum Fault {
     MemoryPressure,
 }
 
+/// Mirrors `FaultSpec`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Injection {
+    /// The fault's ID.
+    pub id: String,
+    /// The fault's type and target.
+    pub fault: Fault,
+    /// The fault's duration, if it has one.
+    pub duration_ms: Option<u32>,
+    /// The probability of the injection.
+    pub percent: u8,
+}
+
 /// A step of a scenario.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Plan {
@@ -160,15 +176,15 @@ pub enum Plan {
     Wait(u32),
     /// `Wait`, in nanoseconds.
     WaitNanos(u64),
-    /// `InjectFault`: id, fault, duration in milliseconds, probability in percent.
-    InjectFault(String, Fault, Option<u32>, u8),
+    /// `InjectFault`.
+    InjectFault(Injection),
     /// `RemoveFault`.
     RemoveFault(String),
     /// `CheckInvariant`.
     CheckInvariant(String),
     /// `Action`.
     Action(String),
-    /// `If`.
+    /// `If`, with its condition, `then` and `else_`.
     If(String, Vec<Plan>, Vec<Plan>),
     /// `Loop`.
     Loop(u32, Vec<Plan>),
@@ -195,11 +211,45 @@ pub enum EventKind {
     StepExecuted,
 }
 
-/// An event's kind, details and timestamp.
-pub type Event = (EventKind, String, Duration);
+/// Mirrors `ChaosEvent`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Event {
+    /// The event's type.
+    pub kind: EventKind,
+    /// The name or ID that the event is about.
+    pub details: String,
+    /// The simulated time of the event.
+    pub at: Duration,
+}
 
-/// The `invariant`, `message` and `context` of a violation.
-pub type ViolationFields = (String, String, BTreeMap<String, String>);
+/// Mirrors `InvariantViolation`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ViolationFields {
+    /// The name that the invariant reports.
+    pub invariant: String,
+    /// The invariant's message.
+    pub message: String,
+    /// The invariant's further details.
+    pub context: BTreeMap<String, String>,
+}
+
+/// The result of several tasks that hit a failpoint at the same time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ConcurrentHits {
+    /// The number of tasks that got an error.
+    pub errors: u32,
+    /// The virtual time until the last task finished, in whole seconds.
+    pub seconds: u64,
+}
+
+/// The numbers of executed actions that a runner has recorded.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ActionCounts {
+    /// The number in the run's report.
+    pub in_report: usize,
+    /// The number in `event_log`.
+    pub in_log: usize,
+}
 
 /// A clock reading compared with the expected range.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -264,15 +314,15 @@ runner::protocol! {
     pub trait Chaos {
         /// Adds a failpoint.
         fn register(name: String, action: Action, condition: Option<Condition>, count: Option<u32>) => "registry.register(Failpoint {{ name: {name:?}.into(), action: /* {action:?} */, condition: /* {condition:?} */, count: {count:?} }}).await;";
-        /// Changes its action.
+        /// Changes a failpoint's action.
         fn set(name: String, action: Action) => "registry.set({name:?}, /* {action:?} */).await;";
         /// Sets failpoints that no other step names.
         fn set_others(count: u16) => "/* for {count} other names */ registry.set(name, /* Return */).await;";
         /// Disables a failpoint.
         fn disable(name: String) => "registry.disable({name:?}).await;";
-        /// Hits it.
+        /// Hits a failpoint with `check`.
         fn check(name: String) -> Outcome => "registry.check({name:?}).await";
-        /// Hits it.
+        /// Hits a failpoint with `maybe_fail`.
         fn maybe_fail(name: String) -> Outcome => "registry.maybe_fail({name:?}).await";
         /// Hits a failpoint. Returns the virtual milliseconds taken, or `None` if more than `most`.
         fn time_check(name: String, most: u32) -> Option<u64> => "timeout(Duration::from_millis({most}), registry.check({name:?})).await /* elapsed ms */";
@@ -280,23 +330,23 @@ runner::protocol! {
         fn check_beside(sleeper: String, name: String) -> Option<Outcome> => "/* while a task awaits */ registry.check({sleeper:?}) /* run */ registry.set(\"unused\", Off).await; registry.check({name:?}).await";
         /// Hits a failpoint on a new thread with this name.
         fn check_on(thread: Option<String>, name: String) -> Outcome => "/* on a thread named {thread:?} */ registry.check({name:?}).await";
-        /// Hits a failpoint from concurrent tasks. Returns the errors and whole virtual seconds.
-        fn check_together(name: String, tasks: u8) -> (u32, u64) => "/* {tasks} tasks at once */ registry.check({name:?}).await /* (errors, elapsed seconds) */";
+        /// Hits a failpoint from concurrent tasks.
+        fn check_together(name: String, tasks: u8) -> ConcurrentHits => "/* {tasks} tasks at once */ registry.check({name:?}).await";
         /// Lets real time pass.
         fn pause() => "std::thread::sleep(Duration::from_millis(6));";
         /// Lets real time and tokio's time pass, while the simulated clock stands still.
         fn idle(millis: u32) => "std::thread::sleep(Duration::from_millis({millis})); tokio::time::sleep(Duration::from_millis({millis})).await; // the simulated clock stands still";
         /// Hits a failpoint repeatedly and counts the errors.
-        fn failures(name: String, times: u16) -> u32 => "/* errors in {times} calls of */ registry.maybe_fail({name:?}).await";
+        fn count_errors(name: String, times: u16) -> u32 => "/* errors in {times} calls of */ registry.maybe_fail({name:?}).await";
         /// Returns the hit count.
-        fn hits(name: String) -> u64 => "registry.hit_count({name:?}).await";
+        fn hit_count(name: String) -> u64 => "registry.hit_count({name:?}).await";
         /// Sets all hits to zero.
-        fn reset() => "registry.reset_counts().await;";
-        /// How often callbacks were called.
-        fn calls() -> u64 => "calls.load(Ordering::Relaxed)";
+        fn reset_counts() => "registry.reset_counts().await;";
+        /// Returns how often all callbacks together were called.
+        fn callback_calls() -> u64 => "/* calls of all callbacks so far */ calls.load(Ordering::Relaxed)";
 
-        /// A new network: seed, loss in percent, latency and jitter in microseconds.
-        fn network(seed: u64, loss: u8, latency: u32, jitter: u32) => "let network = NetworkSimulator::new(NetworkConfig {{ base_drop_rate: {loss} as f64 / 100.0, base_latency: Duration::from_micros({latency}), jitter: Duration::from_micros({jitter}), bandwidth: None }}, Some({seed}));";
+        /// Replaces the network and the runner. `latency` and `jitter` are in microseconds.
+        fn new_network(seed: u64, loss: u8, latency: u32, jitter: u32) => "let network = NetworkSimulator::new(NetworkConfig {{ base_drop_rate: {loss} as f64 / 100.0, base_latency: Duration::from_micros({latency}), jitter: Duration::from_micros({jitter}), bandwidth: None }}, Some({seed}));";
         /// Adds a partition.
         fn partition(a: Vec<Node>, b: Vec<Node>, kind: Kind, life: Lifetime) => "network.partition(/* group_a: {a:?}, group_b: {b:?}, {kind:?}, duration: {life:?} */).await;";
         /// Adds partitions between nodes that no other step names.
@@ -308,19 +358,19 @@ runner::protocol! {
         /// Returns the blocked links `(from, to)` among nodes 0 to 4.
         fn blocked_links() -> Vec<(Node, Node)> => "/* all (from, to) with */ !network.can_communicate(&from, &to).await";
         /// Returns whether a new partition of 900 ms stops blocking before its end.
-        fn heals_early() -> bool => "/* partition n0 from n1 for 900 ms, heal_expired(), then at once */ network.can_communicate(&n0, &n1).await";
+        fn heals_early() -> bool => "network.partition(/* n0 from n1, Bidirectional, for 900 ms */).await; network.heal_expired().await; network.can_communicate(&n0, &n1).await";
         /// Returns whether a message crosses a new partition of 900 ms before its end.
-        fn leaks_early() -> bool => "/* partition n0 from n1 for 900 ms, heal_expired(), then at once */ network.send(&n0, &n1, message).await.is_ok()";
+        fn leaks_early() -> bool => "network.partition(/* n0 from n1, Bidirectional, for 900 ms */).await; network.heal_expired().await; network.send(&n0, &n1, message).await.is_ok()";
         /// Adds a latency rule.
-        fn delay(from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) => "network.add_latency(LatencyRule {{ from: /* {from:?} */, to: /* {to:?} */, latency: /* {delay:?} µs */, probability: {percent} as f64 / 100.0 }}).await;";
+        fn add_latency(from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) => "network.add_latency(LatencyRule {{ from: /* {from:?} */, to: /* {to:?} */, latency: /* {delay:?} µs */, probability: {percent} as f64 / 100.0 }}).await;";
         /// Adds a loss rule.
-        fn lose(from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) => "network.add_drop_rule(DropRule {{ from: /* {from:?} */, to: /* {to:?} */, drop_rate: {dropped} as f64 / 100.0, corrupt_rate: {corrupted} as f64 / 100.0 }}).await;";
+        fn add_drop_rule(from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) => "network.add_drop_rule(DropRule {{ from: /* {from:?} */, to: /* {to:?} */, drop_rate: {dropped} as f64 / 100.0, corrupt_rate: {corrupted} as f64 / 100.0 }}).await;";
         /// Adds loss rules for senders that no other step names.
-        fn lose_from_others(count: u16) => "/* for {count} other senders */ network.add_drop_rule(/* drop_rate: 1.0 */).await;";
+        fn drop_from_others(count: u16) => "/* for {count} other senders */ network.add_drop_rule(/* drop_rate: 1.0 */).await;";
         /// Draws latencies, in microseconds.
         fn latencies(from: Node, to: Node, times: u16) -> Vec<u64> => "/* {times} times */ network.get_latency(&\"n{from}\".into(), &\"n{to}\".into()).await";
         /// Sends messages.
-        fn traffic(from: Node, to: Node, times: u16) -> Vec<Sent> => "/* {times} times */ network.send(&\"n{from}\".into(), &\"n{to}\".into(), message).await";
+        fn send(from: Node, to: Node, times: u16) -> Vec<Sent> => "/* {times} times */ network.send(&\"n{from}\".into(), &\"n{to}\".into(), message).await";
 
         /// Advances the clock.
         fn advance(nanos: u64) => "clock.advance(Duration::from_nanos({nanos})).await;";
@@ -329,12 +379,12 @@ runner::protocol! {
         /// Reads the clock.
         fn now() -> Duration => "clock.now().await";
         /// Sets a node's skew.
-        fn skew(node: Node, millis: i64) => "clock.set_clock_skew(&\"n{node}\".into(), {millis}).await;";
+        fn set_skew(node: Node, millis: i64) => "clock.set_clock_skew(&\"n{node}\".into(), {millis}).await;";
         /// Reads a node's clock.
-        fn now_of(node: Node) -> Duration => "clock.now_for_node(&\"n{node}\".into()).await";
+        fn now_for_node(node: Node) -> Duration => "clock.now_for_node(&\"n{node}\".into()).await";
         /// Compares a new clock that runs at `percent` of real time with readings of the real
         /// clock.
-        fn scaled(percent: u32) -> Reading => "ClockSimulator::new({percent}.0 / 100.0) /* after 8 real ms, advance(10 s) and sleep(10 s): now() and now_for_node() */";
+        fn read_scaled_clock(percent: u32) -> Reading => "ClockSimulator::new({percent}.0 / 100.0) /* after 8 real ms, advance(10 s) and sleep(10 s): now() and now_for_node() */";
 
         /// Replaces the runner.
         fn configure(tracing: bool, invariants: bool) => "let runner = ChaosRunner::new(ChaosConfig {{ enable_tracing: {tracing}, check_invariants: {invariants}, .. }}, ..);";
@@ -343,7 +393,7 @@ runner::protocol! {
 
         /// Registers an invariant that gives `answers` in order and then repeats the last. A
         /// violation's message is the index of the call.
-        fn invariant(name: String, answers: Vec<bool>) => "runner.register_invariant({name:?}, /* holds on successive calls: {answers:?} */).await;";
+        fn register_invariant(name: String, answers: Vec<bool>) => "runner.register_invariant({name:?}, /* holds on successive calls: {answers:?} */).await;";
         /// Adds an invariant that blocks on a lock of tokio.
         fn blocking_invariant(name: String, holds: bool) => "runner.register_invariant({name:?}, /* value.blocking_read(), {holds} */).await;";
         /// Checks all invariants.
@@ -353,13 +403,13 @@ runner::protocol! {
         /// Runs a scenario that removes a fault. Ignores its result, and a panic.
         fn try_remove(id: String) => "let _ = runner.run(/* RemoveFault({id:?}) */).await; // may panic";
         /// Runs an action many times. Returns how many of them the report and `event_log` list.
-        fn count_actions(times: u32) -> Option<(usize, usize)> => "runner.run(/* Loop({times}, [Action]) */).await? /* actions in (report.events, runner.event_log()) */";
+        fn count_actions(times: u32) -> Option<ActionCounts> => "runner.run(/* Loop({times}, [Action]) */).await? /* actions in report.events and runner.event_log() */";
         /// Runs a scenario on a new runner with this seed.
         fn run_seeded(seed: u64, plan: Vec<Plan>) -> Option<Report> => "/* a new runner with seed {seed} */ runner.run(/* {plan:?} */).await?";
-        /// How long a scenario makes its caller wait, in milliseconds.
+        /// Returns how long a scenario makes its caller wait, in milliseconds.
         fn time_run(plan: Vec<Plan>) -> Option<u64> => "runner.run(/* {plan:?} */).await?; // waited, in ms";
-        /// All events so far.
-        fn log() -> Vec<Event> => "runner.event_log().await";
+        /// Returns the events of all runs so far.
+        fn event_log() -> Vec<Event> => "runner.event_log().await";
         /// Builds a scenario and returns an indented outline of its steps.
         fn build(plan: Vec<Plan>) -> Vec<String> => "ScenarioBuilder::new(\"built\") /* {plan:?} */ .build().steps";
         /// Runs two calls on two threads. Returns whether each gave an error.

@@ -1,40 +1,42 @@
 //! Calls to `FailpointRegistry`.
 
-use super::{Driver, millis};
+use super::{Driver, millis, probability, whole_millis};
 use ex10::{Failpoint, FailpointAction, FailpointCondition, FailpointError};
-use ex10_protocol::{Action, Condition, Outcome, Window};
+use ex10_protocol::{Action, ConcurrentHits, Condition, Outcome, Window};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
-pub(super) fn action(calls: &Arc<AtomicU64>, action: Action) -> FailpointAction {
-    let inner = |inner: Box<Action>| Box::new(self::action(calls, *inner));
+/// Converts `action` to the submission's type. Each callback counts its calls in `calls`.
+pub(super) fn convert_action(calls: &Arc<AtomicU64>, action: Action) -> FailpointAction {
+    let convert = |inner| convert_action(calls, inner);
     match action {
         Action::Off => FailpointAction::Off,
         Action::Return(message) => FailpointAction::Return(message),
         Action::Panic(message) => FailpointAction::Panic(message),
-        Action::Sleep(time) => FailpointAction::Sleep(Duration::from_millis(u64::from(time))),
-        Action::Probability(percent, action) => FailpointAction::Probability {
+        Action::Sleep(time) => FailpointAction::Sleep(millis(time)),
+        Action::Probability(percent, inner) => FailpointAction::Probability {
             percent,
-            action: inner(action),
+            action: Box::new(convert(*inner)),
         },
-        Action::CountedAction(remaining, action) => FailpointAction::CountedAction {
+        Action::CountedAction(remaining, inner) => FailpointAction::CountedAction {
             remaining,
-            action: inner(action),
+            action: Box::new(convert(*inner)),
         },
-        Action::Sequence(actions) => {
-            FailpointAction::Sequence(actions.into_iter().map(|one| self::action(calls, one)).collect())
-        }
-        Action::Callback(fails) => callback(Arc::clone(calls), u64::from(fails)),
+        Action::Sequence(actions) => FailpointAction::Sequence(actions.into_iter().map(convert).collect()),
+        Action::Callback(failures) => callback(Arc::clone(calls), failures.into()),
     }
 }
 
-fn callback(calls: Arc<AtomicU64>, fails: u64) -> FailpointAction {
-    let own = AtomicU64::new(0);
+/// Returns a callback that fails its first `failures` calls, and adds each call to `all_calls`.
+fn callback(all_calls: Arc<AtomicU64>, failures: u64) -> FailpointAction {
+    let own_calls = AtomicU64::new(0);
     FailpointAction::Callback(Arc::new(move || {
-        calls.fetch_add(1, Ordering::Relaxed);
-        if own.fetch_add(1, Ordering::Relaxed) < fails {
+        all_calls.fetch_add(1, Ordering::Relaxed);
+
+        let earlier_calls = own_calls.fetch_add(1, Ordering::Relaxed);
+        if earlier_calls < failures {
             Err("called".to_owned())
         } else {
             Ok(())
@@ -42,32 +44,36 @@ fn callback(calls: Arc<AtomicU64>, fails: u64) -> FailpointAction {
     }))
 }
 
-fn condition(condition: Condition) -> FailpointCondition {
-    let hour = Duration::from_secs(3600);
-    let moment = Duration::from_millis(50);
-    let now = Instant::now();
-    let soon = now + Duration::from_millis(3);
-    let past = now.checked_sub(moment).unwrap_or(now);
+fn convert_condition(condition: Condition) -> FailpointCondition {
     match condition {
         Condition::Always => FailpointCondition::Always,
         Condition::OnThread(name) => FailpointCondition::OnThread(name),
-        Condition::Window(Window::StartsIn3Ms) => FailpointCondition::TimeWindow {
-            start: soon,
-            end: now + hour,
-        },
-        Condition::Window(Window::EndsIn3Ms) => FailpointCondition::TimeWindow { start: past, end: soon },
-        Condition::Probability(percent) => FailpointCondition::WithProbability(f64::from(percent) / 100.0),
+        Condition::Probability(percent) => FailpointCondition::WithProbability(probability(percent)),
         Condition::AfterCount(count) => FailpointCondition::AfterCount(count),
         Condition::BeforeCount(count) => FailpointCondition::BeforeCount(count),
-        Condition::Window(Window::Past) => FailpointCondition::TimeWindow { start: past, end: now },
-        Condition::Window(Window::Present) => FailpointCondition::TimeWindow {
-            start: past,
-            end: now + hour,
-        },
-        Condition::Window(Window::Future) => FailpointCondition::TimeWindow {
-            start: now + hour,
-            end: now + hour * 2,
-        },
+        Condition::Window(window) => {
+            let times = real_times(window);
+            FailpointCondition::TimeWindow {
+                start: times.start,
+                end: times.end,
+            }
+        }
+    }
+}
+
+/// Places `window` on the real clock, relative to the present.
+fn real_times(window: Window) -> std::ops::Range<Instant> {
+    const HOUR: Duration = Duration::from_secs(3600);
+
+    let now = Instant::now();
+    let soon = now + Duration::from_millis(3);
+    let past = now.checked_sub(Duration::from_millis(50)).unwrap_or(now);
+    match window {
+        Window::Past => past..now,
+        Window::Present => past..now + HOUR,
+        Window::Future => now + HOUR..now + 2 * HOUR,
+        Window::StartsIn3Ms => soon..now + HOUR,
+        Window::EndsIn3Ms => past..soon,
     }
 }
 
@@ -79,72 +85,95 @@ pub(super) fn outcome(answer: Result<(), FailpointError>) -> Outcome {
     }
 }
 
-pub(super) fn register(driver: &Driver, name: String, what: Action, when: Option<Condition>, count: Option<u32>) {
+pub(super) fn register(
+    driver: &Driver,
+    name: String,
+    action: Action,
+    condition: Option<Condition>,
+    count: Option<u32>,
+) {
     let failpoint = Failpoint {
         name,
-        action: action(&driver.calls, what),
-        condition: when.map(condition),
+        action: convert_action(&driver.calls, action),
+        condition: condition.map(convert_condition),
         count,
     };
     driver.runtime.block_on(driver.registry.register(failpoint));
 }
 
-pub(super) fn time_check(driver: &Driver, name: &str, most: u32) -> Option<u64> {
+/// Hits a failpoint, and returns the virtual milliseconds taken, or `None` after `timeout_ms`.
+pub(super) fn time_check(driver: &Driver, name: &str, timeout_ms: u32) -> Option<u64> {
     driver.runtime.block_on(async {
         let started = tokio::time::Instant::now();
-        let most = Duration::from_millis(u64::from(most));
-        let _ = timeout(most, driver.registry.check(name)).await.ok()?;
-        Some(millis(started.elapsed()))
+        let hit = timeout(millis(timeout_ms), driver.registry.check(name)).await;
+        hit.is_ok().then(|| whole_millis(started.elapsed()))
     })
 }
 
+/// Uses the registry while another task sleeps in the failpoint `sleeper`. Returns the outcome of a
+/// hit of `name`, or `None` if the sleeping task blocks the registry.
 pub(super) fn check_beside(driver: &Driver, sleeper: String, name: &str) -> Option<Outcome> {
     let registry = Arc::clone(&driver.registry);
     driver.runtime.block_on(async {
-        let asleep = runner::task::spawn(async move { registry.check(&sleeper).await.is_ok() });
+        let sleeping_task = runner::task::spawn(async move { registry.check(&sleeper).await.is_ok() });
         tokio::task::yield_now().await;
-        let others = async {
+
+        let other_calls = async {
             driver.registry.set("unused", FailpointAction::Off).await;
             driver.registry.check(name).await
         };
-        let answer = timeout(Duration::from_secs(1), others).await;
-        asleep.abort();
-        Some(outcome(answer.ok()?))
+        let answer = timeout(Duration::from_secs(1), other_calls).await;
+
+        sleeping_task.abort();
+        answer.ok().map(outcome)
     })
 }
 
-pub(super) fn failures(driver: &Driver, name: &str, times: u16) -> u32 {
+/// Hits a failpoint `times` times with `maybe_fail`, and returns the number of errors.
+pub(super) fn count_errors(driver: &Driver, name: &str, times: u16) -> u32 {
     driver.runtime.block_on(async {
-        let mut failures = 0;
+        let mut errors = 0;
         for _ in 0..times {
-            failures += u32::from(driver.registry.maybe_fail(name).await.is_err());
+            errors += u32::from(driver.registry.maybe_fail(name).await.is_err());
         }
-        failures
+        errors
     })
 }
 
-pub(super) fn check_on(driver: &Driver, thread: Option<String>, name: String) -> Outcome {
+/// Hits a failpoint on a new thread, which has `thread_name` or no name.
+pub(super) fn check_on(driver: &Driver, thread_name: Option<String>, name: String) -> Outcome {
+    let mut builder = std::thread::Builder::new();
+    if let Some(thread_name) = thread_name {
+        builder = builder.name(thread_name);
+    }
+
     let registry = Arc::clone(&driver.registry);
-    let builder = thread
-        .into_iter()
-        .fold(std::thread::Builder::new(), std::thread::Builder::name);
-    let thread = builder
-        .spawn(move || runner::block_on(registry.check(&name)))
-        .expect("a thread starts");
-    outcome(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+    let thread = builder.spawn(move || runner::block_on(registry.check(&name)));
+    match thread.expect("a thread starts").join() {
+        Ok(answer) => outcome(answer),
+        Err(panic) => std::panic::resume_unwind(panic),
+    }
 }
 
-pub(super) fn check_together(driver: &Driver, name: &str, tasks: u8) -> (u32, u64) {
+/// Hits a failpoint once from each of `task_count` tasks, and waits for all the tasks.
+pub(super) fn check_together(driver: &Driver, name: &str, task_count: u8) -> ConcurrentHits {
     driver.runtime.block_on(async {
         let started = tokio::time::Instant::now();
-        let spawn = |_| {
-            let (registry, name) = (Arc::clone(&driver.registry), name.to_owned());
-            runner::task::spawn(async move { registry.check(&name).await.is_err() })
-        };
+
+        let mut tasks = Vec::new();
+        for _ in 0..task_count {
+            let registry = Arc::clone(&driver.registry);
+            let name = name.to_owned();
+            tasks.push(runner::task::spawn(async move { registry.check(&name).await.is_err() }));
+        }
+
         let mut errors = 0;
-        for task in (0..tasks).map(spawn).collect::<Vec<_>>() {
+        for task in tasks {
             errors += u32::from(task.await.expect("`check` should not panic"));
         }
-        (errors, started.elapsed().as_secs())
+        ConcurrentHits {
+            errors,
+            seconds: started.elapsed().as_secs(),
+        }
     })
 }

@@ -1,45 +1,49 @@
 //! Conversions between plans and the steps of a scenario.
 
-use super::network;
+use super::{millis, network, probability};
 use ex10::{ChaosStep, FaultSpec, FaultTarget, FaultType};
-use ex10_protocol::{Delay, Fault, Node, Plan};
+use ex10_protocol::{Delay, Fault, Injection, Node, Plan};
 use std::time::Duration;
 
-pub(super) fn millis(millis: u32) -> Duration {
-    Duration::from_millis(u64::from(millis))
-}
+/// The size of a `MemoryPressure`, which has no effect of its own.
+const PRESSURE_BYTES: u32 = 1 << 20;
 
-fn target(nodes: &[Node]) -> FaultTarget {
-    match nodes {
-        [node] => FaultTarget::Node(network::name(*node)),
-        _ => FaultTarget::Nodes(nodes.iter().copied().map(network::name).collect()),
+fn fault_type(fault: &Fault) -> FaultType {
+    match *fault {
+        Fault::NetworkPartition(kind, _) => FaultType::NetworkPartition(network::partition_type(kind)),
+        Fault::NetworkLatency(micros, _) => FaultType::NetworkLatency(network::latency(Delay::Fixed(micros))),
+        Fault::NetworkDrop(percent, _) => FaultType::NetworkDrop(probability(percent)),
+        Fault::ClockSkew(skew_ms, _) => FaultType::ClockSkew(skew_ms),
+        Fault::ProcessCrash => FaultType::ProcessCrash,
+        Fault::ProcessPause => FaultType::ProcessPause,
+        Fault::DiskFull => FaultType::DiskFull,
+        Fault::DiskSlow(time) => FaultType::DiskSlow(millis(time)),
+        Fault::MemoryPressure => FaultType::MemoryPressure(PRESSURE_BYTES as _),
     }
 }
 
-pub(super) fn spec(id: String, fault: Fault, life: Option<u32>, percent: u8) -> FaultSpec {
-    let (fault_type, target) = match fault {
-        Fault::NetworkPartition(kind, nodes) => (
-            FaultType::NetworkPartition(network::kind(kind)),
-            FaultTarget::Nodes(nodes.into_iter().map(network::name).collect()),
-        ),
-        Fault::NetworkLatency(time, nodes) => (
-            FaultType::NetworkLatency(network::latency(Delay::Fixed(time))),
-            target(&nodes),
-        ),
-        Fault::NetworkDrop(percent, nodes) => (FaultType::NetworkDrop(f64::from(percent) / 100.0), target(&nodes)),
-        Fault::ClockSkew(time, nodes) => (FaultType::ClockSkew(time), target(&nodes)),
-        Fault::ProcessCrash => (FaultType::ProcessCrash, FaultTarget::Node(network::name(0))),
-        Fault::ProcessPause => (FaultType::ProcessPause, FaultTarget::Node(network::name(0))),
-        Fault::DiskFull => (FaultType::DiskFull, FaultTarget::Node(network::name(0))),
-        Fault::DiskSlow(time) => (FaultType::DiskSlow(millis(time)), FaultTarget::Node(network::name(0))),
-        Fault::MemoryPressure => (FaultType::MemoryPressure(1 << 20), FaultTarget::Node(network::name(0))),
-    };
+/// Returns the nodes that `fault` names as a target. A fault that names no node targets node 0.
+fn target(fault: &Fault) -> FaultTarget {
+    let list = |nodes: &[Node]| FaultTarget::Nodes(nodes.iter().copied().map(network::name).collect());
+    match fault {
+        Fault::NetworkPartition(_, nodes) => list(nodes),
+        Fault::NetworkLatency(_, nodes) | Fault::NetworkDrop(_, nodes) | Fault::ClockSkew(_, nodes) => {
+            match nodes[..] {
+                [node] => FaultTarget::Node(network::name(node)),
+                _ => list(nodes),
+            }
+        }
+        _ => FaultTarget::Node(network::name(0)),
+    }
+}
+
+pub(super) fn spec(injection: Injection) -> FaultSpec {
     FaultSpec {
-        id,
-        fault_type,
-        target,
-        duration: life.map(millis),
-        probability: f64::from(percent) / 100.0,
+        id: injection.id,
+        fault_type: fault_type(&injection.fault),
+        target: target(&injection.fault),
+        duration: injection.duration_ms.map(millis),
+        probability: probability(injection.percent),
     }
 }
 
@@ -47,11 +51,12 @@ pub(super) fn steps(plan: Vec<Plan>) -> Vec<ChaosStep> {
     plan.into_iter().map(step).collect()
 }
 
-pub(super) fn step(plan: Plan) -> ChaosStep {
+/// Converts one step of a plan, with the steps nested in it, to the submission's type.
+fn step(plan: Plan) -> ChaosStep {
     match plan {
         Plan::Wait(time) => ChaosStep::Wait(millis(time)),
         Plan::WaitNanos(nanos) => ChaosStep::Wait(Duration::from_nanos(nanos)),
-        Plan::InjectFault(id, fault, life, percent) => ChaosStep::InjectFault(spec(id, fault, life, percent)),
+        Plan::InjectFault(injection) => ChaosStep::InjectFault(spec(injection)),
         Plan::RemoveFault(id) => ChaosStep::RemoveFault(id),
         Plan::CheckInvariant(name) => ChaosStep::CheckInvariant(name),
         Plan::Action(name) => ChaosStep::Action(name),

@@ -1,13 +1,16 @@
 //! Calls to `NetworkSimulator`.
 
-use super::Driver;
+use super::{Driver, probability};
 use ex10::{
     DropRule, LatencyConfig, LatencyRule, NetworkConfig, NetworkError, NetworkPartition, NetworkSimulator,
     PartitionType,
 };
-use ex10_protocol::{Delay, Kind, Lifetime, Node, Sent};
+use ex10_protocol::{Delay, Kind, Lifetime, NODES, Node, Sent};
 use runner::trace;
 use std::time::{Duration, Instant};
+
+/// The longest series of messages that a diagram shows. Longer series are statistical.
+const LONGEST_DRAWN_SERIES: u16 = 3;
 
 pub(super) fn name(node: Node) -> String {
     format!("n{node}")
@@ -17,21 +20,18 @@ fn micros(micros: u32) -> Duration {
     Duration::from_micros(u64::from(micros))
 }
 
-fn rate(percent: u8) -> f64 {
-    f64::from(percent) / 100.0
-}
-
-pub(super) fn network(seed: u64, loss: u8, latency: u32, jitter: u32) -> NetworkSimulator {
+/// Creates a network. `loss` is in percent, and `latency` and `jitter` are in microseconds.
+pub(super) fn create(seed: u64, loss: u8, latency: u32, jitter: u32) -> NetworkSimulator {
     let config = NetworkConfig {
         base_latency: micros(latency),
         jitter: micros(jitter),
-        base_drop_rate: rate(loss),
+        base_drop_rate: probability(loss),
         bandwidth: None,
     };
     NetworkSimulator::new(config, Some(seed))
 }
 
-pub(super) fn kind(kind: Kind) -> PartitionType {
+pub(super) fn partition_type(kind: Kind) -> PartitionType {
     match kind {
         Kind::Bidirectional => PartitionType::Bidirectional,
         Kind::AsymmetricAtoB => PartitionType::AsymmetricAtoB,
@@ -39,23 +39,34 @@ pub(super) fn kind(kind: Kind) -> PartitionType {
     }
 }
 
-pub(super) fn partition(a: Vec<Node>, b: Vec<Node>, cut: Kind, life: Lifetime) -> NetworkPartition {
+/// Returns a partition between two groups. It starts now, unless it is to have expired already.
+pub(super) fn partition(group_a: Vec<Node>, group_b: Vec<Node>, kind: Kind, life: Lifetime) -> NetworkPartition {
+    const EXPIRED_DURATION: Duration = Duration::from_millis(40);
+    const EXPIRED_AGE: Duration = Duration::from_millis(50);
+
+    let duration = match life {
+        Lifetime::Forever => None,
+        Lifetime::Millis(millis) => Some(Duration::from_millis(millis)),
+        Lifetime::OneHour => Some(Duration::from_secs(3600)),
+        Lifetime::Expired => Some(EXPIRED_DURATION),
+    };
+
     let now = Instant::now();
-    let past = now.checked_sub(Duration::from_millis(50)).unwrap_or(now);
+    let created_at = match life {
+        Lifetime::Expired => now.checked_sub(EXPIRED_AGE).unwrap_or(now),
+        _ => now,
+    };
+
     NetworkPartition {
-        group_a: a.into_iter().map(name).collect(),
-        group_b: b.into_iter().map(name).collect(),
-        partition_type: kind(cut),
-        duration: match life {
-            Lifetime::Forever => None,
-            Lifetime::Millis(millis) => Some(Duration::from_millis(millis)),
-            Lifetime::OneHour => Some(Duration::from_secs(3600)),
-            Lifetime::Expired => Some(Duration::from_millis(40)),
-        },
-        created_at: if life == Lifetime::Expired { past } else { now },
+        group_a: group_a.into_iter().map(name).collect(),
+        group_b: group_b.into_iter().map(name).collect(),
+        partition_type: partition_type(kind),
+        duration,
+        created_at,
     }
 }
 
+/// Adds `count` partitions, each between two nodes that no other step names.
 pub(super) fn partition_others(driver: &Driver, count: u16) {
     for number in 0..count {
         let mut other = partition(Vec::new(), Vec::new(), Kind::Bidirectional, Lifetime::Forever);
@@ -65,16 +76,22 @@ pub(super) fn partition_others(driver: &Driver, count: u16) {
     }
 }
 
+/// Returns the links `(from, to)` between the first nodes for which `can_communicate` is false.
 pub(super) fn blocked_links(driver: &Driver) -> Vec<(Node, Node)> {
     driver.runtime.block_on(async {
-        let mut pairs = Vec::new();
-        for (from, to) in (0..5).flat_map(|from| (0..5).map(move |to| (from, to))) {
-            if from != to && !driver.network.can_communicate(&name(from), &name(to)).await {
-                pairs.push((from, to));
-                trace::lose(trace::send(format_args!("n{from}"), format_args!("n{to}"), "blocked"));
+        let mut blocked = Vec::new();
+        for from in 0..NODES {
+            for to in 0..NODES {
+                if from == to || driver.network.can_communicate(&name(from), &name(to)).await {
+                    continue;
+                }
+                blocked.push((from, to));
+
+                let arrow = trace::send(format_args!("n{from}"), format_args!("n{to}"), "blocked");
+                trace::lose(arrow);
             }
         }
-        pairs
+        blocked
     })
 }
 
@@ -93,27 +110,28 @@ pub(super) fn latency(delay: Delay) -> LatencyConfig {
     }
 }
 
-pub(super) fn delay(driver: &Driver, from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) {
+pub(super) fn add_latency(driver: &Driver, from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) {
     let rule = LatencyRule {
         from: from.map(name),
         to: to.map(name),
         latency: latency(delay),
-        probability: rate(percent),
+        probability: probability(percent),
     };
     driver.runtime.block_on(driver.network.add_latency(rule));
 }
 
-pub(super) fn lose(driver: &Driver, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
+pub(super) fn add_drop_rule(driver: &Driver, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
     let rule = DropRule {
         from: from.map(name),
         to: to.map(name),
-        drop_rate: rate(dropped),
-        corrupt_rate: rate(corrupted),
+        drop_rate: probability(dropped),
+        corrupt_rate: probability(corrupted),
     };
     driver.runtime.block_on(driver.network.add_drop_rule(rule));
 }
 
-pub(super) fn lose_from_others(driver: &Driver, count: u16) {
+/// Adds `count` rules of certain loss, each for a sender that no other step names.
+pub(super) fn drop_from_others(driver: &Driver, count: u16) {
     for number in 0..count {
         let rule = DropRule {
             from: Some(format!("a{number}")),
@@ -125,40 +143,55 @@ pub(super) fn lose_from_others(driver: &Driver, count: u16) {
     }
 }
 
+/// Draws `times` latencies of a link, in whole microseconds.
 pub(super) fn latencies(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<u64> {
-    let (from, to) = (name(from), name(to));
+    let from = name(from);
+    let to = name(to);
+
     driver.runtime.block_on(async {
-        let mut all = Vec::new();
+        let mut latencies = Vec::new();
         for _ in 0..times {
-            all.push(driver.network.get_latency(&from, &to).await.as_micros() as u64);
+            let latency = driver.network.get_latency(&from, &to).await;
+            latencies.push(latency.as_micros() as u64);
         }
-        all
+        latencies
     })
 }
 
-pub(super) fn traffic(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<Sent> {
-    let (from, to) = (name(from), name(to));
+/// Sends `times` numbered messages over a link, and returns the result of each.
+pub(super) fn send(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<Sent> {
+    let sender = name(from);
+    let receiver = name(to);
+
+    let mut results = Vec::new();
     driver.runtime.block_on(async {
-        let mut all = Vec::new();
         for message in 0..times {
-            all.push(match driver.network.send(&from, &to, message).await {
+            let result = match driver.network.send(&sender, &receiver, message).await {
                 Ok(arrived) if arrived == message => Sent::Arrived,
                 Ok(_) => Sent::Changed,
-                Err(NetworkError::Partitioned { from: a, to: b }) if a == from && b == to => Sent::Partitioned,
+                Err(NetworkError::Partitioned { from, to }) if from == sender && to == receiver => Sent::Partitioned,
                 Err(NetworkError::Dropped) => Sent::Dropped,
                 Err(NetworkError::Corrupted) => Sent::Corrupted,
                 Err(_) => Sent::Other,
-            });
+            };
+            results.push(result);
         }
-        // Long series are statistical, and would only clutter a diagram.
-        for sent in all.iter().filter(|_| times <= 3) {
-            let id = trace::send(&from, &to, format_args!("{sent:?}"));
-            if *sent == Sent::Arrived {
-                trace::deliver(id);
-            } else {
-                trace::lose(id);
-            }
+    });
+
+    if times <= LONGEST_DRAWN_SERIES {
+        draw_messages(&sender, &receiver, &results);
+    }
+    results
+}
+
+/// Records an arrow in the diagram for each message.
+fn draw_messages(sender: &str, receiver: &str, results: &[Sent]) {
+    for result in results {
+        let arrow = trace::send(sender, receiver, format_args!("{result:?}"));
+        if *result == Sent::Arrived {
+            trace::deliver(arrow);
+        } else {
+            trace::lose(arrow);
         }
-        all
-    })
+    }
 }

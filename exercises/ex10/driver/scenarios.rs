@@ -1,100 +1,10 @@
-//! Invariants and runs.
+//! Builds and runs scenarios, and converts their reports.
 
-use super::{Driver, faults, millis};
-use ex10::{ChaosEvent, ChaosEventType, ChaosScenario, ChaosStep, Invariant, InvariantViolation, ScenarioBuilder};
-use ex10_protocol::{Event, EventKind, Plan, Report, ViolationFields};
-use runner::collections::to_btree_map;
+use ex10::{ChaosEvent, ChaosEventType, ChaosScenario, ChaosStep, ScenarioBuilder};
+use ex10_protocol::{Event, EventKind, Plan, Report};
 use runner::trace;
-use std::collections::HashMap;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use tokio::sync::RwLock;
 
-/// An invariant with a fixed sequence of results.
-struct Scripted {
-    name: String,
-    answers: Vec<bool>,
-    asked: AtomicUsize,
-}
-
-impl Invariant for Scripted {
-    fn check(&self) -> Result<(), InvariantViolation> {
-        let asked = self.asked.fetch_add(1, Ordering::SeqCst);
-        let answer = self.answers.get(asked).or(self.answers.last());
-        if answer.copied().unwrap_or(true) {
-            return Ok(());
-        }
-        Err(violation(&self.name, asked.to_string()))
-    }
-
-    fn name(&self) -> &str {
-        &self.name
-    }
-}
-
-/// An invariant that blocks on a tokio lock.
-struct Blocking {
-    name: String,
-    holds: Arc<RwLock<bool>>,
-}
-
-impl Invariant for Blocking {
-    fn check(&self) -> Result<(), InvariantViolation> {
-        if *self.holds.blocking_read() {
-            Ok(())
-        } else {
-            Err(violation(&self.name, "blocked".to_owned()))
-        }
-    }
-
-    fn name(&self) -> &str {
-        &self.name
-    }
-}
-
-fn violation(name: &str, message: String) -> InvariantViolation {
-    // Most invariants report their registered name. One does not, so that a rebuilt violation is
-    // noticed.
-    let suffix = if name == "one" { "/rule" } else { "" };
-    InvariantViolation {
-        invariant: format!("{name}{suffix}"),
-        message,
-        context: HashMap::from([("node".to_owned(), "n1".to_owned())]),
-    }
-}
-
-pub(super) fn fields(violation: InvariantViolation) -> ViolationFields {
-    (violation.invariant, violation.message, to_btree_map(violation.context))
-}
-
-/// Surfaces a missing field of `InvariantViolation` here, rather than on a thread of the submission
-/// that might swallow the panic.
-fn require_violation_type() {
-    let _ = violation("", String::new());
-}
-
-pub(super) fn invariant(driver: &Driver, name: String, answers: Vec<bool>) {
-    require_violation_type();
-    let scripted = Scripted {
-        name: name.clone(),
-        answers,
-        asked: AtomicUsize::new(0),
-    };
-    driver
-        .runtime
-        .block_on(driver.runner().register_invariant(&name, scripted));
-}
-
-pub(super) fn blocking_invariant(driver: &Driver, name: String, holds: bool) {
-    require_violation_type();
-    let blocking = Blocking {
-        name: name.clone(),
-        holds: Arc::new(RwLock::new(holds)),
-    };
-    driver
-        .runtime
-        .block_on(driver.runner().register_invariant(&name, blocking));
-}
+use super::{Driver, faults, invariants, millis, whole_millis};
 
 /// Converts an event. Drops `StepExecuted` unless it names an action, such as `act1`.
 fn convert_event(event: &ChaosEvent) -> Option<Event> {
@@ -108,13 +18,22 @@ fn convert_event(event: &ChaosEvent) -> Option<Event> {
         ChaosEventType::StepExecuted if is_action(&event.details) => EventKind::StepExecuted,
         ChaosEventType::StepExecuted => return None,
     };
-    Some((kind, event.details.clone(), event.timestamp))
+    Some(Event {
+        kind,
+        details: event.details.clone(),
+        at: event.timestamp,
+    })
 }
 
+/// Returns whether `details` is the name of a script's action: `act` and a number.
 fn is_action(details: &str) -> bool {
-    details
-        .strip_prefix("act")
-        .is_some_and(|number| number.parse::<u32>().is_ok())
+    let number = details.strip_prefix("act");
+    number.is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
+pub(super) fn count_actions(events: &[Event]) -> usize {
+    let actions = events.iter().filter(|event| event.kind == EventKind::StepExecuted);
+    actions.count()
 }
 
 pub(super) fn run(driver: &Driver, name: String, plan: Vec<Plan>) -> Option<Report> {
@@ -123,59 +42,73 @@ pub(super) fn run(driver: &Driver, name: String, plan: Vec<Plan>) -> Option<Repo
 }
 
 pub(super) fn run_built(driver: &Driver, plan: Vec<Plan>) -> Option<Report> {
-    run_scenario(driver, built(ScenarioBuilder::new("built"), plan).build())
+    let builder = add_steps(ScenarioBuilder::new("built"), plan);
+    run_scenario(driver, builder.build())
 }
 
+/// Runs `scenario`, and returns its report, or `None` if `run` returns an error.
 fn run_scenario(driver: &Driver, scenario: ChaosScenario) -> Option<Report> {
     let report = driver.runtime.block_on(driver.runner().run(scenario)).ok()?;
+
     let events: Vec<Event> = report.events.iter().filter_map(convert_event).collect();
-    for (kind, id, _) in &events {
+    for Event { kind, details, .. } in &events {
         if matches!(kind, EventKind::FaultInjected | EventKind::FaultRemoved) {
-            trace::note(format_args!("{kind:?} {id}"));
+            trace::note(format_args!("{kind:?} {details}"));
         }
     }
+
     Some(Report {
         name: report.scenario_name,
         events,
-        violations: report.invariant_violations.into_iter().map(fields).collect(),
+        violations: report
+            .invariant_violations
+            .into_iter()
+            .map(invariants::fields)
+            .collect(),
         success: report.success,
         seed: report.seed,
         duration: report.duration,
     })
 }
 
-pub(super) fn log(driver: &Driver) -> Vec<Event> {
+pub(super) fn event_log(driver: &Driver) -> Vec<Event> {
     let events = driver.runtime.block_on(driver.runner().event_log());
     events.iter().filter_map(convert_event).collect()
 }
 
 /// Adds `plan` to the builder, skipping `If`, for which it has no method.
-fn built(builder: ScenarioBuilder, plan: Vec<Plan>) -> ScenarioBuilder {
-    plan.into_iter().fold(builder, |builder, step| match step {
-        Plan::Wait(time) => builder.wait(faults::millis(time)),
-        Plan::WaitNanos(nanos) => builder.wait(std::time::Duration::from_nanos(nanos)),
-        Plan::InjectFault(id, fault, life, percent) => builder.inject(faults::spec(id, fault, life, percent)),
-        Plan::RemoveFault(id) => builder.remove_fault(id),
-        Plan::CheckInvariant(name) => builder.check_invariant(name),
-        Plan::Action(name) => builder.action(name),
-        Plan::If(..) => builder,
-        Plan::Loop(count, inner) => builder.repeat(count, |builder| built(builder, inner)),
-        Plan::Parallel(branches) => builder.parallel(branches.into_iter().map(faults::steps).collect()),
-    })
+fn add_steps(mut builder: ScenarioBuilder, plan: Vec<Plan>) -> ScenarioBuilder {
+    for step in plan {
+        builder = match step {
+            Plan::Wait(time) => builder.wait(millis(time)),
+            Plan::WaitNanos(nanos) => builder.wait(std::time::Duration::from_nanos(nanos)),
+            Plan::InjectFault(injection) => builder.inject(faults::spec(injection)),
+            Plan::RemoveFault(id) => builder.remove_fault(id),
+            Plan::CheckInvariant(name) => builder.check_invariant(name),
+            Plan::Action(name) => builder.action(name),
+            Plan::If(..) => builder,
+            Plan::Loop(count, body) => builder.repeat(count, |inner| add_steps(inner, body)),
+            Plan::Parallel(branches) => builder.parallel(branches.into_iter().map(faults::steps).collect()),
+        };
+    }
+    builder
 }
 
+/// Builds a scenario, and returns its name followed by an outline of its steps.
 pub(super) fn build(plan: Vec<Plan>) -> Vec<String> {
-    let scenario = built(ScenarioBuilder::new("built"), plan).build();
+    let scenario = add_steps(ScenarioBuilder::new("built"), plan).build();
+
     let mut lines = vec![scenario.name];
     describe(&scenario.steps, 0, &mut lines);
     lines
 }
 
+/// Appends a line for each step to `lines`, indented by `depth`. The body of a loop is one deeper.
 fn describe(steps: &[ChaosStep], depth: usize, lines: &mut Vec<String>) {
     for step in steps {
         let line = match step {
             ChaosStep::Wait(time) => format!("wait {time:?}"),
-            ChaosStep::InjectFault(fault) => format!("inject {} for {:?}", fault.id, fault.duration.map(millis)),
+            ChaosStep::InjectFault(fault) => format!("inject {} for {:?}", fault.id, fault.duration.map(whole_millis)),
             ChaosStep::RemoveFault(id) => format!("remove {id}"),
             ChaosStep::CheckInvariant(name) => format!("check {name}"),
             ChaosStep::Action(name) => format!("action {name}"),
@@ -185,6 +118,7 @@ fn describe(steps: &[ChaosStep], depth: usize, lines: &mut Vec<String>) {
             ChaosStep::Parallel(_) => "parallel".to_owned(),
         };
         lines.push(format!("{}{line}", " ".repeat(depth)));
+
         if let ChaosStep::Loop { steps, .. } = step {
             describe(steps, depth + 1, lines);
         }

@@ -1,35 +1,92 @@
-//! Plans of scenarios, and the steps that run them.
+//! Short forms of the steps of scenarios, and of the calls that run them.
 
-use ex10_protocol::{Plan, Step, steps::run};
-use proptest::{collection::vec, prelude::*};
+use ex10_protocol::{Event, EventKind, Fault, Injection, Plan, Step, steps::*};
 
-use crate::judge::named;
+use crate::judge::CERTAIN;
 
-pub fn any_action() -> impl Strategy<Value = Plan> {
-    named(&["act1", "act2", "act3"]).prop_map(Plan::Action)
-}
+/// The name of an invariant that always holds.
+pub const HOLDS: &str = "holds";
+/// The name of an invariant that never holds.
+pub const FAILS: &str = "fails";
 
-pub fn plan_of(leaf: impl Strategy<Value = Plan> + 'static) -> impl Strategy<Value = Vec<Plan>> {
-    let step = leaf.prop_recursive(3, 12, 4, |inner| {
-        (0..4_u32, vec(inner, 0..4)).prop_map(|(count, steps)| Plan::Loop(count, steps))
-    });
-    vec(step, 0..6)
-}
-
-pub fn action_or_wait() -> impl Strategy<Value = Plan> {
-    prop_oneof![2 => any_action(), 1 => (0..50_000_u32).prop_map(Plan::Wait)]
-}
-
-pub fn run_of(plan: impl Strategy<Value = Vec<Plan>>) -> impl Strategy<Value = Step> {
-    plan.prop_map(|plan| run("scenario".to_owned(), plan))
-}
+/// The faults that make the failpoint with their ID return an error.
+pub const LOCAL_FAULTS: [Fault; 4] = [
+    Fault::ProcessCrash,
+    Fault::ProcessPause,
+    Fault::DiskFull,
+    Fault::MemoryPressure,
+];
 
 /// Returns the action `act<number>`.
 pub fn action(number: u32) -> Plan {
     Plan::Action(format!("act{number}"))
 }
 
+pub fn check_invariant(name: &str) -> Plan {
+    Plan::CheckInvariant(name.into())
+}
+
+/// Returns the step that injects `fault` with certainty.
+pub fn inject(id: &str, fault: &Fault, duration_ms: Option<u32>) -> Plan {
+    Plan::InjectFault(Injection {
+        id: id.into(),
+        fault: fault.clone(),
+        duration_ms,
+        percent: CERTAIN,
+    })
+}
+
+/// Returns the step that injects a lasting `fault` in `percent` cases out of a hundred.
+pub fn inject_by_chance(id: &str, fault: &Fault, percent: u8) -> Plan {
+    Plan::InjectFault(Injection {
+        id: id.into(),
+        fault: fault.clone(),
+        duration_ms: None,
+        percent,
+    })
+}
+
+/// Returns the step that injects a `ProcessCrash` with certainty.
+pub fn crash(id: &str, duration_ms: Option<u32>) -> Plan {
+    inject(id, &Fault::ProcessCrash, duration_ms)
+}
+
+pub fn remove(id: &str) -> Plan {
+    Plan::RemoveFault(id.into())
+}
+
 /// Runs a scenario with these steps.
 pub fn run_plan(plan: &[Plan]) -> Step {
     run("scenario".into(), plan.to_vec())
+}
+
+/// Registers an invariant that always holds.
+pub fn holding(name: &str) -> Step {
+    answering(name, &[true])
+}
+
+/// Registers an invariant that never holds.
+pub fn failing(name: &str) -> Step {
+    answering(name, &[false])
+}
+
+/// Registers an invariant that holds as `answers` say, check by check. The last answer repeats.
+pub fn answering(name: &str, answers: &[bool]) -> Step {
+    register_invariant(name.into(), answers.to_vec())
+}
+
+/// Replaces the runner by a runner without `enable_tracing`.
+pub fn turn_tracing_off() -> Step {
+    configure(false, true)
+}
+
+/// Replaces the runner by a runner without `check_invariants`.
+pub fn turn_checks_off() -> Step {
+    configure(true, false)
+}
+
+/// Returns the details of the events of one `kind`, in order.
+pub fn details_of(events: &[Event], kind: EventKind) -> Vec<&str> {
+    let matching = events.iter().filter(|event| event.kind == kind);
+    matching.map(|event| event.details.as_str()).collect()
 }

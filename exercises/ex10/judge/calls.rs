@@ -1,0 +1,89 @@
+//! Short forms of the calls to the network and the registry that many checks make.
+
+use ex10_protocol::{Action, Condition, Delay, Kind, Lifetime, Node, Step, steps::*};
+
+use crate::judge::{CERTAIN, MANY};
+
+/// The failpoint of fixed scripts and races.
+pub const POINT: &str = "disk";
+
+/// Enough hits to use up a count of [`PAST_U8`](crate::judge::PAST_U8).
+pub const LONG_RUN: u16 = 260;
+
+/// A callback that never fails.
+pub const QUIET_CALLBACK: Action = Action::Callback(0);
+/// A callback that fails more often than a script hits it.
+pub const FAILING_CALLBACK: Action = Action::Callback(u8::MAX);
+
+/// Creates a network without latency that loses `percent` of all messages.
+pub fn lossy_network(seed: u64, percent: u8) -> Step {
+    new_network(seed, percent, 0, 0)
+}
+
+/// Sends one message.
+pub fn send_one(from: Node, to: Node) -> Step {
+    send(from, to, 1)
+}
+
+/// Draws one latency.
+pub fn latency_of(from: Node, to: Node) -> Step {
+    latencies(from, to, 1)
+}
+
+/// Blocks both directions between two nodes.
+pub fn separate(node: Node, other: Node, life: Lifetime) -> Step {
+    partition(vec![node], vec![other], Kind::Bidirectional, life)
+}
+
+/// Separates a group of many nodes from one more node, and sends from the group's last node.
+pub fn send_from_a_large_group() -> Vec<Step> {
+    let large_group = Vec::from_iter(0..MANY);
+    vec![
+        partition(large_group, vec![MANY], Kind::Bidirectional, Lifetime::Forever),
+        send_one(MANY - 1, MANY),
+    ]
+}
+
+/// Adds a rule that loses every matching message. `None` matches any node.
+pub fn drop_all(from: Option<Node>, to: Option<Node>) -> Step {
+    add_drop_rule(from, to, CERTAIN, 0)
+}
+
+/// Adds a loss rule that neither loses nor corrupts a message.
+pub fn drop_none(from: Option<Node>, to: Option<Node>) -> Step {
+    add_drop_rule(from, to, 0, 0)
+}
+
+/// Adds a rule that delays every matching message by `micros`.
+pub fn delay_all(from: Option<Node>, to: Option<Node>, micros: u32) -> Step {
+    add_latency(from, to, Delay::Fixed(micros), CERTAIN)
+}
+
+/// Returns the action that gives an error.
+pub fn error() -> Action {
+    Action::Return("e".into())
+}
+
+/// Returns an action that sleeps and then gives an error. The sleep lets other tasks hit the
+/// failpoint before the action finishes.
+pub fn slow_error() -> Action {
+    Action::Sequence(vec![Action::Sleep(10), error()])
+}
+
+pub fn counted(remaining: u32, action: Action) -> Action {
+    Action::CountedAction(remaining, Box::new(action))
+}
+
+pub fn with_chance(percent: u8, action: Action) -> Action {
+    Action::Probability(percent, Box::new(action))
+}
+
+/// Registers [`POINT`] to return an error.
+pub fn register_error(condition: Option<Condition>, count: Option<u32>) -> Step {
+    register(POINT.into(), error(), condition, count)
+}
+
+/// Counts the errors of [`POINT`] in a number of `hits`.
+pub fn errors_in(hits: u16) -> Step {
+    count_errors(POINT.into(), hits)
+}

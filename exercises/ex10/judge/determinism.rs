@@ -1,0 +1,196 @@
+//! Checks that a seed decides every random draw.
+
+use std::collections::BTreeSet;
+
+use ex10_protocol::{Delay, EventKind, Fault, Lifetime, Plan, Response, Script, Sent, Step, steps::*};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure};
+use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::calls::lossy_network;
+use crate::judge::comparison::check_each;
+use crate::judge::generators::{RULE_NODES, effective_partition, endpoint};
+use crate::judge::plans::{details_of, inject, inject_by_chance, run_plan};
+use crate::judge::{Case, HALF, SEED, SEEDS};
+
+/// So many draws at one half that two sequences never agree by chance.
+const COIN_FLIPS: u16 = 40;
+/// Enough messages to notice that two loss rules have swapped their draws.
+const MESSAGES: u16 = 100;
+
+const RANDOM_DELAYS: [Delay; 3] = [
+    Delay::Uniform(0, 100_000),
+    Delay::Normal(9000, 1000),
+    Delay::Exponential(5000),
+];
+
+/// Returns a script that makes `calls` twice. The first call must create a network.
+fn twice(calls: Vec<Step>) -> Vec<Step> {
+    [calls.clone(), calls].concat()
+}
+
+/// Requires that the calls on a second network give the same random results as the calls on the
+/// first network, for as long as the calls are equal.
+fn second_network_repeats_the_first(case: &Case<'_>) -> Result<(), Violation> {
+    let is_creation = |step: &Step| matches!(step, Step::new_network { .. });
+    let mut creations = case.steps().filter(|(_, step, _)| is_creation(step));
+    let (Some((first_start, ..)), Some((second_start, ..))) = (creations.next(), creations.next()) else {
+        return Ok(());
+    };
+
+    let first_calls = case.steps().take(second_start).skip(first_start);
+    let second_calls = case.steps().skip(second_start);
+    for ((earlier, first_step, first), (at, second_step, second)) in first_calls.zip(second_calls) {
+        if first_step != second_step {
+            break;
+        }
+        let expected = format!("the same random results as step {}", earlier + 1);
+        ensure!(
+            has_same_draws(first, second),
+            Violation::new(at, expected, "different results")
+        );
+    }
+    Ok(())
+}
+
+/// Returns whether two responses are equal. Of a run, only the injected faults are compared.
+fn has_same_draws(first: &Response, second: &Response) -> bool {
+    match (injected_faults(first), injected_faults(second)) {
+        (Some(first_faults), Some(second_faults)) => first_faults == second_faults,
+        _ => first == second,
+    }
+}
+
+/// Returns the IDs of the faults that a run has injected, or `None` if `response` is no report.
+fn injected_faults(response: &Response) -> Option<BTreeSet<&str>> {
+    let (Response::run(Some(report)) | Response::run_seeded(Some(report))) = response else {
+        return None;
+    };
+    Some(BTreeSet::from_iter(details_of(
+        &report.events,
+        EventKind::FaultInjected,
+    )))
+}
+
+/// Creates a network with a base loss and jitter.
+fn noisy_network(seed: u64) -> Step {
+    let loss_percent = 30;
+    let base_micros = 5000;
+    let jitter_micros = 4000;
+    new_network(seed, loss_percent, base_micros, jitter_micros)
+}
+
+/// Returns calls that create a network and use each of its sources of randomness.
+fn every_kind_of_draw(seed: u64) -> Vec<Step> {
+    let mut calls = vec![
+        noisy_network(seed),
+        add_drop_rule(None, None, 20, 20),
+        add_drop_rule(Some(0), None, 10, 30),
+    ];
+    calls.extend(RANDOM_DELAYS.map(|delay| add_latency(None, None, delay, HALF)));
+    calls.extend([send(0, 1, MESSAGES), latencies(0, 1, COIN_FLIPS)]);
+    calls
+}
+
+/// Generates calls that create a network and change it, with draws on one link after each change.
+fn draws_between_changes() -> impl Strategy<Value = Vec<Step>> {
+    const DRAWS: u16 = 12;
+
+    let loss_rule = (endpoint(), endpoint(), 0..HALF, 0..HALF)
+        .prop_map(|(from, to, dropped, corrupted)| add_drop_rule(from, to, dropped, corrupted));
+    let latency_rule = (endpoint(), endpoint(), select(&RANDOM_DELAYS))
+        .prop_map(|(from, to, delay)| add_latency(from, to, delay, HALF));
+    let change = prop_oneof![
+        3 => loss_rule,
+        3 => latency_rule,
+        1 => effective_partition(&[Lifetime::Forever]),
+        1 => Just(heal_all()),
+        1 => Just(heal_expired()),
+    ];
+
+    (any::<u64>(), 1..RULE_NODES, vec(change, 4..12)).prop_map(|(seed, receiver, changes)| {
+        let mut calls = vec![noisy_network(seed)];
+        for change in changes {
+            calls.extend([change, send(0, receiver, DRAWS), latencies(0, receiver, DRAWS)]);
+        }
+        calls
+    })
+}
+
+/// R7: two networks with the same seed and calls give the same losses and latencies.
+pub fn same_seed_gives_same_losses_and_latencies(property: &mut PropertyRunner<Script>) -> Verdict {
+    let special_seed_is_ignored = SEEDS.map(|seed| twice(every_kind_of_draw(seed)));
+    let generated = draws_between_changes().prop_map(twice);
+    let verdict = check_each(property, &special_seed_is_ignored, second_network_repeats_the_first)
+        .and_then(|| property.cases(12).forall(generated, second_network_repeats_the_first));
+
+    let loses_a_message = |response: &Response| match response {
+        Response::send(results) => results.iter().any(|sent| *sent != Sent::Arrived),
+        _ => false,
+    };
+    let progress = Progress::new(&every_kind_of_draw(SEED), "no message is ever lost", loses_a_message);
+    property.require_progress(verdict, progress)
+}
+
+/// R7: networks with different seeds give different sequences of losses.
+pub fn different_seeds_give_different_results(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = SEEDS.map(|seed| [lossy_network(seed, HALF), send(0, 1, 64)]).concat();
+    check_each(property, &[script], has_no_equal_losses)
+}
+
+/// Requires that the results of the messages differ between all the networks of a script.
+fn has_no_equal_losses(case: &Case<'_>) -> Result<(), Violation> {
+    let mut current_seed = SEED;
+    let mut earlier_losses = Vec::new();
+
+    for (at, step, response) in case.steps() {
+        if let Step::new_network { seed, .. } = step {
+            current_seed = *seed;
+            continue;
+        }
+        for (seed, losses) in &earlier_losses {
+            let expected = format!("other losses than with seed {seed}");
+            ensure!(response != *losses, Violation::new(at, expected, "the same losses"));
+        }
+        earlier_losses.push((current_seed, response));
+    }
+    Ok(())
+}
+
+/// Returns many injections with a probability of one half, whose IDs start with `prefix`.
+fn coin_flips(prefix: &str) -> Vec<Plan> {
+    let flip = |number| inject_by_chance(&format!("{prefix}{number}"), &Fault::ProcessCrash, HALF);
+    (0..COIN_FLIPS).map(flip).collect()
+}
+
+/// Returns calls that run two scenarios on a new network and runner, and send messages in between.
+/// Nothing is removed, because a panic at a fault that was not injected does no harm.
+fn seeded_runs(seed: u64) -> Vec<Step> {
+    let mut plan = coin_flips("f");
+    plan.push(Plan::Parallel(vec![coin_flips("left"), coin_flips("right")]));
+
+    // With different rates, the order of the draws decides which messages are lost.
+    for percent in [10, 20, 30, 40] {
+        let loss = Fault::NetworkDrop(percent, vec![0]);
+        plan.push(inject(&format!("loss{percent}"), &loss, None));
+    }
+
+    vec![
+        lossy_network(seed, 0),
+        run_seeded(seed, plan),
+        send(0, 1, MESSAGES),
+        run_plan(&coin_flips("later")),
+    ]
+}
+
+/// R7: two runners with the same seed inject the same faults, which lose the same messages.
+pub fn same_seed_injects_the_same_faults(property: &mut PropertyRunner<Script>) -> Verdict {
+    let special_seed_is_ignored = SEEDS.map(|seed| twice(seeded_runs(seed)));
+    let generated = any::<u64>().prop_map(|seed| twice(seeded_runs(seed)));
+    let verdict = check_each(property, &special_seed_is_ignored, second_network_repeats_the_first)
+        .and_then(|| property.cases(2).forall(generated, second_network_repeats_the_first));
+
+    let has_events =
+        |response: &Response| matches!(response, Response::run_seeded(Some(report)) if !report.events.is_empty());
+    let progress = Progress::new(&seeded_runs(SEED), "the run has no events", has_events);
+    property.require_progress(verdict, progress)
+}

@@ -1,0 +1,134 @@
+//! The model of the critical checks: the messages that must not arrive, and the failpoints that
+//! must or must not fire.
+//!
+//! A fault that blocks too much or for too long cannot make a faulty system pass its test, so the
+//! exact extent of faults is left to other checks.
+
+mod failpoints;
+mod faults;
+mod network;
+
+use ex10_protocol::{Kind, Node, Op, Outcome, Response, Sent, Step};
+use judge::{Violation, ensure};
+
+use crate::judge::calls::POINT;
+use crate::judge::{CERTAIN, Case};
+use failpoints::Failpoints;
+use faults::Faults;
+use network::{Link, Network};
+
+const CONTENT_RULE: &str = "R6: a message that gets through arrives unchanged.";
+const REMOVAL_RULE: &str = "R12: the end of a fault removes that fault and nothing else.";
+
+/// The property that partitions, certain losses, failpoints and injected faults have their effect.
+pub fn is_safe(case: &Case<'_>) -> Result<(), Violation> {
+    let mut model = Model::default();
+    for (at, step, response) in case.steps() {
+        // After a run that returned an error, nobody knows which faults are in force.
+        if matches!(response, Response::run(None)) {
+            break;
+        }
+        model.check(at, step, response)?;
+        model.apply(step, response);
+    }
+    Ok(())
+}
+
+#[derive(Default)]
+struct Model {
+    /// The partitions and rules that were added directly, without a fault.
+    network: Network,
+    /// The failpoints that were set directly.
+    failpoints: Failpoints,
+    faults: Faults,
+}
+
+impl Model {
+    /// Records the changes that `step` makes.
+    fn apply(&mut self, step: &Step, response: &Response) {
+        self.network.apply(step);
+        self.failpoints.apply(step);
+        self.faults.apply(step, response);
+    }
+
+    /// Checks the `response` to the step at the index `at`.
+    fn check(&mut self, at: usize, step: &Step, response: &Response) -> Result<(), Violation> {
+        match (step, response) {
+            (Step::send { from, to, .. }, Response::send(results)) => {
+                self.check_messages(at, Link { from: *from, to: *to }, results)
+            }
+            (_, Response::leaks_early(true)) => Err(network::crossed_partition(at)),
+            (Step::check { name }, Response::check(outcome))
+            | (Step::maybe_fail { name }, Response::maybe_fail(outcome)) => {
+                self.check_hit(at, name, *outcome != Outcome::Passed)
+            }
+            (Step::check_together { name, tasks }, Response::check_together(hits)) => {
+                self.failpoints.check_hits(at, name, u32::from(*tasks), hits.errors)
+            }
+            (_, Response::callback_calls(calls)) => self.failpoints.check_callback_calls(at, *calls),
+            (Step::race { a, b, .. }, Response::race(raced)) => {
+                let [has_a_failed, has_b_failed] = raced.results;
+                self.check_racing_call(at, *a, has_a_failed, *b)?;
+                self.check_racing_call(at, *b, has_b_failed, *a)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Checks the `results` of some messages on one `link`.
+    fn check_messages(&self, at: usize, link: Link, results: &[Sent]) -> Result<(), Violation> {
+        ensure!(
+            !results.contains(&Sent::Changed),
+            Violation::new(at, "the message that was sent, or an error", "another message").rule(CONTENT_RULE)
+        );
+
+        let has_arrived = results.contains(&Sent::Arrived);
+        match (has_arrived, self.faults.has_any()) {
+            (true, false) => self.network.check_arrival(at, link),
+            (true, true) => {
+                self.faults.check_arrival(at, link)?;
+                let direct_rules = self.network.check_arrival(at, link);
+                direct_rules.map_err(|violation| violation.rule(REMOVAL_RULE))
+            }
+            (false, false) => self.network.check_failure(at),
+            // A fault may block too much, or for too long.
+            (false, true) => Ok(()),
+        }
+    }
+
+    /// Checks one hit of the failpoint `name`. Once there are faults, only the faults are judged.
+    fn check_hit(&mut self, at: usize, name: &str, has_failed: bool) -> Result<(), Violation> {
+        if !self.faults.has_any() {
+            self.failpoints.check_hits(at, name, 1, u32::from(has_failed))
+        } else if has_failed {
+            Ok(())
+        } else {
+            self.faults.check_passed_failpoint(at, name)
+        }
+    }
+
+    /// Checks a `call` that has raced with the call `rival`.
+    fn check_racing_call(&mut self, at: usize, call: Op, has_failed: bool, rival: Op) -> Result<(), Violation> {
+        match call {
+            Op::Send(to) if !has_failed => self.network.check_arrival(at, Link { from: 0, to }),
+            // A hit may come before or after a concurrent `disable`.
+            Op::Check if rival != Op::Disable => self.check_hit(at, POINT, has_failed),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Returns whether a partition of this `kind` between two groups blocks `link`.
+fn separates(group_a: &[Node], group_b: &[Node], kind: Kind, link: Link) -> bool {
+    let is_from_a_to_b = group_a.contains(&link.from) && group_b.contains(&link.to);
+    let is_from_b_to_a = group_b.contains(&link.from) && group_a.contains(&link.to);
+    match kind {
+        Kind::AsymmetricAtoB => is_from_a_to_b,
+        Kind::AsymmetricBtoA => is_from_b_to_a,
+        Kind::Bidirectional => is_from_a_to_b || is_from_b_to_a,
+    }
+}
+
+fn is_certain(percent: u8) -> bool {
+    percent == CERTAIN
+}

@@ -1,0 +1,141 @@
+//! The failpoints that a script sets directly, and the limits on how often they fire.
+
+use std::collections::BTreeMap;
+
+use ex10_protocol::{Action, Op, Step};
+use judge::{Violation, ensure};
+
+use crate::judge::calls::{FAILING_CALLBACK, POINT};
+
+/// The number of errors or calls of an action without a limit.
+const UNLIMITED: u32 = u32::MAX;
+
+const OFF_RULE: &str = "R1: a failpoint that is unknown or disabled never fires.";
+const FIRING_RULE: &str = "R1: a failpoint without a limit fires at every hit.";
+const ACTION_RULE: &str = "R2: a `CountedAction` runs at most `remaining` times.";
+const COUNT_RULE: &str = "R3: a failpoint fires at most `count` times.";
+
+/// One failpoint. The default is an unknown failpoint.
+#[derive(Default)]
+struct Point {
+    /// Whether the failpoint was registered with a condition or a count.
+    is_restricted: bool,
+    count: Option<u32>,
+    /// The number of errors that the failpoint may still give.
+    errors_left: u32,
+    /// Whether each hit must give an error.
+    must_fire: bool,
+    /// The rule that limits `errors_left`. `None` if the failpoint is unknown or disabled.
+    limit_rule: Option<&'static str>,
+}
+
+#[derive(Default)]
+pub struct Failpoints {
+    points: BTreeMap<String, Point>,
+    /// The number of callback calls that all the actions so far allow together.
+    allowed_calls: u32,
+}
+
+impl Failpoints {
+    /// Records the change that `step` makes to the registry, if any.
+    pub fn apply(&mut self, step: &Step) {
+        match step {
+            Step::register {
+                name,
+                action,
+                condition,
+                count,
+            } => {
+                let point = self.point(name);
+                point.is_restricted = condition.is_some() || count.is_some();
+                point.count = *count;
+                self.set(name, action);
+            }
+            Step::set { name, action } => self.set(name, action),
+            Step::disable { name } => self.disable(name),
+            Step::race { b: Op::Disable, .. } => self.disable(POINT),
+            _ => {}
+        }
+    }
+
+    fn point(&mut self, name: &str) -> &mut Point {
+        self.points.entry(name.to_owned()).or_default()
+    }
+
+    /// Replaces a failpoint's action. The failpoint's count may start again, but still applies.
+    fn set(&mut self, name: &str, action: &Action) {
+        let point = self.point(name);
+        let count = point.count.unwrap_or(UNLIMITED);
+        let action_limit = most_errors(action);
+
+        point.errors_left = action_limit.min(count);
+        point.must_fire = action_limit == UNLIMITED && !point.is_restricted;
+        point.limit_rule = Some(if count < action_limit { COUNT_RULE } else { ACTION_RULE });
+
+        let calls = most_callback_calls(action).min(count);
+        self.allowed_calls = self.allowed_calls.saturating_add(calls);
+    }
+
+    /// Turns a failpoint off. The failpoint may keep or forget its condition and count.
+    fn disable(&mut self, name: &str) {
+        let point = self.point(name);
+        *point = Point {
+            is_restricted: point.is_restricted,
+            ..Point::default()
+        };
+    }
+
+    /// Checks and records that a number of `hits` of the failpoint `name` gave a number of
+    /// `errors`.
+    pub fn check_hits(&mut self, at: usize, name: &str, hits: u32, errors: u32) -> Result<(), Violation> {
+        let point = self.point(name);
+
+        let allowed = point.errors_left;
+        if errors > allowed {
+            let expected = format!("at most {allowed} errors, because the failpoint is off or its count runs out");
+            let rule = point.limit_rule.unwrap_or(OFF_RULE);
+            return Err(Violation::new(at, expected, errors).rule(rule));
+        }
+        point.errors_left -= errors;
+
+        let has_missed_a_hit = point.must_fire && errors < hits;
+        let expected = "an error, because the failpoint has no limit";
+        ensure!(!has_missed_a_hit, Violation::new(at, expected, "Ok").rule(FIRING_RULE));
+        Ok(())
+    }
+
+    /// Requires that the limits allow this number of `calls` of all callbacks together.
+    pub fn check_callback_calls(&self, at: usize, calls: u64) -> Result<(), Violation> {
+        let allowed = self.allowed_calls;
+        let expected = format!("at most {allowed} calls, because a run counts even if it gives no error");
+        ensure!(
+            calls <= u64::from(allowed),
+            Violation::new(at, expected, calls).rule(COUNT_RULE)
+        );
+        Ok(())
+    }
+}
+
+/// Returns the number of errors that `action` can give in all its runs.
+fn most_errors(action: &Action) -> u32 {
+    match action {
+        Action::Off | Action::Sleep(_) => 0,
+        Action::Return(_) | Action::Panic(_) => UNLIMITED,
+        Action::Callback(_) if *action == FAILING_CALLBACK => UNLIMITED,
+        Action::Callback(failures) => u32::from(*failures),
+        Action::CountedAction(remaining, inner) => most_errors(inner).min(*remaining),
+        Action::Probability(_, inner) => most_errors(inner),
+        Action::Sequence(actions) => actions.iter().map(most_errors).fold(0, u32::saturating_add),
+    }
+}
+
+/// Returns how often `action` can call its callback in all its runs. It has at most one callback.
+fn most_callback_calls(action: &Action) -> u32 {
+    match action {
+        Action::Callback(_) => UNLIMITED,
+        Action::CountedAction(remaining, inner) => most_callback_calls(inner).min(*remaining),
+        Action::Probability(_, inner) => most_callback_calls(inner),
+        Action::Sequence(actions) => actions.iter().map(most_callback_calls).max().unwrap_or(0),
+        Action::Off | Action::Sleep(_) | Action::Return(_) | Action::Panic(_) => 0,
+    }
+}
