@@ -1,20 +1,36 @@
-//! The protocol of EX16: envelopes, codes, the user service, clients and `.proto` texts.
+//! The protocol of EX16: metadata, the user service, servers, clients and `.proto` texts.
 //!
-//! Name 3 is `n3` and e-mail 3 is `e3@example.com`. Scripts identify a user by e-mail number,
-//! because the form of IDs is open. The argument `a` is the port of a server.
+//! Scripts identify a user by e-mail, because the form of IDs is open. In a trace, `id_of(email)`
+//! is the ID that the called service gave to that e-mail, or else an ID that no user has.
 
 use std::collections::BTreeSet;
+use std::fmt;
 
 use runner::schedule::{Raced, Schedule};
 use serde::{Deserialize, Serialize};
 
-/// The number of a name or an e-mail.
-pub type Slot = u8;
-
 /// The port of a server.
 pub type Port = u16;
 
-/// A change that turns a user's ID into an unknown one.
+/// The number of a user with a plain [`name`] and [`email`].
+pub type UserNumber = u8;
+
+/// Returns a plain name, such as `n3`.
+#[must_use]
+pub fn name(user: UserNumber) -> String {
+    format!("n{user}")
+}
+
+/// Returns a plain e-mail, such as `e3@example.com`.
+#[must_use]
+pub fn email(user: UserNumber) -> String {
+    format!("e{user}@example.com")
+}
+
+/// The user of each server in the step `race_servers`.
+pub const RACING_USERS: [UserNumber; 2] = [1, 2];
+
+/// A change that turns a user's ID into another text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Typo {
     /// Appends a space.
@@ -34,7 +50,7 @@ pub struct UserView {
     pub name: String,
     /// The e-mail.
     pub email: String,
-    /// Whether the ID is non-empty and, for `get_user`, the requested one.
+    /// Whether the ID is non-empty and, for `get_user`, the requested ID.
     pub has_id: bool,
 }
 
@@ -60,56 +76,55 @@ pub enum ErrorCode {
 /// The result of a call.
 pub type Answer = Result<UserView, ErrorCode>;
 
-/// A call in a race.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Call {
-    /// Creates a user with this name and e-mail.
-    Create(Slot, Slot),
-    /// Gets the user with this e-mail.
-    Get(Slot),
+/// The result of creating many users, and then getting each of them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Census {
+    /// The number of creations that succeeded.
+    pub created: usize,
+    /// The first created user that `get_user` does not return, and the answer for that user's ID.
+    pub first_lost: Option<(UserView, Answer)>,
 }
 
-impl std::fmt::Display for Call {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match *self {
-            Self::Create(n, e) => write!(f, "create_user(/* {:?}, {:?} */)", name(n), email(e)),
-            Self::Get(e) => write!(f, "get_user(/* id_of_e{e} */)"),
+/// The `x-request-id` of a response.
+pub type RequestId = Option<String>;
+
+/// A call of the user service.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Call {
+    /// Creates a user.
+    Create {
+        /// The name of the new user.
+        name: String,
+        /// The e-mail of the new user.
+        email: String,
+    },
+    /// Gets a user by its ID.
+    Get {
+        /// The e-mail of the user.
+        email: String,
+    },
+}
+
+impl fmt::Display for Call {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Create { name, email } => write!(f, "create_user(/* {name:?}, {email:?} */)"),
+            Self::Get { email } => write!(f, "get_user(/* id_of({email:?}) */)"),
         }
     }
 }
 
-/// The shortcut constructors of `Status`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Shortcut {
-    /// `not_found`.
-    NotFound,
-    /// `invalid_argument`.
-    InvalidArgument,
-    /// `internal`.
-    Internal,
-    /// `already_exists`.
-    AlreadyExists,
-    /// `unauthenticated`.
-    Unauthenticated,
-}
-
-/// The service, method, request type and response type of an `rpc`.
-pub type Method = (String, String, String, String);
-
-/// Returns a user name, which is empty for 0.
-#[must_use]
-pub fn name(number: Slot) -> String {
-    text(number, |number| format!("n{number}"))
-}
-
-/// Returns an e-mail, which is empty for 0.
-#[must_use]
-pub fn email(number: Slot) -> String {
-    text(number, |number| format!("e{number}@example.com"))
-}
-
-fn text(number: Slot, text: impl Fn(Slot) -> String) -> String {
-    if number == 0 { String::new() } else { text(number) }
+/// An `Rpc` that `parse_proto` returns.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Method {
+    /// The name of the service.
+    pub service: String,
+    /// The name of the method.
+    pub method: String,
+    /// The name of the request message.
+    pub request: String,
+    /// The name of the response message.
+    pub response: String,
 }
 
 /// The layout of a `.proto` text.
@@ -125,6 +140,22 @@ pub enum Style {
     Commented,
 }
 
+impl Style {
+    /// Returns the separator between the `text` so far and the `next` token.
+    fn separator(self, text: &str, next: &str) -> &'static str {
+        let is_in_name = |character: char| character.is_ascii_alphanumeric();
+        let is_between_names = text.ends_with(is_in_name) && next.starts_with(is_in_name);
+
+        match self {
+            Self::Plain if text.is_empty() => "",
+            Self::Tight if !is_between_names => "",
+            Self::Spread => "\n",
+            Self::Commented if text.ends_with([';', '{']) => " // rpc Old (Gone) returns (Gone); }\n",
+            _ => " ",
+        }
+    }
+}
+
 /// A token to omit from a text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Omission {
@@ -136,15 +167,25 @@ pub enum Omission {
     Brace,
 }
 
-/// Describes a `.proto` text with messages `M0`, `M1`, ... and services `S0`, `S1`, ...
+/// The messages of a method in [`Definitions`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Signature {
+    /// The number of the request message.
+    pub request: u8,
+    /// The number of the response message.
+    pub response: u8,
+}
+
+/// Describes a `.proto` text with the messages `M0`, `M1` and so on, and the services `S0`, `S1`
+/// and so on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Definitions {
-    /// How many messages.
+    /// The number of messages.
     pub messages: u8,
-    /// Whether the messages come last.
+    /// Whether the messages come after the services.
     pub messages_last: bool,
-    /// The request and response message of each method of each service.
-    pub services: Vec<Vec<(u8, u8)>>,
+    /// The methods of each service.
+    pub services: Vec<Vec<Signature>>,
     /// The layout.
     pub style: Style,
     /// The omitted token.
@@ -152,79 +193,71 @@ pub struct Definitions {
 }
 
 impl Definitions {
-    /// The text.
+    /// Returns the text in its layout, without the omitted token.
     #[must_use]
     pub fn source(&self) -> String {
-        let messages: Vec<String> = (0..self.messages)
-            .map(|number| format!("message M{number} {{ string id = 1 ; }}"))
-            .collect();
-        let mut calls = 0..;
-        let mut services = Vec::new();
-        for (service, methods) in self.services.iter().enumerate() {
-            let methods: Vec<String> = (methods.iter().zip(&mut calls))
-                .map(|((takes, answers), call)| format!("rpc Call{call} ( M{takes} ) returns ( M{answers} ) ;"))
-                .collect();
-            services.push(format!("service S{service} {{ {} }}", methods.join(" ")));
-        }
-        let (messages, services) = (messages.join(" "), services.join(" "));
-        let definitions = match self.messages_last {
-            true => [services, messages],
-            false => [messages, services],
-        };
-        let text = format!("syntax = \"proto3\" ; package users ; {}", definitions.join(" "));
-        let mut words: Vec<&str> = text.split_whitespace().collect();
-        let lacking = match self.omits {
-            Omission::Nothing => None,
-            Omission::Returns => words.iter().position(|word| *word == "returns"),
-            Omission::Brace => words.iter().rposition(|word| *word == "}"),
-        };
-        if let Some(at) = lacking {
-            words.remove(at);
-        }
-        self.style.set(&words)
-    }
-}
+        let spaced = self.spaced_source();
+        let mut tokens: Vec<&str> = spaced.split_whitespace().collect();
 
-impl Style {
-    fn set(self, words: &[&str]) -> String {
+        let omitted = match self.omits {
+            Omission::Nothing => None,
+            Omission::Returns => tokens.iter().position(|token| *token == "returns"),
+            Omission::Brace => tokens.iter().rposition(|token| *token == "}"),
+        };
+        if let Some(index) = omitted {
+            tokens.remove(index);
+        }
+
         let mut text = String::new();
-        for word in words {
-            let is_name = |c: char| c.is_ascii_alphanumeric();
-            match self {
-                Self::Plain if !text.is_empty() => text.push(' '),
-                Self::Tight if text.ends_with(is_name) && word.starts_with(is_name) => text.push(' '),
-                Self::Spread => text.push('\n'),
-                Self::Commented if text.ends_with([';', '{']) => {
-                    text.push_str(" // rpc Old (Gone) returns (Gone); }\n");
-                }
-                Self::Commented => text.push(' '),
-                Self::Plain | Self::Tight => {}
-            }
-            text.push_str(word);
+        for token in tokens {
+            text.push_str(self.style.separator(&text, token));
+            text.push_str(token);
         }
         text
+    }
+
+    /// Returns the complete text, with a space after every token. The methods of all services are
+    /// named `Call0`, `Call1` and so on.
+    fn spaced_source(&self) -> String {
+        let mut messages = String::new();
+        for number in 0..self.messages {
+            messages += &format!("message M{number} {{ string id = 1 ; }} ");
+        }
+
+        let mut services = String::new();
+        let mut method_number = 0;
+        for (service_number, methods) in self.services.iter().enumerate() {
+            services += &format!("service S{service_number} {{ ");
+            for Signature { request, response } in methods {
+                services += &format!("rpc Call{method_number} ( M{request} ) returns ( M{response} ) ; ");
+                method_number += 1;
+            }
+            services += "} ";
+        }
+
+        let header = "syntax = \"proto3\" ; package users ; ";
+        if self.messages_last {
+            format!("{header}{services}{messages}")
+        } else {
+            format!("{header}{messages}{services}")
+        }
     }
 }
 
 /// Renders a `CreateUserRequest` as code.
-fn creation(n: Slot, e: Slot) -> String {
-    let (name, email) = (name(n), email(e));
+fn create_request(name: &str, email: &str) -> String {
     format!("Request::new(CreateUserRequest {{ name: {name:?}.into(), email: {email:?}.into() }})")
 }
 
 /// Renders a `GetUserRequest` as code.
-fn get_request(e: Slot) -> String {
-    format!("Request::new(GetUserRequest {{ user_id: id_of_e{e} }})")
+fn get_request(email: &str) -> String {
+    format!("Request::new(GetUserRequest {{ user_id: id_of({email:?}) }})")
 }
 
 /// Returns the declarations of the objects that the driver creates on first use.
 fn setup_lines(script: &[impl ToString]) -> Vec<String> {
     let calls: Vec<String> = script.iter().map(ToString::to_string).collect();
-    let ports = calls
-        .iter()
-        .filter_map(|call| call.split_once("client")?.1.split_once('.')?.0.parse().ok());
-    let client = |a: Port| format!("let client{a} = UserServiceClient::connect(\"http://127.0.0.1:{a}\").await?;");
-    let clients: Vec<String> = ports.collect::<BTreeSet<_>>().into_iter().map(client).collect();
+
     let mut lines = Vec::new();
     if calls.iter().any(|call| call.starts_with("metadata.")) {
         lines.push("let mut metadata = MetadataMap::new();".to_owned());
@@ -232,112 +265,103 @@ fn setup_lines(script: &[impl ToString]) -> Vec<String> {
     if calls.iter().any(|call| call.contains("service.")) {
         lines.push("let service = UserServiceServer::new();".to_owned());
     }
-    lines.extend(clients.into_iter().filter(|line| !calls.contains(line)));
+
+    let ports: BTreeSet<Port> = calls.iter().filter_map(|call| port_of_client(call)).collect();
+    for port in ports {
+        let declaration = format!("let client{port} = UserServiceClient::connect(\"http://127.0.0.1:{port}\").await?;");
+        if !calls.contains(&declaration) {
+            lines.push(declaration);
+        }
+    }
     lines
+}
+
+/// Returns the port of the client that a rendered `call` uses: 80 for `client80.get_user(..)`.
+fn port_of_client(call: &str) -> Option<Port> {
+    let (_, after_client) = call.split_once("client")?;
+    let (digits, _) = after_client.split_once('.')?;
+    digits.parse().ok()
 }
 
 runner::protocol! {
     /// Operations on a metadata map, a service, and one client per port.
     pub trait Grpc {
-        /// Borrows and then takes the message of a request.
-        fn request(text: String) -> (String, String) => "let request = Request::new({text:?}); (request.get_ref(), request.into_inner())";
-        /// Borrows and then takes the message of a response.
-        fn response(text: String) -> (String, String) => "let response = Response::new({text:?}); (response.get_ref(), response.into_inner())";
-        /// Reads a request's metadata before and after an insertion.
-        fn request_metadata(key: String, value: String) -> (Option<String>, Option<String>) => "let mut request = Request::new(()); request.metadata().get({key:?}); request.metadata_mut().insert({key:?}, {value:?}); request.metadata().get({key:?})";
-        /// Reads a response's metadata before and after an insertion.
-        fn response_metadata(key: String, value: String) -> (Option<String>, Option<String>) => "let mut response = Response::new(()); response.metadata().get({key:?}); response.metadata_mut().insert({key:?}, {value:?}); response.metadata().get({key:?})";
-
-        /// Writes into the map.
+        /// Gives a key of the map this single value.
         fn insert(key: String, value: String) => "metadata.insert({key:?}, {value:?});";
-        /// Adds to the map.
+        /// Adds a value to a key of the map.
         fn append(key: String, value: String) => "metadata.append({key:?}, {value:?});";
-        /// The first value of a key.
+        /// Returns the first value of a key.
         fn value(key: String) -> Option<String> => "metadata.get({key:?})";
-        /// All values of a key.
+        /// Returns all values of a key.
         fn values(key: String) -> Vec<String> => "metadata.get_all({key:?})";
 
-        /// Returns the numbers of the twelve codes in the course text.
-        fn codes() -> Vec<i32> => "[Code::Ok as i32, Code::Cancelled as i32, /* and so on: 0 to 7, 12, 13, 14, 16 */]";
-        /// The numbers of the others.
-        fn more_codes() -> Vec<i32> => "[Code::ResourceExhausted as i32, /* and so on: 8 to 11, 15 */]";
-        /// Converts a number to a code and back.
-        fn code_of(number: i32) -> i32 => "Code::from_i32({number}) as i32";
-        /// Returns the code and message of cloned statuses with three different codes.
-        fn status(message: String) -> Vec<(i32, String)> => "[Code::Ok, Code::Unknown, Code::Unavailable].map(|code| Status::new(code, {message:?}).clone()) /* code and message */";
-        /// Returns the code and message of a status from a shortcut constructor.
-        fn named_status(named: Shortcut, message: String) -> (i32, String) => {
-            let names = ["not_found", "invalid_argument", "internal", "already_exists", "unauthenticated"];
-            format!("Status::{}({message:?}) /* code and message */", names[*named as usize])
-        };
-        /// Returns whether a boxed status displays its message.
-        fn error_contains(message: String) -> bool => "let error: Box<dyn Error> = Status::internal({message:?}).into(); error.to_string().contains({message:?})";
-
         /// Creates a user in the service.
-        fn create(n: Slot, e: Slot) -> Answer => { format!("service.create_user({}).await", creation(*n, *e)) };
-        /// Gets the user with e-mail `e`, or an unknown ID if there is no such user.
-        fn get(e: Slot) -> Answer => { format!("service.get_user({}).await", get_request(*e)) };
-        /// Creates a user and gets it by its ID.
-        fn create_and_get(name: String, email: String) -> Answer => "service.create_user(/* {name:?}, {email:?} */).await?; service.get_user(/* its ID */).await";
-        /// Creates users, then counts the successes and those that `get_user` returns correctly.
-        fn count_found(users: u16) -> (usize, usize) => "/* {users} times */ service.create_user(..).await; /* count the users found by */ service.get_user(..).await";
+        fn create(name: String, email: String) -> Answer => { format!("service.create_user({}).await", create_request(name, email)) };
+        /// Gets the user with this e-mail, or an unknown ID if there is no such user.
+        fn get(email: String) -> Answer => { format!("service.get_user({}).await", get_request(email)) };
         /// Looks up a misspelt ID.
-        fn get_misspelt(e: Slot, typo: Typo) -> Answer => "service.get_user(/* id_of_e{e} with {typo:?} */).await";
-        /// Looks up an ID.
+        fn get_misspelt(email: String, typo: Typo) -> Answer => "service.get_user(/* id_of({email:?}) with {typo:?} */).await";
+        /// Looks up a literal ID.
         fn get_id(id: String) -> Answer => "service.get_user(Request::new(GetUserRequest {{ user_id: {id:?}.into() }})).await";
-        /// Looks up a user's ID in another service.
-        fn get_elsewhere(e: Slot) -> Answer => { format!("UserServiceServer::new().get_user({}).await", get_request(*e)) };
-        /// Creates users and counts their distinct IDs. Each such step uses the same e-mails.
-        fn ids(users: u16) -> usize => "(0..{users}).map(|i| /* the id of service.create_user(.. i ..).await */).collect::<HashSet<_>>().len()";
+        /// Looks up a user's ID in a new service.
+        fn get_elsewhere(email: String) -> Answer => { format!("UserServiceServer::new().get_user({}).await", get_request(email)) };
+        /// Creates many users, and then gets each of them.
+        fn census(users: u16) -> Census => "/* {users} times */ service.create_user(..).await; /* for each created user */ service.get_user(..).await";
+        /// Creates many users and counts their distinct IDs.
+        fn count_ids(users: u16) -> usize => "(0..{users}).map(|i| /* the id of service.create_user(.. i ..).await */).collect::<HashSet<_>>().len()";
         /// Makes two calls on two threads.
-        fn race(a: Call, b: Call, schedule: Schedule) -> Raced<Answer> => "race(service.{a}, service.{b})";
-        /// Sends `id` under `key` with both methods and returns each response's `x-request-id`.
-        fn correlate(e: Slot, key: String, id: String) -> Vec<Option<String>> => "[service.create_user(..), service.get_user(..)] /* e{e}, metadata {key:?}: {id:?}; x-request-id of each response */";
+        fn race(first: Call, second: Call, schedule: Schedule) -> Raced<Answer> => "race(service.{first}, service.{second})";
+        /// Creates and gets a user, with the metadata `id` under `key`. Returns the `x-request-id`
+        /// of each response.
+        fn correlate(user: UserNumber, key: String, id: String) -> Vec<RequestId> => "[service.create_user(..), service.get_user(..)] /* e{user}, metadata {key:?}: {id:?}; x-request-id of each response */";
 
         /// Serves a new service that has the given users.
-        fn serve(a: Port, users: Vec<Slot>) -> bool => "Server::builder().add_service(/* UserServiceServer with the users {users:?} */).serve(\"127.0.0.1:{a}\").await.is_ok()";
+        fn serve(port: Port, users: Vec<UserNumber>) -> bool => "Server::builder().add_service(/* UserServiceServer with the users {users:?} */).serve(\"127.0.0.1:{port}\").await.is_ok()";
         /// Serves such a service among others.
-        fn serve_among_others(a: Port, users: Vec<Slot>) -> bool => "Server::builder().add_service(1_u8) /* 17 times */ .add_service(/* UserServiceServer with the users {users:?} */).add_service(\"text\").serve(\"127.0.0.1:{a}\").await.is_ok()";
+        fn serve_among_others(port: Port, users: Vec<UserNumber>) -> bool => "Server::builder().add_service(1_u8) /* 17 times */ .add_service(/* UserServiceServer with the users {users:?} */).add_service(\"text\").serve(\"127.0.0.1:{port}\").await.is_ok()";
         /// Serves no service at all.
-        fn serve_nothing(a: Port) -> bool => "Server::builder().serve(\"127.0.0.1:{a}\").await.is_ok()";
+        fn serve_nothing(port: Port) -> bool => "Server::builder().serve(\"127.0.0.1:{port}\").await.is_ok()";
         /// Serves a value that is not a user service.
-        fn serve_others(a: Port) -> bool => "Server::builder().add_service(1_u8).serve(\"127.0.0.1:{a}\").await.is_ok()";
-        /// Starts a server at each port from 1 to `ports`, and then again. Returns how many ports
-        /// accepted both.
-        fn serve_twice(ports: Port) -> usize => "/* twice */ for port in 1..={ports} {{ Server::builder().serve(&format!(\"127.0.0.1:{{port}}\")).await; }} // how many ports accept both";
+        fn serve_others(port: Port) -> bool => "Server::builder().add_service(1_u8).serve(\"127.0.0.1:{port}\").await.is_ok()";
+        /// Starts a server at each port from 1 to `ports`, and then again. Returns the first port
+        /// that accepts both servers.
+        fn serve_twice(ports: Port) -> Option<Port> => "/* twice */ for port in 1..={ports} {{ Server::builder().serve(&format!(\"127.0.0.1:{{port}}\")).await; }} // the first port that accepts both";
         /// Returns the error of `serve`.
         fn serve_at(address: String) -> Option<ErrorCode> => "Server::builder().serve({address:?}).await.err()";
+        /// Starts two servers on two threads, each with one of the [`RACING_USERS`].
+        fn race_servers(first: Port, second: Port, schedule: Schedule) -> Raced<bool> => "race(/* with the user 1 */ server1.serve(\"127.0.0.1:{first}\"), /* with the user 2 */ server2.serve(\"127.0.0.1:{second}\")) /* is_ok() */";
         /// Lets an hour pass on tokio's paused clock.
         fn idle() => "tokio::time::advance(Duration::from_secs(3600)).await;";
-        /// Makes a new client for an address.
-        fn connect(a: Port) -> bool => "let client{a} = UserServiceClient::connect(\"http://127.0.0.1:{a}\").await?;";
+
+        /// Makes a new client for a port.
+        fn connect(port: Port) -> bool => "let client{port} = UserServiceClient::connect(\"http://127.0.0.1:{port}\").await?;";
+        /// Drops the client of a port. The next call to that port makes a new client.
+        fn disconnect(port: Port) => "drop(client{port}); // a later call connects again";
         /// Returns the error of `connect`.
         fn connect_to(endpoint: String) -> Option<ErrorCode> => "UserServiceClient::connect({endpoint:?}).await.err()";
-        /// Serves one user at a host name that starts with `host`, and gets it through a client.
+        /// Serves one user at a host name that starts with `host`, and gets that user through a
+        /// client.
         fn by_name(host: String) -> Answer => "Server::builder().add_service(service).serve(\"{host}.test:50051\").await?; UserServiceClient::connect(\"http://{host}.test:50051\").await?.get_user(/* the user of the service */).await";
+        /// Like `create`, through a client.
+        fn client_create(port: Port, name: String, email: String) -> Answer => { format!("client{port}.create_user({}).await", create_request(name, email)) };
         /// Like `get`, through a client.
-        fn client_get(a: Port, e: Slot) -> Answer => { format!("client{a}.get_user({}).await", get_request(*e)) };
-        /// Returns whether a client of another host, which has no server, finds a user of this port.
-        fn found_at_another_host(a: Port, e: Slot) -> bool => "UserServiceClient::connect(\"http://127.0.0.2:{a}\").await?.get_user(/* id_of_e{e} */).await.is_ok()";
-        /// Creates a user at an address.
-        fn client_create(a: Port, n: Slot, e: Slot) -> Answer => { format!("client{a}.create_user({}).await", creation(*n, *e)) };
+        fn client_get(port: Port, email: String) -> Answer => { format!("client{port}.get_user({}).await", get_request(email)) };
+        /// Asks another host, which has no server, for a user of this port.
+        fn get_at_another_host(port: Port, email: String) -> Answer => "UserServiceClient::connect(\"http://127.0.0.2:{port}\").await?.get_user(/* id_of({email:?}) */).await";
         /// Returns the `x-request-id` of a successful `get_user` through a client.
-        fn client_get_with_id(a: Port, e: Slot, id: String) -> Option<Option<String>> => "client{a}.get_user(/* id_of_e{e}, x-request-id: {id:?} */).await.ok()?.metadata().get(\"x-request-id\")";
-        /// The same for `create_user`.
-        fn client_create_with_id(a: Port, e: Slot, id: String) -> Option<Option<String>> => "client{a}.create_user(/* e{e}, x-request-id: {id:?} */).await.ok()?.metadata().get(\"x-request-id\")";
+        fn client_get_with_id(port: Port, user: UserNumber, id: String) -> Option<RequestId> => "client{port}.get_user(/* the ID of e{user}, x-request-id: {id:?} */).await.ok()?.metadata().get(\"x-request-id\")";
+        /// Returns the `x-request-id` of a successful `create_user` through a client.
+        fn client_create_with_id(port: Port, user: UserNumber, id: String) -> Option<RequestId> => "client{port}.create_user(/* e{user}, x-request-id: {id:?} */).await.ok()?.metadata().get(\"x-request-id\")";
         /// Creates one user per task through one client and counts the distinct IDs.
-        fn create_from_tasks(a: Port, tasks: u16) -> usize => "/* {tasks} times */ tokio::spawn(async move {{ client{a}.create_user(/* another one */).await }})";
-
+        fn create_from_tasks(port: Port, tasks: u16) -> usize => "/* {tasks} times */ tokio::spawn(async move {{ client{port}.create_user(/* another one */).await }})";
         /// Makes two calls through one client, on two threads.
-        fn race_clients(port: Port, a: Call, b: Call, schedule: Schedule) -> Raced<Answer> => "race(client{port}.{a}, client{port}.{b})";
-        /// Starts a server with the user 1 and one with the user 2, on two threads.
-        fn race_servers(a: Port, b: Port, schedule: Schedule) -> Raced<bool> => "race(/* with the user 1 */ server1.serve(\"127.0.0.1:{a}\"), /* with the user 2 */ server2.serve(\"127.0.0.1:{b}\")) /* is_ok() */";
+        fn race_clients(port: Port, first: Call, second: Call, schedule: Schedule) -> Raced<Answer> => "race(client{port}.{first}, client{port}.{second})";
 
-        /// The methods that a text defines.
+        /// Returns the methods that a text defines.
         fn parse(text: Definitions) -> Option<Vec<Method>> => { format!("build::parse_proto({:?}).ok()", text.source()) };
         /// Parses a literal text.
         fn parse_text(text: String) -> Option<Vec<Method>> => "build::parse_proto({text:?}).ok()";
-        /// Whether a file with this text is accepted.
+        /// Returns whether a file with this text is accepted.
         fn compile(text: Definitions) -> bool => { format!("std::fs::write(path, {:?})?; build::compile_protos(path).is_ok()", text.source()) };
         /// Returns whether a missing file is accepted.
         fn compile_missing(path: String) -> bool => "build::compile_protos({path:?}).is_ok()";

@@ -6,42 +6,39 @@ use runner::aio::{Flavor, Runtime};
 
 runner::workloads! { get_user }
 
-/// Gets 16 evenly spaced users out of `size`, and sums the lengths of their e-mails.
+/// The number of users that one measurement gets.
+const LOOKUPS: usize = 16;
+
+/// Gets evenly spaced users out of `size`, and sums the lengths of their e-mails.
 fn get_user(size: usize) -> Work {
     let runtime = Runtime::new(Flavor::Paused);
-    let mut ids = Vec::new();
-    let service = runtime.block_on(async {
-        let service = UserServiceServer::new();
-        for number in 0..size {
-            let request = Request::new(CreateUserRequest {
-                name: "Alice".to_owned(),
-                email: format!("{number}@example.com"),
-            });
-            ids.push(
-                service
-                    .create_user(request)
-                    .await
-                    .expect("create_user failed")
-                    .into_inner()
-                    .user
-                    .id,
-            );
-        }
-        service
-    });
+    let service = runtime.block_on(async { UserServiceServer::new() });
+    let ids = runtime.block_on(create_users(&service, size));
+
     runner::work(move || {
         runtime.block_on(async {
             let mut sum = 0;
-            for at in 0..16 {
-                let user_id = ids[at * size / 16].clone();
-                let response = service.get_user(Request::new(GetUserRequest { user_id })).await;
-                sum += response
-                    .expect("get_user failed")
-                    .into_inner()
-                    .user
-                    .map_or(0, |user| user.email.len() as u64);
+            for lookup in 0..LOOKUPS {
+                let user_id = ids[lookup * size / LOOKUPS].clone();
+                let result = service.get_user(Request::new(GetUserRequest { user_id })).await;
+                let user = result.expect("get_user failed").into_inner().user;
+                sum += user.map_or(0, |user| user.email.len() as u64);
             }
             sum
         })
     })
+}
+
+/// Creates `count` users, and returns their IDs.
+async fn create_users(service: &UserServiceServer, count: usize) -> Vec<String> {
+    let mut ids = Vec::new();
+    for number in 0..count {
+        let request = Request::new(CreateUserRequest {
+            name: "Alice".to_owned(),
+            email: format!("{number}@example.com"),
+        });
+        let response = service.create_user(request).await.expect("create_user failed");
+        ids.push(response.into_inner().user.id);
+    }
+    ids
 }
